@@ -73,6 +73,8 @@ struct run {
 	struct node_name *nodes; /* sorted */
 	size_t n_nodes, n_connections;
 	struct review review, before; /* `before`: without the files of policy try */
+	/* `before` without the applied versions of the files, if these are only audited. */
+	struct review unaudited;
 	struct traffic traffic;
 };
 
@@ -173,11 +175,15 @@ static bool is_ptp(void *arg _unused_, const struct ip *pod)
 static bool is_wanted(void *arg, const struct review_flow *f)
 {
 	struct run *r = arg;
+	bool is_denied;
 
 	if (!policies_can_judge(&r->p, &f->flow))
 		return false; /* it is newer than load() */
-	return !r->before.store ||
-	       review_judge(&r->before, f).denied != review_judge(&r->review, f).denied;
+	if (!r->before.store)
+		return true;
+	is_denied = review_judge(&r->review, f).denied;
+	return is_denied != review_judge(&r->before, f).denied ||
+	       (is_denied && !review_judge(&r->unaudited, f).denied);
 }
 
 static bool is_of_deleted_pod(struct run *r, const struct ip *ip)
@@ -392,9 +398,16 @@ static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
 	return r;
 }
 
-/* The store has both the cluster's policies and those of the files. Returns how many are left. */
+/* The store has both the cluster's policies and those of the files. */
+enum selection {
+	OF_CLUSTER,
+	WITH_FILES,
+	WITHOUT_REPLACED, /* the cluster's, but not those that the files replace */
+};
+
+/* Returns how many are left. */
 static size_t keep_policies(const struct store *s, const struct netpol_item **v, size_t n,
-			    bool with_files)
+			    enum selection selection)
 {
 	size_t n_kept = 0;
 
@@ -402,21 +415,31 @@ static size_t keep_policies(const struct store *s, const struct netpol_item **v,
 		const struct netpol_item *of_file = store_find(s, netpol_yaml_id(v[i]));
 		const bool is_new = v[i] == of_file, is_replaced = of_file && !is_new;
 
-		if (with_files ? !is_replaced : !is_new)
-			v[n_kept++] = v[i];
+		if ((is_new && selection != WITH_FILES) || (is_replaced && selection != OF_CLUSTER))
+			continue;
+		v[n_kept++] = v[i];
 	}
 	return n_kept;
 }
 
-static struct review review_of(struct policies *p, bool with_files)
+static struct review review_of(struct policies *p, enum selection namespaced, enum selection tiered)
 {
 	struct review r = policies_review(p);
 	struct judge_policies *all = &r.policies;
 
-	r.any_policy |= with_files;
-	all->n = keep_policies(&p->store, all->v, all->n, with_files);
-	all->n_cluster = keep_policies(&p->store, all->cluster, all->n_cluster, with_files);
+	r.any_policy |= namespaced == WITH_FILES;
+	all->n = keep_policies(&p->store, all->v, all->n, namespaced);
+	all->n_cluster = keep_policies(&p->store, all->cluster, all->n_cluster, tiered);
 	return r;
+}
+
+/* Returns the review with the files. */
+static struct review begin_reviews(struct run *r)
+{
+	r->before = review_of(&r->p, OF_CLUSTER, OF_CLUSTER);
+	r->unaudited = review_of(&r->p, r->mode == NETPOL_ON ? OF_CLUSTER : WITHOUT_REPLACED,
+				 r->p.cluster_mode == NETPOL_ON ? OF_CLUSTER : WITHOUT_REPLACED);
+	return review_of(&r->p, WITH_FILES, WITH_FILES);
 }
 
 /* Prints the rows that are `denied` with the files, or the others. */
@@ -457,7 +480,7 @@ static void print_namespaces(const struct run *r)
 /* Returns the number of rows that would end. */
 static size_t print_recorded_changes(struct run *r, struct flow_history *h)
 {
-	const size_t n_unknown = replay_keep_ending(h, &r->before, &r->review);
+	const size_t n_unknown = replay_keep_ending(h, &r->before, &r->unaudited, &r->review);
 	struct view_row *rows;
 	const size_t n = view_rows(h, &(struct view_filter){0}, &r->p.arena, &rows);
 	struct flows_line *lines = arena_array(&r->p.arena, struct flows_line, n);
@@ -517,8 +540,7 @@ static int check_beyond_connections(struct run *r, struct err *err)
 		printf("\nThe policies are not checked for mistakes: %s\n", err->text);
 		return h.n_recording ? EXIT_UNKNOWN : 0;
 	}
-	r->before = review_of(&r->p, false);
-	r->review = review_of(&r->p, true);
+	r->review = begin_reviews(r);
 	if (h.n_recording)
 		n_ended = print_recorded_changes(r, &h);
 	print_mistakes(r);
@@ -534,8 +556,7 @@ static int compare(struct run *r, struct err *err)
 
 	if (load(r, true, err) < 0)
 		return EXIT_UNKNOWN;
-	r->before = review_of(&r->p, false);
-	if (read_traffic(r, review_of(&r->p, true), err) < 0)
+	if (read_traffic(r, begin_reviews(r), err) < 0)
 		return EXIT_UNKNOWN;
 	print_namespaces(r);
 	n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);

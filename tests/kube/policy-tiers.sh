@@ -96,7 +96,10 @@ wait_for 30 'the log names the connection' logged a \
 	'policy.would_drop from=jail/b2 to=shop/a2 port=80/tcp .*Admin/jail .*rule 1 \(no-jail\)'
 want_exit 'the status counts it' 0 status_has a '1 ClusterNetworkPolicy is only audited, and would have denied [1-9]'
 want_match 'flows shows it' '^jail/b2 +shop/a2 +80/tcp .*WOULD-DROP +ingress: Admin/jail rule 1' "$(on a loden flows)"
-want_eq 'its JSON has the verdict of the mode on' false "$(on a loden flows --json | jq 'any(.flows[]; .audited and .allowed)')"
+kubectl get clusternetworkpolicies -o yaml >"$T/applied.yml"
+want_exit 'policy try shows what an audited policy would end' 1 on a loden policy try "$T/applied.yml"
+want_match 'with the connection' '^jail/b2 +shop/a2 +80/tcp .*WOULD-DROP' "$out"
+want_eq 'the JSON of flows has the verdict of the mode on' false "$(on a loden flows --json | jq 'any(.flows[]; .audited and .allowed)')"
 policy_del shop
 reaches 'alone they drop nothing' b2 'a1:80 a2:80'
 want_no_match 'and no rule could' ' drop' "$(on a nft list table bridge loden_policy)"

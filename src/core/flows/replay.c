@@ -8,15 +8,23 @@
 
 #define DENIERS_SIZE 2000 /* enough for three of the longest names in each direction */
 
+/* The arguments of replay_keep_ending(). */
+enum {
+	BEFORE,
+	UNAUDITED,
+	AFTER,
+	REVIEWS,
+};
+
 /* A workload, and the pod that stands for it. */
 struct stand_in {
 	uintptr_t workload; /* its address is the key */
 	const struct netpol_item *pod;
-	struct judge_pod judged[2]; /* before and after */
+	struct judge_pod judged[REVIEWS];
 };
 
 struct replay {
-	const struct review *reviews[2];
+	const struct review *reviews[REVIEWS];
 	struct map stand_ins;
 };
 
@@ -134,9 +142,9 @@ static bool can_judge(const struct flow_record *r)
 }
 
 size_t replay_keep_ending(struct flow_history *h, const struct review *before,
-			  const struct review *after)
+			  const struct review *unaudited, const struct review *after)
 {
-	struct replay p = {{before, after}};
+	struct replay p = {{before, unaudited, after}};
 	size_t n_kept = 0, n_unknown = 0;
 
 	for (size_t i = 0; i < h->n_records; i++) {
@@ -146,7 +154,8 @@ size_t replay_keep_ending(struct flow_history *h, const struct review *before,
 			continue;
 		if (!can_judge(r))
 			n_unknown++;
-		else if (!denies(&p, 0, r) && denies(&p, 1, r))
+		else if (denies(&p, AFTER, r) &&
+			 !(denies(&p, BEFORE, r) && denies(&p, UNAUDITED, r)))
 			h->records[n_kept++] = *r;
 	}
 	h->n_records = n_kept;
@@ -189,7 +198,7 @@ static const char *deniers_of(struct replay *p, const struct flow_record *record
 
 void replay_name_deniers(struct flow_history *h, const struct review *now)
 {
-	struct replay p = {{now, now}};
+	struct replay p = {{now, now, now}};
 
 	for (size_t i = 0; i < h->n_records; i++) {
 		struct flow_record *r = &h->records[i];

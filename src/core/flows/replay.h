@@ -12,11 +12,11 @@
 const struct netpol_item *replay_pod(const struct store *s, const struct workload *w,
 				     struct arena *a);
 
-/* `before` and `after` share a store, which has a pod of each profile. Leaves in `h` only the
- * answered connections that `before` allows and `after` denies. Returns the number of records that
+/* The reviews share a store, which has a pod of each profile. Leaves in `h` only the
+ * answered connections that `after` denies, and that `before` or `unaudited` allows. Returns the number of records that
  * cannot be judged, because a pod or port of theirs is not known. */
 size_t replay_keep_ending(struct flow_history *h, const struct review *before,
-			  const struct review *after);
+			  const struct review *unaudited, const struct review *after);
 
 /* A record does not say which policy has dropped it. This names those that deny it now, in each
  * record that is not FLOW_ALLOWED: "ingress: Admin/lan rule 1". The texts are in the review's

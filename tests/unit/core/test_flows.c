@@ -579,7 +579,7 @@ static void other_policies_judge_workloads_with_and_without_pods(void **state _u
 	after.subnet[IPV4] = a.round.subnet[IPV4];
 	before = after;
 	before.policies.n = 0;
-	assert_int_equal(replay_keep_ending(&h, &before, &after), 1);
+	assert_int_equal(replay_keep_ending(&h, &after, &before, &after), 1);
 	assert_string_equal(table_of(&h, &(struct view_filter){0}),
 			    "192.0.2.1 shop/sts/db 5432/tcp 1 allowed\n"
 			    "shop/cronjob/job shop/sts/db 5432/tcp 1 allowed\n");
