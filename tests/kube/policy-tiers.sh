@@ -157,6 +157,8 @@ want_exit 'a ping passes a Deny of one port' 0 pings a1 192.168.77.2
 echo '--- the order of the tiers'
 policy shop open '{podSelector: {}, ingress: [{}]}'
 reaches 'a NetworkPolicy does not override Admin' b1 '' a1:80
+want_exit 'a pod reaches its own address' 0 on a loden why shop/a1 shop/a1:80
+want_no_match 'and why names no policy' 'Policies deny' "$out"
 want_exit 'why finds the drop' 1 on a loden why shop/a2 shop/a1:80
 want_match 'it names the policy' 'ClusterNetworkPolicy closed denies ingress' "$out"
 want_match 'and says that it is final' '^No NetworkPolicy can override the tier Admin' "$out"

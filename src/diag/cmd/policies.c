@@ -429,6 +429,9 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 {
 	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->flow.to)];
 	const enum netpol_mode mode = policies_mode(o, true);
+	/* Through a Service the packets leave the pod, and policies apply. */
+	const bool stays_in_pod = ip_eq(&flow->flow.from, &flow->flow.to) && !ip_is_set(&w->nat) &&
+				  w->result == HOP_OK;
 	struct review_flow f = *flow;
 	struct policies p = {0};
 	char details[DETAILS_SIZE] = "", headline[FACT_VALUE_SIZE] = "", reason[FACT_VALUE_SIZE];
@@ -436,7 +439,7 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 	struct review review;
 	struct err err;
 
-	if (mode == NETPOL_OFF)
+	if (mode == NETPOL_OFF || stays_in_pod)
 		return "";
 	f.from_node = cidr_contains(&family->subnet, &f.flow.to) && flows_is_local(&f.flow.from);
 	policies_begin(&p, o);

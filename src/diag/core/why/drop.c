@@ -48,7 +48,7 @@ static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, con
 			cache = ". NodeLocal DNSCache runs on the node, so no podSelector matches "
 				"it";
 	}
-	return hop_loss(w, CAUSE_POLICY_DENIED, "", "NetworkPolicies drop %s%s %s (%s)%s", packets,
+	return hop_loss(w, CAUSE_POLICY_DENIED, "", "policy rules drop %s%s %s (%s)%s", packets,
 			port, where, direction, cache);
 }
 
