@@ -453,7 +453,8 @@ static void what_a_tier_denies_gets_no_rule(void **state)
 		present.audits_tiers = audits;
 		suggest_for("shop");
 		assert_true(allows(web, db, 5432));
-		assert_false(allows(web, db, 21) || allows(web, db, 22));
+		assert_int_equal(allows(web, db, 21), audits);
+		assert_false(allows(web, db, 22));
 		assert_false(allows(web, podless, 22));
 		assert_int_equal(count(notes(SUGGESTION_WARNINGS), "ClusterNetworkPolicy"), 2);
 		has(notes(SUGGESTION_WARNINGS), "ssh (tier Admin) selects pods here. What it");

@@ -55,6 +55,12 @@ static struct ip address_of(const struct draft *d, const struct flow_end *e,
 	return ip;
 }
 
+/* An audited Deny of the tier Baseline is different: it waits for such policies as these. */
+static bool is_audited_admin_deny(const struct judge_reason *r)
+{
+	return r->verdict == JUDGE_AUDITED && r->policy->policy->cluster.tier == NETPOL_TIER_ADMIN;
+}
+
 /* Policies add up, so a new rule would reopen what they have closed since the record was made. */
 static bool is_denied_now(struct draft *d, const struct flow_record *r)
 {
@@ -81,7 +87,7 @@ static bool is_denied_now(struct draft *d, const struct flow_record *r)
 
 		if (w[at])
 			reason = judge_flow(&w[at]->judged, at, &peers[!at], &flow);
-		if (judge_denies(&reason) || reason.verdict == JUDGE_AUDITED)
+		if (judge_denies(&reason) || is_audited_admin_deny(&reason))
 			return true;
 	}
 	return false;
