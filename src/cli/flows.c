@@ -356,6 +356,8 @@ static void put_item(void *arg, const struct netpol_item *item)
 	policies_need_namespace(p, item->profile->namespace);
 	p->enforces_tiers |= item->kind == NETPOL_CLUSTER_POLICY;
 	store_put(&p->store, item);
+	if (item->kind == NETPOL_CLUSTER_POLICY && item->policy->flaw)
+		printf("ClusterNetworkPolicy %s: %s.\n", item->name, item->policy->flaw);
 }
 
 static int read_file(struct netpol_yaml *y, const char *path, struct err *err)

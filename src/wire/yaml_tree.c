@@ -236,6 +236,20 @@ static json_t *scalar_json(const yaml_node_t *node)
 	return json_stringn(text, n);
 }
 
+/* Replaces the key "<<" by what it names: a mapping, or a list of which the first wins. */
+static void merge_keys(json_t *o)
+{
+	json_t *merged = json_incref(json_object_get(o, "<<"));
+
+	if (json_is_object(merged) || json_is_array(merged)) {
+		json_object_del(o, "<<");
+		json_object_update_missing(o, merged);
+	}
+	for (size_t i = 0; i < json_array_size(merged); i++)
+		json_object_update_missing(o, json_array_get(merged, i));
+	json_decref(merged);
+}
+
 /* Copies the target of each alias, which may contain itself: steps and depth are limited. NULL: the
  * limit is reached. */
 static json_t *to_json(struct yaml_tree *t, const yaml_node_t *node, unsigned depth)
@@ -269,6 +283,7 @@ static json_t *to_json(struct yaml_tree *t, const yaml_node_t *node, unsigned de
 					 to_json(t, node_at(t, p->value), depth + 1)) < 0)
 			goto fail;
 	}
+	merge_keys(o);
 	return o;
 fail:
 	json_decref(o);

@@ -6,6 +6,9 @@
 #include "wire/netpol_mode.h"
 
 #define HEAD "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: p}\n"
+#define TIER \
+	"apiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\nmetadata: {name: p}\n"
+#define TIER_SPEC TIER "spec: {tier: Admin, priority: 1, subject: {namespaces: {}},\n  "
 
 static void files_are_read_or_refused_with_the_cause(void **state)
 {
@@ -25,6 +28,30 @@ static void files_are_read_or_refused_with_the_cause(void **state)
 		 "1 0"},
 		{"\xff\xfek", "UTF-16"},
 		{"kind: BaselineAdminNetworkPolicy", "f:1:7: kind: is not enforced by Loden"},
+		{"kind: ClusterNetworkpolicy", "f:1:7: kind: must be ClusterNetworkPolicy"},
+		{"apiVersion: crd.antrea.io/v1beta1\nkind: ClusterNetworkPolicy",
+		 "f:1:13: apiVersion"},
+		{TIER
+		 "spec: {tier: Admin, priority: 10.0, subject: {namespaces: {matchLabels: }},\n"
+		 "  ingress: [{action: Deny, from: [{namespaces: {}}], protocols: }]}",
+		 "1 0"},
+		{TIER "status: &r {action: Deny, from: [{namespaces: {}}]}\n"
+		      "spec: {<<: [{tier: Admin}, {priority: 1}], subject: {namespaces: {}}, "
+		      "ingress: [{<<: *r, name: a}]}",
+		 "1 0"},
+		{"kind: ClusterNetworkPolicyList\nitems: [{metadata: {name: a}, "
+		 "spec: {tier: Admin, priority: 1, subject: {namespaces: {}}}}]",
+		 "1 0"},
+		{TIER_SPEC "egress: [{action: Accept, to: [{domainNames: [example.org]}]}]}",
+		 "1 0"},
+		{TIER_SPEC "egress: [{action: Allow}]}",
+		 "f:5:21: action: must be one of Accept|Deny|Pass"},
+		{TIER_SPEC "egress: [{to: [{nodes: {matchLabel: {}}}]}]}",
+		 "f:5:27: nodes: has no such key"},
+		{TIER_SPEC "egress: [{action: Deny, to: [{networks: [a]}]}]}",
+		 "spec: egress rule 1 has a network that is not valid"},
+		{TIER "spec: {priority: 1.5}", "f:4:18: priority: must be a number"},
+		{TIER, "its tier is neither"},
 		{"kind: networkpolicy", "f:1:7: kind: must be NetworkPolicy"},
 		{HEAD "spec: {ingress: [{ports: [{port: '80'}]}]}",
 		 "f:4:34: port: a number must not"},

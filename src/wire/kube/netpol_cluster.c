@@ -19,11 +19,14 @@ const struct kube_netpol_admin_kind kube_netpol_admin_kinds[KUBE_NETPOL_ADMIN_KI
 	{"BaselineAdminNetworkPolicy", "baselineadminnetworkpolicies"},
 };
 
+static const char domain_names[] = "has domainNames, which Loden does not support";
+
 struct reader {
 	struct arena *a;
 	struct netpol_policy *policy;
 	enum netpol_direction d;
 	size_t number; /* of the rule, from 1 */
+	const char **mistake;
 	struct netpol_rule rule;
 	struct netpol_peer *peers;
 	struct netpol_port *ports;
@@ -157,7 +160,7 @@ static const char *read_peer(struct reader *r, const json_t *from)
 	struct netpol_peer peer;
 
 	if (json_object_get(from, "domainNames"))
-		return "has domainNames, which Loden does not support";
+		return domain_names;
 	if (!json_object_size(from))
 		return "has an empty peer, as when the CRD lacks its field";
 	if (may_be_no_pod && networks)
@@ -216,10 +219,13 @@ static bool read_protocol(struct reader *r, const json_t *from)
 
 static void flaw(const struct reader *r, const char *what, const char *effect)
 {
+	const char *cause =
+		arena_printf(r->a, "%s rule %zu %s", netpol_direction_names[r->d], r->number, what);
+
 	if (!r->policy->flaw)
-		r->policy->flaw =
-			arena_printf(r->a, "%s rule %zu %s. So %s", netpol_direction_names[r->d],
-				     r->number, what, effect);
+		r->policy->flaw = arena_printf(r->a, "%s. So %s", cause, effect);
+	if (!*r->mistake && what != domain_names)
+		*r->mistake = cause;
 }
 
 static void fail_ports(struct reader *r, const char *what)
@@ -305,7 +311,7 @@ static struct netpol_rule read_rule(struct reader *r, const json_t *from)
 }
 
 static void read_side(struct netpol_policy *p, enum netpol_direction d, const json_t *list,
-		      struct arena *a)
+		      struct arena *a, const char **mistake)
 {
 	struct netpol_rule *rules = arena_array(a, struct netpol_rule, json_array_size(list));
 	struct netpol_side *side = &p->of[d];
@@ -313,7 +319,7 @@ static void read_side(struct netpol_policy *p, enum netpol_direction d, const js
 	for (side->rules = rules; side->n < json_array_size(list); side->n++) {
 		struct netpol_rule *rule = &rules[side->n];
 
-		*rule = read_rule(&(struct reader){a, p, d, side->n + 1},
+		*rule = read_rule(&(struct reader){a, p, d, side->n + 1, mistake},
 				  json_array_get(list, side->n));
 		side->denies |= rule->action == NETPOL_DENY;
 		p->cluster.restricts |= rule->action != NETPOL_ACCEPT;
@@ -344,7 +350,8 @@ static const char *read_head(struct netpol_policy *p, const json_t *spec, struct
 	return NULL;
 }
 
-const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a)
+const struct netpol_policy *kube_netpol_cluster_read(struct pb_bytes spec, struct arena *a,
+						     const char **ret_mistake)
 {
 	json_t *json = spec.n ? json_loadb((const char *)spec.p, spec.n, 0, NULL) : NULL;
 	struct netpol_policy *p = arena_new(a, struct netpol_policy);
@@ -353,12 +360,20 @@ const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struc
 	*p = (struct netpol_policy){"", .spec = spec.p, .spec_bytes = spec.n,
 				    .cluster = {NETPOL_SELECT_NONE, .tier = NETPOL_TIER_ADMIN}};
 	problem = read_head(p, json, a);
+	*ret_mistake = problem;
 	if (problem)
 		p->flaw = arena_printf(a, "%s. So it selects no pod", problem);
 	for (enum netpol_direction d = 0; !problem && d < NETPOL_DIRECTION__COUNT; d++)
-		read_side(p, d, json_object_get(json, netpol_direction_names[d]), a);
+		read_side(p, d, json_object_get(json, netpol_direction_names[d]), a, ret_mistake);
 	json_decref(json);
 	return p;
+}
+
+const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a)
+{
+	const char *mistake;
+
+	return kube_netpol_cluster_read(spec, a, &mistake);
 }
 
 struct pb_bytes kube_netpol_cluster_text(const json_t *spec, struct arena *a)

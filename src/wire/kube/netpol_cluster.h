@@ -30,6 +30,10 @@ extern const struct kube_netpol_admin_kind {
 
 /* The result is in `a`, and borrows `spec`. */
 const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a);
+/* The same for a file. *ret_mistake is the cause of the first flaw, unless that is only a feature
+ * that Loden lacks; NULL = there is none. */
+const struct netpol_policy *kube_netpol_cluster_read(struct pb_bytes spec, struct arena *a,
+						     const char **ret_mistake);
 /* The text that stands for a spec. Equal specs have equal texts. */
 struct pb_bytes kube_netpol_cluster_text(const json_t *spec, struct arena *a);
 

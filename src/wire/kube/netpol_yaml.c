@@ -24,6 +24,7 @@ struct key {
 	enum shape shape;
 	bool repeated;
 	const struct key *message;
+	const char *choices; /* of a text, one a line; NULL = any */
 };
 
 static const struct key expression[] = {
@@ -54,12 +55,56 @@ static const struct key spec[] = {
 	{0},
 };
 
-/* Of a ClusterNetworkPolicy. Its decoder refuses unknown keys further down. */
-static const struct key cluster_spec[] = {{"tier"},    {"priority"}, {"subject"},
-					  {"ingress"}, {"egress"},   {0}};
-static const struct key cluster_rules[NETPOL_DIRECTION__COUNT][5] = {
-	{{"name"}, {"action"}, {"from"}, {"protocols"}},
-	{{"name"}, {"action"}, {"to"}, {"protocols"}},
+/* Of a ClusterNetworkPolicy. Its decoder reads JSON, so these only give mistakes a place. */
+static const struct key pods[] = {{"namespaceSelector", 0, SHAPE_MESSAGE, false, selector},
+				  {"podSelector", 0, SHAPE_MESSAGE, false, selector},
+				  {0}};
+static const struct key subject[] = {{"namespaces", 0, SHAPE_MESSAGE, false, selector},
+				     {"pods", 0, SHAPE_MESSAGE, false, pods},
+				     {0}};
+static const struct key target[] = {
+	{"namespaces", 0, SHAPE_MESSAGE, false, selector},
+	{"pods", 0, SHAPE_MESSAGE, false, pods},
+	{"nodes", 0, SHAPE_MESSAGE, false, selector},
+	{"networks", .repeated = true},
+	{"domainNames", .repeated = true},
+	{0},
+};
+static const struct key range[] = {{"start", 0, SHAPE_NUMBER}, {"end", 0, SHAPE_NUMBER}, {0}};
+static const struct key numbers[] = {
+	{"number", 0, SHAPE_NUMBER}, {"range", 0, SHAPE_MESSAGE, false, range}, {0}};
+static const struct key transport[] = {{"destinationPort", 0, SHAPE_MESSAGE, false, numbers}, {0}};
+static const struct key protocol[] = {
+	{"tcp", 0, SHAPE_MESSAGE, false, transport},
+	{"udp", 0, SHAPE_MESSAGE, false, transport},
+	{"sctp", 0, SHAPE_MESSAGE, false, transport},
+	{"destinationNamedPort"},
+	{0},
+};
+
+#define ACTIONS "Accept\nDeny\nPass"
+
+static const struct key cluster_ingress[] = {
+	{"name"},
+	{"action", .choices = ACTIONS},
+	{"from", 0, SHAPE_MESSAGE, true, subject},
+	{"protocols", 0, SHAPE_MESSAGE, true, protocol},
+	{0},
+};
+static const struct key cluster_egress[] = {
+	{"name"},
+	{"action", .choices = ACTIONS},
+	{"to", 0, SHAPE_MESSAGE, true, target},
+	{"protocols", 0, SHAPE_MESSAGE, true, protocol},
+	{0},
+};
+static const struct key cluster_spec[] = {
+	{"tier", .choices = "Admin\nBaseline"},
+	{"priority", 0, SHAPE_NUMBER},
+	{"subject", 0, SHAPE_MESSAGE, false, subject},
+	{"ingress", 0, SHAPE_MESSAGE, true, cluster_ingress},
+	{"egress", 0, SHAPE_MESSAGE, true, cluster_egress},
+	{0},
 };
 
 struct reader {
@@ -127,6 +172,15 @@ static void put_labels(struct reader *r, struct labels *l, const yaml_node_t *pa
 	}
 }
 
+static void refuse_choice(struct reader *r, const struct key *key, const yaml_node_t *node)
+{
+	char *words = arena_printf(r->tree.a, "must be one of %s", key->choices);
+
+	for (char *c = words; (c = strchr(c, '\n'));)
+		*c = '|';
+	yaml_tree_bad(&r->tree, node, key->name, words, false);
+}
+
 static void put_scalar(struct reader *r, const struct key *key, const yaml_node_t *node)
 {
 	const char *text = yaml_tree_text(&r->tree, node, key->name, false), *rest = text;
@@ -140,6 +194,8 @@ static void put_scalar(struct reader *r, const struct key *key, const yaml_node_
 	} else if (key->shape != SHAPE_TEXT && is_number &&
 		   node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
 		yaml_tree_bad(&r->tree, node, key->name, "a number must not have quotes", false);
+	} else if (key->choices && !text_has_line(key->choices, text, strlen(text))) {
+		refuse_choice(r, key, node);
 	} else if (key->shape == SHAPE_TEXT) {
 		pb_put_text(&r->out, key->number, text);
 	} else if (key->shape == SHAPE_PORT) {
@@ -289,23 +345,50 @@ static void read_policy(struct reader *r, const yaml_node_t *root)
 	y->n_defaulted += !namespace[0];
 }
 
-static void check_cluster_keys(struct reader *r, const yaml_node_t *root, const yaml_node_t *map)
+static bool is_whole_real(const json_t *value)
 {
-	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);
+	const double number = json_real_value(value);
 
-	if (strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1beta1") != 0 &&
-	    strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1alpha2") != 0)
-		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "apiVersion") ?: root,
-			      "apiVersion", "must be " KUBE_NETPOL_CLUSTER_GROUP "/v1beta1", false);
-	check_keys(r, object, root, "ClusterNetworkPolicy");
-	check_keys(r, cluster_spec, map, "spec");
-	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		const char *side = netpol_direction_names[d];
-		const yaml_node_t *rules = yaml_tree_get_list(&r->tree, map, side);
+	return json_is_real(value) && number >= 0 && number <= INT32_MAX &&
+	       number == (int32_t)number;
+}
 
-		for (size_t i = 0; i < yaml_tree_n(rules); i++)
-			check_keys(r, cluster_rules[d], yaml_tree_at(&r->tree, rules, i), side);
+/* As kubectl and the API server do: null is absent, and 10.0 is 10. */
+static void normalize(json_t *json)
+{
+	const char *key;
+	json_t *value;
+	void *next;
+
+	for (size_t i = 0; i < json_array_size(json); i++)
+		normalize(json_array_get(json, i));
+	json_object_foreach_safe(json, next, key, value)
+	{
+		if (json_is_null(value))
+			json_object_del(json, key);
+		else if (is_whole_real(value))
+			json_object_set_new(json, key,
+					    json_integer((json_int_t)json_real_value(value)));
+		else
+			normalize(value);
 	}
+}
+
+static struct pb_bytes cluster_spec_text(struct reader *r, const yaml_node_t *map, struct arena *a)
+{
+	struct pb_bytes text;
+	json_t *json;
+
+	r->out = (struct pb_out){r->out.buf, SPEC_BYTES};
+	if (map)
+		put_message(r, cluster_spec, map, "spec");
+	json = map && goes_on(r) ? yaml_tree_json(&r->tree, map, "spec") : NULL;
+	normalize(json);
+	text = kube_netpol_cluster_text(json, a);
+	json_decref(json);
+	if (r->out.cut || text.n > MIN(r->left_bytes, SPEC_BYTES))
+		yaml_tree_bad(&r->tree, map, "spec", "is too large", false);
+	return text;
 }
 
 static void read_cluster_policy(struct reader *r, const yaml_node_t *root)
@@ -319,25 +402,38 @@ static void read_cluster_policy(struct reader *r, const yaml_node_t *root)
 		.profile = &profile,
 		.kind = NETPOL_CLUSTER_POLICY,
 	};
-	json_t *json = map ? yaml_tree_json(&r->tree, map, "spec") : NULL;
-	const struct pb_bytes text = kube_netpol_cluster_text(json, a);
+	struct pb_bytes text;
+	const char *mistake;
 
-	json_decref(json);
-	r->out.cut = false;
-	check_cluster_keys(r, root, map);
+	check_keys(r, object, root, "ClusterNetworkPolicy");
 	if (!is_name(item.name))
 		yaml_tree_bad(&r->tree, meta ?: root, "metadata", "needs a valid name", false);
-	if (text.n > MIN(r->left_bytes, SPEC_BYTES))
-		yaml_tree_bad(&r->tree, map, "spec", "is too large", false);
+	text = cluster_spec_text(r, map, a);
 	if (r->tree.failed)
 		return;
 	r->left_bytes -= text.n;
 	item.id = netpol_yaml_id(&item);
-	item.policy = kube_netpol_cluster_spec(text, a);
-	if (item.policy->flaw)
-		yaml_tree_bad(&r->tree, map ?: root, "spec", item.policy->flaw, true);
+	item.policy = kube_netpol_cluster_read(text, a, &mistake);
+	if (mistake)
+		yaml_tree_bad(&r->tree, map ?: root, "spec", mistake, true);
 	else
 		add_policy(r->y, &item);
+}
+
+/* Antrea has a kind of the same name. */
+static void read_cluster_object(struct reader *r, const yaml_node_t *root, const char *kind)
+{
+	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);
+
+	if (strcmp(kind, "ClusterNetworkPolicy") != 0)
+		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "kind"), "kind",
+			      "must be ClusterNetworkPolicy", false);
+	else if (strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1beta1") != 0 &&
+		 strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1alpha2") != 0)
+		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "apiVersion") ?: root,
+			      "apiVersion", "must be " KUBE_NETPOL_CLUSTER_GROUP "/v1beta1", false);
+	else
+		read_cluster_policy(r, root);
 }
 
 static void read_namespace(struct reader *r, const yaml_node_t *root)
@@ -371,8 +467,10 @@ static void read_object(void *arg, const yaml_node_t *root, const char *list)
 		yaml_tree_bad(&r->tree, root, "", "is no object of Kubernetes", false);
 	else if (r->y->put && strcmp(kind, "Namespace") == 0)
 		read_namespace(r, root);
-	else if (strcmp(kind, "ClusterNetworkPolicy") == 0)
+	else if (strcmp(list, "ClusterNetworkPolicyList") == 0)
 		read_cluster_policy(r, root);
+	else if (strcasecmp(kind, "ClusterNetworkPolicy") == 0)
+		read_cluster_object(r, root, kind);
 	else if (is_admin_kind(kind))
 		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "kind"), "kind",
 			      "is not enforced by Loden. Convert it to a ClusterNetworkPolicy",
