@@ -274,16 +274,26 @@ static const struct netpol_service *service_at(const struct place *p,
 	return NULL;
 }
 
-/* A rule with other peers, too, may have the pods among them. A DNS cache on the node answers
- * at a ClusterIP itself. */
+/* A DNS cache on the node answers at a ClusterIP itself. */
+const struct netpol_service *mistakes_service_at(struct mistakes *m,
+						 const struct netpol_item *policy,
+						 const struct netpol_rule *rule,
+						 const struct netpol_peer *peer)
+{
+	if (m->dns_cache && has_port(rule, IPPROTO_UDP, DNS_PORT, NULL))
+		return NULL;
+	return service_at(&(struct place){m, policy, .rule = rule}, peer);
+}
+
+/* A rule with other peers, too, may have the pods among them. */
 static void check_addresses(struct place *p)
 {
 	const struct netpol_service *s = NULL;
 	struct arena *a = p->a;
 
 	for (size_t i = 0; i < p->rule->n_peers; i++) {
-		s = service_at(p, &p->rule->peers[i]);
-		if (!s || (p->m->dns_cache && has_port(p->rule, IPPROTO_UDP, DNS_PORT, NULL)))
+		s = mistakes_service_at(p->m, p->policy, p->rule, &p->rule->peers[i]);
+		if (!s)
 			return;
 	}
 	if (s && is_service_network(p, &p->rule->peers[p->rule->n_peers - 1], s))

@@ -39,6 +39,11 @@ struct mistakes {
 struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint);
 /* Fills in `dns`. */
 void mistakes_find_dns_servers(struct mistakes *m);
+/* The Service whose address or network this peer of the rule names; NULL = none. */
+const struct netpol_service *mistakes_service_at(struct mistakes *m,
+						 const struct netpol_item *policy,
+						 const struct netpol_rule *rule,
+						 const struct netpol_peer *peer);
 
 /* `policy` is a NetworkPolicy. */
 void mistakes_find(struct mistakes *m, const struct netpol_item *policy);

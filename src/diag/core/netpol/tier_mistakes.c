@@ -6,6 +6,8 @@
 
 #define PODS NETPOL_BIT(NETPOL_POD)
 
+#define ENTRIES_OF_NAME 3 /* TCP, UDP and SCTP (wire/kube/netpol_cluster.c:read_protocol) */
+
 struct place {
 	struct mistakes *m;
 	const struct netpol_item *item;
@@ -49,6 +51,21 @@ static const struct mistake pods_only = {
 	"nodes, hostNetwork pods and clients of NodePorts and load balancers can still connect",
 	"Ingress rules of this kind match only pods. To drop the rest, also isolate the pods with "
 	"a NetworkPolicy",
+};
+static const struct mistake service_address = {
+	"cluster-policy-service-address",
+	"that peer matches no connection: policies see the addresses of a Service's endpoints",
+	"Select the Service's pods instead, or use the addresses in its EndpointSlices",
+};
+static const struct mistake no_namespace = {
+	"cluster-policy-namespace-unmatched",
+	"that part has no effect, until such a namespace exists",
+	"Compare its labels with: kubectl get namespaces --show-labels",
+};
+static const struct mistake port_unnamed = {
+	"cluster-policy-port-unnamed",
+	"that port matches no connection",
+	"Use the name or the number of a containerPort. The name of a Service's port does not count",
 };
 
 static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
@@ -330,6 +347,85 @@ static void check_outside(const struct place *p)
 	}
 }
 
+/* ---- parts that match nothing ---- */
+
+static bool selects_no_namespace(const struct place *p, const char *selector)
+{
+	const struct netpol_item *item;
+
+	if (!selector || !selector[0])
+		return false;
+	for (size_t at = 0;
+	     (item = store_next(p->m->review->store, NETPOL_BIT(NETPOL_NAMESPACE), &at));) {
+		if (netpol_selects(selector, item->profile->labels))
+			return false;
+	}
+	return true;
+}
+
+/* A name is one entry for each protocol, in a row. Returns it if no pod has any of them. */
+static const char *unnamed_port(const struct place *p, const struct netpol_port *port)
+{
+	const struct netpol_item *pod;
+
+	if (!port->name || port->protocol != IPPROTO_TCP)
+		return NULL;
+	for (size_t at = 0; (pod = store_next(p->m->review->store, PODS, &at));) {
+		for (size_t i = 0; i < ENTRIES_OF_NAME; i++) {
+			if (netpol_resolve(pod->profile->ports, port[i].name))
+				return NULL;
+		}
+	}
+	return arena_printf(p->a, "%.*s", (int)strcspn(port->name, "/"), port->name);
+}
+
+static bool check_matches(const struct place *p, const struct netpol_rule *r, const char *name)
+{
+	for (const struct netpol_peer *peer = r->peers; peer < r->peers + r->n_peers; peer++) {
+		const struct netpol_service *s = mistakes_service_at(p->m, p->item, r, peer);
+
+		if (s) { /* beside other peers it is often only a precaution */
+			find(p, &service_address, r->n_peers > 1,
+			     arena_printf(p->a, "%s has an address of Service %s/%s", name,
+					  s->namespace, s->name));
+			return true;
+		}
+		if (selects_no_namespace(p, peer->namespaces)) {
+			find(p, &no_namespace, true,
+			     arena_printf(p->a, "a peer of %s matches no namespace", name));
+			return true;
+		}
+	}
+	for (size_t i = 0; i < r->n_ports; i++) {
+		const char *port = unnamed_port(p, &r->ports[i]);
+
+		if (port) {
+			find(p, &port_unnamed, true,
+			     arena_printf(p->a, "%s names the port %s, which no container has",
+					  name, port));
+			return true;
+		}
+	}
+	return false;
+}
+
+/* It names the first part that matches nothing. */
+static void check_parts(const struct place *p)
+{
+	if (!p->policy->flaw && selects_no_namespace(p, p->policy->cluster.namespaces)) {
+		find(p, &no_namespace, true, "its subject matches no namespace");
+		return;
+	}
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		for (size_t i = 0; i < p->policy->of[d].n; i++) {
+			if (check_matches(p, &p->policy->of[d].rules[i],
+					  arena_printf(p->a, "%s rule %zu",
+						       netpol_direction_names[d], i + 1)))
+				return;
+		}
+	}
+}
+
 void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 {
 	const struct place p = {m, policy, policy->policy, m->review->a};
@@ -342,6 +438,7 @@ void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 	}
 	while (*earlier != policy && !check_priority(&p, *earlier))
 		earlier++;
+	check_parts(&p);
 	if (!p.policy->cluster.restricts)
 		return;
 	check_dns(&p);
