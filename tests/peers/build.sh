@@ -23,6 +23,7 @@
 #	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
 #	netpol		kube-network-policies, which flannel's chart can add
+#	netpol-crd	the experimental CRD of AdminNetworkPolicy, in the version that netpol is built with
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
 #	policy-suite	the conformance tests of that API
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
@@ -45,6 +46,7 @@ describe() {
 	flannel-deploy) module=github.com/flannel-io/flannel packages='' series=v0.28 ;;
 	flannel-deploy-new) module=github.com/flannel-io/flannel packages='' ;;
 	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
+	netpol-crd) module=sigs.k8s.io/kube-network-policies packages='' ;;
 	policy-crds) module=sigs.k8s.io/network-policy-api packages='' ;;
 	policy-suite) module=sigs.k8s.io/network-policy-api packages=$module/conformance make='test -c -vet=off' ;;
 	cyclonus) module=github.com/mattfenwick/cyclonus packages=. ;;
@@ -104,9 +106,9 @@ describe() {
 	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
 }
 
-# module_file GoMod|Dir: the path of the module's go.mod or source
+# module_file GoMod|Dir [MODULE@VERSION]: the path of the module's go.mod or source
 module_file() {
-	"$go" mod download -json "$module@$version" | sed -n "s/^.*\"$1\": \"\(.*\)\".*$/\1/p"
+	"$go" mod download -json "${2:-$module@$version}" | sed -n "s/^.*\"$1\": \"\(.*\)\".*$/\1/p"
 }
 
 # require: makes a module in the current directory that has what the program is built from
@@ -166,6 +168,10 @@ build() { # PROGRAM
 	[ "$1" != policy-crds ] || for channel in standard experimental; do
 		install -D -m 644 "$(module_file Dir)/config/crd/$channel/"*_clusternetworkpolicies.yaml "$output/$channel.yml"
 	done
+	if [ "$1" = netpol-crd ]; then
+		api=$(awk '$1 == "sigs.k8s.io/network-policy-api" { print $1 "@" $2 }' "$(module_file GoMod)")
+		install -m 644 "$(module_file Dir "$api")/config/crd/experimental/"*_adminnetworkpolicies.yaml "$output"
+	fi
 	for name in $links; do ln -f "$output" "$new/$name"; done
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
