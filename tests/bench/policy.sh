@@ -11,36 +11,11 @@ pods=${1:-5000} most=${2:-10000} saved=${3:-150000}
 MANY=$ROOT/tests/bench/policy.py
 PORTS=9
 
-path() { # NODE [SERVER=2]
-	echo "$1 /proc/$(pid_of "serve-${1}1")/ns/net /proc/$(pid_of "serve-$1${2:-2}")/ns/net $(cat "$T/$1${2:-2}.ip")"
-}
-# connections WHAT NODE…: five runs. One may take less than a second, so a burst of other load can spoil all of it.
-connections() {
-	what=$1
-	shift
-	for _ in 1 2 3 4 5; do
-		sleep 2
-		# shellcheck disable=SC2046 # four words for each
-		"$BUILD/tests/bench/bench-connect" 100 $(for i; do path "$i"; done) | sed "s/^/= $what /"
-	done
-}
-memory() { # WHAT NODE NAME
-	awk -v head="= $1" -v node="$2" '/^VmHWM/ { print head "-peak", node, $2 } /^VmRSS/ { print head, node, $2 }' \
-		"/proc/$(pid_of "$3")/status"
-}
-cpu() { # WHAT NODE NAME
-	cat "/proc/$(pid_of "$3")"/task/*/schedstat | awk -v head="= $1 $2" '{ ns += $1 } END { print head, int(ns / 1e6) }'
-}
 # beside_peer WHAT: also the processor time that the peer needs for each of its 10,000 connections
 beside_peer() {
 	before=$(cpu - k knp)
 	connections "$1" p l k
 	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 10 }'
-}
-knp_start() {
-	# shellcheck disable=SC2086 # several words
-	on_bg k knp $KNP
-	wait_for 8 'kube-network-policies reads its queue' knp_listens
 }
 
 kube_up
@@ -48,16 +23,7 @@ policy_rights
 kube_conf "$DUAL_CONF"
 namespace bench ''
 namespace far ''
-for n in p:1:off l:2:on k:3:off; do
-	i=${n%%:*}
-	policy_node "$i" "$(echo "$n" | cut -d : -f 2)"
-	on "$i" sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1
-	kube_agent_start "$i" --ip-masq "--network-policy=${n##*:}"
-	wait_for 20 "$i is ready" settled "$i"
-	pod bench "${i}1" '"app":"client"'
-	pod bench "${i}2" '"app":"server"'
-done
-kube_mount k
+three_nodes
 memory none l agent-l
 "$MANY" pods "$KUBE_URL" "$C" "$pods"
 policy bench z '{podSelector: {}, policyTypes: [Ingress, Egress], ingress: [{from: [{podSelector: {matchLabels: {app: client}}}]}],

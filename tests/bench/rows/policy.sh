@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2154 # variables of ../run
-# The rows of NetworkPolicies and flow history. The node l has Loden, k has kube-network-policies ("knp"), o has
-# release 0.3.0, and p has no policies.
+# The rows of both kinds of policies, and of flow history. The node l has Loden, k has kube-network-policies ("knp"),
+# o has release 0.3.0, and p has no policies.
 
 samples() { marked "= $1 $2"; } # WHAT NODE
 
@@ -83,6 +83,19 @@ bench_policy_scale() {
 		esac
 	done
 	! grep '^= invalid' "$log" >&2 || die 'some measurements are invalid'
+}
+
+bench_policy_cluster() {
+	reduced_by PODS
+	need netpol netpol-crd policy-crds
+	measure policy-cluster.sh ${LODEN_BENCH_PODS:+$((LODEN_BENCH_PODS / 6))}
+	paired_against connection/none connect p
+	paired_against connection/knp connect k
+	alone rss memory
+	against rss-knp memory k
+	against peak-rss memory-peak k
+	against start-cpu start k
+	alone elements elements
 }
 
 bench_flows() {
