@@ -154,6 +154,18 @@ reaches "the node reaches its pods, as for kubelet's probes" a 'a1:80 a2:80'
 reaches 'that exception opens no egress to the node' a1 'host-a:80 host-b:80' 'host-a:81 host-b:81'
 want_exit 'a ping passes a Deny of one port' 0 pings a1 192.168.77.2
 
+echo '--- a shared port set'
+tier closed Admin 20 "$SHOP" "egress: [{action: Deny, to: [{networks: [192.168.77.2/32]}, $JAIL],
+	protocols: [{tcp: {destinationPort: {number: 81}}}]}, {action: Accept, to: [{networks: [192.168.77.2/32]}, $JAIL]},
+	{action: Deny, to: [{networks: [0.0.0.0/0, '::/0']}]}]"
+for i in a1 a2; do reaches "$i: all but one port" $i 'host-b:80 b2:80 b2:53u' 'host-b:81 b2:81 host-a:80 b1:80'; done
+want_exit 'and other protocols' 0 pings a1 192.168.77.2
+want_exit 'but not to other peers' 1 pings a1 192.168.77.1
+want_match 'the pods share it' 'elements = ' "$(on a nft list set ip6 loden_policy shared_others)"
+on a nft list ruleset >"$T/saved.nft"
+want_exit 'a saved ruleset loads' 0 unshare -n nft -f "$T/saved.nft"
+tier closed Admin 20 "$SHOP" "ingress: [{action: Deny, from: [$ALL]}]"
+
 echo '--- the order of the tiers'
 policy shop open '{podSelector: {}, ingress: [{}]}'
 reaches 'a NetworkPolicy does not override Admin' b1 '' a1:80
@@ -246,7 +258,7 @@ new_path=$PATH PATH=$ROOT/build/released/0fb26e20/build:$PATH
 kube_agent_start a --ip-masq
 wait_for 30 'it reads the saved state' in_force a 1
 reaches 'and enforces only the NetworkPolicy' b2 'a1:80 a2:80' a2:81
-want_no_match 'it has removed the new sets' _others "$(on a nft list table ip loden_policy)"
+want_no_match 'it has removed the new sets' '_others|portsets|shared_' "$(on a nft list table ip loden_policy)"
 agent_stop a
 PATH=$new_path
 kube_mend a

@@ -324,7 +324,7 @@ static void a_policy_over_the_budget_closes_its_pods(void **state)
 			 i, 2000 * i);
 	text_add(&t, "]}");
 	put_tier("first", spec);
-	assert_in_range(count_in("out_"), 2150, 2250);
+	assert_in_range(count_in("out_"), 1600, 1650);
 	put_pods_and_classes(0);
 	assert_false(passes("10.0.1.2", "1.1.1.1", 80));
 	assert_has(notes(), "ClusterNetworkPolicy first is the largest consumer");
@@ -359,6 +359,58 @@ static void a_full_node_takes_a_hundred_policies_of_25_rules(void **state)
 	assert_in_range(elements_size(&n.np.engine->elements).n_ops, 111 * 2000, 111 * 2200);
 	assert_in_range(n.np.engine->total_work, 1, LIMIT_ENGINE_WORK);
 	arena_fini(&scratch);
+}
+
+static void pods_share_their_port_sets(void **state)
+{
+	static char spec[10000];
+	struct arena scratch = {0};
+
+	(void)state;
+	put_pods_and_classes(0);
+	enforce(ADMIN("egress: [{action: Deny, to: [{networks: [0.0.0.0/0]}]}]"));
+	node_settle(&n);
+	for (unsigned i = 0; i < 100; i++) {
+		struct text t = TEXT(spec);
+
+		text_add(&t, "{tier: Admin, priority: 0, subject: {namespaces: {}}, egress: [");
+		for (unsigned k = 0; k < 12; k++)
+			text_add(&t,
+				 "{action: Deny, to: [{networks: [100.%u.%u.0/24]}], protocols: "
+				 "[{tcp: {destinationPort: {number: %u}}}]}, "
+				 "{action: Accept, to: [{networks: [100.%u.%u.0/24]}]}, ",
+				 i, k, 20 + k, i, k);
+		text_add(&t, "]}");
+		node_put_cluster_policy(&n, arena_printf(&arena, "a%u", i), spec);
+	}
+	while (sync_next(&n.np, WORK_SLICE, n.now_ms, &scratch).type == SYNC_COMPUTED)
+		;
+	assert_int_equal(n.np.engine->suspended.n, 0);
+	assert_int_equal(n.np.engine->cells.portsets.n, 12);
+	assert_in_range(elements_size(&n.np.engine->elements).n_ops, 111 * 1200, 111 * 1250);
+	arena_fini(&scratch);
+}
+
+static void port_sets_with_one_number_stay_apart(void **state)
+{
+	const struct map *in_use;
+	uint64_t second;
+
+	(void)state;
+	enforce(ADMIN("egress: [{action: Accept, to: [{networks: [192.168.0.0/16]}], "
+		      "protocols: [{tcp: {destinationPort: {number: 80}}}]}, "
+		      "{action: Deny, to: [{networks: [0.0.0.0/0]}]}]"));
+	assert_int_equal(count_in("shared_"), 1);
+	in_use = &n.np.engine->cells.portsets;
+	((struct cells_portset *)map_at(in_use, 0))->hash++;
+	second = node_put_pod(&n, &(struct node_pod){"shop", "p", NULL, NULL, "10.0.1.3"});
+	assert_true(passes("10.0.1.3", "192.168.0.2", 80));
+	assert_int_equal(count_in("out_ports_"), 1);
+	node_delete(&n, second, NETPOL_OWN_POD);
+	assert_int_equal(count_in("out_ports_"), 0);
+	assert_true(passes("10.0.1.2", "192.168.0.2", 80));
+	node_delete(&n, node_cluster_policy_id("first"), NETPOL_CLUSTER_POLICY);
+	assert_int_equal(count_in("shared_") + in_use->n, 0);
 }
 
 /* ---- the saved state ---- */
@@ -586,6 +638,8 @@ int main(void)
 		CASE(a_tenant_with_many_classes_closes_only_its_own_pods),
 		CASE(a_policy_over_the_budget_closes_its_pods),
 		CASE(a_full_node_takes_a_hundred_policies_of_25_rules),
+		CASE(pods_share_their_port_sets),
+		CASE(port_sets_with_one_number_stay_apart),
 		CASE(earlier_releases_skip_what_they_do_not_know),
 		CASE(the_file_of_an_earlier_release_is_complete),
 		CASE(a_peer_that_is_not_understood_fails_closed),

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/cells.h"
 
+#define HASH_WORK 30 /* for a port set */
+
 struct writer {
 	struct cells *at;
 	const struct local_pod *pod;
@@ -179,7 +181,30 @@ struct flat {
 	enum netpol_direction d;
 	const struct portset *allowed;
 	const struct portset *for_all; /* what needs no cells; NULL = nothing */
+	uint32_t shared;	       /* the number of a port set to write; 0 = the pod's cells */
 };
+
+static void want_shared(const struct writer *w, uint32_t number, size_t width, uint8_t protocol,
+			unsigned port)
+{
+	const struct tables_ip *t = &w->at->elements->tables.ip[w->v6];
+	const struct nft_set *set =
+		width == WIDTH_OTHERS ? &t->shared_others : &t->shared_protocols;
+
+	elements_want(w->at->elements, w->wanted,
+		      width < BLOCKS_PORT_SIZES ? &t->shared_ports[width] : set,
+		      ELEMENTS_VALUES(nft_value_number(number), nft_value_byte(protocol),
+				      nft_value_port((uint16_t)port)));
+}
+
+static void want_piece(const struct writer *w, const struct flat *f, size_t width, uint8_t protocol,
+		       unsigned port)
+{
+	if (f->shared)
+		want_shared(w, f->shared, width, protocol, port);
+	else
+		want_cell(w, set_of(w, f->d, width), protocol, port);
+}
 
 /* Writes the widest cells that cover what is allowed in this piece of a protocol. */
 static void write_piece(const struct writer *w, const struct flat *f, size_t width,
@@ -192,25 +217,54 @@ static void write_piece(const struct writer *w, const struct flat *f, size_t wid
 		return;
 	w->work->done += 6;
 	if (!width || portset_is_full(f->allowed, range)) {
-		want_cell(w, set_of(w, f->d, width), protocol, first);
+		want_piece(w, f, width, protocol, first);
 		return;
 	}
 	for (unsigned port = first; port < first + n; port += blocks_port_sizes[width - 1])
 		write_piece(w, f, width - 1, protocol, port);
 }
 
+static void write_pieces(const struct writer *w, const struct flat *f)
+{
+	if (portset_exceeds(f->allowed, PORTSET_OTHERS, f->for_all))
+		want_piece(w, f, WIDTH_OTHERS, 0, 0);
+	for (size_t i = 0; i < PORTSET_PROTOCOLS; i++)
+		write_piece(w, f, WIDTH_PROTOCOL, portset_protocols[i], 0);
+}
+
+/* False: other ports have the same number, so the class has cells of its own. */
+static bool write_shared(const struct writer *w, const struct flat *f)
+{
+	const uint64_t hash = portset_hash(f->allowed);
+	const struct cells_portset_key key = {(uint32_t)(hash >> 32) | CLASSES_RESERVED, w->v6};
+	const struct nft_set *map = &w->at->elements->tables.ip[w->v6].portsets[f->d];
+	const struct nft_value *element =
+		ELEMENTS_VALUES(nft_value_ip(&w->pod->ip[w->v6]),
+				nft_value_number(w->class->number), nft_value_number(key.number));
+	struct cells_portset *s = map_find(&w->at->portsets, &key);
+
+	w->work->done += HASH_WORK;
+	if (w->wanted ? s && s->hash != hash : !s || !elements_find(w->at->elements, map, element))
+		return false;
+	elements_want(w->at->elements, w->wanted, map, element);
+	s = MAP_GET(&w->at->portsets, struct cells_portset, &key);
+	s->hash = hash;
+	s->n_users = w->wanted ? s->n_users + 1 : s->n_users - 1;
+	if (s->n_users == (w->wanted ? 1 : 0)) /* its first user has come, or its last one gone */
+		write_pieces(w, &(struct flat){f->d, f->allowed, .shared = key.number});
+	if (!s->n_users)
+		map_remove(&w->at->portsets, s);
+	return true;
+}
+
 static void write_flat(const struct writer *w, const struct flat *f)
 {
 	if (!portset_exceeds(f->allowed, PORTSET_ALL, f->for_all))
 		return;
-	if (portset_is_full(f->allowed, PORTSET_ALL)) {
+	if (portset_is_full(f->allowed, PORTSET_ALL))
 		want_cell(w, set_of(w, f->d, WIDTH_ALL), 0, 0);
-		return;
-	}
-	if (portset_exceeds(f->allowed, PORTSET_OTHERS, f->for_all))
-		want_cell(w, set_of(w, f->d, WIDTH_OTHERS), 0, 0);
-	for (size_t i = 0; i < PORTSET_PROTOCOLS; i++)
-		write_piece(w, f, WIDTH_PROTOCOL, portset_protocols[i], 0);
+	else if (!w->class || !write_shared(w, f))
+		write_pieces(w, f);
 }
 
 /* NULL = they have ended, and the cursor is at the start again. */
@@ -329,6 +383,13 @@ static void write_bridge(const struct writer *w)
 	write_sources(w, &t->sources);
 	if (p->ifindex && !judge_allows_all(&p->pod, NETPOL_IN))
 		WANT(w, &t->unicast, nft_value_name(p->port_name));
+}
+
+void cells_reset(struct cells *c)
+{
+	tiers_rules_free(c->rules);
+	map_fini(&c->portsets);
+	*c = (struct cells){c->elements, c->matchers, c->classes, c->has_bridge, c->has_ptp};
 }
 
 bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work)

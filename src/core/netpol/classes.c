@@ -109,14 +109,21 @@ static bool has_passes(const struct classes_class *class, const struct matchers_
 	return same;
 }
 
+static uint32_t next_valid(uint32_t number)
+{
+	if ((number & CLASSES_RESERVED) == CLASSES_RESERVED)
+		number &= ~CLASSES_RESERVED;
+	return number == CLASSES_ANY ? number + 1 : number;
+}
+
 struct classes_class *classes_get(struct classes *c, struct matchers_passes *passes)
 {
-	uint32_t number = normalize(passes);
+	uint32_t number = next_valid(normalize(passes));
 	struct classes_class *class;
 
 	/* If two classes get one number, the later one takes the next. */
-	for (; (class = classes_find(c, number)) || number == CLASSES_ANY; number++) {
-		if (class && has_passes(class, passes))
+	for (; (class = classes_find(c, number)); number = next_valid(number + 1)) {
+		if (has_passes(class, passes))
 			return class;
 	}
 	class = shared_new(sizeof(*class) + passes->n * sizeof(*class->links));

@@ -12,6 +12,10 @@
 
 #define CLASSES_ANY 0 /* the number in an element that allows all peers */
 
+/* No class has all of these bits. The numbers of shared port sets do (core/netpol/cells.h), so a
+ * packet's priority can hold either. */
+#define CLASSES_RESERVED 0xf0000000u
+
 /* In the list of a matcher's classes. Those that have changed come first. */
 struct classes_link {
 	struct matchers_pass pass;

@@ -130,7 +130,7 @@ struct elements_size elements_size(const struct elements *e)
 		const size_t wanted_bytes = (s->present.n + s->missing.n) * each_bytes;
 
 		size.wanted_bytes += wanted_bytes;
-		size.member_bytes += s->record_bytes > s->key_bytes ? wanted_bytes : 0;
+		size.member_bytes += tables_set_has_members(s->set) ? wanted_bytes : 0;
 		size.stale_bytes += s->stale.n * each_bytes;
 		size.used_bytes +=
 			(3 * (s->present.n + s->stale.n) + s->missing.n) * each_bytes / 4;
@@ -234,7 +234,7 @@ struct plan elements_plan(const struct elements *e, size_t most_bytes, struct ar
 
 	p.ops = arena_array(a, struct op, p.room);
 	for (size_t at = MAP_END; is_tight && (s = map_previous(&e->sets, &at));) {
-		const bool may_open = e->has_rest && s->record_bytes > s->key_bytes;
+		const bool may_open = e->has_rest && tables_set_has_members(s->set);
 
 		if (tables_set_allows(s->set) && !may_open && s->stale.n >= ELEMENTS_SLICE_OPS)
 			plan_stale(&p, s);

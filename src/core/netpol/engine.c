@@ -38,7 +38,7 @@ void engine_free(struct engine *e)
 	local_pods_fini(&e->next);
 	map_fini(&e->todo.addresses);
 	members_fini(&e->members);
-	tiers_rules_free(e->cells.rules);
+	cells_reset(&e->cells);
 	classes_fini(&e->classes);
 	matchers_fini(&e->matchers);
 	elements_fini(&e->elements);
@@ -54,7 +54,8 @@ static struct local_pods *target(struct engine *e)
 
 size_t engine_bytes(const struct engine *e)
 {
-	return matchers_bytes(&e->matchers) + e->classes.bytes + map_bytes(&e->classes.by_number);
+	return matchers_bytes(&e->matchers) + e->classes.bytes + map_bytes(&e->classes.by_number) +
+	       map_bytes(&e->cells.portsets);
 }
 
 static void enter(struct engine *e, enum engine_phase phase)
@@ -364,9 +365,7 @@ static void begin_rebuild(struct engine *e)
 	e->tiers = (struct tiers){0};
 	elements_want_none(&e->elements);
 	e->rule = (struct local_pods_cursor){0};
-	tiers_rules_free(e->cells.rules);
-	e->cells = (struct cells){&e->elements, &e->matchers, &e->classes, e->cells.has_bridge,
-				  e->cells.has_ptp};
+	cells_reset(&e->cells);
 	e->is_rebuild = true;
 	enter(e, ENGINE_USE_RULES);
 }

@@ -4,6 +4,8 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include "model/netpol.h"
+
 const uint8_t portset_protocols[PORTSET_PROTOCOLS] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
 
 struct portset_range portset_range(uint8_t protocol, unsigned first, unsigned last)
@@ -84,4 +86,27 @@ bool portset_exceeds(const struct portset *s, struct portset_range r, const stru
 		}
 	}
 	return false;
+}
+
+/* Most words equal the one before, so only the changes are hashed. */
+uint64_t portset_hash(const struct portset *s)
+{
+	struct change {
+		uint64_t place, word;
+	} changes[64];
+
+	uint64_t hash = 0, last = 0;
+	size_t n = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(s->words); i++) {
+		if (s->words[i] == last)
+			continue;
+		last = s->words[i];
+		changes[n++] = (struct change){i, last};
+		if (n == ARRAY_SIZE(changes)) {
+			hash = netpol_hash(hash, changes, sizeof(changes));
+			n = 0;
+		}
+	}
+	return netpol_hash(hash, changes, n * sizeof(*changes));
 }

@@ -35,5 +35,7 @@ void portset_intersect(struct portset *s, struct portset_range r, const struct p
 bool portset_is_full(const struct portset *s, struct portset_range r);
 /* Has it a bit in the range that `other` lacks? NULL = the empty set. */
 bool portset_exceeds(const struct portset *s, struct portset_range r, const struct portset *other);
+/* A tenant chooses some of the ports, so it is a cryptographic one. */
+uint64_t portset_hash(const struct portset *s);
 
 #endif

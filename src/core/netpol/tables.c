@@ -46,6 +46,18 @@ static size_t n_peer_maps(bool v6)
 	return 8 * nft_type_bytes(v6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4) / BLOCKS_STEP;
 }
 
+static void init_shared(struct tables_ip *t, const struct nft_table *table, struct arena *a)
+{
+	t->shared_protocols =
+		(struct nft_set){*table, "shared_protocols", {NFT_TYPE_CLASS, NFT_TYPE_PROTO}};
+	t->shared_others = (struct nft_set){*table, "shared_others", {NFT_TYPE_CLASS}};
+	for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
+		t->shared_ports[i] =
+			(struct nft_set){*table,
+					 arena_printf(a, "shared_ports_%u", blocks_port_sizes[i]),
+					 {NFT_TYPE_CLASS, NFT_TYPE_PROTO, NFT_TYPE_PORT}};
+}
+
 static void init_ip(struct tables_ip *t, const struct nft_table *table, struct arena *a)
 {
 	const enum nft_type ip = table->family == FW_IP6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4;
@@ -65,6 +77,10 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 				*table,
 				arena_printf(a, "%s_ports_%u", sides[d], blocks_port_sizes[i]),
 				{ip, NFT_TYPE_CLASS, NFT_TYPE_PROTO, NFT_TYPE_PORT}};
+		t->portsets[d] = (struct nft_set){*table,
+						  arena_printf(a, "%s_portsets", sides[d]),
+						  {ip, NFT_TYPE_CLASS},
+						  {NFT_TYPE_CLASS}};
 		t->selected[d] =
 			(struct nft_set){*table, arena_printf(a, "selected_%s", sides[d]), {ip}};
 	}
@@ -74,6 +90,7 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 			arena_printf(a, "peers%02zu_len%zu", n_maps - i, (i + 1) * BLOCKS_STEP),
 			{ip},
 			{NFT_TYPE_CLASS}};
+	init_shared(t, table, a);
 	t->logged = (struct nft_set){*table, "logged", {ip, ip}, .brief = true};
 }
 
@@ -113,12 +130,17 @@ static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
 {
 	size_t n = 0;
 
+	ret[n++] = &t->shared_protocols;
+	ret[n++] = &t->shared_others;
+	for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
+		ret[n++] = &t->shared_ports[i];
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 		ret[n++] = &t->all[d];
 		ret[n++] = &t->protocols[d];
 		ret[n++] = &t->others[d];
 		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
 			ret[n++] = &t->ports[d][i];
+		ret[n++] = &t->portsets[d];
 	}
 	/* The longest prefixes come first and go last: else a short one counts for a moment. */
 	for (size_t i = TABLES_PEER_MAPS; i-- > 0;) {
@@ -163,14 +185,20 @@ size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf
 
 bool tables_set_allows(const struct nft_set *set)
 {
-	return set->key[1] == NFT_TYPE_CLASS || set->data[0] == NFT_TYPE_CLASS;
+	return set->key[0] == NFT_TYPE_CLASS || set->key[1] == NFT_TYPE_CLASS ||
+	       tables_set_has_members(set);
+}
+
+bool tables_set_has_members(const struct nft_set *set)
+{
+	return set->data[0] == NFT_TYPE_CLASS && !set->key[1];
 }
 
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret)
 {
 	const bool v6 = e->set->table.family == FW_IP6;
 
-	if (e->set->data[0] != NFT_TYPE_CLASS)
+	if (!tables_set_has_members(e->set))
 		return false;
 	ret->ip = ip_from_bytes(e->bytes, nft_set_bytes(e->set->key));
 	ret->len = (uint8_t)((e->set - t->ip[v6].peers + 1) * BLOCKS_STEP);
@@ -355,28 +383,53 @@ static void want_second_class(struct writer *w, const struct tables_ip *t, struc
 		find_class(w, t, i, peer, v6);
 }
 
-static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
-		      enum nft_field pod, enum nft_field port)
+static void allow_if(struct writer *w, struct nft_match m)
 {
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->all[d].name, pod, NFT_FIELD_PRIORITY)),
-	     GOTO("allowed"));
-	for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++) {
-		struct nft_match m = NFT_MATCH_IN(t->ports[d][i].name, pod, NFT_FIELD_PRIORITY,
-						  NFT_FIELD_PROTO, port);
+	RULE(w, NFT_MATCHES(m), GOTO("allowed"));
+}
 
-		m.other = nft_value_port((uint16_t)(blocks_port_sizes[i] - 1));
-		RULE(w, NFT_MATCHES(m), GOTO("allowed"));
-	}
-	RULE(w,
-	     NFT_MATCHES(
-		     NFT_MATCH_IN(t->protocols[d].name, pod, NFT_FIELD_PRIORITY, NFT_FIELD_PROTO)),
-	     GOTO("allowed"));
+/* The last field of `m` is a port. */
+static void allow_piece(struct writer *w, struct nft_match m, size_t width)
+{
+	m.other = nft_value_port((uint16_t)(blocks_port_sizes[width] - 1));
+	allow_if(w, m);
+}
+
+static void allow_other_protocols(struct writer *w, struct nft_match m)
+{
 	RULE(w,
 	     NFT_MATCHES(nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_TCP)),
 			 nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)),
-			 nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_SCTP)),
-			 NFT_MATCH_IN(t->others[d].name, pod, NFT_FIELD_PRIORITY)),
+			 nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_SCTP)), m),
 	     GOTO("allowed"));
+}
+
+static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
+		      enum nft_field pod, enum nft_field port)
+{
+	const enum nft_field class = NFT_FIELD_PRIORITY;
+
+	allow_if(w, NFT_MATCH_IN(t->all[d].name, pod, class));
+	for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
+		allow_piece(w, NFT_MATCH_IN(t->ports[d][i].name, pod, class, NFT_FIELD_PROTO, port),
+			    i);
+	allow_if(w, NFT_MATCH_IN(t->protocols[d].name, pod, class, NFT_FIELD_PROTO));
+	allow_other_protocols(w, NFT_MATCH_IN(t->others[d].name, pod, class));
+}
+
+/* If the pod has no port set for the class, the priority stays a class, and matches nothing. */
+static void try_portset(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
+			enum nft_field pod, enum nft_field port)
+{
+	const enum nft_field number = NFT_FIELD_PRIORITY;
+
+	RULE(w, NFT_MATCHES({{pod, NFT_FIELD_PRIORITY}, NFT_TEST_MAP, .set = t->portsets[d].name}),
+	     .action = NFT_DO_SET_FOUND, .field = number);
+	for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
+		allow_piece(w, NFT_MATCH_IN(t->shared_ports[i].name, number, NFT_FIELD_PROTO, port),
+			    i);
+	allow_if(w, NFT_MATCH_IN(t->shared_protocols.name, number, NFT_FIELD_PROTO));
+	allow_other_protocols(w, NFT_MATCH_IN(t->shared_others.name, number));
 }
 
 /* `answer`: the packet is taken for the server's. */
@@ -395,6 +448,8 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	try_class(w, t, d, pod.address, server.port);
 	RULE(w, .action = NFT_DO_JUMP, .chain = peer.second_class);
 	try_class(w, t, d, pod.address, server.port);
+	find_class(w, t, n_peer_maps(v6) - 1, peer, v6); /* again, if the second was CLASSES_ANY */
+	try_portset(w, t, d, pod.address, server.port);
 	set_class(w, 0);
 	if (tables_has_liveness_routes(w->conf, v6)) {
 		RULE(w, .action = NFT_DO_JUMP, .chain = pod.gone);

@@ -26,6 +26,10 @@ struct tables {
 		struct nft_set protocols[NETPOL_DIRECTION__COUNT];
 		struct nft_set others[NETPOL_DIRECTION__COUNT]; /* all but TCP, UDP and SCTP */
 		struct nft_set ports[NETPOL_DIRECTION__COUNT][BLOCKS_PORT_SIZES];
+		/* A pod's address and a class lead to the number of a shared port set. Its elements
+		 * have that number in place of the two. */
+		struct nft_set portsets[NETPOL_DIRECTION__COUNT];
+		struct nft_set shared_protocols, shared_others, shared_ports[BLOCKS_PORT_SIZES];
 		struct nft_set peers[TABLES_PEER_MAPS]; /* prefix to class, the shortest first */
 		struct nft_set selected[NETPOL_DIRECTION__COUNT]; /* isolated pods */
 		struct nft_set logged;
@@ -60,7 +64,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX 108
+#define TABLES_SETS_MAX 122
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* The sets that the agent fills; returns their number. A plan adds elements in this order, and
@@ -69,6 +73,8 @@ size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf
 			  const struct nft_set **ret);
 /* Does it hold cells or classes? Without such an element, less is allowed. */
 bool tables_set_allows(const struct nft_set *set);
+/* Is it one of the maps `peers`? */
+bool tables_set_has_members(const struct nft_set *set);
 /* False: the element is not in one of the maps `peers`. */
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret);
 
