@@ -196,6 +196,17 @@ static json_t *change_json(const struct status *s)
 			 (json_int_t)c->n_awaited);
 }
 
+static json_t *cluster_json(const struct netpol_status *p)
+{
+	const bool has_count = p->n_cluster_policies || (p->known && !p->cluster_unknown);
+
+	return json_pack("{s:s, s:s, s:o, s:I}", "mode",
+			 netpol_mode_names[MIN(p->cluster_mode, p->mode)], "configured_mode",
+			 netpol_mode_names[p->cluster_mode], "policies",
+			 has_count ? json_integer((json_int_t)p->n_cluster_policies) : json_null(),
+			 "audited_connections", (json_int_t)p->n_audited);
+}
+
 static json_t *netpol_json(const struct netpol_status *p)
 {
 	json_t *denied = json_object(), *others = json_array();
@@ -207,18 +218,13 @@ static json_t *netpol_json(const struct netpol_status *p)
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:s, s:o, s:I}}", "mode",
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:o}", "mode",
 			 netpol_mode_names[p->mode], "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
 			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms, "cluster",
-			 "mode", netpol_mode_names[MIN(p->cluster_mode, p->mode)],
-			 "configured_mode", netpol_mode_names[p->cluster_mode], "policies",
-			 (p->cluster_unknown || !p->known) && !p->n_cluster_policies
-				 ? json_null()
-				 : json_integer((json_int_t)p->n_cluster_policies),
-			 "audited_connections", (json_int_t)p->n_audited);
+			 cluster_json(p));
 }
 
 static json_t *fast_json(const struct fast_status *f)
@@ -578,6 +584,7 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 	const size_t n_tiered = p->cluster_mode == NETPOL_ON ? p->n_cluster_policies : 0;
 	const bool any = p->known && (p->n_policies || n_tiered);
 	const bool audits_tiers = p->known && p->n_cluster_policies > n_tiered;
+	const bool may_have_tiers = audits_tiers || (p->known && p->cluster_unknown);
 	const unsigned long long n = status_denied(p);
 	const unsigned long long n_multicast = p->n_dropped[NETPOL_DROP_MULTICAST];
 
@@ -595,7 +602,7 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 			 p->mode == NETPOL_ON ? "" : "would have been ");
 	else if (p->stopped)
 		text_add(t, "stopped, and a note says why");
-	else if (audits_tiers || (p->known && p->cluster_unknown))
+	else if (may_have_tiers)
 		text_add(t, "the cluster has no NetworkPolicy");
 	else
 		text_add(t, p->known ? "the cluster has none" : "they are not known yet");

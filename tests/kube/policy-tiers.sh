@@ -156,7 +156,8 @@ want_exit 'a ping passes a Deny of one port' 0 pings a1 192.168.77.2
 
 echo '--- a shared port set'
 tier closed Admin 20 "$SHOP" "egress: [{action: Deny, to: [{networks: [192.168.77.2/32]}, $JAIL],
-	protocols: [{tcp: {destinationPort: {number: 81}}}]}, {action: Accept, to: [{networks: [192.168.77.2/32]}, $JAIL]},
+	protocols: [{tcp: {destinationPort: {number: 81}}}]},
+	{action: Accept, to: [{networks: [192.168.77.2/32]}, $JAIL]},
 	{action: Deny, to: [{networks: [0.0.0.0/0, '::/0']}]}]"
 for i in a1 a2; do reaches "$i: all but one port" $i 'host-b:80 b2:80 b2:53u' 'host-b:81 b2:81 host-a:80 b1:80'; done
 want_exit 'and other protocols' 0 pings a1 192.168.77.2

@@ -6,8 +6,9 @@
 #include "wire/netpol_mode.h"
 
 #define HEAD "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: p}\n"
-#define TIER \
-	"apiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\nmetadata: {name: p}\n"
+#define TIER                                                                         \
+	"apiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\n" \
+	"metadata: {name: p}\n"
 #define TIER_SPEC TIER "spec: {tier: Admin, priority: 1, subject: {namespaces: {}},\n  "
 
 static void files_are_read_or_refused_with_the_cause(void **state)

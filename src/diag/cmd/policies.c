@@ -521,7 +521,7 @@ static void check_admin_kinds(const struct opts *o, struct findings *found, stru
 	if (is_off || kube_ask_new(o, &ask, &err) < 0)
 		return;
 	for (size_t i = 0; i < KUBE_NETPOL_ADMIN_KINDS; i++) {
-		const struct kube_netpol_admin_kind *k = &kube_netpol_admin_kinds[i];
+		const struct kube_netpol_cluster_old_kind *k = &kube_netpol_cluster_old_kinds[i];
 		const char *path =
 			arena_printf(a, KUBE_NETPOL_ADMIN_API "/%s?resourceVersion=0", k->plural);
 		size_t n = 0;

@@ -14,7 +14,7 @@ static const struct {
 	uint8_t number;
 } protocols[] = {{"tcp", IPPROTO_TCP}, {"udp", IPPROTO_UDP}, {"sctp", IPPROTO_SCTP}};
 
-const struct kube_netpol_admin_kind kube_netpol_admin_kinds[KUBE_NETPOL_ADMIN_KINDS] = {
+const struct kube_netpol_cluster_old_kind kube_netpol_cluster_old_kinds[KUBE_NETPOL_ADMIN_KINDS] = {
 	{"AdminNetworkPolicy", "adminnetworkpolicies"},
 	{"BaselineAdminNetworkPolicy", "baselineadminnetworkpolicies"},
 };

@@ -24,9 +24,9 @@
 #define KUBE_NETPOL_ADMIN_API	KUBE_NETPOL_CLUSTER_API "/v1alpha1"
 #define KUBE_NETPOL_ADMIN_KINDS 2
 
-extern const struct kube_netpol_admin_kind {
+extern const struct kube_netpol_cluster_old_kind {
 	const char *kind, *plural;
-} kube_netpol_admin_kinds[KUBE_NETPOL_ADMIN_KINDS];
+} kube_netpol_cluster_old_kinds[KUBE_NETPOL_ADMIN_KINDS];
 
 /* The result is in `a`, and borrows `spec`. */
 const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a);

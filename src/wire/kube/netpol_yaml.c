@@ -449,7 +449,7 @@ static void read_namespace(struct reader *r, const yaml_node_t *root)
 static bool is_admin_kind(const char *kind)
 {
 	for (size_t i = 0; i < KUBE_NETPOL_ADMIN_KINDS; i++) {
-		if (strcmp(kind, kube_netpol_admin_kinds[i].kind) == 0)
+		if (strcmp(kind, kube_netpol_cluster_old_kinds[i].kind) == 0)
 			return true;
 	}
 	return false;

@@ -65,7 +65,8 @@ static const struct mistake no_namespace = {
 static const struct mistake port_unnamed = {
 	"cluster-policy-port-unnamed",
 	"that port matches no connection",
-	"Use the name or the number of a containerPort. The name of a Service's port does not count",
+	"Use the name or the number of a containerPort. The name of a Service's port does not "
+	"count",
 };
 
 static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
