@@ -1,9 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # On a stock cluster, an application of eight workloads is recorded across a rollout and a restart of the agents. With
-# the suggested policies and new pods, each recorded connection works, and each other pair is denied.
+# the suggested policies and new pods, each recorded connection works, and each other pair is denied. Then a
+# ClusterNetworkPolicy denies one of them, and the suggestion, the report, the agent's page and the bundle show that.
 # timeout: 1800
 # seldom: it runs a dozen pods three times, and waits for a CronJob
+if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
+	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
+fi
 . "$(dirname "$0")/kubelet.sh"
 PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 SERVERS='front api cart db cache queue logs'
@@ -130,20 +134,23 @@ echo '--- suggest, try, enforce'
 kubectl loden policy suggest -n shop >"$T/shop.yaml" || fail 'policy suggest fails'
 cat "$T/shop.yaml"
 want_eq 'it applies nothing' '' "$(shop get networkpolicies -o name)"
-want_exit 'policy try finds no connection that would end' 0 kubectl loden policy try "$T/shop.yaml"
+# A pod may have called a Service before kube-proxy had its rules. conntrack keeps that attempt for 120 s.
+wait_for 150 'policy try finds no connection that would end' kubectl loden policy try "$T/shop.yaml"
 printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: all}, spec: {podSelector: {}}}' \
 	>"$T/deny.yaml"
 want_exit 'a bare default deny would end some' 1 kubectl loden policy try -n shop "$T/deny.yaml"
 want_match 'also that of the CronJob' '^shop/cronjob/backup +shop/sts/db ' "$out"
 want_exit 'kubectl apply' 0 kubectl apply -f "$T/shop.yaml"
 want_exit 'all pods are replaced' 0 shop delete pods --all --timeout=5m
+replaced=$(date -u +%FT%TZ) # until now, an old pod may have called one that was gone already
 rolled_out
 quiet shop create job now --from=cronjob/backup
 want_exit 'a new job reaches db by its name' 0 shop wait job/now --for=condition=Complete --timeout=2m
 quiet shop run backup --image=localhost/test:1 --labels=app.kubernetes.io/name=backup
 want_exit 'a pod stands for the job' 0 shop wait pod/backup --for=condition=Ready --timeout=2m
 shop get pods -o json | jq '.items |= map(select(.metadata.labels["job-name"] | not))' >"$T/pods.json"
-want_eq 'nothing was dropped so far' '[]' "$(kubectl loden flows --dropped -o json | jq -c .flows)"
+want_eq 'nothing was dropped since' '[]' \
+	"$(kubectl loden flows --dropped -o json | jq -c --arg since "$replaced" '.flows | map(select(.last_seen > $since))')"
 for from in $SERVERS backup; do wait_for 15 "$from reaches its targets, and no other workload" reaches_only "$from"; done
 for byte in 1 2 1 2 1 2; do want_exit "the NodePort answers at 192.168.77.$byte" 0 enters $byte; done
 asks_api() { shop exec "$(pod_of "$1" .metadata.name)" -- sh -c "echo | nc -w 3 $KUBE_SERVICE 443"; }
@@ -155,3 +162,60 @@ is_denied() { kubectl loden flows --dropped --from deploy/front --to sts/db -n s
 wait_for 30 'the history has the drops' is_denied
 kubectl loden report >"$T/cluster.html" || fail 'report fails'
 for word in '<svg' backup dropped; do want_exit "the report has $word" 0 grep -qF "$word" "$T/cluster.html"; done
+want_match 'it names the policy of a drop' '<td>shop/front</td><td>shop/db</td>.*<small>now by egress: allow-front' \
+	"$(cat "$T/cluster.html")"
+
+echo '--- a Deny of the tier Admin'
+want_exit 'a bundle without the CRD' 0 kubectl loden bundle a
+want_no_match 'has no section for it' '^==== kubectl get clusternetworkpolicies' "$out"
+quiet kubectl create -f "$LODEN_PEERS/policy-crds/standard.yml"
+quiet kubectl wait --for=condition=Established crd --all
+quiet kubectl apply -f - <<'END'
+apiVersion: policy.networking.k8s.io/v1beta1
+kind: ClusterNetworkPolicy
+metadata: {name: guard}
+spec:
+  tier: Admin
+  priority: 5
+  subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: cache}}}}
+  ingress:
+  - {action: Pass, from: [{pods: {namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: cart}}}}]}
+  - {action: Deny, from: [{namespaces: {}}]}
+END
+has_guard() {
+	kubectl -n kube-flannel exec "$1" -- /loden status --json | jq -e '.network_policy | .in_force and .cluster.policies == 1'
+}
+for agent in $(kubectl -n kube-flannel get pods -l loden-part=agent -o name); do
+	wait_for 120 "$agent finds the CRD" has_guard "$agent"
+done
+api_is_denied() { kubectl loden flows --dropped --from deploy/api --to deploy/cache -n shop | grep DENIED; }
+wait_for 30 'the history has the drops' api_is_denied
+
+# peers POLICY ingress|egress: the workloads in its suggested rules
+peers() {
+	jq -r --arg name "$1" --arg side "$2" '.items[] | select(.metadata.name == $name) | .spec[$side][] |
+		(.from // .to)[].podSelector.matchLabels["app.kubernetes.io/name"] // empty' "$T/shop.json" | sort -u | xargs
+}
+kubectl loden policy suggest -n shop -o json >"$T/shop.json" 2>"$T/warnings" || fail "suggest: $(cat "$T/warnings")"
+want_eq 'the suggestion no longer lets api into cache' cart "$(peers allow-cache ingress)"
+want_eq 'nor out to it' 'db queue' "$(peers allow-api egress)"
+want_match 'it warns of the policy' 'ClusterNetworkPolicy guard \(tier Admin\) selects' "$(cat "$T/warnings")"
+want_match 'and lists the recorded connection' 'shop/api -> shop/cache 80/tcp .*denies it now' "$(jq -r '.notes.left_out[]' "$T/shop.json")"
+
+RULE='ingress: Admin/guard rule 2<'
+want_match 'the report names tier, policy and rule' "<td>shop/api</td><td>shop/cache</td>.*<small>now by $RULE" \
+	"$(kubectl loden report)"
+page_names_rule() {
+	on "$(pod_of cache .spec.nodeName)" curl -s http://127.0.0.1:8081/ | grep "<td>shop/cache-.*<b>dropped</b><small>$RULE"
+}
+wait_for 30 "so does the agent's page" page_names_rule
+
+tiers_section() { echo "$out" | sed -n '/^==== kubectl get clusternetworkpolicies/,$p'; }
+want_exit 'a bundle' 0 kubectl loden bundle "$(pod_of cache .spec.nodeName)"
+want_match 'has the policy' '^ +name: guard$' "$(tiers_section)"
+want_match 'and its drops' 'DENIED +ingress: Admin/guard rule 2' "$out"
+kube_user support /CN=support
+quiet kubectl create clusterrole support --verb='*' --resource=pods,pods/exec,pods/log,nodes,events,daemonsets,jobs
+quiet kubectl create clusterrolebinding support --clusterrole=support --user=support
+want_exit 'a bundle of a user who may not list them' 0 kubectl loden bundle a --kubeconfig="$KUBE_CONF/support.conf"
+want_match 'says so' '^NOT KNOWN: clusternetworkpolicies.* is forbidden' "$(tiers_section)"
