@@ -23,6 +23,7 @@ programs=$runner
 # shellcheck disable=SC2086 # a list
 "$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $programs || exit 1
 . "$(dirname "$0")/../kube/kubelet.sh"
+. "$(dirname "$0")/../tools/policy-suite.sh"
 KUBE_DNS=${KUBE_SERVICE}0 # CoreDNS without an upstream server, which the sandbox lacks
 : "${KUBE_BR_NETFILTER:=1}" # the fast path needs it between pods of one node
 E2E=$LODEN_PEERS/e2e.test
@@ -128,7 +129,7 @@ image_loden
 image_e2e
 for n in a:1 b:2; do
 	machine_add "${n%:*}" "${n#*:}"
-	for image in localhost/e2e-test-images/agnhost:2.43 registry.k8s.io/e2e-test-images/agnhost:2.45 \
+	for image in localhost/e2e-test-images/agnhost:2.43 "$POLICY_SUITE_IMAGE" \
 		$("$E2E" --list-images | grep -E '^registry.k8s.io/.*(agnhost|busybox|glibc-dns-testing|pause):'); do
 		quiet on "${n%:*}" ctr -n k8s.io images tag localhost/e2e:1 "$image"
 	done
@@ -220,11 +221,9 @@ run_cyclonus() {
 }
 
 run_cluster_policy() {
-	with_sctp='SCTP|Gress$|InlineCIDR|PortRange|NodePeers'
+	with_sctp=$POLICY_SUITE_SCTP
 	if has_sctp; then with_sctp='^$'; else printf 'skip\t%s\tthe kernel lacks SCTP\n' "$with_sctp" >>"$tally"; fi
-	{ KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/policy-suite" --all-features --cleanup-base-resources=false \
-		-test.v -test.timeout=2h -test.run="^TestConformance\$/${3:-.}" \
-		-test.skip="^TestConformance\$/($with_sctp)" 2>&1 && : >"$T/whole"; } |
+	{ policy_suite "${3:-.}" -test.skip="^TestConformance\$/($with_sctp)" 2>&1 && : >"$T/whole"; } |
 		tee "$BUILD/conformance.log" | awk -v tally="$tally" '$1 == "---" && split($3, name, "/") == 2 {
 			result = $2 == "PASS:" ? "ok" : $2 == "SKIP:" ? "skip" : "not ok"
 			printf "%-6s %6.1f s  %s\n", result, substr($4, 2), name[2]
