@@ -170,6 +170,9 @@ want_exit 'a bundle without the CRD' 0 kubectl loden bundle a
 want_no_match 'has no section for it' '^==== kubectl get clusternetworkpolicies' "$out"
 quiet kubectl create -f "$LODEN_PEERS/policy-crds/standard.yml"
 quiet kubectl wait --for=condition=Established crd --all
+# The agent's page has 24 rows, which the drops above can fill.
+quiet kubectl -n kube-flannel rollout restart daemonset/kube-flannel-ds
+want_exit 'new agents have forgotten them' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
 quiet kubectl apply -f - <<'END'
 apiVersion: policy.networking.k8s.io/v1beta1
 kind: ClusterNetworkPolicy
@@ -186,7 +189,7 @@ has_guard() {
 	kubectl -n kube-flannel exec "$1" -- /loden status --json | jq -e '.network_policy | .in_force and .cluster.policies == 1'
 }
 for agent in $(kubectl -n kube-flannel get pods -l loden-part=agent -o name); do
-	wait_for 120 "$agent finds the CRD" has_guard "$agent"
+	wait_for 30 "$agent enforces it" has_guard "$agent"
 done
 api_is_denied() { kubectl loden flows --dropped --from deploy/api --to deploy/cache -n shop | grep DENIED; }
 wait_for 30 'the history has the drops' api_is_denied
@@ -206,7 +209,8 @@ RULE='ingress: Admin/guard rule 2<'
 want_match 'the report names tier, policy and rule' "<td>shop/api</td><td>shop/cache</td>.*<small>now by $RULE" \
 	"$(kubectl loden report)"
 page_names_rule() {
-	on "$(pod_of cache .spec.nodeName)" curl -s http://127.0.0.1:8081/ | grep "<td>shop/cache-.*<b>dropped</b><small>$RULE"
+	on "$(pod_of cache .spec.nodeName)" curl -s http://127.0.0.1:8081/ | grep '^<tr><td>' | tee /dev/stderr |
+		grep "<td>shop/cache-.*<b>dropped</b><small>$RULE"
 }
 wait_for 30 "so does the agent's page" page_names_rule
 
