@@ -30,6 +30,9 @@ want_exit 'a ignores b, whose clock is an hour back' 1 in_pod b1 ping -qnc 1 -w 
 
 # c must not show a where it is.
 agent_kill c
+# All nodes share the clock that went back. If c remembered a's last handshake, it would take the next for a replay.
+on c wg showconf flannel-wg | grep -v '^Endpoint\|^PersistentKeepalive' >"$T/c.conf"
+on c wg setconf flannel-wg "$T/c.conf"
 on a wg set flannel-wg peer "$(key_of c)" endpoint 192.168.77.3:9
 want_exit 'a looks for c in a wrong place' 1 in_pod a1 ping -qnc 1 -w 2 "$(cat "$T/c1.ip")"
 want_exit 'and then where its lease says' 0 in_pod a1 ping -qnc 1 -w 60 "$(cat "$T/c1.ip")"
