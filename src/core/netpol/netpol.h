@@ -36,7 +36,8 @@ struct netpol {
 	 * are audited ClusterNetworkPolicies: these must not turn on the address check. */
 	enum netpol_mode mode;
 	enum netpol_mode configured_mode;
-	/* With NETPOL_ON the rules include the tiers, and drop only if `mode` says so. */
+	/* NETPOL_ON puts ClusterNetworkPolicies into the kernel's rules. They drop packets only if
+	 * `mode` is NETPOL_ON, too. */
 	enum netpol_mode cluster_mode;
 	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
 	bool stopped;	      /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */

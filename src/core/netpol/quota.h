@@ -32,7 +32,8 @@ struct quota {
 /* May the item be put into the store? Evicts what is over a limit with it. */
 bool quota_admits(struct quota *q, struct store *s, const struct netpol_item *item,
 		  size_t budget_bytes);
-/* Would it exceed the budget, or be a remote pod that exceeds a limit of its namespace? */
+/* True if storing the item would exceed the budget, or if it is a remote pod whose labels would
+ * exceed its namespace's limit. */
 bool quota_lacks_room(const struct store *s, const struct netpol_item *item, size_t budget_bytes);
 /* Accepts evicted items again. Returns the kinds to relist, as NETPOL_BIT(). */
 unsigned quota_retry(struct quota *q);

@@ -55,7 +55,8 @@ static struct ip address_of(const struct draft *d, const struct flow_end *e,
 	return ip;
 }
 
-/* An audited Deny of the tier Baseline is different: it waits for such policies as these. */
+/* An audited Baseline Deny does not count: namespaces are expected to override it with
+ * NetworkPolicies before it is enforced. */
 static bool is_audited_admin_deny(const struct judge_reason *r)
 {
 	return r->verdict == JUDGE_AUDITED && r->policy->policy->cluster.tier == NETPOL_TIER_ADMIN;
