@@ -4,7 +4,8 @@
 # The suite's timeouts are fixed. So it runs in the guest, whose clock does not depend on how busy the machine is.
 # seldom: real kubelets with 70 containers in the guest need about an hour
 # timeout: 7200
-[ -n "${LODEN_SANDBOX:-}${LODEN_GUEST:-}" ] || "$(dirname "$0")/../peers/build.sh" policy-crds policy-suite || exit 1
+[ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
+	"$(dirname "$0")/../peers/build.sh" policy-crds policy-suite || exit 1
 . "$(dirname "$0")/../guest/kubelets.sh"
 . "$(dirname "$0")/../tools/policy-suite.sh"
 

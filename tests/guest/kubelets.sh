@@ -4,7 +4,8 @@
 # outside of the guest. A test defines the helpers that it runs outside before it sources this file.
 # shellcheck disable=SC2034 # for kube.sh
 GUEST_HELPERS=kube/kubelet.sh
-[ -n "${LODEN_SANDBOX:-}${LODEN_GUEST:-}" ] || "$(dirname "$0")/../peers/build.sh" agnhost || exit 1
+[ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
+	"$(dirname "$0")/../peers/build.sh" agnhost || exit 1
 
 control_plane_() {
 	kube_controllers_start --allocate-node-cidrs=true --cluster-cidr="$KUBE_PODS"

@@ -4,7 +4,8 @@
 # guest, whose kernel has SCTP. The control plane and the tests run outside of it.
 # seldom: real kubelets in the guest need many minutes
 # timeout: 3600
-[ -n "${LODEN_SANDBOX:-}${LODEN_GUEST:-}" ] || "$(dirname "$0")/../peers/build.sh" e2e.test || exit 1
+[ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
+	"$(dirname "$0")/../peers/build.sh" e2e.test || exit 1
 
 e2e() {
 	HOME=$T "$LODEN_PEERS/e2e.test" --kubeconfig="$KUBE_CONF/admin.conf" --provider=skeleton --num-nodes=2 \
