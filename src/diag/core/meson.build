@@ -35,6 +35,7 @@ diag_core_sources = files(
 	'explain/target.c',
 	'netpol/mistakes.c',
 	'netpol/tier_mistakes.c',
+	'suggest/dns.c',
 	'suggest/draft.c',
 	'suggest/labels.c',
 	'suggest/permits.c',

@@ -462,6 +462,71 @@ static void what_a_tier_denies_gets_no_rule(void **state)
 	}
 }
 
+static void put_dns_pod(void)
+{
+	const struct netpol_profile profile = {"kube-system", "k8s-app kube-dns\n", ""};
+
+	store_put(&present,
+		  &(struct netpol_item){netpol_id("kube-system", "dns"), "coredns", &profile,
+					.ip = {addr("10.244.2.5")}, .kind = NETPOL_POD});
+}
+
+static void dns_gets_no_rule_that_an_admin_deny_overrides(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	const struct flow_end dns =
+		workload("kube-system", "Deployment", "coredns", "k8s-app kube-dns\n");
+
+	(void)state;
+	put_dns_pod();
+	saw(web, db, 5432);
+	saw(web, dns, 53)->protocol = IPPROTO_UDP;
+	put_policies(&present, TIER("base", "Baseline",
+				    "egress: [{action: Deny, to: [{networks: [10.244.2.0/24]}]}]"));
+	put_policies(&present, TIER("tcp", "Admin",
+				    "ingress: [{action: Deny, from: [{namespaces: {}}], "
+				    "protocols: [{tcp: {destinationPort: {number: 53}}}]}]"));
+	suggest_for("shop");
+	assert_true(allows_protocol(web, dns, IPPROTO_UDP, 53));
+	assert_false(allows(web, dns, 53) || allows(app("shop", "new"), dns, 53));
+	has(notes(SUGGESTION_WARNINGS), "The ingress rule 1 of ClusterNetworkPolicy tcp (tier "
+					"Admin, priority 1) denies DNS over TCP");
+
+	put_policies(&present, TIER("all", "Admin",
+				    "egress: [{action: Deny, to: [{networks: [10.244.2.0/24]}]}]"));
+	suggest_for("shop");
+	has_not(yaml, "kube-dns");
+	has(yaml, "# All other pods get nothing.");
+	assert_string_equal(result->policies[result->n_policies - 1].name, "default-deny");
+
+	/* DNS works while the Deny is only audited, so the file must not cut it off. */
+	present.audits_tiers = true;
+	suggest_for("shop");
+	assert_true(allows(web, dns, 53) && allows_protocol(db, dns, IPPROTO_UDP, 53));
+	has_not(notes(SUGGESTION_WARNINGS), "denies DNS");
+}
+
+static void dns_stays_for_pods_that_the_deny_does_not_select(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	const struct flow_end dns =
+		workload("kube-system", "Deployment", "coredns", "k8s-app kube-dns\n");
+
+	(void)state;
+	put_dns_pod();
+	saw(web, db, 5432);
+	put_policies(&present,
+		     "apiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\n"
+		     "metadata: {name: db}\nspec: {tier: Admin, priority: 1, subject: {pods: "
+		     "{namespaceSelector: {}, podSelector: {matchLabels: {app: db}}}}, "
+		     "egress: [{action: Deny, to: [{namespaces: {}}]}]}\n");
+	suggest_for("shop");
+	assert_true(allows(web, dns, 53) && allows(app("shop", "new"), dns, 53));
+	assert_string_equal(result->policies[0].name, "allow-db");
+	assert_int_equal(result->policies[0].n_rules[NETPOL_OUT], 0);
+	assert_int_equal(count(yaml, "# DNS\n"), 2);
+}
+
 static void dns_is_found_and_stays_open_to_all(void **state)
 {
 	const struct flow_end dns = workload("kube-system", "Deployment", "dns", "app dns\n");
@@ -521,6 +586,8 @@ int main(void)
 		TEST(what_a_scan_finds_stays_closed),
 		TEST(what_policies_deny_now_is_not_reopened),
 		TEST(what_a_tier_denies_gets_no_rule),
+		TEST(dns_gets_no_rule_that_an_admin_deny_overrides),
+		TEST(dns_stays_for_pods_that_the_deny_does_not_select),
 		TEST(dns_is_found_and_stays_open_to_all),
 		TEST(json_has_the_same_policies),
 	};

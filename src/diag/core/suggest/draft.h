@@ -57,6 +57,8 @@ struct draft {
 	struct judge_policies policies;
 	const char *dns_pods; /* their selector in DRAFT_DNS_NAMESPACE */
 	uint16_t dns_port;
+	struct judge_pod *dns_servers; /* only if the cluster has ClusterNetworkPolicies */
+	size_t n_dns_servers;
 };
 
 #define DRAFT_DNS_NAMESPACE "kube-system"

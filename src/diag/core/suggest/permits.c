@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "diag/core/suggest/dns.h"
 #include "diag/core/suggest/selectors.h"
 
 #define ADDRESSES_MAX 10  /* public ones for one port; more are a CDN, or the public */
@@ -173,8 +174,9 @@ static void add_side(struct draft *d, const struct flow_record *r, enum netpol_d
 	add(d, p);
 	if (in && !peer)
 		add_other_entry(d, &p, is_node);
-	/* A resolver repeats a query by TCP if the answer is too long. */
-	if (r->port == DRAFT_DNS_PORT && r->protocol == IPPROTO_UDP) {
+	/* A resolver repeats a query by TCP if the answer is too long. For the cluster DNS, that is
+	 * left to permits_add_dns(). */
+	if (r->port == DRAFT_DNS_PORT && r->protocol == IPPROTO_UDP && p.peer != DRAFT_DNS) {
 		p.protocol = IPPROTO_TCP;
 		p.count = p.last_s = 0;
 		add(d, p);
@@ -187,15 +189,18 @@ void permits_add_record(struct draft *d, const struct flow_record *r)
 	add_side(d, r, NETPOL_IN);
 }
 
-void permits_add_dns(struct draft *d, const struct draft_workload *w)
+void permits_add_dns(struct draft *d, struct draft_workload *w)
 {
+	const struct draft_workload *subject = w && w->seen ? w->leader : NULL;
+
 	for (int tcp = 0; tcp < 2; tcp++) {
-		struct draft_permit p = {w, NETPOL_OUT, DRAFT_DNS, .port = d->dns_port,
+		struct draft_permit p = {subject, NETPOL_OUT, DRAFT_DNS, .port = d->dns_port,
 					 .protocol = tcp ? IPPROTO_TCP : IPPROTO_UDP};
 
-		add(d, p);
+		if (!dns_is_denied(d, w, p.protocol))
+			add(d, p);
 		p.direction = NETPOL_IN;
-		if (is_dns_server(d, w)) {
+		if (is_dns_server(d, subject)) {
 			add_implied(d, &p, DRAFT_ALL_PODS);
 			add_implied(d, &p, DRAFT_NODES);
 		}
@@ -294,6 +299,8 @@ static void widen(struct draft *d, struct draft_permit *first, const struct draf
 
 void permits_finish(struct draft *d)
 {
+	if (!d->n_permits)
+		return;
 	merge_equal(d);
 	qsort(d->permits, d->n_permits, sizeof(*d->permits), by_port);
 	for (size_t first = 0, i = 1; i <= d->n_permits; i++) {

@@ -7,8 +7,9 @@
 
 /* For each end of the record that is in the namespace. */
 void permits_add_record(struct draft *d, const struct flow_record *r);
-/* Lets `w` ask the cluster's DNS. If `w` is that server, all may ask it. */
-void permits_add_dns(struct draft *d, const struct draft_workload *w);
+/* Lets `w` query the cluster DNS. If `w` is that server, all may query it. The permits go to the
+ * default deny if `w` was silent, or is NULL. */
+void permits_add_dns(struct draft *d, struct draft_workload *w);
 /* Replaces many addresses by ranges. Then each permit is there once, and they are sorted by
  * subject, direction, peer and port. The default deny comes last. */
 void permits_finish(struct draft *d);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/suggest/suggest.h"
 
-#include <netinet/in.h>
 #include <string.h>
 
 #include "base/hash.h"
+#include "diag/core/suggest/dns.h"
 #include "diag/core/suggest/permits.h"
 #include "diag/core/suggest/screen.h"
 #include "diag/core/suggest/selectors.h"
@@ -75,11 +75,11 @@ static const char *name_for(const struct draft *d, const struct draft_workload *
 			    (uint32_t)hash_text(hash_text(HASH_SEED, w->of->kind), name));
 }
 
-/* `p` are the `n` permits of one subject. */
+/* `p` are the `n` permits of one subject. Only the default deny can have none. */
 static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
 {
 	struct suggestion_policy *policy = &d->result->policies[d->result->n_policies++];
-	const struct draft_workload *w = p->subject;
+	const struct draft_workload *w = n ? p->subject : NULL;
 
 	if (w) {
 		selectors_warn(d, w);
@@ -89,8 +89,11 @@ static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
 	} else {
 		*policy = (struct suggestion_policy){
 			"default-deny",
-			"All other pods get only DNS. Apply this policy last, or it ends the "
-			"connections of those above.\n",
+			arena_printf(
+				d->a,
+				"All other pods get %s. Apply this policy last, or it ends the "
+				"connections of those above.\n",
+				n ? "only DNS" : "nothing"),
 			""};
 	}
 	for (enum netpol_direction at = 0; at < NETPOL_DIRECTION__COUNT; at++)
@@ -104,29 +107,6 @@ static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
 }
 
 /* ---- the cluster ---- */
-
-/* Distributions give its Service different names. */
-static void find_dns(struct draft *d)
-{
-	const struct netpol_service *found = NULL;
-
-	for (size_t i = 0; i < d->cluster->n_services; i++) {
-		const struct netpol_service *s = &d->cluster->services[i];
-		const bool is_dns = s->port == DRAFT_DNS_PORT && s->target.protocol == IPPROTO_UDP;
-
-		if (!is_dns || !s->selector[0] || strcmp(s->namespace, DRAFT_DNS_NAMESPACE) != 0)
-			continue;
-		if (!found || strcmp(s->name, "kube-dns") == 0)
-			found = s;
-	}
-	d->dns_pods = found ? found->selector : "k8s-app In kube-dns\n";
-	d->dns_port = found && found->target.first ? found->target.first : DRAFT_DNS_PORT;
-	if (!found)
-		draft_note(d, SUGGESTION_WARNINGS,
-			   "No DNS Service was found in " DRAFT_DNS_NAMESPACE
-			   ". Check that the DNS "
-			   "rules select your DNS pods.");
-}
 
 static void note_period(struct draft *d, const struct flow_history *h)
 {
@@ -167,7 +147,7 @@ static void note_present_policies(struct draft *d)
 	}
 }
 
-/* Rules for DNS, and those that allow more than was seen, may meet a Deny that no record has. */
+/* A rule that allows more than was seen may overlap with a Deny that no record has met. */
 static void note_cluster_policies(struct draft *d, struct draft_workload *w)
 {
 	draft_pod(d, w);
@@ -208,16 +188,15 @@ const struct suggestion *suggest(const struct flow_history *h, const struct sugg
 	d.result->namespace = namespace;
 	draft_add_workloads(&d, h);
 	note_period(&d, h);
-	find_dns(&d);
+	dns_find(&d);
 	screen_records(&d, h);
 	for (struct draft_workload *w = d.workloads; w < d.workloads + d.n_workloads; w++) {
 		if (!draft_covers(&d, w))
 			continue;
 		n_covered++;
 		note_cluster_policies(&d, w);
-		if (w->seen)
-			permits_add_dns(&d, w->leader);
-		else
+		permits_add_dns(&d, w);
+		if (!w->seen)
 			draft_note(&d, SUGGESTION_SILENT, "%s %s", w->of->kind, w->of->name);
 	}
 	if (!n_covered)
@@ -231,6 +210,8 @@ const struct suggestion *suggest(const struct flow_history *h, const struct sugg
 		add_policy(&d, &d.permits[first], i - first);
 		first = i;
 	}
+	if (!d.n_permits || d.permits[d.n_permits - 1].subject)
+		add_policy(&d, NULL, 0);
 	note_losses(&d);
 	note_present_policies(&d);
 	return d.result;
