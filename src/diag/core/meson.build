@@ -33,6 +33,7 @@ diag_core_sources = files(
 	'explain/report.c',
 	'explain/runtime.c',
 	'explain/target.c',
+	'netpol/mistake_kinds.c',
 	'netpol/mistakes.c',
 	'netpol/tier_mistakes.c',
 	'suggest/dns.c',

@@ -11,14 +11,14 @@
 struct place {
 	struct mistakes *m;
 	const struct netpol_item *policy;
-	struct arena *a;   /* for texts that may not be kept */
-	const char *found; /* its ids so far, as lines */
+	struct arena *a; /* for texts that may not be kept */
+	bool found[MISTAKE__COUNT];
 	enum netpol_direction d;
 	const struct netpol_rule *rule;
 	const char *name; /* "ingress rule 2" */
 };
 
-struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint)
+struct finding *mistakes_add(struct mistakes *m, enum mistake what, bool hint)
 {
 	const size_t n_risks = m->n - m->n_hints, at = hint ? m->n : n_risks;
 
@@ -29,7 +29,7 @@ struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint)
 	memmove(&m->v[at + 1], &m->v[at], (m->n - at) * sizeof(*m->v));
 	m->n++;
 	m->n_hints += hint;
-	m->v[at] = (struct finding){id, SEVERITY_RISK, .hint = hint};
+	m->v[at] = (struct finding){mistake_kinds[what].id, SEVERITY_RISK, .hint = hint};
 	return &m->v[at];
 }
 
@@ -39,25 +39,27 @@ enum weight {
 	HINT
 };
 
-static void find(struct place *p, enum weight weight, const char *id, const char *cause,
-		 const char *effect, const char *remedy)
+/* `effect` and `fix`: NULL = those of its kind. */
+static void find(struct place *p, enum weight weight, enum mistake what, const char *cause,
+		 const char *effect, const char *fix)
 {
+	const struct mistake_kind *kind = &mistake_kinds[what];
 	struct arena *kept = p->m->review->a;
 	const char *namespace = p->policy->profile->namespace, *name = p->policy->name;
 	struct finding *f;
 
-	if (text_has_line(p->found, id, strlen(id)))
+	if (p->found[what])
 		return;
-	p->found = arena_printf(p->a, "%s%s\n", p->found, id);
-	f = mistakes_add(p->m, id, weight == HINT);
+	p->found[what] = true;
+	f = mistakes_add(p->m, what, weight == HINT);
 	if (!f)
 		return;
 	f->cause = arena_printf(kept, "NetworkPolicy %s/%s: %s", namespace, name, cause);
 	f->proof = "the policy, and the Pods, Namespaces and Services as the API server lists them "
 		   "now\n";
-	f->effect = arena_strdup(kept, effect);
-	f->remedy = arena_printf(kept, "# %s\nkubectl -n %s edit networkpolicy %s\n", remedy,
-				 namespace, name);
+	f->effect = arena_strdup(kept, effect ?: kind->effect);
+	f->remedy = arena_printf(kept, "# %s\nkubectl -n %s edit networkpolicy %s\n",
+				 fix ?: kind->fix, namespace, name);
 }
 
 static bool matches(const struct place *p, const struct netpol_peer *peer,
@@ -130,7 +132,7 @@ static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 			return true;
 	}
 	name = named_in(s, peer->namespaces, a);
-	find(p, HINT, "policy-peer-unmatched",
+	find(p, HINT, MISTAKE_PEER_UNMATCHED,
 	     arena_printf(a, "a namespaceSelector of %s matches no namespace", p->name),
 	     "that peer allows nothing, until such a namespace exists",
 	     name ? arena_printf(
@@ -152,7 +154,7 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 		return;
 	host = first_match(p, p->m->host_pods, peer);
 	if (host) {
-		find(p, HINT, "policy-host-network",
+		find(p, HINT, MISTAKE_HOST_NETWORK,
 		     arena_printf(a,
 				  "a peer of %s matches only pods with hostNetwork, such as %s/%s",
 				  p->name, host->profile->namespace, NETPOL_NAME(host)),
@@ -165,9 +167,8 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 	}
 	elsewhere =
 		peer->pods[0] ? first_match(p, pods, &(struct netpol_peer){"", peer->pods}) : NULL;
-	find(p, HINT, "policy-peer-unmatched",
-	     arena_printf(a, "a peer of %s matches no pod", p->name),
-	     "that peer allows nothing, until such a pod exists",
+	find(p, HINT, MISTAKE_PEER_UNMATCHED,
+	     arena_printf(a, "a peer of %s matches no pod", p->name), NULL,
 	     elsewhere
 		     ? arena_printf(a,
 				    peer->namespaces
@@ -177,7 +178,7 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 					      "namespaceSelector for %s to the same peer",
 				    elsewhere->profile->namespace, NETPOL_NAME(elsewhere),
 				    elsewhere->profile->namespace)
-		     : "Compare its labels with: kubectl get pods,namespaces -A --show-labels");
+		     : NULL);
 }
 
 static void check_name(struct place *p, const struct netpol_port *port)
@@ -193,15 +194,13 @@ static void check_name(struct place *p, const struct netpol_port *port)
 		any = true;
 	}
 	if (any)
-		find(p, p->rule->n_ports > 1 ? HINT : RISK, "policy-port-unnamed",
+		find(p, p->rule->n_ports > 1 ? HINT : RISK, MISTAKE_PORT_UNNAMED,
 		     arena_printf(
 			     p->a,
 			     "%s names the %s port %.*s, which no container of its targets has",
 			     p->name, netpol_protocol_name(port->protocol),
 			     (int)(strrchr(port->name, '/') - port->name), port->name),
-		     "that port allows nothing",
-		     "Use the name or the number of a containerPort. The name of a Service's "
-		     "port does not count");
+		     NULL, NULL);
 }
 
 static bool has_port(const struct netpol_rule *r, uint8_t protocol, uint16_t number,
@@ -229,15 +228,13 @@ static void check_service(struct place *p, const struct netpol_service *s)
 		    has_port(p->rule, target.protocol, target.first, pod->profile) ||
 		    !is_target(p, pod))
 			continue;
-		find(p, RISK, "policy-service-port",
+		find(p, RISK, MISTAKE_SERVICE_PORT,
 		     arena_printf(
 			     p->a,
 			     "%s has port %u of Service %s/%s, but that leads to port %u of its "
 			     "pods",
 			     p->name, s->port, s->namespace, s->name, target.first),
-		     "this rule does not allow connections to the Service: policies see the "
-		     "pod's port",
-		     arena_printf(p->a, "Use port %u", target.first));
+		     NULL, arena_printf(p->a, "Use port %u", target.first));
 		return;
 	}
 }
@@ -297,14 +294,11 @@ static void check_addresses(struct place *p)
 			return;
 	}
 	if (s && is_service_network(p, &p->rule->peers[p->rule->n_peers - 1], s))
-		find(p, RISK, "policy-service-address",
-		     arena_printf(a, "%s has an ipBlock for the Service network", p->name),
-		     "this rule does not allow connections to Services: policies see the "
-		     "addresses and ports of their endpoints",
-		     "Select the Services' pods instead. For the API server, use the addresses "
-		     "from: kubectl -n default get endpointslices");
+		find(p, RISK, MISTAKE_SERVICE_ADDRESS,
+		     arena_printf(a, "%s has an ipBlock for the Service network", p->name), NULL,
+		     NULL);
 	else if (s)
-		find(p, RISK, "policy-service-address",
+		find(p, RISK, MISTAKE_SERVICE_ADDRESS,
 		     arena_printf(a, "%s has an address of Service %s/%s", p->name, s->namespace,
 				  s->name),
 		     "this rule does not allow connections to the Service: policies see "
@@ -359,10 +353,10 @@ static void check_except(struct place *p, const struct netpol_peer *peer)
 			return;
 	}
 	if (wider)
-		find(p, RISK, "policy-except-allowed",
+		find(p, RISK, MISTAKE_EXCEPT_ALLOWED,
 		     arena_printf(a, "%s has exceptions, but a rule of %s allows these addresses",
 				  p->name, wider->name),
-		     "the exceptions forbid nothing: policy rules are additive",
+		     NULL,
 		     arena_printf(a, "Add the exceptions to the rule of %s, or delete that rule",
 				  wider->name));
 }
@@ -474,14 +468,13 @@ static void check_dns_server(struct place *p, const struct netpol_item *server)
 	for (size_t at = 0; (pod = store_next(p->m->review->store, PODS, &at));) {
 		if (!lacks_dns(p->m, pod, NETPOL_IN) || lacks_dns(p->m, pod, NETPOL_OUT))
 			continue;
-		find(p, RISK, "policy-blocks-dns",
+		find(p, RISK, MISTAKE_BLOCKS_DNS,
 		     arena_printf(
 			     p->a,
 			     "it isolates the cluster DNS pod %s, and no policy allows queries "
 			     "from pods such as %s/%s",
 			     NETPOL_NAME(server), pod->profile->namespace, NETPOL_NAME(pod)),
-		     "these pods cannot resolve names, so their connections to Services hang",
-		     "Add an ingress rule without peers for the DNS pods' port, for UDP and TCP");
+		     NULL, NULL);
 		return;
 	}
 }
@@ -525,7 +518,7 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 	if (first != p->policy)
 		return;
 	if (has_rule && only_to_pods && p->m->dns_cache)
-		find(p, dns_weight(p), "policy-without-dns",
+		find(p, dns_weight(p), MISTAKE_WITHOUT_DNS,
 		     arena_printf(p->a,
 				  "pod %s may use port 53 only on pods. The NodeLocal DNSCache "
 				  "(interface nodelocaldns) matches no selector",
@@ -535,21 +528,19 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 		     "each address in: "
 		     "ip address show nodelocaldns");
 	else if (!has_rule || (!p->m->dns_cache && lacks_dns(p->m, item, NETPOL_OUT)))
-		find(p, dns_weight(p), "policy-without-dns",
+		find(p, dns_weight(p), MISTAKE_WITHOUT_DNS,
 		     arena_printf(
 			     p->a,
 			     "it limits the egress of pod %s, and no policy allows that pod UDP "
 			     "port 53%s",
 			     NETPOL_NAME(item), has_rule ? " of the cluster DNS" : ""),
-		     "the pod cannot resolve names, so its connections to Services hang",
-		     "Add the egress rule: {ports: [{port: 53, protocol: UDP}, {port: 53, "
-		     "protocol: TCP}]}");
+		     NULL, NULL);
 }
 
 void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 {
 	_cleanup_(arena_fini) struct arena scratch = {0};
-	struct place p = {m, policy, &scratch, ""};
+	struct place p = {m, policy, &scratch};
 	const struct netpol_item *pod;
 	bool any = false;
 
@@ -567,15 +558,14 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 		  : first_match(&p, m->host_pods,
 				&(struct netpol_peer){.pods = policy->policy->pods});
 	if (pod)
-		find(&p, HINT, "policy-host-network",
+		find(&p, HINT, MISTAKE_HOST_NETWORK,
 		     arena_printf(p.a, "it selects only pods with hostNetwork, such as %s",
 				  NETPOL_NAME(pod)),
 		     "it protects nothing: such a pod counts as its node",
 		     "Protect their ports with the firewall of the nodes");
 	else if (!any && policy->policy->pods[0])
-		find(&p, HINT, "policy-selects-nothing",
-		     "its podSelector matches no pod of its namespace",
-		     "it protects nothing, until such a pod exists",
+		find(&p, HINT, MISTAKE_SELECTS_NOTHING,
+		     "its podSelector matches no pod of its namespace", NULL,
 		     arena_printf(p.a,
 				  "Compare its labels with: kubectl -n %s get pods --show-labels",
 				  policy->profile->namespace));
@@ -583,14 +573,14 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 		const char *side = netpol_direction_names[p.d];
 
 		if (policy->policy->of[p.d].ignored)
-			find(&p, RISK, "policy-rules-ignored",
+			find(&p, RISK, MISTAKE_RULES_IGNORED,
 			     arena_printf(p.a, "it has %s rules, but policyTypes lacks %s", side,
 					  p.d == NETPOL_IN ? "Ingress" : "Egress"),
 			     arena_printf(p.a,
 					  "these rules are ignored: this policy neither limits nor "
 					  "allows %s",
 					  side),
-			     "Add the direction to policyTypes, or delete the rules");
+			     NULL);
 		for (size_t i = 0; i < policy->policy->of[p.d].n; i++) {
 			p.rule = &policy->policy->of[p.d].rules[i];
 			p.name = arena_printf(p.a, "%s rule %zu", side, i + 1);
@@ -620,7 +610,7 @@ void mistakes_find_foreign(struct mistakes *m)
 					  : "an address that is not its own");
 		if (text_has_line(found, cause, strlen(cause)))
 			continue;
-		f = mistakes_add(m, "policy-foreign-address", hint);
+		f = mistakes_add(m, MISTAKE_FOREIGN_ADDRESS, hint);
 		if (!f)
 			continue;
 		found = arena_printf(a, "%s%s\n", found, cause);
@@ -628,7 +618,7 @@ void mistakes_find_foreign(struct mistakes *m)
 		f->proof = arena_printf(
 			a, "a packet from %s to %s on its interface, in the last ten minutes\n",
 			ip_format(&flow->from, from), ip_format(&flow->to, to));
-		f->effect = "enforcement drops such packets while any NetworkPolicy exists";
+		f->effect = mistake_kinds[MISTAKE_FOREIGN_ADDRESS].effect;
 		f->remedy = "# " REVIEW_ROUTER_FIX "\n";
 	}
 }

@@ -5,6 +5,7 @@
  * profile. */
 
 #include "core/netpol/review.h"
+#include "diag/core/netpol/mistake_kinds.h"
 #include "model/finding.h"
 
 #define LIMIT_MISTAKES		   10 /* risks, and as many hints */
@@ -36,7 +37,7 @@ struct mistakes {
 };
 
 /* Makes room for a finding. NULL = there are enough of this sort. */
-struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint);
+struct finding *mistakes_add(struct mistakes *m, enum mistake what, bool hint);
 /* Fills in `dns`. */
 void mistakes_find_dns_servers(struct mistakes *m);
 /* The Service whose address or network this peer of the rule names; NULL = none. */

@@ -15,71 +15,18 @@ struct place {
 	struct arena *a;
 };
 
-struct mistake {
-	const char *id, *effect, *fix;
-};
-
-static const struct mistake shadowed = {
-	"cluster-policy-shadowed",
-	"the rule never decides a connection",
-	"Move the narrower rule before the wider one, or delete it",
-};
-static const struct mistake same_priority = {
-	"cluster-policy-same-priority",
-	"their order is not defined. Loden takes the first name first, and other implementations "
-	"may differ",
-	"Give it a priority of its own",
-};
-static const struct mistake blocks_dns = {
-	"cluster-policy-blocks-dns",
-	"these pods cannot resolve names, and their connections to Services hang",
-	"Put an Accept for the DNS pods' port before that rule, for UDP and TCP",
-};
-static const struct mistake blocks_api_server = {
-	"cluster-policy-blocks-api-server",
-	"controllers and other pods that use the Kubernetes API fail",
-	"If they need it, put an Accept before that rule, for the addresses in: "
-	"kubectl get endpointslice kubernetes",
-};
-static const struct mistake one_family = {
-	"cluster-policy-one-family",
-	"pods can reach the same hosts over the other IP family, if these have it",
-	"Add the networks of the other family",
-};
-static const struct mistake pods_only = {
-	"cluster-policy-pods-only",
-	"nodes, hostNetwork pods and clients of NodePorts and load balancers can still connect",
-	"Ingress rules of this kind match only pods. To drop the rest, also isolate the pods with "
-	"a NetworkPolicy",
-};
-static const struct mistake service_address = {
-	"cluster-policy-service-address",
-	"that peer matches no connection: policies see the addresses of a Service's endpoints",
-	"Select the Service's pods instead, or use the addresses in its EndpointSlices",
-};
-static const struct mistake no_namespace = {
-	"cluster-policy-namespace-unmatched",
-	"that part has no effect, until such a namespace exists",
-	"Compare its labels with: kubectl get namespaces --show-labels",
-};
-static const struct mistake port_unnamed = {
-	"cluster-policy-port-unnamed",
-	"that port matches no connection",
-	"Use the name or the number of a containerPort. The name of a Service's port does not "
-	"count",
-};
-
-static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
+static void find(const struct place *p, enum mistake what, bool hint, const char *cause)
 {
-	struct finding *f = mistakes_add(p->m, what->id, hint);
+	const struct mistake_kind *kind = &mistake_kinds[what];
+	struct finding *f = mistakes_add(p->m, what, hint);
 
 	if (!f)
 		return;
 	f->cause = arena_printf(p->a, "ClusterNetworkPolicy %s: %s", p->item->name, cause);
 	f->proof = "the policies, and the Pods, Namespaces and Services as the API server lists "
 		   "them now\n";
-	f->effect = what->effect;
-	f->remedy = arena_printf(p->a, "# %s\nkubectl edit clusternetworkpolicy %s\n", what->fix,
+	f->effect = kind->effect;
+	f->remedy = arena_printf(p->a, "# %s\nkubectl edit clusternetworkpolicy %s\n", kind->fix,
 				 p->item->name);
 }
 
@@ -152,7 +99,7 @@ static bool check_shadowed(const struct place *p, enum netpol_direction d, size_
 		for (size_t k = 0; applies && k < (is_last ? rule : side->n); k++) {
 			if (!covers_rule(&side->rules[k], own))
 				continue;
-			find(p, &shadowed, side->rules[k].action == own->action,
+			find(p, MISTAKE_CLUSTER_SHADOWED, side->rules[k].action == own->action,
 			     arena_printf(p->a,
 					  "%s rule %zu is shadowed by rule %zu of %s, "
 					  "which comes first",
@@ -202,7 +149,7 @@ static bool check_priority(const struct place *p, const struct netpol_item *earl
 	for (size_t at = 0; (pod = store_next(p->m->review->store, PODS, &at));) {
 		if (!selects(p, earlier, pod) || !selects(p, p->item, pod))
 			continue;
-		find(p, &same_priority, false,
+		find(p, MISTAKE_CLUSTER_SAME_PRIORITY, false,
 		     arena_printf(p->a,
 				  "it has the same tier and priority as %s, and both "
 				  "select pod %s/%s",
@@ -244,7 +191,7 @@ static const char *denying_rule(const struct place *p, const struct netpol_item 
 }
 
 static void check_targets(const struct place *p, const struct netpol_flow *targets, size_t n,
-			  const struct mistake *what, const char *name)
+			  enum mistake what, const char *name)
 {
 	const struct netpol_item *pod;
 
@@ -274,7 +221,7 @@ static void check_dns(const struct place *p)
 						  .protocol = IPPROTO_UDP,
 						  .port = dns->port};
 	}
-	check_targets(p, targets, n, &blocks_dns, "the cluster DNS");
+	check_targets(p, targets, n, MISTAKE_CLUSTER_BLOCKS_DNS, "the cluster DNS");
 }
 
 /* ---- networks ---- */
@@ -294,7 +241,7 @@ static bool check_families(const struct place *p, size_t rule)
 	}
 	if (has[IPV4] == has[IPV6])
 		return false;
-	find(p, &one_family, true,
+	find(p, MISTAKE_CLUSTER_ONE_FAMILY, true,
 	     arena_printf(p->a,
 			  "egress rule %zu denies only IPv%d networks in a "
 			  "dual-stack cluster",
@@ -339,7 +286,7 @@ static void check_outside(const struct place *p)
 	for (size_t at = 0; rule < side->n && (pod = store_next(p->m->review->store, PODS, &at));) {
 		if (!selects(p, p->item, pod) || has_ingress_policy(p, pod))
 			continue;
-		find(p, &pods_only, true,
+		find(p, MISTAKE_CLUSTER_PODS_ONLY, true,
 		     arena_printf(p->a,
 				  "ingress rule %zu denies all pods, but no other clients of pods "
 				  "such as %s/%s",
@@ -386,13 +333,13 @@ static bool check_matches(const struct place *p, const struct netpol_rule *r, co
 		const struct netpol_service *s = mistakes_service_at(p->m, p->item, r, peer);
 
 		if (s) { /* beside other peers it is often only a precaution */
-			find(p, &service_address, r->n_peers > 1,
+			find(p, MISTAKE_CLUSTER_SERVICE_ADDRESS, r->n_peers > 1,
 			     arena_printf(p->a, "%s has an address of Service %s/%s", name,
 					  s->namespace, s->name));
 			return true;
 		}
 		if (selects_no_namespace(p, peer->namespaces)) {
-			find(p, &no_namespace, true,
+			find(p, MISTAKE_CLUSTER_NAMESPACE_UNMATCHED, true,
 			     arena_printf(p->a, "a peer of %s matches no namespace", name));
 			return true;
 		}
@@ -401,7 +348,7 @@ static bool check_matches(const struct place *p, const struct netpol_rule *r, co
 		const char *port = unnamed_port(p, &r->ports[i]);
 
 		if (port) {
-			find(p, &port_unnamed, true,
+			find(p, MISTAKE_CLUSTER_PORT_UNNAMED, true,
 			     arena_printf(p->a, "%s names the port %s, which no container has",
 					  name, port));
 			return true;
@@ -414,7 +361,8 @@ static bool check_matches(const struct place *p, const struct netpol_rule *r, co
 static void check_parts(const struct place *p)
 {
 	if (!p->policy->flaw && selects_no_namespace(p, p->policy->cluster.namespaces)) {
-		find(p, &no_namespace, true, "its subject matches no namespace");
+		find(p, MISTAKE_CLUSTER_NAMESPACE_UNMATCHED, true,
+		     "its subject matches no namespace");
 		return;
 	}
 	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
@@ -444,7 +392,8 @@ void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 		return;
 	check_dns(&p);
 	check_outside(&p);
-	check_targets(&p, m->api_servers, m->n_api_servers, &blocks_api_server, "the API server");
+	check_targets(&p, m->api_servers, m->n_api_servers, MISTAKE_CLUSTER_BLOCKS_API_SERVER,
+		      "the API server");
 	for (size_t i = 0; i < p.policy->of[NETPOL_OUT].n && !check_families(&p, i); i++)
 		;
 }
@@ -452,18 +401,16 @@ void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 struct finding tier_mistakes_admin_kind(const char *kind, const char *plural, size_t n,
 					bool has_other_enforcer, struct arena *a)
 {
+	const struct mistake_kind *ignored = &mistake_kinds[MISTAKE_ADMIN_POLICY_IGNORED];
+
 	return (struct finding){
-		"admin-policy-ignored",
+		ignored->id,
 		SEVERITY_RISK,
 		.cause = arena_printf(
 			a, "Loden does not enforce the kind %s, and the cluster has %zu", kind, n),
 		.proof = arena_printf(a, "the API server's list of %s\n", plural),
-		.effect = "their rules have no effect, unless another program enforces them",
-		.remedy = arena_printf(a,
-				       "# Convert them to ClusterNetworkPolicies "
-				       "(docs/cluster-policies.md), and delete them\n"
-				       "kubectl get %s -o yaml\n",
-				       plural),
+		.effect = ignored->effect,
+		.remedy = arena_printf(a, "# %s\nkubectl get %s -o yaml\n", ignored->fix, plural),
 		.hint = has_other_enforcer,
 	};
 }
