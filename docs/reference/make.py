@@ -224,10 +224,10 @@ def metrics_page(loden):
 def findings_page(loden):
     blocks = [
         '[`loden doctor`](commands.md#loden-doctor) prints the id of each finding in brackets, with the evidence and\n'
-        'the commands that fix it. For the ids on this page, `loden explain ID` prints the fix without a node at hand. Ids never change.\n'
+        'the commands that fix it. `loden explain ID` prints the fix without a node at hand. Ids never change.\n'
         'Words such as FILE and PORT stand for the values that doctor finds on the node.\n'
-        'The findings about [NetworkPolicies](../policies.md#common-mistakes) and\n'
-        '[ClusterNetworkPolicies](../cluster-policies.md#commands) are on their pages.',
+        'The pages on [NetworkPolicies](../policies.md#common-mistakes) and\n'
+        '[ClusterNetworkPolicies](../cluster-policies.md#commands) say when their findings are only hints.',
     ]
     for title, checks in re.findall(r'^\n(.+):\n((?:  .*\n)+)', loden('explain', '--terminal=0'), re.M):
         rows = []

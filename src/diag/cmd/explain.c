@@ -8,6 +8,7 @@
 
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
+#include "diag/core/netpol/mistake_kinds.h"
 
 #define EXIT_UNKNOWN 1
 #define EXIT_USAGE   2
@@ -37,6 +38,9 @@ static int list_checks(struct arena *a)
 			printf("  %-22s %s\n", group->checks[i].id,
 			       doctor_words(group->checks[i].cause, a));
 	}
+	puts("\npolicies:");
+	for (enum mistake m = 0; m < MISTAKE__COUNT; m++)
+		printf("  %-21s  %s\n", mistake_kinds[m].id, mistake_kinds[m].cause);
 	return 0;
 }
 

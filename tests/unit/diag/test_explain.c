@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
+#include "diag/core/netpol/mistake_kinds.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -214,6 +216,22 @@ static void words_of_checks_are_used(void **state)
 	assert_non_null(strstr(buf, "  do      loden doctor\n"));
 }
 
+static void findings_about_policies_are_explained(void **state)
+{
+	char buf[4096] = "";
+
+	(void)state;
+	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
+		const char *id = mistake_kinds[m].id;
+
+		assert_string_equal(explain_id(arena_printf(&arena, "x [%s]", id), &arena), id);
+		assert_null(doctor_check(id));
+	}
+	explain_check("policy-without-dns", &TEXT(buf), &arena);
+	assert_non_null(strstr(buf, "  effect  The pod cannot resolve names"));
+	assert_non_null(strstr(buf, "  do      # Add the egress rule: {ports: [{port: 53,"));
+}
+
 static void rare_words_lead_to_texts(void **state)
 {
 	const char *texts[2];
@@ -236,6 +254,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(reports_use_the_address, begin, end),
 		cmocka_unit_test(no_row_says_that_the_network_works),
 		cmocka_unit_test_setup_teardown(words_of_checks_are_used, begin, end),
+		cmocka_unit_test_setup_teardown(findings_about_policies_are_explained, begin, end),
 		cmocka_unit_test_setup_teardown(rare_words_lead_to_texts, begin, end),
 	};
 

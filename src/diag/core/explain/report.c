@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include <ctype.h>
 #include <string.h>
 
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
+#include "diag/core/netpol/mistake_kinds.h"
 
 #define LABEL "  %-8s"
 
@@ -73,17 +75,35 @@ const char *explain_id(const char *paste, struct arena *a)
 				return doctor_groups[g]->checks[i].id;
 		}
 	}
+	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
+		if (has_id(paste, mistake_kinds[m].id, a))
+			return mistake_kinds[m].id;
+	}
 	return NULL;
+}
+
+static void add_mistake(struct text *t, const struct mistake_kind *m, struct arena *a)
+{
+	text_add(t, LABEL "%s.\n", "means", m->cause);
+	text_add(t, LABEL "%c%s.\n", "effect", toupper((unsigned char)m->effect[0]), m->effect + 1);
+	add_commands(t, arena_printf(a, "# %s\nloden doctor", m->fix), "");
 }
 
 void explain_check(const char *id, struct text *t, struct arena *a)
 {
 	const struct check *c = doctor_check(id);
-	const char *remedy = doctor_remedy(c, a);
 
 	text_add(t, "%s\n", id);
-	add_check(t, c, a);
-	add_commands(t, remedy[0] ? remedy : "loden doctor", "");
+	if (c) {
+		const char *remedy = doctor_remedy(c, a);
+
+		add_check(t, c, a);
+		add_commands(t, remedy[0] ? remedy : "loden doctor", "");
+	}
+	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
+		if (strcmp(mistake_kinds[m].id, id) == 0)
+			add_mistake(t, &mistake_kinds[m], a);
+	}
 }
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a)
