@@ -210,7 +210,8 @@ bool tables_prefix(const struct tables *t, const struct nft_element *e, struct c
 struct writer {
 	const struct tables_conf *conf;
 	struct nft_table table;
-	struct nft_chain *chain; /* the last one */
+	struct nft_chain *chains, *chain; /* all, and the last one */
+	size_t n_chains, room_chains;
 	struct arena *a;
 	struct netstate *ret;
 };
@@ -231,7 +232,8 @@ static void begin_table(struct writer *w, const struct nft_set *const *sets, siz
 
 static void begin_chain(struct writer *w, const char *name)
 {
-	w->chain = netstate_append(w->ret, OBJECT_NFT_CHAIN, 1, w->a);
+	w->chains = arena_room(w->a, w->chains, w->n_chains, &w->room_chains, sizeof(*w->chains));
+	w->chain = &w->chains[w->n_chains++];
 	*w->chain = (struct nft_chain){w->table, name};
 }
 
@@ -776,4 +778,6 @@ void tables_want(const struct tables *t, const struct tables_conf *conf, struct 
 		want_bridge(&w, &t->bridge);
 	if (conf->ptp)
 		want_ptp(&w, &t->ptp);
+	ret->of[OBJECT_NFT_CHAIN].items = w.chains;
+	ret->of[OBJECT_NFT_CHAIN].n = w.n_chains;
 }

@@ -60,7 +60,7 @@ struct tables_conf {
 
 /* The names of the sets are in `a`. */
 void tables_init(struct tables *t, const struct tables_conf *conf, struct arena *a);
-/* Adds tables, sets and chains. */
+/* Adds tables, sets and chains to `ret`, which has no chains yet. */
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
