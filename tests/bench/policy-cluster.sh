@@ -70,8 +70,8 @@ agent_stop l
 
 take_dns_queue
 start_programs
-# If its own rules feed the queue, a second rule would make it judge each connection twice.
-on k nft list table inet kube-network-policies >/dev/null 2>&1 || { knp_feed iptables; knp_feed ip6tables; }
+knp_feed iptables
+knp_feed ip6tables
 for i in l k; do
 	prove_rules $i web 9 22
 	prove_rules $i db 80 9

@@ -22,10 +22,12 @@ knp_listens() {
 	on k grep -q '^ *100 ' /proc/net/netfilter/nfnetlink_queue
 }
 
-# Some kernels lack the expression "queue" of nf_tables, so iptables feeds the queue.
+# If the kernel lacks the expression "queue" of nf_tables, iptables feeds the queue. Otherwise the program's own rules
+# do, and a second rule would make it judge each connection twice.
 # shellcheck disable=SC2120
 knp_feed() { # [COMMAND=iptables]
-	on k "${1:-iptables}" -I FORWARD -m conntrack --ctstate NEW -j NFQUEUE --queue-num 100
+	quiet on k nft --check 'table inet probe { chain c { queue num 100; }; }' ||
+		on k "${1:-iptables}" -I FORWARD -m conntrack --ctstate NEW -j NFQUEUE --queue-num 100
 }
 
 # shellcheck disable=SC2120
