@@ -36,8 +36,7 @@
 		map_;                                                                       \
 	})
 
-/* The compiler forgets what it knows about the variable. So it keeps a mask that the verifier needs
- * to see. */
+/* The compiler forgets what it knows about the variable. */
 #define FORGET(variable) __asm__ volatile("" : "+r"(variable))
 
 INLINE struct fast_table *table(void)
@@ -60,11 +59,11 @@ INLINE void wake_agent(void)
 	ring_submit(t, 0);
 }
 
-/* `n` is a power of two. */
+/* `n` is a power of two. Linux 6.12 refuses an index whose range depends on the path to it. The
+ * verifier does not know that the field is zero, so it sees the whole range on each path. */
 INLINE uint64_t below(uint64_t index, uint64_t n)
 {
-	FORGET(index);
-	return index & (n - 1);
+	return (index ^ table()->zero) & (n - 1);
 }
 
 /* The compiler would otherwise keep the address of each field, on the stack. */

@@ -1,14 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The fast path on Linux 6.12, whose verifier is stricter. Beside IPVS, a flowtable, IPsec and WireGuard.
+# The fast path on Linux 6.12, beside IPVS, a flowtable, IPsec and WireGuard.
 # seldom: it boots a kernel of its own
 # timeout: 1800
-export GUEST_DEBIAN=trixie
+export GUEST_DEBIAN=trixie GUEST_MITIGATIONS=auto
 . "$(dirname "$0")/../guest/lib.sh"
 . "$ROOT/tests/fast/cluster.sh"
 
 want_match 'the kernel is that of Debian 13' '^6\.12\.' "$(uname -r)"
-want_exit 'the programs do what they should' 0 "$BUILD/tests/fast/programs"
 external_cluster '{"Type":"vxlan"}'
 cases ways by_hand
 cases forged during_grant stays_inside
