@@ -226,6 +226,7 @@ static void findings_about_policies_are_explained(void **state)
 
 		assert_string_equal(explain_id(arena_printf(&arena, "x [%s]", id), &arena), id);
 		assert_null(doctor_check(id));
+		assert_in_range(mistake_kinds[m].effect[0], 'a', 'z');
 	}
 	explain_check("policy-without-dns", &TEXT(buf), &arena);
 	assert_non_null(strstr(buf, "  effect  The pod cannot resolve names"));

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include <ctype.h>
 #include <string.h>
 
 #include "diag/core/doctor/doctor.h"
@@ -85,7 +84,7 @@ const char *explain_id(const char *paste, struct arena *a)
 static void add_mistake(struct text *t, const struct mistake_kind *m, struct arena *a)
 {
 	text_add(t, LABEL "%s.\n", "means", m->cause);
-	text_add(t, LABEL "%c%s.\n", "effect", toupper((unsigned char)m->effect[0]), m->effect + 1);
+	text_add(t, LABEL "%c%s.\n", "effect", m->effect[0] - 'a' + 'A', m->effect + 1);
 	add_commands(t, arena_printf(a, "# %s\nloden doctor", m->fix), "");
 }
 

@@ -30,7 +30,7 @@ enum mistake {
 	MISTAKE__COUNT,
 };
 
-/* The texts have no final full stop. */
+/* The texts have no final full stop. `effect` begins with a lowercase letter. */
 struct mistake_kind {
 	const char *id; /* it never changes */
 	const char *cause, *effect, *fix;
