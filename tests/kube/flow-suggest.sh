@@ -223,3 +223,27 @@ quiet kubectl create clusterrole support --verb='*' --resource=pods,pods/exec,po
 quiet kubectl create clusterrolebinding support --clusterrole=support --user=support
 want_exit 'a bundle of a user who may not list them' 0 kubectl loden bundle a --kubeconfig="$KUBE_CONF/support.conf"
 want_match 'says so' '^NOT KNOWN: clusternetworkpolicies.* is forbidden' "$(tiers_section)"
+
+echo '--- a Deny that covers DNS'
+has_dns_rule() { # POLICY
+	jq -e --arg name "$1" '.items[] | select(.metadata.name == $name) | any(.spec.egress[]?.ports[]; .port == 53)' "$T/shop.json"
+}
+warns_of_dns() {
+	kubectl loden policy suggest -n shop -o json 2>&1 >"$T/shop.json" |
+		grep 'egress rule 1 of ClusterNetworkPolicy no-dns (tier Admin, priority 6) denies DNS over UDP'
+}
+want_exit 'api has a DNS rule' 0 has_dns_rule allow-api
+quiet kubectl create -f - <<'END'
+apiVersion: policy.networking.k8s.io/v1beta1
+kind: ClusterNetworkPolicy
+metadata: {name: no-dns}
+spec:
+  tier: Admin
+  priority: 6
+  subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: api}}}}
+  egress:
+  - {action: Deny, to: [{namespaces: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}]}
+END
+wait_for 30 'the suggestion names the rule' warns_of_dns
+want_exit 'api has no DNS rule any more' 1 has_dns_rule allow-api
+want_exit 'cart still has one' 0 has_dns_rule allow-cart
