@@ -27,8 +27,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_SERVICE_ADDRESS] =
 		{
 			.id = "policy-service-address",
-			.cause = "An ipBlock has the address of a Service, or the Service "
-				 "network",
+			.cause = "An ipBlock contains the IP address of a Service, or the "
+				 "Service CIDR",
 			.effect = "this rule does not allow connections to Services: policies "
 				  "see the addresses and ports of their endpoints",
 			.fix = "Select the Services' pods instead. For the API server, use the "
@@ -37,7 +37,7 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_SERVICE_PORT] =
 		{
 			.id = "policy-service-port",
-			.cause = "A rule has the port of a Service instead of its targetPort",
+			.cause = "A rule specifies a Service's port instead of its targetPort",
 			.effect = "this rule does not allow connections to the Service: policies "
 				  "see the pod's port",
 			.fix = "Use the Service's targetPort",
@@ -45,7 +45,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_PORT_UNNAMED] =
 		{
 			.id = "policy-port-unnamed",
-			.cause = "A rule names a port that no container of its targets has",
+			.cause = "A rule refers to a named port that none of the target pods "
+				 "defines",
 			.effect = "that port allows nothing",
 			.fix = "Use the name or the number of a containerPort. The name of a "
 			       "Service's port does not count",
@@ -61,8 +62,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_RULES_IGNORED] =
 		{
 			.id = "policy-rules-ignored",
-			.cause = "A NetworkPolicy has rules for a direction that its policyTypes "
-				 "lacks",
+			.cause = "A NetworkPolicy has ingress or egress rules that its "
+				 "policyTypes does not list",
 			.effect = "these rules are ignored",
 			.fix = "Add the direction to policyTypes, or delete the rules",
 		},
@@ -85,10 +86,12 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_HOST_NETWORK] =
 		{
 			.id = "policy-host-network",
-			.cause = "A NetworkPolicy or a peer selects only pods with hostNetwork",
-			.effect = "it has no effect: such a pod counts as its node",
-			.fix = "As a peer, use an ipBlock for the nodes. Protect their ports "
-			       "with the firewall of the nodes",
+			.cause = "The podSelector or a peer of a NetworkPolicy matches only "
+				 "hostNetwork pods",
+			.effect = "the selector has no effect, because policies treat traffic of "
+				  "hostNetwork pods as node traffic",
+			.fix = "To allow these pods, use an ipBlock with the node addresses. To "
+			       "protect them, use the host firewall",
 		},
 	[MISTAKE_FOREIGN_ADDRESS] =
 		{
@@ -101,8 +104,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_CLUSTER_SHADOWED] =
 		{
 			.id = "cluster-policy-shadowed",
-			.cause = "An earlier rule of a ClusterNetworkPolicy matches all that a "
-				 "later rule matches",
+			.cause = "A rule of a ClusterNetworkPolicy is shadowed by an earlier "
+				 "rule that matches the same traffic",
 			.effect = "the rule never decides a connection",
 			.fix = "Move the narrower rule before the wider one, or delete it",
 		},
@@ -154,8 +157,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_CLUSTER_SERVICE_ADDRESS] =
 		{
 			.id = "cluster-policy-service-address",
-			.cause = "A networks peer has the address of a Service, or the Service "
-				 "network",
+			.cause = "The networks field of a rule contains the IP address of a "
+				 "Service, or the Service CIDR",
 			.effect = "that peer matches no connection: policies see the addresses "
 				  "of a Service's endpoints",
 			.fix = "Select the Service's pods instead, or use the addresses in its "
@@ -171,8 +174,8 @@ const struct mistake_kind mistake_kinds[] = {
 	[MISTAKE_CLUSTER_PORT_UNNAMED] =
 		{
 			.id = "cluster-policy-port-unnamed",
-			.cause = "A rule of a ClusterNetworkPolicy names a port that no "
-				 "container has",
+			.cause = "A rule of a ClusterNetworkPolicy refers to a named port that "
+				 "no pod defines",
 			.effect = "that port matches no connection",
 			.fix = "Use the name or the number of a containerPort. The name of a "
 			       "Service's port does not count",
