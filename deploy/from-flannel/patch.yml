@@ -22,7 +22,7 @@ spec:
       - {name: install-cni, $patch: delete}
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.4.0
+        image: localhost/loden:0.5.0
         imagePullPolicy: IfNotPresent
         env:
         - {name: FLANNELD_HEALTHZ_PORT, value: "8081"}

@@ -17,7 +17,7 @@ fi
 . "$(dirname "$0")/laptop.sh"
 [ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
 
-PREVIOUS=0fb26e20 PREVIOUS_VERSION=0.3.0
+PREVIOUS=b8396331 PREVIOUS_VERSION=0.4.0
 VERSION=$(loden version | sed -n '1s/loden //p')
 
 # --- the pods a1 and b1, and the traffic between them ---------------------------------------------

@@ -46,7 +46,7 @@ spec:
       initContainers: []
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.4.0
+        image: localhost/loden:0.5.0
         imagePullPolicy: IfNotPresent
         command: [/loden, agent]
         args:
