@@ -4,6 +4,7 @@
 # outside of the guest. A test defines the helpers that it runs outside before it sources this file.
 # shellcheck disable=SC2034 # for kube.sh
 GUEST_HELPERS=kube/kubelet.sh
+export KUBERNETES="${KUBERNETES:-newest}" # as agnhost and the tests
 [ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
 	"$(dirname "$0")/../peers/build.sh" agnhost || exit 1
 

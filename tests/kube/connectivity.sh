@@ -106,12 +106,12 @@ want_eq 'it was interrupted' 130 $code
 echo '--- SIGKILL'
 start_test
 has_owner() { kubectl get namespace "$space" -o 'jsonpath={.metadata.ownerReferences}' | grep IPAddress; }
-[ -n "${KUBERNETES:-}" ] || wait_for 10 'the namespace has an owner' has_owner
+kube_is_before 1.33 || wait_for 10 'the namespace has an owner' has_owner
 kill -KILL $pid
 quiet kubectl -n "$space" patch job owner -p '{"spec":{"activeDeadlineSeconds":1}}'
 is_empty() { [ -z "$(kubectl -n "$space" get pods,services,networkpolicies,secrets,jobs -o name)" ]; }
 wait_for 30 'at its deadline, Kubernetes deletes the objects' is_empty
-[ -n "${KUBERNETES:-}" ] || wait_for 30 'and the namespace' nothing_stays
+kube_is_before 1.33 || wait_for 30 'and the namespace' nothing_stays
 
 echo '--- pods cannot start on b'
 on b tee /etc/cni/net.d/00-other.conflist >/dev/null <<-'END'

@@ -19,7 +19,8 @@
 #			46: the Service network has both
 #	KUBE_API_FLAGS	more flags for the API server
 #
-# Kubernetes is the newest in tests/peers/versions, or with KUBERNETES=1.30 the older one there.
+# Kubernetes is a packaged one if there is one, and otherwise the newest in tests/peers/versions. KUBERNETES=newest
+# insists on that one, and KUBERNETES=1.30 chooses an older one there.
 KUBE_PEERS=$(dirname "$0")/../peers
 LODEN_PEERS=${LODEN_PEERS:-$(cd "$KUBE_PEERS/../.." && pwd)/build/peers}
 export LODEN_PEERS
@@ -48,6 +49,11 @@ KUBE_URL=https://$KUBE_AT:6443
 KUBE_SANS=IP:$KUBE_HOST,IP:127.0.0.1,IP:$KUBE_SERVICE,DNS:kubernetes,DNS:kubernetes.default,DNS:kubernetes.default.svc
 KUBE_CONF=$T/kube # kubeconfigs, tokens
 mkdir "$KUBE_CONF"
+
+# kube_is_before 1.MINOR: whether Kubernetes is older than that release
+kube_is_before() {
+	[ "$(cut -d . -f 2 "$KUBE_BIN/.kubernetes")" -lt "${1#1.}" ]
+}
 
 # --- the control plane ----------------------------------------------------------------------------
 

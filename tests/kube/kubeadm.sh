@@ -75,13 +75,13 @@ END
 "$KUBE_BIN/kubeadm" config images list --kubernetes-version "$VERSION" --image-repository localhost >"$T/names"
 image_test
 image_coredns
-# All of Kubernetes is one program, so one image has four names.
+# One image has four names.
 PARTS='kube-apiserver kube-controller-manager kube-scheduler kube-proxy'
 mkdir -p "$T/parts/usr/local/bin" "$T/parts/tmp"
 image_iptables "$T/parts"
-cp "$KUBE_BIN/kubernetes" "$T/parts"
-for part in $PARTS; do ln -s /kubernetes "$T/parts/bin/$part"; done
-ln -s /kubernetes "$T/parts/usr/local/bin/kube-proxy"
+# shellcheck disable=SC2086 # a list
+(cd "$KUBE_BIN" && image_programs "$T/parts" $PARTS)
+ln -s /bin/kube-proxy "$T/parts/usr/local/bin/kube-proxy"
 image_make parts "$T/parts" kube-proxy
 rm -r "$T/parts"
 

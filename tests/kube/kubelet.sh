@@ -213,9 +213,9 @@ image_programs() {
 	programs_=$1
 	shift
 	mkdir -p "$programs_/bin"
-	cp -L "$@" "$programs_/bin"
-	# shellcheck disable=SC2046 # file names without blanks
-	cp -L --parents $(ldd "$@" | sed -n 's,^[[:blank:]][^/]*\(/[^ ]*\) (.*,\1,p' | sort -u) "$programs_"
+	cp -L --preserve=links "$@" "$programs_/bin"
+	ldd "$@" 2>/dev/null | sed -n 's,^[[:blank:]][^/]*\(/[^ ]*\) (.*,\1,p' | sort -u |
+		xargs -r cp -L --parents -t "$programs_"
 }
 
 # image_iptables DIRECTORY: copies iptables into it
@@ -335,11 +335,12 @@ machine_kubelet() {
 # machine_proxy NAME: starts or restarts its kube-proxy, with $KUBE_PODS
 machine_proxy() {
 	stop "kube-proxy-$1"
+	gates_=''
+	! kube_is_before 1.31 || gates_=--feature-gates=NFTablesProxyMode=true
 	# The conntrack flags keep kube-proxy from changing settings that all sandboxes share.
 	machine_bg_ "$1" kube-proxy "$KUBE_BIN/kube-proxy" --kubeconfig="$KUBE_CONF/proxy.conf" \
 		--hostname-override="$1" ${KUBE_PROXY_MODE:+"--proxy-mode=$KUBE_PROXY_MODE"} \
-		${KUBERNETES:+--feature-gates=NFTablesProxyMode=true} \
-		--cluster-cidr="$KUBE_PODS" --conntrack-max-per-core=0 \
+		${gates_:+"$gates_"} --cluster-cidr="$KUBE_PODS" --conntrack-max-per-core=0 \
 		--conntrack-tcp-timeout-established=0s --conntrack-tcp-timeout-close-wait=0s
 }
 

@@ -11,9 +11,9 @@
 #	cni		a directory with the reference CNI plugins. flannel's own is not to be had, so tests
 #			contain what it must do
 #	cnitool		calls plugins as container runtimes do, through the same library
-#	kubernetes	one program, which is linked to the names kube-apiserver, kube-controller-manager,
-#			kube-scheduler, kube-proxy, kubelet, kubectl and kubeadm. With KUBERNETES=1.30 it is the older
-#			one of `versions`, in $LODEN_PEERS/1.30
+#	kubernetes	kube-apiserver, kube-controller-manager, kube-scheduler, kube-proxy, kubelet, kubectl and
+#			kubeadm: packaged ones (packaged.sh), or else one program with all these names. With
+#			KUBERNETES=1.30 they are of that series, in $LODEN_PEERS/1.30. KUBERNETES=newest takes no package
 #	e2e.test	Kubernetes' own end-to-end tests
 #	ginkgo		runs several of them at once
 #	agnhost		the program that most of their containers run
@@ -66,7 +66,8 @@ describe() {
 	e2e.test) sources=kubernetes module=k8s.io/kubernetes packages=$module/test/e2e make='test -c -vet=off' ;;
 	kubernetes)
 		module=k8s.io/kubernetes packages=.
-		[ -z "${KUBERNETES:-}" ] || series=v$KUBERNETES dir=$peers/$KUBERNETES
+		dir=$peers${KUBERNETES:+/$KUBERNETES}
+		case ${KUBERNETES:-} in [0-9]*) series=v$KUBERNETES ;; esac
 		links='kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubectl kubeadm'
 		;;
 	cni)
@@ -176,9 +177,18 @@ build() { # PROGRAM
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
 
+# has_packaged_kubernetes: whether $dir has one, or gets one now. A Kubernetes that was built for $dir stays.
+has_packaged_kubernetes() {
+	[ "${KUBERNETES:-}" != newest ] || return 1
+	[ "$(cat "$dir/.kubernetes" 2>/dev/null)" != "$stamp" ] || return 1
+	"$here/packaged.sh" "$dir" "$series" && return
+	[ ! -e "${LODEN_MISSING:-}" ] || exit 1
+	return 1
+}
+
 if [ "$*" = versions ]; then
 	go=$("$here/go.sh")
-	grep -v '^#' "$here/versions" | while read -r name have line; do
+	grep -Ev '^(#|conda-forge/)' "$here/versions" | while read -r name have line; do
 		newest=$("$go" list -m -f '{{.Version}}' "$name@${line:-latest}")
 		case $newest in
 		"$have") echo "$name $have" ;;
@@ -190,6 +200,7 @@ fi
 
 for program; do
 	describe "$program"
+	if [ "$program" = kubernetes ] && has_packaged_kubernetes; then continue; fi
 	provide "$program-$version-$(echo "$stamp $flags $compiler $packages $links" | cksum | cut -d ' ' -f 1)" \
 		"$dir" ".$program" "$stamp" build "$program"
 done

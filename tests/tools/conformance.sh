@@ -13,7 +13,7 @@
 #
 # The images of the tests are not to be had without a registry. One image takes their place: with the
 # real agnhost and CoreDNS, and Debian's programs instead of Alpine's.
-export KUBE_FAMILY="${KUBE_FAMILY:-46}"
+export KUBE_FAMILY="${KUBE_FAMILY:-46}" KUBERNETES="${KUBERNETES:-newest}" # as e2e.test
 [ -z "${KUBE_ADD_IPV6:-}" ] || KUBE_FAMILY=4
 runner=ginkgo
 [ "${2:-}" != cyclonus ] || runner=cyclonus
