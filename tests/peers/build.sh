@@ -22,6 +22,7 @@
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
 #	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
+#	kind		a directory with kind, and the files of its node image
 #	netpol		kube-network-policies, which flannel's chart can add
 #	netpol-crd	the experimental CRD of AdminNetworkPolicy, in the version that netpol is built with
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
@@ -59,6 +60,7 @@ describe() {
 	containerd*) module=github.com/containerd/containerd/v2 packages=$module/cmd/$1 ;;
 	coredns) module=github.com/coredns/coredns packages=. ;;
 	metallb) module=go.universe.tf/metallb packages="$module/controller $module/speaker" output=metallb/ ;;
+	kind) module=sigs.k8s.io/kind packages=$module output=kind/ ;;
 	kube-probe) module='' packages=. ;;
 	# With the sources of the programs, go selects the same versions, and compiles little again.
 	agnhost) sources=kubernetes module=k8s.io/kubernetes packages=$module/test/images/agnhost ;;
@@ -165,6 +167,7 @@ build() { # PROGRAM
 		cp "$flannel/Documentation/kube-flannel.yml" "$output"
 		chmod -R u+w "$output"
 	fi
+	[ "$1" != kind ] || cp -r --no-preserve=mode "$(module_file Dir)/images/base/files" "$output"
 	[ "$1" != metallb ] || install -m 644 "$(module_file Dir)/config/manifests/metallb-native.yaml" "$output"
 	[ "$1" != policy-crds ] || for channel in standard experimental; do
 		install -D -m 644 "$(module_file Dir)/config/crd/$channel/"*_clusternetworkpolicies.yaml "$output/$channel.yml"
