@@ -63,6 +63,7 @@ static bool may_write(const struct stat *st)
 	return st->st_mode & (st->st_gid == getegid() ? S_IWGRP : S_IWOTH);
 }
 
+/* Names what forbids the write. Where auditd runs, denials are in its log, not the kernel's. */
 static void explain_refusal(const char *path, const struct stat *st, int code, struct text *t)
 {
 	const unsigned mode = st->st_mode & 07777;
@@ -79,7 +80,7 @@ static void explain_refusal(const char *path, const struct stat *st, int code, s
 	else
 		text_add(t,
 			 "; neither owner nor mode of %s forbids it, so SELinux or AppArmor does. "
-			 "See: journalctl -k -g denied",
+			 "See: ausearch -m avc || journalctl -k -g denied",
 			 shown);
 }
 

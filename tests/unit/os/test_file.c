@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "os/denied.h"
 #include "os/file.h"
 
 static char dir[64];
@@ -149,6 +150,14 @@ static void test_made_in_pieces(void **state)
 	assert_int_equal(file_remove(path, NULL), 0);
 }
 
+static void test_a_denial_names_both_logs(void **state _unused_)
+{
+	char why[300] = "";
+
+	denied_explain(in_dir("file"), -EACCES, &TEXT(why));
+	assert_non_null(strstr(why, "See: ausearch -m avc || journalctl -k -g denied"));
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -160,6 +169,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_failed_replace_leaves_the_old, make_dir,
 						remove_dir),
 		cmocka_unit_test_setup_teardown(test_write_needs_the_file, make_dir, remove_dir),
+		cmocka_unit_test_setup_teardown(test_a_denial_names_both_logs, make_dir,
+						remove_dir),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
