@@ -33,7 +33,7 @@ struct fw_bits {
 	uint32_t value, unknown;
 };
 
-/* No NAT has changed it. */
+/* A packet, with the addresses that the filter chains see. */
 struct fw_packet {
 	enum fw_hook hook; /* input, forward or output */
 	bool later;	   /* not the first of its connection: source port and direction are open */
@@ -43,6 +43,7 @@ struct fw_packet {
 	bool before_conntrack;	/* in such a chain, its state is "invalid" */
 	bool no_service;	/* it is for a pod or a node */
 	bool to_node;		/* it is forwarded after DNAT of one of the node's addresses */
+	bool after_dnat;	/* conntrack has noted a DNAT, as for a Service or a host port */
 	bool nat;		/* it is asked whether a DNAT takes it away */
 	struct ip saddr, daddr; /* unset = open */
 	uint8_t saddr_len, daddr_len; /* the bits behind so many are open; 0 = none is */

@@ -269,6 +269,7 @@ static void run_ct(struct machine *m, const struct expr *e)
 	const struct fw_bits untracked = p->notes[FW_NOTE_UNTRACKED];
 	const uint32_t tracked = NF_CT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
 	const uint32_t state = p->before_conntrack ? NF_CT_STATE_INVALID_BIT : tracked;
+	const uint32_t status = p->after_dnat && !p->before_conntrack ? IPS_DST_NAT : 0;
 
 	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
 		watch(m, "ct bytes");
@@ -281,8 +282,10 @@ static void run_ct(struct machine *m, const struct expr *e)
 			(struct fw_bits){untracked.value ? NF_CT_STATE_UNTRACKED_BIT : state,
 					 untracked.unknown ? NF_CT_STATE_UNTRACKED_BIT | state : 0},
 			"notrack");
-	} else if (e->key == NFT_CT_STATUS || e->key == NFT_CT_DIRECTION) {
-		load(m, e->dreg, p->later ? NULL : &zero, e->key == NFT_CT_STATUS ? 4 : 1);
+	} else if (e->key == NFT_CT_STATUS) {
+		load(m, e->dreg, p->later ? NULL : &status, sizeof(status));
+	} else if (e->key == NFT_CT_DIRECTION) {
+		load(m, e->dreg, p->later ? NULL : &zero, 1);
 	} else if (e->key == NFT_CT_MARK) {
 		load_bits(m, e->dreg, p->notes[FW_NOTE_CT_MARK], "mark");
 	} else {

@@ -114,11 +114,15 @@ static enum fw_meets match_conntrack(const struct fw_packet *p, unsigned revisio
 {
 	const struct xt_conntrack_mtinfo2 *m = info; /* that of revision 3 begins so */
 	const unsigned known = XT_CONNTRACK_STATE | XT_CONNTRACK_STATE_ALIAS;
-	const unsigned mask = m->invert_flags & XT_CONNTRACK_STATE ? ~m->state_mask : m->state_mask;
+	const bool inverted = m->invert_flags & XT_CONNTRACK_STATE;
+	const bool has_dnat = p->after_dnat && !p->before_conntrack;
+	const bool tracked =
+		m->state_mask & (state_bit(p) | (has_dnat ? XT_CONNTRACK_STATE_DNAT : 0));
+	const bool untracked = m->state_mask & XT_CONNTRACK_STATE_UNTRACKED;
 
 	if (revision < 2 || !(m->match_flags & XT_CONNTRACK_STATE))
 		return FW_MEETS_UNREAD;
-	return MIN(by_tracking(p, mask & state_bit(p), mask & XT_CONNTRACK_STATE_UNTRACKED),
+	return MIN(by_tracking(p, tracked != inverted, untracked != inverted),
 		   m->match_flags & ~known ? FW_MEETS_UNREAD : FW_MEETS_YES);
 }
 

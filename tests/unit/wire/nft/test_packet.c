@@ -407,6 +407,43 @@ static void test_xt(void **state)
 			 FW_MEETS_YES);
 }
 
+static enum fw_meets has_status(struct fw_packet *p, uint32_t status)
+{
+	begin();
+	put("ct", NFTA_CT_DREG, NFT_REG_1, NFTA_CT_KEY, NFT_CT_STATUS, 0);
+	nft_expr_cmp(&b, false, &status, sizeof(status));
+	return run(p, NULL).meets;
+}
+
+static enum fw_meets has_ctstate(const struct fw_packet *p, uint16_t states, bool inverted)
+{
+	const struct xt_conntrack_mtinfo3 m = {.match_flags = XT_CONNTRACK_STATE,
+					       .invert_flags = inverted ? XT_CONNTRACK_STATE : 0,
+					       .state_mask = states};
+
+	return xt(p, "conntrack", 3, (struct nl_bytes){(const void *)&m, sizeof(m)});
+}
+
+static void test_after_dnat(void **state _unused_)
+{
+	const uint16_t is_new = XT_CONNTRACK_STATE_BIT(IP_CT_NEW);
+	struct fw_packet p = packet();
+
+	assert_int_equal(has_status(&p, IPS_DST_NAT), FW_MEETS_NO);
+	assert_int_equal(has_ctstate(&p, XT_CONNTRACK_STATE_DNAT, false), FW_MEETS_NO);
+	assert_int_equal(has_ctstate(&p, XT_CONNTRACK_STATE_DNAT, true), FW_MEETS_YES);
+	p.after_dnat = true;
+	assert_int_equal(has_status(&p, IPS_DST_NAT), FW_MEETS_YES);
+	assert_int_equal(has_ctstate(&p, XT_CONNTRACK_STATE_DNAT, false), FW_MEETS_YES);
+	assert_int_equal(has_ctstate(&p, XT_CONNTRACK_STATE_DNAT, true), FW_MEETS_NO);
+	/* It is new, too. */
+	assert_int_equal(has_ctstate(&p, is_new, false), FW_MEETS_YES);
+	assert_int_equal(has_ctstate(&p, is_new, true), FW_MEETS_NO);
+	p.before_conntrack = true;
+	assert_int_equal(has_status(&p, IPS_DST_NAT), FW_MEETS_NO);
+	assert_int_equal(has_ctstate(&p, XT_CONNTRACK_STATE_DNAT, false), FW_MEETS_NO);
+}
+
 /* Of a connection that is open, nobody knows which end has which port. */
 static void test_later_packets(void **state)
 {
@@ -533,6 +570,7 @@ int main(void)
 		cmocka_unit_test(test_xt),
 		cmocka_unit_test(test_notes),
 		cmocka_unit_test(test_netdev),
+		cmocka_unit_test(test_after_dnat),
 		cmocka_unit_test(test_later_packets),
 	};
 
