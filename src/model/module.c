@@ -3,20 +3,25 @@
 
 #include <string.h>
 
-/* Distributions that have some modules in a separate package. */
+/* Distributions that have some modules in a separate package. The first matching row wins. */
 static const struct {
 	const char *release, *version; /* parts of struct kernel_build's; "" = any */
 	const char *tool, *package;    /* the release is added if it ends in "-" */
 	bool backport;		       /* of WireGuard, for kernels from before it */
 	const char *repository;
+	const char *modules[7]; /* only for those whose names begin so; none = for all */
 } packages[] = {
 	{"", "Ubuntu", "apt", "wireguard-dkms", true},
 	{"", "Debian", "apt", "wireguard-dkms", true, "buster-backports"},
-	/* These fit only the kernels of RHEL 7 and 8, not those of Oracle or of ELRepo itself. */
+	/* RHEL 7 and 8. */
 	{"3.10.0-", "", "yum", "kmod-wireguard", true, "ELRepo"},
 	{"4.18.0-", "", "dnf", "kmod-wireguard", true, "ELRepo"},
 	{"-raspi", "Ubuntu", "apt", "linux-modules-extra-raspi"},
 	{"", "Ubuntu", "apt", "linux-modules-extra-"},
+	/* RHEL 10, by redhat/rhel_files/def_variants.yaml.rhel in the source of its kernel. */
+	{".el10", "", "dnf", "kernel-modules-extra-",
+	 .modules = {"br_netfilter", "nft_compat", "xt_", "ip_set", "ip_tables", "ip6_tables"}},
+	{".el10", "", "dnf", "kernel-modules-core-"},
 	{".fc", "", "dnf", "kernel-modules-"},
 	{".el", "", "dnf", "kernel-modules-"},
 };
@@ -33,18 +38,53 @@ static bool needs_backport(const struct kernel_build *k, const char *module)
 	return strcmp(module, "wireguard") == 0 && (major < 5 || (major == 5 && minor < 6));
 }
 
+/* Oracle and ELRepo build their own kernels for RHEL, with other packages and patches. */
+static bool is_third_party(const struct kernel_build *k)
+{
+	return strstr(k->release, "uek.") || strstr(k->release, ".elrepo.");
+}
+
+static bool is_listed(const char *const beginnings[], const char *module)
+{
+	for (size_t i = 0; beginnings[i]; i++) {
+		if (text_begins(module, beginnings[i]))
+			return true;
+	}
+	return !beginnings[0];
+}
+
+/* Red Hat patches wg_mod_init() in drivers/net/wireguard/main.c. */
+bool module_fips_forbids(const struct kernel_build *k, const char *module)
+{
+	return k->fips && strstr(k->release, ".el") && !is_third_party(k) &&
+	       strcmp(module, "wireguard") == 0;
+}
+
+/* Writes the package's name. For the variant "RELEASE+64k" of an RPM kernel, "kernel-modules-"
+ * becomes "kernel-64k-modules-RELEASE". */
+static void add_package(const char *package, const char *release, struct text *t)
+{
+	const char *variant = strchr(release, '+');
+
+	if (!text_ends(package, "-"))
+		text_add(t, "%s", package);
+	else if (variant && text_begins(package, "kernel-"))
+		text_add(t, "kernel-%s%s%.*s", variant + 1, package + strlen("kernel"),
+			 (int)(variant - release), release);
+	else
+		text_add(t, "%s%s", package, release);
+}
+
 bool module_package(const struct kernel_build *k, const char *module, struct module_package *ret)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(packages); i++) {
-		const char *package = packages[i].package;
-
+	for (size_t i = 0; i < ARRAY_SIZE(packages) && !is_third_party(k); i++) {
 		if (!strstr(k->release, packages[i].release) ||
 		    !strstr(k->version, packages[i].version) ||
-		    packages[i].backport != needs_backport(k, module))
+		    packages[i].backport != needs_backport(k, module) ||
+		    !is_listed(packages[i].modules, module))
 			continue;
 		*ret = (struct module_package){packages[i].tool, packages[i].repository};
-		text_add(&TEXT(ret->name), "%s%s", package,
-			 package[strlen(package) - 1] == '-' ? k->release : "");
+		add_package(packages[i].package, k->release, &TEXT(ret->name));
 		return true;
 	}
 	return false;
@@ -60,6 +100,15 @@ void module_explain_remedy(const struct kernel_build *k, const char *module, str
 {
 	struct module_package p;
 
+	if (text_ends(k->release, "-talos")) {
+		text_add(t, "add %s to machine.kernel.modules in the machine configuration",
+			 module);
+		return;
+	}
+	if (module_fips_forbids(k, module)) {
+		text_add(t, "it does not load in FIPS mode. Use another backend");
+		return;
+	}
 	if (k->upgraded) {
 		text_add(t, "its modules were removed by an upgrade. Run: reboot");
 		return;

@@ -11,6 +11,7 @@ struct kernel_build {
 	char version[65]; /* "#15-Ubuntu SMP …", with the name of the distribution */
 	bool upgraded;	  /* /lib/modules has only modules of other kernels */
 	bool locked;	  /* kernel.modules_disabled: no module can be loaded until a reboot */
+	bool fips;	  /* it runs in FIPS mode */
 };
 
 /* "run: apt install linux-modules-extra-raspi" */
@@ -25,6 +26,8 @@ struct module_package {
 	char name[96];		/* "linux-modules-extra-raspi" */
 };
 
+/* Does FIPS mode keep this module from loading? Then no package helps. */
+bool module_fips_forbids(const struct kernel_build *k, const char *module);
 /* False: none is known. */
 bool module_package(const struct kernel_build *k, const char *module, struct module_package *ret);
 

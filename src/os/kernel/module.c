@@ -39,6 +39,7 @@ struct kernel_build module_kernel(const char *module_dir)
 	text_copy(k.version, sizeof(k.version), u.version);
 	k.upgraded = is_upgraded(module_dir, u.release);
 	k.locked = file_is_on("/proc/sys/kernel/modules_disabled");
+	k.fips = file_is_on("/proc/sys/crypto/fips_enabled");
 	return k;
 }
 

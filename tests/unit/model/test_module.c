@@ -71,7 +71,51 @@ static void old_kernels_need_a_backport_of_wireguard(void **state _unused_)
 		{{"5.15.0-1034-raspi", "#37-Ubuntu"},
 		 "wireguard",
 		 "run: apt install linux-modules-extra-raspi"},
+		{{"6.12.25-talos", "#1 SMP"},
+		 "ipip",
+		 "add ipip to machine.kernel.modules in the machine configuration"},
 		{{"6.1.0-18-amd64", "#1 SMP Debian"}, "tun", "run: modprobe tun, which says why"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		char buf[240] = "";
+
+		module_explain_remedy(&rows[i].kernel, rows[i].module, &TEXT(buf));
+		assert_string_equal(buf, rows[i].says);
+	}
+}
+
+static void rhel_has_modules_in_several_packages(void **state _unused_)
+{
+	static const struct {
+		struct kernel_build kernel;
+		const char *module, *says;
+	} rows[] = {
+		{{"6.12.0-55.el10_0.x86_64"},
+		 "nft_compat",
+		 "run: dnf install kernel-modules-extra-6.12.0-55.el10_0.x86_64"},
+		{{"6.12.0-55.el10.x86_64"},
+		 "xt_comment",
+		 "run: dnf install kernel-modules-extra-6.12.0-55.el10.x86_64"},
+		{{"6.12.0-55.el10.x86_64"},
+		 "nft_masq",
+		 "run: dnf install kernel-modules-core-6.12.0-55.el10.x86_64"},
+		{{"6.12.0-55.el10.aarch64+64k"},
+		 "br_netfilter",
+		 "run: dnf install kernel-64k-modules-extra-6.12.0-55.el10.aarch64"},
+		{{"6.12.0-100.el10uek.x86_64"}, "xt_nat", "run: modprobe xt_nat, which says why"},
+		{{"6.15.4-1.el10.elrepo.x86_64", .fips = true},
+		 "wireguard",
+		 "run: modprobe wireguard, which says why"},
+		{{"6.12.0-55.el10.x86_64", .fips = true},
+		 "wireguard",
+		 "it does not load in FIPS mode. Use another backend"},
+		{{"6.12.0-55.el10.x86_64", .fips = true},
+		 "vxlan",
+		 "run: dnf install kernel-modules-core-6.12.0-55.el10.x86_64"},
+		{{"6.12.38+deb13-amd64", "#1 SMP Debian", .fips = true},
+		 "wireguard",
+		 "run: modprobe wireguard, which says why"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -87,6 +131,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_brings_a_module),
 		cmocka_unit_test(old_kernels_need_a_backport_of_wireguard),
+		cmocka_unit_test(rhel_has_modules_in_several_packages),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
