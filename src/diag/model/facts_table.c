@@ -27,6 +27,8 @@ const struct facts_row facts_table[] = {
 	{"/proc/sys/", "none", "diag/os/doctor/kernel diag/os/doctor/collect"},
 	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
 	 "diag/os/doctor/kernel"},
+	{"kube-proxy/mode kube-proxy/module/", "none forbidden by",
+	 "diag/os/doctor/kernel diag/os/doctor/kube_proxy"},
 	{"/lib/modules", "upgraded since the start", "diag/os/doctor/kernel", true},
 	{"sysctl.d/ sysctl.conf-unread/", "line of", "diag/os/doctor/sysctl_files", true},
 	{"/proc/pressure/", "*", "diag/os/doctor/load"},

@@ -18,6 +18,7 @@ diag_os_sources = files(
 	'doctor/handshakes.c',
 	'doctor/host_ports.c',
 	'doctor/kernel.c',
+	'doctor/kube_proxy.c',
 	'doctor/kubelet.c',
 	'doctor/link_list.c',
 	'doctor/links.c',

@@ -33,6 +33,23 @@ bool cluster_by_kubeadm(struct ask *a)
 	       strcmp(f.value, "kubelet") == 0;
 }
 
+bool cluster_has_pod_network(const struct ask *a)
+{
+	const char *at = a->facts;
+	struct fact f;
+
+	return facts_next(&at, "/run/flannel/subnet.env/", &f);
+}
+
+bool cluster_is_expected(const struct ask *a)
+{
+	struct fact f;
+
+	if (facts_find(a->facts, "kubelet/kubeconfig", &f) && strcmp(f.value, "none") != 0)
+		return true;
+	return !cluster_has_pod_network(a);
+}
+
 bool cluster_begins(struct ask *a, const char *name, const char *value)
 {
 	struct fact f;

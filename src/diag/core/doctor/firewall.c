@@ -5,6 +5,7 @@
 
 #include "diag/core/doctor/chain.h"
 #include "diag/core/doctor/check.h"
+#include "diag/core/doctor/cluster.h"
 
 /* ---- who drops, and how that program is told to accept ---- */
 
@@ -213,8 +214,25 @@ static bool node_cannot_reach_pods(struct ask *a)
 
 static bool pods_cannot_reach_node(struct ask *a)
 {
+	/* Talos' firewall opens single ports, and is meant to keep pods from all others. */
+	const bool is_intended = is_dropped(a, "firewall/pods-to-node/inet/talos/");
+
 	return drops(a, "firewall/pods-to-api/", "input") ||
-	       drops(a, "firewall/pods-to-node/", "input");
+	       (!is_intended && drops(a, "firewall/pods-to-node/", "input"));
+}
+
+/* Blames DNAT only where packets without it pass. Other checks report the rest. */
+static bool dnat_is_dropped(struct ask *a)
+{
+	const bool node_sends =
+		!is_dropped(a, "firewall/vxlan-out/") && !is_dropped(a, "firewall/node-to-pods/");
+
+	if (!cluster_is_expected(a))
+		return false;
+	if (node_sends && drops(a, "firewall/node-dnat/", "output"))
+		return true;
+	return cluster_has_pod_network(a) && !is_dropped(a, "firewall/pods-out/") &&
+	       drops(a, "firewall/pods-dnat/", "forward");
 }
 
 static bool kubelet_is_closed(struct ask *a)
@@ -527,6 +545,25 @@ static const struct check checks[] = {
 		.remedy = "# this opens all ports of the node to pods:\n"
 			  "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
 				  ELSE DENY_FIRST KEEP_SSH,
+	},
+	{
+		.id = "dnat-dropped",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.after = CAUSES,
+		.found = dnat_is_dropped,
+		.cause = "{owner} blocks connections whose destination was changed by DNAT",
+		.effect =
+			"Host ports fail on this node, and so do Services, unless kube-proxy uses IPVS",
+		.remedy =
+			"{kind=firewalld}# StrictForwardPorts=yes does that. Without it, the ports "
+			"that containers publish are open:\n"
+			"{kind=firewalld}loden edit /etc/firewalld/firewalld.conf comment-out "
+			"'StrictForwardPorts[[:blank:]]*=.*'\n"
+			"{kind=firewalld}firewall-cmd --reload\n"
+			"{kind=UFW}# remove the rule with --ctstate DNAT from the files in /etc/ufw, then:\n"
+			"{kind=UFW}ufw reload\n" ACCEPT("-m conntrack --ctstate DNAT",
+							"ct status dnat") ELSE,
 	},
 	{
 		.id = "api-port-closed",

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
+#include "diag/core/doctor/cluster.h"
 #include "model/module.h"
 
 /* ---- forwarding ---- */
@@ -82,27 +83,60 @@ static bool modules_are_locked(struct ask *a)
 	       strcmp(module.value, "can be loaded") == 0;
 }
 
-static bool module_is_missing(struct ask *a)
+/* Reads which kernel runs. Its release becomes a proof. */
+static bool ask_kernel(struct ask *a, struct kernel_build *ret)
 {
-	struct kernel_build k = {0};
-	struct fact module, release, version;
-	struct module_package p = {.tool = "modprobe"};
-	const char *verb = "-v";
+	struct fact release, version;
 
-	if (!ask_module(a, &module) || strcmp(module.value, "missing") != 0 ||
-	    !ask_fact(a, "kernel/release", &release) || !ask_fact(a, "kernel/version", &version))
+	if (!ask_fact(a, "kernel/release", &release) || !ask_fact(a, "kernel/version", &version))
 		return false;
-	text_copy(p.name, sizeof(p.name), module.name + strlen("module/"));
 	ask_prove(a, &release);
-	snprintf(k.release, sizeof(k.release), "%.64s", release.value);
-	snprintf(k.version, sizeof(k.version), "%.64s", version.value);
-	if (module_package(&k, module.name + strlen("module/"), &p))
-		verb = "install";
+	*ret = (struct kernel_build){0};
+	snprintf(ret->release, sizeof(ret->release), "%.64s", release.value);
+	snprintf(ret->version, sizeof(ret->version), "%.64s", version.value);
+	return true;
+}
+
+/* Gives values to {tool} {verb} {package}: the command that installs the module, or else says why
+ * it does not load. */
+static bool name_package(struct ask *a, const char *module)
+{
+	struct module_package p = {.tool = "modprobe"};
+	struct kernel_build k;
+
+	if (!ask_kernel(a, &k))
+		return false;
+	text_copy(p.name, sizeof(p.name), module);
+	ask_word(a, "verb", module_package(&k, module, &p) ? "install" : "-v");
 	ask_word(a, "tool", p.tool);
-	ask_word(a, "verb", verb);
 	ask_word(a, "package", p.name);
 	ask_word(a, "repository", p.repository ?: "none");
 	return true;
+}
+
+static const char *module_of(const struct fact *f)
+{
+	return strrchr(f->name, '/') + 1;
+}
+
+static bool module_is_missing(struct ask *a)
+{
+	struct fact module;
+
+	return ask_module(a, &module) && strcmp(module.value, "missing") == 0 &&
+	       name_package(a, module_of(&module));
+}
+
+static bool fips_forbids_module(struct ask *a)
+{
+	struct kernel_build k;
+	struct fact module;
+
+	if (!ask_is(a, "/proc/sys/crypto/fips_enabled", "1") || !ask_module(a, &module) ||
+	    strcmp(module.value, "there") == 0 || !ask_kernel(a, &k))
+		return false;
+	k.fips = true;
+	return module_fips_forbids(&k, module_of(&module));
 }
 
 static bool module_is_forbidden(struct ask *a)
@@ -113,6 +147,76 @@ static bool module_is_forbidden(struct ask *a)
 		return false;
 	ask_word(a, "file", fact_rest(&f, "by")); /* it may have blanks */
 	return true;
+}
+
+/* ---- the modules of kube-proxy ---- */
+
+/* Finds the modules of kube-proxy whose fact begins with `state`. They become proofs and values of
+ * {module}, each with the {file} that forbids it. A working Service shows that none is lacking. */
+static bool proxy_has_modules(struct ask *a, const char *state, struct fact *ret_first)
+{
+	const char *at = NULL;
+	bool found = false;
+	struct fact f;
+
+	if (facts_find(a->facts, "service/kubernetes/connect", &f) &&
+	    strcmp(f.value, "connected") == 0)
+		return false;
+	while (ask_next(a, &at, "kube-proxy/module/", &f)) {
+		if (!text_begins(f.value, state))
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "module", module_of(&f));
+		if (fact_has(&f, "by"))
+			ask_word(a, "file", fact_rest(&f, "by"));
+		if (!found)
+			*ret_first = f;
+		found = true;
+	}
+	return found;
+}
+
+/* Is kube-proxy's mode known? Gives {mode} its value. */
+static bool ask_proxy_mode(struct ask *a)
+{
+	struct fact mode;
+
+	if (!ask_fact(a, "kube-proxy/mode", &mode) || strcmp(mode.value, "none") == 0)
+		return false;
+	ask_prove(a, &mode);
+	ask_word(a, "mode", mode.value);
+	return true;
+}
+
+static bool proxy_modules_are_missing(struct ask *a)
+{
+	struct fact first;
+
+	return ask_proxy_mode(a) && proxy_has_modules(a, "missing", &first) &&
+	       name_package(a, module_of(&first));
+}
+
+static bool default_proxy_modules_are_missing(struct ask *a)
+{
+	struct fact first;
+
+	return cluster_is_expected(a) && ask_is(a, "kube-proxy/mode", "none") &&
+	       proxy_has_modules(a, "missing", &first) && name_package(a, module_of(&first));
+}
+
+static bool proxy_modules_are_forbidden(struct ask *a)
+{
+	struct fact first;
+
+	return ask_proxy_mode(a) && proxy_has_modules(a, "forbidden", &first);
+}
+
+static bool proxy_modules_are_locked(struct ask *a)
+{
+	struct fact first;
+
+	return ask_is(a, "/proc/sys/kernel/modules_disabled", "1") && ask_proxy_mode(a) &&
+	       proxy_has_modules(a, "can be loaded", &first);
 }
 
 /* ---- IPv6 ---- */
@@ -145,6 +249,13 @@ static bool ipv6_is_off_in_kernel(struct ask *a)
 }
 
 #define FORWARD CHECK_SET("net.ipv4.ip_forward=1", "99-loden-forwarding")
+#define UNFORBID \
+	"loden edit {file} comment-out '(blacklist|install)[[:blank:]]+'{module}\nmodprobe {module}"
+#define LOAD_AT_BOOT                                                 \
+	"# load it at the next boot, before loading is forbidden:\n" \
+	"echo {module} >/etc/modules-load.d/loden-{module}.conf\n"   \
+	"# then reboot"
+#define NO_SERVICES "kube-proxy cannot write its rules, so this node and its pods reach no Service"
 
 static const struct check checks[] = {
 	{
@@ -206,16 +317,14 @@ static const struct check checks[] = {
 		.found = modules_are_locked,
 		.cause = "Kernel module loading is disabled, and {module} is not loaded",
 		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
-		.remedy = "# load it at the next boot, before loading is forbidden:\n"
-			  "echo {module} >/etc/modules-load.d/loden-{module}.conf\n"
-			  "# then reboot",
+		.remedy = LOAD_AT_BOOT,
 	},
 	{
 		.id = "vxlan-missing",
 		.severity = SEVERITY_BROKEN,
 		.overlay = true,
 		.pre = true,
-		.after = "kernel-upgraded",
+		.after = "kernel-upgraded fips-forbids-wireguard",
 		.found = module_is_missing,
 		.cause = "The kernel module {module} is not installed",
 		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
@@ -232,9 +341,60 @@ static const struct check checks[] = {
 		.found = module_is_forbidden,
 		.cause = "{file} blacklists the kernel module {module}",
 		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
-		.remedy =
-			"loden edit {file} comment-out '(blacklist|install)[[:blank:]]+'{module}\n"
-			"modprobe {module}",
+		.remedy = UNFORBID,
+	},
+	{
+		.id = "fips-forbids-wireguard",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.found = fips_forbids_module,
+		.cause = "This kernel does not load {module} in FIPS mode",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
+		.remedy = "# change Backend.Type for the cluster. No other backend encrypts pod "
+			  "traffic",
+	},
+	{
+		.id = "kube-proxy-modules-missing",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.after = "kernel-upgraded",
+		.found = proxy_modules_are_missing,
+		.cause = "Kernel modules that kube-proxy needs in {mode} mode are not installed",
+		.effect = NO_SERVICES,
+		.remedy = "{tool} {verb} {package}\n"
+			  "{mode=iptables}# or set kube-proxy's mode to nftables, which needs "
+			  "none of them",
+	},
+	{
+		.id = "iptables-modules-missing",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.after = "kernel-upgraded",
+		.found = default_proxy_modules_are_missing,
+		.cause = "Kernel modules that kube-proxy needs in its default mode are not "
+			 "installed",
+		.effect = "In iptables mode, " NO_SERVICES,
+		.remedy = "{tool} {verb} {package}\n"
+			  "# or set kube-proxy's mode to nftables, which needs none of them",
+	},
+	{
+		.id = "kube-proxy-modules-forbidden",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.found = proxy_modules_are_forbidden,
+		.cause = "A kernel module that kube-proxy needs in {mode} mode is blacklisted",
+		.effect = NO_SERVICES,
+		.remedy = UNFORBID,
+	},
+	{
+		.id = "kube-proxy-modules-locked",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.found = proxy_modules_are_locked,
+		.cause = "Kernel module loading is disabled, and a module that kube-proxy needs "
+			 "is not loaded",
+		.effect = NO_SERVICES,
+		.remedy = LOAD_AT_BOOT,
 	},
 	{
 		.id = "ipv6-off",

@@ -72,12 +72,16 @@ static bool dns_is_silent(struct ask *a)
 	"forwarding-off port-held-by-link port-held-by-program vxlan-port-closed " \
 	"vxlan-sending-closed ipip-closed ipip-sending-closed pods-not-forwarded " \
 	"node-to-pods-closed no-handshake"
+/* These keep kube-proxy from writing its rules. */
+#define CAUSES_OF_NO_RULES \
+	"kube-proxy-modules-missing kube-proxy-modules-forbidden kube-proxy-modules-locked"
 
 static const struct check checks[] = {
 	{
 		.id = "kube-proxy-missing",
 		.severity = SEVERITY_BROKEN,
-		.after = "kubelet-not-running runtime-down containerd-without-cri",
+		.after = "kubelet-not-running runtime-down "
+			 "containerd-without-cri " CAUSES_OF_NO_RULES,
 		.found = proxy_is_missing,
 		.cause = "kube-proxy is not running on this node",
 		.effect = "Pods on this node reach no Service, and so neither DNS nor the API "
@@ -92,7 +96,7 @@ static const struct check checks[] = {
 	{
 		.id = "service-address-dead",
 		.severity = SEVERITY_BROKEN,
-		.after = "kube-proxy-missing",
+		.after = "kube-proxy-missing dnat-dropped " CAUSES_OF_NO_RULES,
 		.found = service_is_dead,
 		.cause = "The API server answers, but not at the Service address that pods use",
 		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
@@ -102,7 +106,7 @@ static const struct check checks[] = {
 	{
 		.id = "cluster-dns-without-pods",
 		.severity = SEVERITY_BROKEN,
-		.after = "kubelet-not-running kube-proxy-missing dns-asks-itself",
+		.after = "kubelet-not-running kube-proxy-missing dns-asks-itself dnat-dropped",
 		.found = dns_has_no_pods,
 		.cause = "The cluster DNS Service has no ready endpoints",
 		.effect = "Pods cannot resolve any name",
@@ -113,7 +117,8 @@ static const struct check checks[] = {
 	{
 		.id = "cluster-dns-silent",
 		.severity = SEVERITY_BROKEN,
-		.after = CAUSES_OF_CUT_PODS " agent-not-ready kube-proxy-missing "
+		.after = CAUSES_OF_NO_RULES " dnat-dropped " CAUSES_OF_CUT_PODS
+					    " agent-not-ready kube-proxy-missing "
 					    "service-address-dead agent-partly-ready",
 		.found = dns_is_silent,
 		.cause = "Cluster DNS does not answer this node",

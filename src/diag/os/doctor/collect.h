@@ -6,8 +6,9 @@
  * Each collector runs in a process of its own, at the same time as the others. One that hangs or
  * crashes costs only its own facts. It waits for an answer from others for at most 1.5 s in all, so
  * doctor answers in less than two; only a slow node, or a disk that hangs, needs up to COLLECT_MS.
- * Collectors only read: they load no module, write no file, start no program, and send packets only
- * to this node and to the cluster's own machines.
+ * Collectors only read: they load no module, write no file, and send packets only to this node and
+ * to the cluster's own machines. They start programs only to ask for a version or for defaults
+ * (diag/os/doctor/runnable.h).
  */
 
 #include "base/arena.h"

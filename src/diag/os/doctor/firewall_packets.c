@@ -34,6 +34,7 @@ struct question {
 	uint16_t port; /* 0 = any */
 	bool answers;  /* ask only if something on this node listens to the port */
 	bool later;    /* not the first packet of a connection */
+	bool after_dnat;
 };
 
 static const struct question questions[] = {
@@ -47,6 +48,8 @@ static const struct question questions[] = {
 	{"pods-to-node", FW_HOOK_INPUT, IPPROTO_TCP, END_POD, END_NODE, 0, false},
 	{"api", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_API, true},
 	{"kubelet", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_KUBELET, true},
+	{"node-dnat", FW_HOOK_OUTPUT, IPPROTO_TCP, END_NODE, END_ANYBODY, .after_dnat = true},
+	{"pods-dnat", FW_HOOK_FORWARD, IPPROTO_TCP, END_POD, END_OTHER_POD, .after_dnat = true},
 };
 
 /* The last address of a subnet that a pod can get: rules that name single pods do not name it. */
@@ -125,7 +128,8 @@ static struct fw_packet make(const struct pod_network *net, const struct questio
 			      .no_service = true,
 			      .protocol = q->protocol,
 			      .port = q->port,
-			      .later = q->later};
+			      .later = q->later,
+			      .after_dnat = q->after_dnat};
 
 	set_end(&net->of[v6], q->from, peer, &p.saddr, p.iif);
 	set_end(&net->of[v6], q->to, peer, &p.daddr, p.oif);

@@ -10,6 +10,7 @@
 
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/kube_proxy.h"
 #include "diag/os/doctor/pod_network.h"
 #include "os/file.h"
 #include "os/kernel/module.h"
@@ -143,12 +144,13 @@ static bool is_forbidden(const char *module, char ret_path[FILE_PATH_SIZE])
 	return found;
 }
 
-static void add_module(struct text *facts, const char *module, const struct kernel_build *k)
+static void add_module(struct text *facts, const char *list, const char *module,
+		       const struct kernel_build *k)
 {
-	char name[64], path[64], file[FILE_PATH_SIZE] = "";
+	const char *name = FACT_NAME("%s%s", list, module);
+	char path[64], file[FILE_PATH_SIZE] = "";
 	bool readable = true;
 
-	snprintf(name, sizeof(name), "module/%s", module);
 	snprintf(path, sizeof(path), "/sys/module/%s", module);
 	if (access(path, F_OK) == 0 || lists(k->release, "modules.builtin", module, &readable))
 		facts_add(facts, name, "there");
@@ -161,6 +163,16 @@ static void add_module(struct text *facts, const char *module, const struct kern
 		facts_unknown(facts, name, "neither loaded nor in /lib/modules");
 }
 
+static void add_proxy_modules(struct text *facts, const struct kernel_build *k)
+{
+	const char *const *modules = kube_proxy_add_mode(facts);
+	size_t n = 0;
+
+	for (; modules[n]; n++)
+		add_module(facts, "kube-proxy/module/", modules[n], k);
+	facts_end(facts, "kube-proxy/module/", n, NULL);
+}
+
 static void add_build(struct text *facts)
 {
 	struct kernel_build k = module_kernel("/lib/modules");
@@ -170,17 +182,17 @@ static void add_build(struct text *facts)
 	facts_add(facts, "kernel/version", "%s", k.version);
 	facts_add(facts, "/lib/modules", "%s",
 		  k.upgraded ? "upgraded since the start" : "as at the start");
+	add_proxy_modules(facts, &k);
 	if (pod_network()->module[0])
-		add_module(facts, pod_network()->module, &k);
+		add_module(facts, "module/", pod_network()->module, &k);
 }
 
 void collect_kernel(struct text *facts)
 {
 	static const char *const files[] = {
-		"/proc/sys/net/ipv4/ip_forward",
-		"/proc/sys/net/ipv4/conf/all/rp_filter",
-		"/proc/sys/net/ipv6/conf/all/forwarding",
-		"/proc/sys/kernel/modules_disabled",
+		"/proc/sys/net/ipv4/ip_forward",	  "/proc/sys/net/ipv4/conf/all/rp_filter",
+		"/proc/sys/net/ipv6/conf/all/forwarding", "/proc/sys/kernel/modules_disabled",
+		"/proc/sys/crypto/fips_enabled",
 	};
 
 	collect_files(facts, files, ARRAY_SIZE(files));
