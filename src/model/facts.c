@@ -94,6 +94,13 @@ const char *fact_name(char ret[FACT_NAME_SIZE], const char *fmt, ...)
 	return ret;
 }
 
+static const char *skip_line(const char *line)
+{
+	const char *end = strchr(line, '\n');
+
+	return end ? end + 1 : line + strlen(line);
+}
+
 /* Copies the line at `line`, and returns where the next one begins. */
 static const char *read_line(const char *line, struct fact *ret)
 {
@@ -102,7 +109,7 @@ static const char *read_line(const char *line, struct fact *ret)
 
 	snprintf(ret->name, sizeof(ret->name), "%.*s", (int)name, line);
 	snprintf(ret->value, sizeof(ret->value), "%.*s", (int)(line + n - value), value);
-	return line + n + (line[n] == '\n');
+	return skip_line(line);
 }
 
 bool facts_find(const char *facts, const char *name, struct fact *ret)
@@ -114,8 +121,7 @@ bool facts_find(const char *facts, const char *name, struct fact *ret)
 			read_line(facts, ret);
 			return true;
 		}
-		facts += strcspn(facts, "\n");
-		facts += *facts == '\n';
+		facts = skip_line(facts);
 	}
 	return false;
 }
@@ -127,9 +133,11 @@ bool facts_next(const char **at, const char *prefix, struct fact *ret)
 	while (**at) {
 		const char *line = *at;
 
-		*at = read_line(line, ret);
-		if (strncmp(line, prefix, n) == 0 && line[n] != ' ' && line[n] != '\n')
+		if (strncmp(line, prefix, n) == 0 && line[n] != ' ' && line[n] != '\n') {
+			*at = read_line(line, ret);
 			return true;
+		}
+		*at = skip_line(line);
 	}
 	return false;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "diag/core/doctor/ask.h"
 #include "diag/model/facts_table.h"
 #include "golden.h"
@@ -51,9 +52,27 @@ static bool has_word(const char *text, const char *word)
 	return false;
 }
 
+/* facts_table_find() with a cache, because checks ask for the same names millions of times. */
+static const struct facts_row *row_of(const char *name)
+{
+	static struct {
+		uint64_t hash;
+		const struct facts_row *row;
+	} known[4096];
+
+	const uint64_t hash = hash_text(HASH_SEED, name);
+	const size_t i = hash % ARRAY_SIZE(known);
+
+	if (known[i].hash != hash) {
+		known[i].hash = hash;
+		known[i].row = facts_table_find(name);
+	}
+	return known[i].row;
+}
+
 static void hold(const char *name, const char *word)
 {
-	const struct facts_row *row = facts_table_find(name);
+	const struct facts_row *row = row_of(name);
 
 	if (!name[0]) /* a fact that is not there */
 		return;
