@@ -32,7 +32,8 @@ const struct facts_row facts_table[] = {
 	{"/lib/modules", "upgraded since the start", "diag/os/doctor/kernel", true},
 	{"sysctl.d/ sysctl.conf-unread/", "line of", "diag/os/doctor/sysctl_files", true},
 	{"/proc/pressure/", "*", "diag/os/doctor/load"},
-	{"/proc/net/stat/ /proc/uptime /run/systemd/timesync/synchronized inotify/ killed/ clock/",
+	{"/proc/net/stat/ /proc/uptime /run/systemd/timesync/synchronized inotify/ killed/ "
+	 "killed-in-pod/ clock/",
 	 "used up on its own none last limit", "diag/os/doctor/load"},
 	{"process/", "for", "diag/os/doctor/process"},
 	/* Links and routes. */

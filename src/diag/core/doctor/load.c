@@ -129,12 +129,14 @@ static bool killed_program(struct ask *a)
 		"dockerd", "kube-proxy", "k3s-server",	   "k3s-agent",	 "rke2",
 		"k0s",	   "etcd",	 "kube-apiserver", "coredns",
 	};
-	const char *at = NULL;
+	/* A node that is a container has no kernel threads, and shares the kernel's log with its
+	 * host and with other nodes. There, only the UID of a pod proves whose process it was. */
+	const char *own = ask_runs(a, "kthreadd") ? "killed/" : "killed-in-pod/", *at = NULL;
 	bool found = false;
 	struct fact f;
 
-	while (ask_next(a, &at, "killed/", &f)) {
-		const char *program = f.name + strlen("killed/");
+	while (ask_next(a, &at, own, &f)) {
+		const char *program = f.name + strlen(own);
 
 		if (fact_number(&f, "last") > DAY_S)
 			continue;

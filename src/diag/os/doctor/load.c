@@ -2,6 +2,8 @@
 /* What this node runs out of: room in the kernel's tables, memory, time of the disk. */
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -122,56 +124,112 @@ struct kills {
 	size_t n;
 };
 
-/* "6,1234,5140900,-;Memory cgroup out of memory: Killed process 812 (kubelet) total-vm: …": the
- * third number is the time since the start, in µs. */
-static void read_record(struct kills *k, const char *record)
-{
-	const char *text = strchr(record, ';'),
-		   *killed = text ? strstr(text, "Killed process ") : 0;
-	unsigned long long us;
-	char program[16] = "";
-	size_t i = 0;
+struct kernel_log {
+	struct kills all, in_own_pods;
+	int own_victim_pid; /* the process that is killed next, if it is in a pod of this node */
+};
 
-	if (!killed || sscanf(record, "%*u,%*u,%llu", &us) != 1 ||
-	    sscanf(killed, "Killed process %*d (%15[A-Za-z0-9:._-])", program) != 1)
-		return;
-	while (i < k->n && strcmp(k->v[i].program, program) != 0)
+/* Is the cgroup that of a pod on this node? Its path has the pod's UID, which systemd writes with
+ * "_" instead of "-". kubelet names a directory of logs after each pod. */
+static bool is_of_own_pod(const char *cgroup)
+{
+	const char *pod = strstr(cgroup, "kubepods");
+	char uid[64] = "";
+	glob_t found = {0};
+	bool is_own;
+
+	pod = pod ? strstr(pod + strlen("kubepods"), "/pod") ?: strstr(pod, "-pod") : NULL;
+	if (!pod || sscanf(pod + strlen("/pod"), "%63[0-9a-f_-]", uid) != 1)
+		return false;
+	for (char *c = uid; *c; c++)
+		*c = *c == '_' ? '-' : *c;
+	is_own = glob(FACT_NAME("/var/log/pods/*_%s", uid), GLOB_NOSORT, NULL, &found) == 0;
+	globfree(&found);
+	return is_own;
+}
+
+/* Reads "oom-kill:constraint=…,task_memcg=/kubepods/pod…/…,task=loden,pid=812,uid=0". */
+static void read_victim(struct kernel_log *log, const char *text)
+{
+	const char *at = strstr(text, ",task_memcg=");
+	char cgroup[1024];
+	int pid;
+
+	if (at && sscanf(at, ",task_memcg=%1023[^,],task=%*[^,],pid=%d", cgroup, &pid) == 2)
+		log->own_victim_pid = is_of_own_pod(cgroup) ? pid : 0;
+}
+
+static void count_kill(struct kills *k, const struct kill *kill)
+{
+	size_t i = 0;
+	unsigned before;
+
+	while (i < k->n && strcmp(k->v[i].program, kill->program) != 0)
 		i++;
 	if (i == ARRAY_SIZE(k->v))
 		return;
 	k->n = MAX(k->n, i + 1);
-	text_copy(k->v[i].program, sizeof(k->v[i].program), program);
-	k->v[i].n++;
-	k->v[i].last_us = us;
-	k->v[i].limit = strstr(text, "cgroup") && strstr(text, "cgroup") < killed;
+	before = k->v[i].n;
+	k->v[i] = *kill;
+	k->v[i].n = before + 1;
+}
+
+/* Reads "6,1234,5140900,-;Memory cgroup out of memory: Killed process 812 (kubelet) total-vm: …".
+ * The third number is the time since the start, in µs. */
+static void read_record(struct kernel_log *log, const char *record)
+{
+	const char *text = strchr(record, ';'),
+		   *killed = text ? strstr(text, "Killed process ") : 0;
+	struct kill kill = {0};
+	int pid;
+
+	if (text && text_begins(text, ";oom-kill:"))
+		read_victim(log, text);
+	if (!killed || sscanf(record, "%*u,%*u,%" SCNu64, &kill.last_us) != 1 ||
+	    sscanf(killed, "Killed process %d (%15[A-Za-z0-9:._-])", &pid, kill.program) != 2)
+		return;
+	kill.limit = strstr(text, "cgroup") && strstr(text, "cgroup") < killed;
+	count_kill(&log->all, &kill);
+	if (pid == log->own_victim_pid)
+		count_kill(&log->in_own_pods, &kill);
+}
+
+static void add_kills(struct text *facts, const char *prefix, const struct kills *kills)
+{
+	const uint64_t now = clock_us();
+
+	for (size_t i = 0; i < kills->n; i++) {
+		const struct kill *k = &kills->v[i];
+
+		facts_add(facts, FACT_NAME("%s%s", prefix, k->program),
+			  "last %llu seconds ago, %u in all, %s",
+			  (unsigned long long)(now - MIN(k->last_us, now)) / 1000000, k->n,
+			  k->limit ? "at its own limit" : "because the node had no memory left");
+	}
+	facts_add(facts, prefix, "%zu", kills->n);
 }
 
 void collect_kernel_log(struct text *facts)
 {
-	static struct kills kills;
-	char buf[8192], name[64], *rest, *line;
+	static struct kernel_log log;
+	char buf[8192], *rest, *line;
 	int fd = open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	uint64_t now = clock_us();
 	ssize_t n;
 
 	if (fd < 0) {
-		facts_unknown(facts, "killed/", strerror(errno));
+		const char *reason = strerror(errno);
+
+		facts_unknown(facts, "killed/", reason);
+		facts_unknown(facts, "killed-in-pod/", reason);
 		return;
 	}
 	/* Each read gives one record. EPIPE: the kernel has thrown the next one away. */
 	while ((n = read(fd, buf, sizeof(buf) - 1)) > 0 || (n < 0 && errno == EPIPE)) {
 		buf[MAX(n, 0)] = '\0';
 		for (rest = buf; (line = strsep(&rest, "\n"));)
-			read_record(&kills, line);
+			read_record(&log, line);
 	}
 	close(fd);
-	for (size_t i = 0; i < kills.n; i++) {
-		const struct kill *k = &kills.v[i];
-
-		snprintf(name, sizeof(name), "killed/%s", k->program);
-		facts_add(facts, name, "last %llu seconds ago, %u in all, %s",
-			  (unsigned long long)(now - MIN(k->last_us, now)) / 1000000, k->n,
-			  k->limit ? "at its own limit" : "because the node had no memory left");
-	}
-	facts_add(facts, "killed/", "%zu", kills.n);
+	add_kills(facts, "killed/", &log.all);
+	add_kills(facts, "killed-in-pod/", &log.in_own_pods);
 }
