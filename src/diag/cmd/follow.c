@@ -459,9 +459,9 @@ static const char *to_other_address(struct names_end ends[2], struct follow *r)
 
 static const char *to_tcp(struct names_end ends[2], struct follow *r)
 {
-	if (r->result->lacks_tcp) {
+	if (r->result->only_pinged) { /* firewalls often allow only pings */
 		text_add(&TEXT(ends[1].word.port), "%u", FW_VERDICT_PLAIN_PORT);
-		return "ping works, but TCP times out:";
+		return "ping works, but TCP does not:";
 	}
 	if (!ends[1].word.udp || text_number(ends[1].word.port) != 53 ||
 	    !facts_find(ends[1].facts, "port/53/TCP", &(struct fact){0}))

@@ -139,7 +139,7 @@ static void test_probes(void **state)
 		       "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"),
 		"probe/to 10.244.2.7 0 0 24\nprobe/full 10.244.2.0 0 1450 3\n"
 		"probe/overlay 10.244.2.0 0 0 3\nprobe/node 192.168.0.2 0 0 3\n"
-		"probe/port 192.168.0.2 8472 0 3\nprobe/tcp 10.244.2.7 9 0 3\n");
+		"probe/port 192.168.0.2 8472 0 3\n");
 	/* As many as there can be. */
 	assert_string_equal(probes(TO_POD "way/port 80\nway/turned port 81\n"),
 			    "connect/to 10.244.2.7 80 0 24\nprobe/full 10.244.2.0 0 0 3\n"
@@ -154,7 +154,7 @@ static void test_probes(void **state)
 				   "holder/10.244.1.6 ours subnet 10.244.1.0/24\n"
 				   "route/to unicast 10.244.1.0/24 dev cni0\n"),
 			    "probe/to 10.244.1.6 0 0 24\nprobe/near 10.244.1.6 0 0 3\n"
-			    "probe/tcp 10.244.1.6 9 0 3\nprobe/beside 10.244.1.6 0 0 3\n");
+			    "probe/beside 10.244.1.6 0 0 3\n");
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 192.168.0.2\n"
 				   "route/to unicast 192.168.0.0/24 dev eth0\n"),
 			    "probe/to 192.168.0.2 0 0 3\n");

@@ -126,8 +126,8 @@ static void summarise(const struct walk *w, struct why *ret)
 	ret->lossy = w->r.lossy;
 	ret->unchanged =
 		w->r.arrived && !w->r.lossy && w->q.to_place == PLACE_EXTERNAL && untranslated;
-	ret->lacks_tcp =
-		(w->e.probe.tcp.known || w->e.probe.tcp.unreadable) && !w->e.probe.tcp.answered;
+	ret->only_pinged = w->e.probe.ping.known && !w->q.port && !w->e.reversed &&
+			   w->q.to_place & PLACE_ANY_POD;
 }
 
 void why(const char *facts, struct arena *a, struct why *ret)

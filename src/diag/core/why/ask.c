@@ -321,11 +321,6 @@ static struct probe *add_control_probes(const struct walk *w, const struct probe
 	if (w->q.port && (w->q.to_place & (PLACE_PEER_POD | PLACE_PEER) || external))
 		*p++ = (struct probe){"probe/to", w->q.to, first->from, .inside = true,
 				      .mute = true};
-	/* Firewalls often allow only pings. */
-	if (!w->q.port && w->q.to_place & PLACE_ANY_POD && !w->e.reversed)
-		*p++ = (struct probe){"probe/tcp",	     w->q.to,
-				      first->from,	     IPPROTO_TCP,
-				      FW_VERDICT_PLAIN_PORT, .inside = true};
 	if (external && ip_is_global_unicast(&w->r.via))
 		*p++ = (struct probe){"probe/gateway", w->r.via, .mute = true};
 	if (may_be_shadowed(w))

@@ -434,7 +434,6 @@ static const struct source {
 	ONE("connect/talk", request, request_result),
 	ONE("probe/to", probe.ping, probe_result),
 	ONE("connect/to", probe.port, probe_result),
-	ONE("probe/tcp", probe.tcp, probe_result),
 	ONE("probe/near", probe.from_node, probe_result),
 	ONE("connect/near", probe.from_server_node, probe_result),
 	ONE("probe/beside", probe.by_default_route, probe_result),

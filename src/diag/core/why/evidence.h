@@ -94,7 +94,7 @@ struct evidence {
 	bool pod_unreachable, offload_tested;
 
 	struct {
-		struct probe_result ping, port, tcp, from_node, from_server_node, by_default_route,
+		struct probe_result ping, port, from_node, from_server_node, by_default_route,
 			gateway;
 		struct probe_result peer, overlay, overlay_full, overlay_tcp, overlay_port, kubelet;
 		struct probe_result own_pod, public_ip, client, client_full, client_from_pod;

@@ -95,8 +95,8 @@ struct why {
 	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
 	bool lacks_port;	  /* the Service has none with that number */
 	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
-	bool unheld;	/* no Service has the address, and nothing outside answers for it */
-	bool lacks_tcp; /* pings get answers, and TCP gets not even a refusal */
+	bool unheld;	  /* no Service has the address, and nothing outside answers for it */
+	bool only_pinged; /* the server is a pod, and TCP was not tested */
 };
 
 /* The texts are in `a`. */
