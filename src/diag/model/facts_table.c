@@ -37,7 +37,7 @@ const struct facts_row facts_table[] = {
 	 "used up on its own none last limit", "diag/os/doctor/load"},
 	{"process/", "for", "diag/os/doctor/process"},
 	/* Links and routes. */
-	{"link/", "up down running mtu mac port external on", "diag/os/doctor/link_list"},
+	{"link/", "up down running mtu mac port external tunnel on", "diag/os/doctor/link_list"},
 	{"networkd/", "by", "diag/os/doctor/links", true},
 	{"handshake/ endpoint-of/to", "session unanswered at none",
 	 "diag/os/doctor/handshakes diag/cmd/path"},
@@ -84,7 +84,7 @@ const struct facts_row facts_table[] = {
 	 "diag/os/why/tables"},
 	{"probe/ connect/to",
 	 "answer error silent by packets which reactions reset rcode sent segment ping resent "
-	 "fragmented outer-only",
+	 "fragmented outer-only via",
 	 "diag/os/why/probe diag/core/why/ask"},
 	{"seen/ traced/", "which from to port in out on mark reset for-others",
 	 "diag/os/why/watch diag/os/why/place diag/os/why/nftrace"},

@@ -117,6 +117,7 @@ static const struct record_field probe_result_fields[] = {
 	RECORD_KEY(probe_result, n_reactions, "reactions"),
 	RECORD_FIELD(probe_result, rcode),
 	RECORD_FIELD(probe_result, error),
+	RECORD_FIELD(probe_result, via),
 	RECORD_KEY(probe_result, error_from, "by"),
 	{0},
 };
@@ -170,6 +171,7 @@ static const struct record_field interface_state_fields[] = {
 	RECORD_KEY(interface_state, master, "on"),
 	RECORD_KEY(interface_state, has_address, "address"),
 	RECORD_FIELD(interface_state, bridge),
+	RECORD_FIELD(interface_state, tunnel),
 	RECORD_KEY(interface_state, sub_interface, "macvlan"),
 	RECORD_KEY(interface_state, sub_interface, "ipvlan"),
 	{0},

@@ -65,6 +65,15 @@ static const struct finding *find_cause(const char *wanted, const struct finding
 	return NULL;
 }
 
+/* Leaves out doctor's fixes that take traffic out of a VPN. */
+static const char *remedy_of(const struct finding *f)
+{
+	const bool leaves_tunnel =
+		text_has_line("tailscale-takes-packets\nrule-takes-packets", f->id, strlen(f->id));
+
+	return leaves_tunnel ? "" : f->remedy;
+}
+
 void why_add_findings(struct why *w, const struct findings *found, struct arena *a)
 {
 	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
@@ -77,7 +86,7 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
 			const bool keep = h->unexplained && h->remedy[0];
 
 			h->remedy = arena_printf(a, "%s%s# %s [%s]\n%s", keep ? h->remedy : "",
-						 keep ? "\n" : "", f->cause, f->id, f->remedy);
+						 keep ? "\n" : "", f->cause, f->id, remedy_of(f));
 			h->unexplained = NULL;
 		} else if (h->doctor && h->unexplained) {
 			h->unexplained =

@@ -62,6 +62,7 @@ static enum hop_flow check_bridge_route(struct walk *w)
 		cause = FMT(w, ": route %s points there", route->label);
 	else
 		cause = routing_rule_for(node, &s->from, pod, &fix);
+	fix = phrase_fix_unless_tunnel(node, s->link, fix);
 	return hop_loss(w, CAUSE_ROUTE_CONFLICT, hop_at(w, node, NETNS_NODE, fix),
 			"%s leave via %s %s instead of bridge %s%s",
 			phrase_packets(w, s->reply, false), s->link,
@@ -74,6 +75,15 @@ static bool carries_pod_traffic(const struct walk *node, const char *link)
 
 	return overlay || is_pod_link(node, link) || SAME(link, "lo") ||
 	       !walk_is_off_uplink(node, link);
+}
+
+/* Does the interface take the uplink's place? A tunnel that gets all packets for the other node
+ * does so even while that node is silent. */
+static bool is_underlay(const struct walk *node, const struct sighting *s, const char *link)
+{
+	const bool takes_all = s->encapsulated && SAME(node->e.probe.peer.via, link);
+
+	return walk_link_works(node, link) || (takes_all && walk_is_tunnel(node, link));
 }
 
 /* The route lookup was for another address or mark than the packet had by then. */
@@ -90,9 +100,10 @@ static enum hop_flow check_foreign_interface(struct walk *w)
 		return CONTINUE;
 	if (w->q.unrouted || !w->r.all_lost || (SAME(expected->dev, link) && !w->r.dnat.known))
 		return CONTINUE;
-	if (!s->encapsulated && !walk_in_cluster(w, &s->to))
+	if ((!s->encapsulated && !walk_in_cluster(w, &s->to)) || is_underlay(node, s, link))
 		return CONTINUE;
 	cause = routing_rule_for(node, &s->from, &s->to, &fix);
+	fix = phrase_fix_unless_tunnel(node, link, fix);
 	if (!cause[0] && ip_eq(&s->to, &node->q.from) && SAME(node->e.route.from.dev, link)) {
 		cause = FMT(w, ": its route %s takes precedence over that of %s",
 			    node->e.route.from.label, node->q.bridge);

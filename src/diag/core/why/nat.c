@@ -182,8 +182,9 @@ static enum hop_flow report_egress_route(struct walk *w, const char *seen)
 	const char *fix = "ip rule; ip route show table all";
 	const char *rule = routing_rule_for(w, &w->q.from, &w->q.to, &fix);
 
-	hop_loss(w, CAUSE_EGRESS_ROUTE, fix, "%s: packets leave via %s with the pod IP%s%s", seen,
-		 w->r.last.link, phrase_off_uplink(w, w->r.last.link), rule);
+	hop_loss(w, CAUSE_EGRESS_ROUTE, phrase_fix_unless_tunnel(w, w->r.last.link, fix),
+		 "%s: packets leave via %s with the pod IP%s%s", seen, w->r.last.link,
+		 phrase_off_uplink(w, w->r.last.link), rule);
 	return hop_leave_open(w, "whether the next hop has strict rp_filter, or no return route");
 }
 

@@ -176,6 +176,16 @@ const char *phrase_run_at(struct walk *w, const struct walk *node, enum netns_ro
 	return FMT(w, "# %s:\n%s", phrase_where(w, node, netns), fix);
 }
 
+const char *phrase_fix_unless_tunnel(struct walk *node, const char *link, const char *fix)
+{
+	if (!walk_is_tunnel(node, link))
+		return fix;
+	return FMT(node,
+		   "# %s is a tunnel, and traffic that bypasses it may be unencrypted.\n"
+		   "# Check that its peer is up, and which addresses its configuration covers",
+		   phrase_shell(node, link));
+}
+
 const char *phrase_run_in_pod(struct walk *w, const struct pod_evidence *pod, const char *command)
 {
 	struct kube_ref ref;

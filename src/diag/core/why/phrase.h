@@ -29,6 +29,8 @@ const char *phrase_source(struct walk *w); /* as the server sees it */
 const char *phrase_rtt(struct walk *w, const struct probe_result *p);
 const char *phrase_icmp(struct walk *w, const struct probe_result *p);
 const char *phrase_off_uplink(struct walk *w, const char *link); /* a sentence, or "" */
+/* `fix`, which takes packets off that interface. For a tunnel: advice that leaves them there. */
+const char *phrase_fix_unless_tunnel(struct walk *node, const char *link, const char *fix);
 const char *phrase_other_links(struct walk *w, const struct pod_evidence *pod); /* the same */
 
 #define FIX_BY_AGENT NULL /* in place of a fix: the agent should have set this up */

@@ -111,6 +111,7 @@ struct probe_result {
 	bool outer_only; /* the reply arrived, but was not decapsulated */
 	unsigned rtt_us, n_packets, which, n_reactions, rcode, error;
 	struct ip error_from; /* the sender of an ICMP error */
+	const char *via;      /* the interface by which a control probe left this node */
 };
 
 /* Of an HTTP request or a TLS handshake. */
@@ -140,6 +141,7 @@ struct routing_rule {
 struct interface_state {
 	RECORD_HEAD(interface_state);
 	bool none, up, running, has_address, bridge, sub_interface;
+	bool tunnel; /* of another program */
 	unsigned mtu;
 	struct mac mac;
 	const char *master, *kind;

@@ -47,8 +47,10 @@ static const char *fix_exempt(struct walk *w, const struct routing_rule *r, cons
 
 static enum hop_flow report_rule(struct walk *w, const struct routing_rule *r)
 {
-	return hop_fault(w, CAUSE_IP_RULE, fix_exempt(w, r, &w->q.to), "ip rule %s matches: %s",
-			 r->name, r->text);
+	const char *fix =
+		phrase_fix_unless_tunnel(w, w->e.route.to.dev, fix_exempt(w, r, &w->q.to));
+
+	return hop_fault(w, CAUSE_IP_RULE, fix, "ip rule %s matches: %s", r->name, r->text);
 }
 
 const char *routing_selective_rule(struct walk *w)
@@ -159,14 +161,26 @@ static enum hop_flow report_no_route(struct walk *w)
 
 static const char *fix_remove(struct walk *w, const struct route_lookup *route, const struct ip *to)
 {
-	return FMT(w, ROUTING_REMOVE "ip %sroute show %s dev %s", family_flag(to), route->label,
-		   phrase_shell(w, route->dev));
+	const char *fix = FMT(w, ROUTING_REMOVE "ip %sroute show %s dev %s", family_flag(to),
+			      route->label, phrase_shell(w, route->dev));
+
+	return phrase_fix_unless_tunnel(w, route->dev, fix);
+}
+
+/* A VPN may carry pod traffic in place of the overlay. Only probes can show that it does not. */
+static bool tunnel_may_carry_pods(const struct walk *w, const char *link)
+{
+	if (w->q.encrypted || !walk_is_tunnel(w, link))
+		return false;
+	return !w->r.probe->known || w->r.arrived || walk_link_works(w, link);
 }
 
 enum hop_flow step_route(struct walk *w)
 {
 	const struct route_lookup *route = &w->e.route.to;
 	const struct routing_rule *rule = rule_of(w, route);
+	const bool is_specific =
+		cidr_is_set(&route->dst) && cidr_covers(&w->q.lease->subnet, &route->dst);
 
 	if (routing_reject_type(&w->e.route.from))
 		return report_reject_route(w, routing_reject_type(&w->e.route.from), &w->q.from);
@@ -180,9 +194,11 @@ enum hop_flow step_route(struct walk *w)
 		return CONTINUE;
 	if (SAME(route->dev, w->q.overlay) || ip_eq(&route->via, &w->q.peer))
 		return CONTINUE;
+	if ((rule || is_specific) && tunnel_may_carry_pods(w, route->dev))
+		return CONTINUE;
 	if (rule)
 		return report_rule(w, rule);
-	if (cidr_is_set(&route->dst) && cidr_covers(&w->q.lease->subnet, &route->dst))
+	if (is_specific)
 		return hop_fault(w, CAUSE_ROUTE_CONFLICT, fix_remove(w, route, &w->q.to),
 				 "route %s dev %s takes precedence", route->label, route->dev);
 	if (w->q.encrypted)
@@ -205,7 +221,7 @@ enum hop_flow step_peer_route(struct walk *w)
 	if (route->none)
 		return hop_loss(w, CAUSE_ROUTE_MISSING, FMT(w, "ip route get %s", w->peer),
 				"no route to node %s (%s)", w->peer, type ? type : "none");
-	if (!route->dev[0] || !walk_is_off_uplink(w, route->dev))
+	if (!route->dev[0] || !walk_is_off_uplink(w, route->dev) || walk_is_tunnel(w, route->dev))
 		return CONTINUE;
 	return hop_loss(w, rule ? CAUSE_IP_RULE : CAUSE_ROUTE_CONFLICT,
 			rule ? fix_exempt(w, rule, &w->q.peer) : fix_remove(w, route, &w->q.peer),

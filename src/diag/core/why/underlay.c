@@ -217,9 +217,11 @@ static const char *outer_traffic(struct walk *w)
 static const char *fix_allow(struct walk *w)
 {
 	if (w->q.to_place != PLACE_PEER && !uses_overlay(w))
-		return "# in a cloud, allow the pod network in the security group, and disable the "
-		       "source/destination check.\n"
-		       "# Otherwise use vxlan without DirectRouting";
+		return phrase_fix_unless_tunnel(
+			w, w->r.dev,
+			"# in a cloud, allow the pod network in the security group, and disable "
+			"the source/destination check.\n"
+			"# Otherwise use vxlan without DirectRouting");
 	return FMT(w, "# allow %s between the nodes (firewall, security group)",
 		   w->q.to_place == PLACE_PEER ? "this traffic" : outer_traffic(w));
 }
@@ -289,7 +291,7 @@ static enum hop_flow check_both_traces(struct walk *w)
 	const char *nodes[] = {"this node", FMT(w, "node %s", w->peer)},
 		   *directions[] = {"forward", "return"};
 	const char *xdp = obstacle_xdp(w, s->reply ? w : w->far);
-	const struct diagnosis d = diagnose_underlay(w, xdp[0]);
+	struct diagnosis d = diagnose_underlay(w, xdp[0]);
 
 	/* Encrypted packets can only be counted. The other node counted for longer, so its count
 	 * matters only if it was seen to reply. */
@@ -300,7 +302,9 @@ static enum hop_flow check_both_traces(struct walk *w)
 			continue;
 		return hop_loss(
 			w, CAUSE_UNDERLAY_DROP,
-			w->e.probe.peer.answered ? fix_allow(w) : fix_public_ip(w),
+			w->e.probe.peer.answered ? fix_allow(w)
+						 : phrase_fix_unless_tunnel(w, w->e.probe.peer.via,
+									    fix_public_ip(w)),
 			"on the %s path, overlay packets leave %s, and none reaches %s%s",
 			directions[back], nodes[back], nodes[!back],
 			w->e.probe.peer.answered
@@ -309,6 +313,8 @@ static enum hop_flow check_both_traces(struct walk *w)
 	}
 	if (uses_overlay(w) && !w->q.overlay_visible)
 		return CONTINUE;
+	if (track_is_total_loss(w))
+		d.fix = phrase_fix_unless_tunnel(s->node, s->link, d.fix);
 	return hop_loss(w, d.cause, xdp[0] ? "ip link" : d.fix,
 			"%s are lost on the %s path: they leave %s via %s, and do not reach "
 			"%s%s%s%s",
@@ -337,6 +343,7 @@ static enum hop_flow check_underlay(struct walk *w)
 {
 	const bool overlay_works =
 		w->e.probe.overlay.answered || w->e.probe.ping.answered || w->r.arrived;
+	const char *via = w->e.probe.peer.via;
 
 	if (w->r.lossy && w->r.left && step_next_hop(w) == STOP)
 		return STOP;
@@ -350,9 +357,12 @@ static enum hop_flow check_underlay(struct walk *w)
 		return CONTINUE;
 	if (w->e.probe.kubelet.stuck)
 		return check_kubelet(w);
-	return hop_open(w, CAUSE_PEER_UNREACHABLE, phrase_trace_both(w),
-			FMT(w, "node %s replies neither to pings nor over the overlay", w->peer),
-			"whether it is down, or a firewall drops everything");
+	return hop_open(
+		w, CAUSE_PEER_UNREACHABLE, phrase_trace_both(w),
+		FMT(w, "node %s replies neither to pings nor over the overlay", w->peer),
+		walk_is_tunnel(w, via)
+			? FMT(w, "whether it is down, or tunnel %s does not lead there", via)
+			: "whether it is down, or a firewall drops everything");
 }
 
 /* ---- the overlay ---- */

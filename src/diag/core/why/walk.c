@@ -221,6 +221,25 @@ bool walk_is_off_uplink(const struct walk *w, const char *link)
 	return w->q.uplink[0] && !SAME(w->q.uplink, link);
 }
 
+bool walk_is_tunnel(const struct walk *w, const char *link)
+{
+	return evidence_link(&w->e, link)->tunnel;
+}
+
+bool walk_link_works(const struct walk *w, const char *link)
+{
+	const struct probe_result *controls[] = {&w->e.probe.overlay, &w->e.probe.ping};
+
+	for (size_t i = 0; i < ARRAY_SIZE(controls); i++)
+		if (controls[i]->answered && SAME(controls[i]->via, link))
+			return true;
+	FOR_EACH(s, w->e.sightings)
+		if (s->netns == NETNS_NODE && s->point == AT_INGRESS && SAME(s->link, link) &&
+		    (s->encapsulated || ip_eq(&s->from, &w->q.to)))
+			return true;
+	return false;
+}
+
 bool walk_reaches_kubelet(const struct walk *w)
 {
 	return w->e.probe.kubelet.answered || w->e.probe.kubelet.refused;

@@ -89,6 +89,9 @@ bool walk_in_cluster(const struct walk *w, const struct ip *ip);
 bool walk_is_foreign_source(const struct walk *w);
 bool walk_is_dns_cache(const struct walk *w);
 bool walk_is_off_uplink(const struct walk *w, const char *link);
+bool walk_is_tunnel(const struct walk *w, const char *link);
+/* Was this interface seen to carry packets between this node and the other end? */
+bool walk_link_works(const struct walk *w, const char *link);
 bool walk_reaches_kubelet(const struct walk *w);
 unsigned walk_route_mtu(const struct walk *w);
 #define WALK_SYSCTL(w, ...) (evidence_setting((w)->e.sysctls, FACT_NAME(__VA_ARGS__))->value)

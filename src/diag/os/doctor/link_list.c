@@ -2,19 +2,31 @@
 #include "diag/os/doctor/link_list.h"
 
 #include <net/if.h>
+#include <net/if_arp.h>
 
 #include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
+
+/* Most tunnels have no link layer. A tap and a VXLAN interface carry Ethernet frames. */
+static bool is_tunnel(const struct nl_link *l)
+{
+	if (l->kind == NL_LINK_TUN || l->kind == NL_LINK_VXLAN)
+		return true;
+	return l->type != ARPHRD_ETHER && l->type != ARPHRD_LOOPBACK &&
+	       l->type != ARPHRD_INFINIBAND;
+}
 
 int links_decode(void *ret, const struct nl_msg *m)
 {
 	static const struct devmap none;
 	struct node_link *link = ret;
 	struct nl_role decoded;
+	struct nl_link raw;
 
 	if (nl_ifaces_iface(m, &link->iface) != 0 || nl_role_decode(m, &none, &decoded) != 0)
 		return 1;
 	link->link = decoded.link;
+	link->tunnel = !link->iface.overlay && nl_link_decode(m, &raw) == 0 && is_tunnel(&raw);
 	return 0;
 }
 
@@ -32,6 +44,8 @@ void links_add_fact(const struct node_link *link, struct text *facts)
 	if (link->link.kind == LINK_VXLAN)
 		text_add(&t, " vni %u port %u%s", vxlan->vni, vxlan->port,
 			 vxlan->external ? " external" : "");
+	if (link->tunnel)
+		text_add(&t, " tunnel");
 	if (i->master) {
 		if_indextoname(i->master, master);
 		text_add(&t, " on %s%s", master, i->isolated ? " isolated" : "");

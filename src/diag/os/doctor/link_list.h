@@ -11,6 +11,7 @@
 struct node_link {
 	struct iface iface;
 	struct link link;
+	bool tunnel; /* of another program, such as a VPN */
 };
 
 struct links {

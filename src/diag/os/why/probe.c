@@ -31,6 +31,7 @@ struct probe_state {
 	struct ip by; /* who has said so; unset = this kernel */
 	int unable;   /* why nothing could be sent: it says nothing about the path */
 	bool left, refused, decapsulated;
+	char via[LINK_NAME_SIZE]; /* the last link by which it has left */
 	unsigned n_sent, n_reactions, dns_error;
 	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
 	uint32_t answered, failed;
@@ -320,6 +321,8 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 		f->failed |= 1u << p->number;
 	} else if (p->kind == PACKET_REQUEST) {
 		f->left |= leaves;
+		if (leaves)
+			text_copy(f->via, sizeof(f->via), link->name);
 		if (leaves && !p->probe)
 			r->left_ports[p->number] = p->from_port;
 	} else if (p->kind == PACKET_REACTION) {
@@ -486,6 +489,8 @@ static void add_fact(struct probe_state *f, struct text *facts)
 		text_add(&t, " reactions %u", f->n_reactions);
 	if (f->dns_error)
 		text_add(&t, " rcode %u", f->dns_error);
+	if (f->left && f->packet.probe)
+		text_add(&t, " via %s", FACT_WORD(f->via));
 	facts_add(facts, f->probe->name, "%s", value);
 }
 

@@ -7,13 +7,13 @@
  *	connect/to answer 312 packets 24 which fffffe
  *	probe/pairs sent ff000000 which f3000000 reset 0 segment 1450 ping 1430 resent 1430
  *	probe/to error 113 No route to host by 192.168.0.254
- *	probe/overlay silent
+ *	probe/overlay silent via eth0
  *	probe/node ? it has not left this node
  *
  * The number after "answer" or "refused" is the time in µs; "which" has a bit for each packet that
  * got one. An error is what the kernel says, or a host on the path. The first probe has an answer
  *if its sender gets it. For the others it is enough that it reaches an interface of this node;
- * "outer-only" says that it was not decapsulated.
+ * "outer-only" says that it was not decapsulated, and "via" by which interface it has left.
  *
  * "probe/from": who has sent what should take the sender's path. That is the "pod", a "link" of our
  * own on its bridge, or this "node". For a sender "outside", a probe veth hands them over. */

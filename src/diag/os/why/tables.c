@@ -286,6 +286,19 @@ static void add_link_of(struct reader *r, const struct nl_route *route)
 		add_link(r, link_name(route->oif, name));
 }
 
+/* Adds each tunnel, because a mark can send packets into one that no route lookup here names. */
+static void add_tunnels(struct reader *r)
+{
+	struct links all = {0};
+
+	links_read(&all, &r->sock, NULL);
+	for (const struct node_link *l = all.v; l < all.v + all.n; l++) {
+		if (l->tunnel && l->iface.up && !l->iface.port)
+			add_link(r, l->iface.name);
+	}
+	arena_fini(&all.arena);
+}
+
 /* ---- all together ---- */
 
 static void add_forwarding(struct reader *r, bool v6, const struct nl_route *in)
@@ -405,6 +418,7 @@ static void read_path(struct reader *r, const struct tables_ends *ends)
 	out = add_route(r, "route/to", there);
 	add_route(r, "route/own", (struct nl_lookup_packet){.to = ends->to});
 	add_rules(r, !ip_is_v4(&ends->to));
+	add_tunnels(r);
 	if (ends->link[0])
 		add_link(r, ends->link);
 	if (ends->link[0] && !out.oif)

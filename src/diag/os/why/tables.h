@@ -10,6 +10,7 @@
  *	fdb/to 192.168.0.2
  *	route/node unicast 192.168.0.0/24 dev eth0 table 254
  *	link/eth0 up running mtu 1500
+ *	link/wg0 up running mtu 1420 tunnel
  *	port/from veth1234abcd */
 
 #include "model/facts.h"
