@@ -53,7 +53,7 @@ bool support_conditions(const struct support *s, const struct netstate *rules,
 			on ? "is" : "would be", s->bridge);
 		condition_advise(
 			c, "They need a kernel with CONFIG_NF_TABLES_BRIDGE, such as that of Talos"
-			   " 1.13 or later");
+			   " 1.12.4 or later");
 	} else {
 		return false;
 	}
