@@ -77,7 +77,8 @@ static const struct meaning {
 	{"CPU_BACKLOG", AT_TRANSMIT, "a CPU's backlog is full",
 	 "# raise this limit:\nsysctl net.core.netdev_max_backlog"},
 	{"FULL_RING", AT_TRANSMIT, "the interface's ring buffer is full"},
-	{"SECURITY_HOOK", AT_INPUT_END, "an LSM such as SELinux denies them", "dmesg | tail"},
+	{"SECURITY_HOOK", AT_INPUT_END, "an LSM such as SELinux denies them",
+	 "ausearch -m avc -ts recent || dmesg | tail"},
 	{"kept", AT_INGRESS | AT_EGRESS, "they are stuck in a netfilter queue",
 	 "# find the process (usually column 2):\n"
 	 "cat /proc/net/netfilter/nfnetlink_queue",
