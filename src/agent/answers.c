@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers what others ask a running agent (agent/control/control.h). */
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "agent/control/handshakes.h"
 #include "agent/control/plan.h"
@@ -14,8 +15,18 @@
 #include "core/change/preview.h"
 #include "core/netpol/netpol.h"
 #include "core/reach/survey.h"
+#include "model/talos.h"
 #include "os/add_failure.h"
 #include "os/kernel/tun.h"
+
+/* syscalls: uname */
+
+static bool is_talos(void)
+{
+	struct utsname u;
+
+	return uname(&u) == 0 && talos_is_kernel(u.release);
+}
 
 static void add_pod_failure(const struct agent *a, struct conditions *ret)
 {
@@ -55,6 +66,7 @@ static void give_status(void *arg, struct status *ret)
 	add_pod_failure(a, all);
 	if (a->reach)
 		earlier_loss_update(&a->earlier_loss, ret);
+	talos_rewrite_conditions(all, is_talos());
 	status_conclude(ret);
 }
 

@@ -42,6 +42,8 @@ model_sources = files(
 	'plan.c',
 	'port.c',
 	'reach.c',
+	'remedy.c',
 	'status.c',
+	'talos.c',
 	'uplink.c',
 )

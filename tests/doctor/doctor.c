@@ -181,6 +181,9 @@ static void follow(const char *facts, FILE *out)
 	why(facts, &arena, &found);
 	if (has_proxy)
 		why_add_proxy(&found, "HTTP_PROXY", "cart.shop", &arena);
+	for (size_t i = 0; i < found.n; i++)
+		n_breaches += law_hold_talos(found.hops[i].remedy);
+	why_adapt_fixes(&found, facts_find(facts, "way/talos", &(struct fact){0}), &arena);
 	why_report(&found, &TEXT(said));
 	shorten(&found, said);
 	if (found.by_policy || ip_is_set(&found.nat))
@@ -202,6 +205,8 @@ static void judge(const char *facts, FILE *out)
 	arena_init(&arena, 0);
 	doctor(facts, false, &arena, &found);
 	n_breaches += law_hold_story(facts, doctor_remedies) + findings_check(facts, &found);
+	for (size_t i = 0; i < found.n; i++)
+		n_breaches += law_hold_talos(found.v[i].remedy);
 	said = arena_array(&arena, char, FACTS_SIZE);
 	report(&found, &(struct text){.buf = said, .size_bytes = FACTS_SIZE});
 	indent(said, out);

@@ -9,6 +9,8 @@
 
 #include "golden.h"
 #include "model/facts.h"
+#include "model/remedy.h"
+#include "model/talos.h"
 
 #define TEXT_SIZE (64 << 10)
 #define COMMAND	  "(^|[ ;(|&:])"
@@ -240,13 +242,14 @@ static int hold_code(const char *path, const char *c)
 
 static int n_in_sources;
 
-/* These print no remedies of the four commands. */
+/* These print no remedies of the four commands. model/talos.c names those that it replaces. */
 static int on_file(const char *path, const struct stat *st _unused_, int type _unused_)
 {
 	char *code;
 
 	if (!matches("\\.[ch]$", path, NULL) ||
-	    matches("^src/(cni/|static/|cli/(uninstall|help|manual)|diag/cmd/edit)", path, NULL))
+	    matches("^src/(cni/|static/|cli/(uninstall|help|manual)|diag/cmd/edit|model/talos)",
+		    path, NULL))
 		return 0;
 	code = golden_read(path);
 	n_in_sources += hold_code(path, code);
@@ -468,6 +471,33 @@ int law_hold_story(const char *facts, law_say_fn *say)
 			rename_in(facts, word, &TEXT(other));
 			n += hold_node(other, say, again);
 		}
+	}
+	return n;
+}
+
+/* ---- on Talos ---- */
+
+/* Programs of a node, as advice would name them with their arguments. */
+#define NODE_PROGRAM \
+	COMMAND "((systemctl|sysctl|modprobe|echo|mount) [-a-z]|(nft|iptables|ethtool|ip) -)"
+
+int law_hold_talos(const char *remedy)
+{
+	static char fix[TALOS_FIX_SIZE], again[TALOS_FIX_SIZE], line[TEXT_SIZE];
+	int n = 0;
+
+	fix[0] = again[0] = '\0';
+	talos_rewrite(remedy, true, &TEXT(fix));
+	talos_rewrite(fix, true, &TEXT(again));
+	if (remedy_needs_shell(fix))
+		n += breach("on Talos", fix, "needs a shell on the node");
+	if (remedy[strspn(remedy, "\n")] && !fix[0])
+		n += breach("on Talos", remedy, "is lost");
+	if (strcmp(fix, again) != 0) /* doctor gets the agent's fixes */
+		n += breach("on Talos", fix, "changes when it is rewritten again");
+	for (const char *at = fix; remedy_needs_shell(remedy) && next_line(&at, line);) {
+		if (line[0] == '#' && matches(NODE_PROGRAM, line, NULL))
+			n += breach("on Talos", line, "has advice with a command for the node");
 	}
 	return n;
 }

@@ -17,6 +17,7 @@
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/collect.h"
 #include "diag/wire/findings.h"
+#include "model/remedy.h"
 
 #define EXIT_USAGE  2
 #define REPORT_SIZE (64u << 10)
@@ -58,7 +59,7 @@ static void print_item(struct finding *v, size_t n, struct text t)
 	}
 	if (tags_node())
 		printf("@item %u key %llx%s%s\n", v->hint ? TAGS_HINT : ranks[v->severity],
-		       (unsigned long long)key, v->remedy[0] ? " commands" : "",
+		       (unsigned long long)key, remedy_needs_shell(v->remedy) ? " commands" : "",
 		       fixable ? " fixable" : "");
 	report(&(struct findings){v, n}, &t);
 	fputs(t.buf, stdout);

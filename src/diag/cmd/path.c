@@ -16,6 +16,7 @@
 #include "diag/core/why/why.h"
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/distribution.h"
 #include "diag/os/doctor/handshakes.h"
 #include "diag/os/doctor/pod_network.h"
 #include "diag/os/doctor/ptp_pods.h"
@@ -405,6 +406,7 @@ void path_explain_silence(struct findings *found, struct arena *a)
 		return;
 	path_gather(&path, &seen);
 	why(seen.buf, a, &w);
+	why_adapt_fixes(&w, distribution_is_talos(a), a);
 	why_explain_finding(&w, f, a);
 }
 
@@ -431,6 +433,8 @@ void path_watch(const struct path *path, struct arena *a)
 	struct watch *w;
 
 	find_ends(&back, &e, &facts);
+	if (distribution_is_talos(a))
+		facts_add(&facts, "way/talos", "yes");
 	ask = watch_of(&e, &facts);
 	ask.path.from = path->from;
 	ask.path.to = path->to;

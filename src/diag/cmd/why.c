@@ -15,6 +15,7 @@
 #include "diag/core/why/lookup.h"
 #include "diag/core/why/member.h"
 #include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/distribution.h"
 #include "diag/os/doctor/route.h"
 #include "diag/os/why/lookup.h"
 #include "diag/os/why/pod.h"
@@ -92,6 +93,7 @@ static int print_result(struct why *w, int code, struct follow *r)
 		code = EXIT_ENDS;
 	if (why_verdict(w)->cause == CAUSE_POLICY_DENIED)
 		r->next = NULL;
+	why_adapt_fixes(w, distribution_is_talos(&r->arena), &r->arena);
 	if (why_needs_doctor(w)) {
 		doctor(collect_all_within(DOCTOR_MS, &r->arena), false, &r->arena, &found);
 		why_add_findings(w, &found, &r->arena);

@@ -75,8 +75,8 @@ const struct facts_row facts_table[] = {
 	 "diag/os/doctor/client"},
 	{"service/ kube-proxy/healthz", "", "diag/os/doctor/service"},
 	/* The way of one packet. */
-	{"way/from way/to way/port way/turned way/service way/inlet way/fast connect/fast "
-	 "pod/from pod/to pod/unseen",
+	{"way/from way/to way/port way/turned way/service way/inlet way/talos way/fast "
+	 "connect/fast pod/from pod/to pod/unseen",
 	 "mtu link port udp flows packets", "diag/cmd/path"},
 	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
 	 "none error local dev via src table mtu from to unreachable prohibit blackhole more "

@@ -6,6 +6,7 @@
 #include "diag/core/doctor/agent.h"
 #include "diag/core/doctor/words.h"
 #include "model/condition_facts.h"
+#include "model/talos.h"
 
 #define LINES_SIZE 4096
 #define SPARE_EFFECT \
@@ -75,12 +76,26 @@ struct visit {
 	struct conditions conditions;
 };
 
-static void add_finding(struct visit *v, const struct finding *f)
+/* The agent's pod sees only the kernel. Talos in a container has the kernel of its host. */
+static bool is_talos(const char *facts)
+{
+	struct fact f;
+
+	return (facts_find(facts, "kernel/release", &f) && talos_is_kernel(f.value)) ||
+	       (facts_find(facts, "kubelet/service", &f) && strcmp(f.value, "talos") == 0);
+}
+
+static void add_finding(struct visit *v, struct finding f)
 {
 	struct findings *r = v->ret;
+	char remedy[TALOS_FIX_SIZE] = "";
 
+	if (talos_rewrite(f.remedy, is_talos(v->facts), &TEXT(remedy))) {
+		f.remedy = arena_strdup(v->arena, remedy);
+		f.fix = NULL;
+	}
 	r->v = arena_room(v->arena, r->v, r->n, &v->findings_room, sizeof(*r->v));
-	r->v[r->n++] = *f;
+	r->v[r->n++] = f;
 }
 
 static void add_condition(struct visit *v, const struct check *c, const struct condition *reported)
@@ -109,7 +124,7 @@ static void add_condition(struct visit *v, const struct check *c, const struct c
 		f.remedy = arena_strdup(v->arena, reported->remedy);
 	else
 		f.remedy = fill_remedy(remedy_of(c), &ask, v->arena);
-	add_finding(v, &f);
+	add_finding(v, f);
 }
 
 /* A finding for each condition that belongs to the check. */
@@ -145,7 +160,7 @@ static void make_check(struct visit *v, const struct check *c)
 			.fix = c->fix,
 		};
 
-		add_finding(v, &f);
+		add_finding(v, f);
 	} else if (missing[0]) {
 		r->unchecked = arena_room(v->arena, r->unchecked, r->n_unchecked,
 					  &v->unchecked_room, sizeof(*r->unchecked));

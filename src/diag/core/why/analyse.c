@@ -126,6 +126,8 @@ static void summarise(const struct walk *w, struct why *ret)
 	ret->lossy = w->r.lossy;
 	ret->unchanged =
 		w->r.arrived && !w->r.lossy && w->q.to_place == PLACE_EXTERNAL && untranslated;
+	ret->peer_traced = w->far;
+	ret->peer_is_talos = w->far && w->far->e.talos;
 	ret->only_pinged = w->e.probe.ping.known && !w->q.port && !w->e.reversed &&
 			   w->q.to_place & PLACE_ANY_POD;
 }

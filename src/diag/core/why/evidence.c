@@ -471,6 +471,7 @@ static const struct scalar {
 	{"way/turned", {FIRST(reversed), KEY(reverse_port, "port"), KEY(reverse_udp, "udp")}},
 	{"way/service", {KEY(service, "yes")}},
 	{"agent/source/unreached", {KEY(datastore, "address"), KEY(datastore_port, "port")}},
+	{"way/talos", {KEY(talos, "yes")}},
 	{"way/inlet", {FIRST(inlet)}},
 	{"named/plugin", {KEY(by_plugin, "yes")}},
 	{"named/typed", {KEY(name_typed, "yes")}},

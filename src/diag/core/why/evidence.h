@@ -49,6 +49,7 @@ struct evidence {
 	struct ip from, to;
 	unsigned port, reverse_port;
 	bool udp, service, name_typed, by_plugin;
+	bool talos;		    /* of the other node only */
 	bool reversed, reverse_udp; /* the user asked about the other direction */
 	const char *inlet;	    /* where packets of an external client arrive */
 	struct pod_evidence client, server;

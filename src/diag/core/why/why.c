@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "model/talos.h"
+
 const char *why_cause_id(enum why_cause cause)
 {
 #define X(name, id, ...) id,
@@ -41,6 +43,18 @@ void why_format_fix(const struct hop *h, struct text *t)
 		text_add(t, "kubectl loden why %s\n", h->next);
 	if (h->unexplained)
 		text_add(t, "# Not known: %s\n", h->unexplained);
+}
+
+void why_adapt_fixes(struct why *w, bool is_talos, struct arena *a)
+{
+	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		const bool on_talos = h->node && w->peer_traced ? w->peer_is_talos : is_talos;
+		char fix[TALOS_FIX_SIZE] = "";
+		struct text t = TEXT(fix);
+
+		if (talos_rewrite(h->remedy, on_talos, &t))
+			h->remedy = arena_printf(a, "%.*s", t.len ? (int)t.len - 1 : 0, fix);
+	}
 }
 
 const struct hop *why_verdict(const struct why *w)

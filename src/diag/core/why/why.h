@@ -10,6 +10,7 @@
  *	way/service yes			`to` is the address of a Service
  *	way/inlet eth0			`from` is outside, and its packets come in there
  *	way/turned port 8080		the question was about the other direction
+ *	way/talos yes			the node that watches runs Talos
  *	way/fast 7 8 9			the ids of the fast path's programs
  *	connect/fast flows 2 packets 90	connections of the two that take it
  *	holder/…, network/…, saved	diag/os/doctor/pod_network.h
@@ -95,8 +96,9 @@ struct why {
 	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
 	bool lacks_port;	  /* the Service has none with that number */
 	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
-	bool unheld;	  /* no Service has the address, and nothing outside answers for it */
-	bool only_pinged; /* the server is a pod, and TCP was not tested */
+	bool unheld; /* no Service has the address, and nothing outside answers for it */
+	bool peer_traced, peer_is_talos; /* of the other node */
+	bool only_pinged;		 /* the server is a pod, and TCP was not tested */
 };
 
 /* The texts are in `a`. */
@@ -111,6 +113,10 @@ void why_format_fix(const struct hop *h, struct text *t);
 /* For a sender that is not on this node. True: by the fact "named/from" it is on no other,
  * either. */
 bool why_is_misplaced(const char *facts, const char *from, struct arena *a, struct why *ret);
+
+/* Rewrites each fix for a node with Talos (model/talos.h). If the other node was not traced, it
+ * counts as one like this. */
+void why_adapt_fixes(struct why *w, bool is_talos, struct arena *a);
 
 /* If the first says so, the second can give hops doctor's remedy, or say that it has none. */
 bool why_needs_doctor(const struct why *w);

@@ -5,11 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "base/text.h"
 #include "diag/wire/flags.h"
 #include "diag/wire/unit.h"
+#include "model/talos.h"
 #include "os/file.h"
 
 #define ARGS_BYTES (64u << 10)
@@ -214,4 +216,15 @@ void distribution_find(struct arena *a, struct distribution *ret)
 	};
 	ret->containerd_service =
 		c.row->containerd_service ? c.row->containerd_service : ret->service;
+}
+
+bool distribution_is_talos(struct arena *a)
+{
+	struct distribution d;
+	struct utsname u;
+
+	if (uname(&u) == 0 && talos_is_kernel(u.release))
+		return true;
+	distribution_find(a, &d);
+	return strcmp(d.service, "talos") == 0;
 }

@@ -18,5 +18,7 @@ struct distribution {
 
 /* Without any sign of Kubernetes it is kubeadm, whose files do not exist then. */
 void distribution_find(struct arena *a, struct distribution *ret);
+/* By its kernel, or by its kubelet. */
+bool distribution_is_talos(struct arena *a);
 
 #endif
