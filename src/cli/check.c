@@ -16,6 +16,7 @@
 #include "diag/cmd/doctor.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/where.h"
+#include "diag/os/doctor/distribution.h"
 #include "os/file.h"
 #include "os/kernel/kernel.h"
 #include "wire/kube/lease.h"
@@ -330,6 +331,18 @@ static void check_uplink(struct check *c)
 
 /* ---- all of it ---- */
 
+static const char *next_step(const struct check *c)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+
+	if (fact(c, "manager", "Helm"))
+		return "helm upgrade (docs/install/from-flannel.md)";
+	/* Talos would undo a patch of its own DaemonSet. */
+	if (distribution_is_talos(&a))
+		return "the migration in docs/install/talos.md";
+	return "make-patch.sh (docs/install/from-flannel.md)";
+}
+
 static void print_text(const struct check *c)
 {
 	char doctor[] = "doctor", pre[] = "--pre";
@@ -339,9 +352,7 @@ static void print_text(const struct check *c)
 	else if (*c->lines[UNKNOWN])
 		puts("It is NOT KNOWN whether Loden can replace flannel.");
 	else
-		printf("Loden %s fits. The next step is %s (docs/install/from-flannel.md).\n",
-		       LODEN_VERSION,
-		       fact(c, "manager", "Helm") ? "helm upgrade" : "make-patch.sh");
+		printf("Loden %s fits. The next step is %s.\n", LODEN_VERSION, next_step(c));
 	for (size_t i = 0; i < VERDICT__COUNT; i++)
 		fputs(c->lines[i], stdout);
 	puts("\nThis node (loden doctor --pre):");
