@@ -283,6 +283,7 @@ static void hand_over(struct agent *a)
 		.loop = a->loop,
 		.os = a->os,
 		.arena = &a->arena,
+		.cni = a->cni,
 		.netpol = a->netpol,
 		.source_ops = a->source_ops,
 		.source = a->source,

@@ -172,6 +172,8 @@ static void on_no_answer(void *arg)
 
 static bool successor_matters(const struct handover *h)
 {
+	if (cni_installer_has_replaced(h->cni))
+		return true;
 	return may_have_tables(h, NFT_ROLE_POLICY) || may_have_tables(h, NFT_ROLE_LEAK_GUARD) ||
 	       may_have_tables(h, NFT_ROLE_FLOWS) ||
 	       (h->guard_stays && may_have_tables(h, NFT_ROLE_GUARD));
@@ -201,6 +203,7 @@ void handover_run(struct handover *h)
 		remove_leak_guard(h);
 		if (remove_tables(h, NFT_ROLE_FLOWS, &err) < 0)
 			log_warn("flows.tables_stay", "why=\"%s\"", err.text);
+		cni_installer_roll_back(h->cni);
 	}
 	if (h->is_rollback || !h->guard_stays)
 		remove_guard(h);

@@ -9,8 +9,10 @@
  * always removed.
  *
  * Interfaces and routes stay: pod traffic flows, and remains encrypted, until flannel takes over.
- * Only WireGuard's IPv6 routes are replaced by an unreachable one. */
+ * Only WireGuard's IPv6 routes are replaced by an unreachable one. CNI files that the agent has
+ * replaced are restored. */
 
+#include "agent/cni/installer.h"
 #include "agent/netpol/netpol.h"
 #include "agent/source.h"
 #include "os/kernel/ops.h"
@@ -20,6 +22,7 @@ struct handover {
 	struct os *os; /* must know the names of our tables */
 	struct arena *arena;
 	struct netpol_agent *netpol;
+	const struct cni_installer *cni;
 	const struct source_ops *source_ops;
 	struct source *source;
 	struct cidr network6; /* the IPv6 pod network; unset = leave its routes alone */

@@ -6,6 +6,7 @@ agent_sources = files(
 	'cni/conflist.c',
 	'cni/files.c',
 	'cni/installer.c',
+	'cni/restore.c',
 	'cni/trial.c',
 	'confine.c',
 	'control/control.c',

@@ -11,6 +11,8 @@
 #include <unistd.h>
 
 #include "agent/cni/files.h"
+#include "agent/cni/installer.h"
+#include "agent/cni/restore.h"
 #include "agent/flows/store.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/servers.h"
@@ -473,18 +475,8 @@ static void handle_lease(struct job *j, struct opts *o)
 
 /* --- files ------------------------------------------------------------------------------------ */
 
-/* Has this plugin our mark? */
-static bool is_our_plugin(const struct opts *o, const char *name)
-{
-	char path[FILE_PATH_SIZE];
-
-	/* It is compared with loden, which is never the same as a plugin. */
-	return install_look(file_in_dir(o->cni_bin_dir, name, path), "/proc/self/exe", 0, NULL) ==
-	       INSTALL_OURS;
-}
-
-/* Is there a CNI configuration besides ours? Then ret_name is one. */
-static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
+/* Is there a CNI configuration? Then ret_name is one. */
+static bool find_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 {
 	DIR *dir = opendir(o->cni_conf_dir);
 	bool found = false;
@@ -492,7 +484,7 @@ static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 	if (!dir)
 		return false;
 	for (struct dirent *e = readdir(dir); e && !found; e = readdir(dir)) {
-		found = cni_merge_is_conf(e->d_name) && strcmp(e->d_name, CNI_FILES_CONFLIST);
+		found = cni_merge_is_conf(e->d_name);
 		if (found)
 			file_in_dir(o->cni_conf_dir, e->d_name, ret_name);
 	}
@@ -500,10 +492,61 @@ static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 	return found;
 }
 
+/* Removes our conflist, or restores the one that it has replaced. False = that has failed. */
+static bool remove_conflist(const struct opts *o, const char *conflist, bool is_there)
+{
+	char path[FILE_PATH_SIZE];
+	/* flannel's configuration has the same name. The plugin shows whose it is. */
+	const bool has_plugin = install_is_ours(file_in_dir(o->cni_bin_dir, "flannel", path));
+
+	if (!is_there && !has_plugin)
+		printf("none     no " CNI_FILES_CONFLIST " in %s, and no plugin flannel of Loden's "
+		       "in %s. Are they elsewhere? Then give --cni-conf-dir and --cni-bin-dir\n",
+		       TEXT_VALUE(o->cni_conf_dir), TEXT_VALUE(o->cni_bin_dir));
+	if (is_there && !has_plugin) {
+		printf("left     %s: %s has no plugin flannel of Loden's. Are the plugins "
+		       "elsewhere? Then give --cni-bin-dir\n",
+		       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
+		return true;
+	}
+	if (install_backup_look(conflist) == INSTALL_BACKUP_FILE)
+		return cni_restore_conflist(o->cni_conf_dir, cni_installer_print_restored);
+	if (is_there && access(file_in_dir(o->cni_conf_dir, CNI_FILES_RECORD, path), F_OK) < 0) {
+		printf("left     %s: nothing shows that Loden has installed it\n",
+		       TEXT_VALUE(conflist));
+		return true;
+	}
+	(void)unlink(install_backup_path(conflist, path)); /* that of an empty file */
+	return remove_file(o->cni_conf_dir, CNI_FILES_CONFLIST) &&
+	       remove_file(o->cni_conf_dir, CNI_FILES_RECORD);
+}
+
+/* Removes the plugins with our mark. Releases before 0.5.0 replaced flannel without a backup, and
+ * on an overlay, removing ours would hide the image's for good. So it stays without a backup. */
+static void remove_plugins(struct job *j, const char *dir)
+{
+	char path[FILE_PATH_SIZE], backup[FILE_PATH_SIZE];
+
+	for (size_t i = 0; i < CNI_KEYS__COUNT; i++) {
+		const char *name = cni_keys_plugin_names[i];
+		const bool is_ours = install_is_ours(file_in_dir(dir, name, path));
+		const enum install_backup before = install_backup_look(path);
+
+		if (is_ours && before == INSTALL_BACKUP_UNKNOWN && !strcmp(name, "flannel"))
+			printf("left     %s: it may have replaced a plugin of which there is no "
+			       "backup. It also works with flanneld\n",
+			       TEXT_VALUE(path));
+		else if (is_ours && !remove_file(dir, name))
+			j->n_failed++;
+		else if (before == INSTALL_BACKUP_EMPTY)
+			(void)unlink(install_backup_path(path, backup));
+	}
+}
+
 static void remove_cni_files(struct job *j)
 {
 	const struct opts *o = j->opts;
-	char conflist[FILE_PATH_SIZE], record[FILE_PATH_SIZE], other[FILE_PATH_SIZE];
+	char conflist[FILE_PATH_SIZE], other[FILE_PATH_SIZE];
 	const bool is_there =
 		access(file_in_dir(o->cni_conf_dir, CNI_FILES_CONFLIST, conflist), F_OK) == 0;
 
@@ -514,37 +557,23 @@ static void remove_cni_files(struct job *j)
 			       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
 		return;
 	}
-	if (!is_there && !is_our_plugin(o, "flannel"))
-		printf("none     no " CNI_FILES_CONFLIST " in %s, and no plugin flannel of Loden's "
-		       "in %s. Are they elsewhere? Then give --cni-conf-dir and --cni-bin-dir\n",
-		       TEXT_VALUE(o->cni_conf_dir), TEXT_VALUE(o->cni_bin_dir));
-	/* flannel's configuration has the same name. The plugin shows whose it is. */
-	if (is_there && !is_our_plugin(o, "flannel")) {
-		printf("left     %s and all plugins: %s has no plugin flannel of Loden's. Are the "
-		       "plugins elsewhere? Then give --cni-bin-dir\n",
-		       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
-		return;
-	}
-	if (is_there && access(file_in_dir(o->cni_conf_dir, CNI_FILES_RECORD, record), F_OK) < 0) {
-		printf("left     %s and all plugins: nothing shows that Loden has installed it. If "
-		       "you do not need the file, delete it. Then run this command again\n",
-		       TEXT_VALUE(conflist));
-		return;
-	}
-	if (!remove_file(o->cni_conf_dir, CNI_FILES_CONFLIST) ||
-	    !remove_file(o->cni_conf_dir, CNI_FILES_RECORD)) {
+	if (!remove_conflist(o, conflist, is_there) ||
+	    !cni_restore_plugins(o->cni_bin_dir, cni_installer_print_restored)) {
 		j->n_failed++;
 		return;
 	}
-	if (find_other_conf(o, other)) {
-		printf("left     the plugins in %s: %s may need them\n", TEXT_VALUE(o->cni_bin_dir),
-		       TEXT_VALUE(other));
+	if (find_conf(o, other)) {
+		printf("left     the plugins in %s: %s may need them. If you do not need that "
+		       "file, delete it, and run this command again\n",
+		       TEXT_VALUE(o->cni_bin_dir), TEXT_VALUE(other));
 		return;
 	}
-	for (size_t i = 0; i < CNI_KEYS__COUNT; i++) {
-		if (is_our_plugin(o, cni_keys_plugin_names[i]))
-			j->n_failed += !remove_file(o->cni_bin_dir, cni_keys_plugin_names[i]);
-	}
+	remove_plugins(j, o->cni_bin_dir);
+	/* The manifests install into both of these. */
+	if (!strcmp(o->cni_bin_dir, CNI_FILES_USUAL_DIR))
+		remove_plugins(j, CNI_FILES_DEBIAN_DIR);
+	else if (!strcmp(o->cni_bin_dir, CNI_FILES_DEBIAN_DIR))
+		remove_plugins(j, CNI_FILES_USUAL_DIR);
 }
 
 /* A container has the node's network, but only those of its directories that are mounted. */
@@ -696,8 +725,8 @@ int uninstall_main(int argc, char *argv[])
 		     "give the same here.\n"
 		     "  --all    also remove the bridge if pods are on it\n"
 		     "  --cni    also remove the CNI configuration and Loden's plugins, unless\n"
-		     "           pods or another configuration need them. Changes nothing if\n"
-		     "           flannel runs\n"
+		     "           pods or another configuration need them, and restore the\n"
+		     "           files that they replaced. Changes nothing if flannel runs\n"
 		     "  --host   in a container: the node's root directory is at " HOST_ROOT "\n"
 		     "  --lease  also delete the lease of this node's subnet in etcd. Otherwise\n"
 		     "           it stays, and a node that comes back gets the same subnet. Has\n"

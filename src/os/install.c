@@ -3,13 +3,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "os/file.h"
-
-/* syscalls: openat fstat read fchmod close */
+/* syscalls: openat fstat newfstatat read fchmod close linkat rename renameat */
 
 #define PIECE (16 << 10)
 
@@ -101,4 +100,67 @@ int install_copy(const char *path, const char *source, unsigned mode, struct err
 		return r;
 	}
 	return file_new_commit(&f, err);
+}
+
+bool install_is_ours(const char *path)
+{
+	return install_look(path, "/proc/self/exe", 0, NULL) == INSTALL_OURS;
+}
+
+bool install_is_truncated(const char *path, const char *source)
+{
+	struct stat there_st, source_st;
+	_cleanup_(file_close) int there = open_file(path, &there_st);
+	_cleanup_(file_close) int from = open_file(source, &source_st);
+	char a[PIECE], b[PIECE];
+	ssize_t n;
+
+	if (there < 0 || from < 0 || there_st.st_size >= source_st.st_size)
+		return false;
+	while ((n = file_read_fd(there, a, PIECE)) > 0) {
+		if (file_read_fd(from, b, (size_t)n) != n || memcmp(a, b, (size_t)n) != 0)
+			return false;
+	}
+	return n == 0;
+}
+
+const char *install_backup_path(const char *path, char ret_path[FILE_PATH_SIZE])
+{
+	const char *slash = strrchr(path, '/');
+	const int dir_len = slash ? (int)(slash - path) + 1 : 0;
+
+	snprintf(ret_path, FILE_PATH_SIZE, "%.*s.%s.before-loden", dir_len, path, path + dir_len);
+	return ret_path;
+}
+
+enum install_backup install_backup_look(const char *path)
+{
+	char backup[FILE_PATH_SIZE];
+	struct stat st;
+
+	if (lstat(install_backup_path(path, backup), &st) < 0)
+		return INSTALL_BACKUP_UNKNOWN;
+	return st.st_size ? INSTALL_BACKUP_FILE : INSTALL_BACKUP_EMPTY;
+}
+
+/* A hard link keeps owner, mode and labels, and `path` is never missing. Where the kernel refuses
+ * one, the file is moved. */
+int install_backup_make(const char *path, struct err *err)
+{
+	char backup[FILE_PATH_SIZE];
+	int r = file_remove(install_backup_path(path, backup), err);
+
+	if (r < 0 || linkat(AT_FDCWD, path, AT_FDCWD, backup, 0) == 0)
+		return r;
+	return errno == EPERM && rename(path, backup) == 0 ? 0 : file_fail(err, "back up", path);
+}
+
+int install_backup_restore(const char *path, struct err *err)
+{
+	char backup[FILE_PATH_SIZE];
+
+	if (rename(install_backup_path(path, backup), path) < 0)
+		return file_fail(err, "restore", path);
+	/* rename() leaves both names if they are links to the same file. */
+	return file_remove(backup, err);
 }

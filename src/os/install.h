@@ -2,9 +2,9 @@
 #ifndef OS_INSTALL_H
 #define OS_INSTALL_H
 /* Copies files to where other programs run or read them, such as the CNI plugins. A copy is
- * complete or not there at all. */
+ * complete or not there at all. A file that is replaced can be kept, and restored later. */
 
-#include "base/err.h"
+#include "os/file.h"
 
 /* Each of our plugins contains these bytes (cni/main.c). */
 #define INSTALL_MARK " (loden)\n"
@@ -24,5 +24,26 @@ int install_look(const char *path, const char *source, unsigned mode, struct err
 
 /* Makes `path` a copy of `source` with this mode. Creates missing directories above it. */
 int install_copy(const char *path, const char *source, unsigned mode, struct err *err);
+
+/* Does the file contain the mark? Only for the program loden, which is no plugin itself. */
+bool install_is_ours(const char *path);
+/* Is `path` shorter than `source`, and equal to its beginning? */
+bool install_is_truncated(const char *path, const char *source);
+
+/* ---- backups: .NAME.before-loden beside NAME. An empty one says that there was no NAME ---- */
+
+enum install_backup {
+	INSTALL_BACKUP_UNKNOWN, /* there is no backup */
+	INSTALL_BACKUP_EMPTY,
+	INSTALL_BACKUP_FILE,
+};
+
+const char *install_backup_path(const char *path, char ret_path[FILE_PATH_SIZE]);
+enum install_backup install_backup_look(const char *path);
+/* Makes the file or symbolic link at `path` the backup, in place of an earlier one. Call it just
+ * before `path` is replaced. */
+int install_backup_make(const char *path, struct err *err);
+/* Moves the backup to `path`, atomically. */
+int install_backup_restore(const char *path, struct err *err);
 
 #endif

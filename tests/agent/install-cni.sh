@@ -33,8 +33,9 @@ etcd_start
 agent_start a $flags
 wait_for 10 'plugins come at once' has flannel host-local loopback
 want_eq 'the bridge of others stays' 'a distribution' "$(cat "$bin/bridge")"
-want_eq 'nothing is left over' "$(find "$BUILD/cni" -type l -printf '%f\n' | sort | xargs)" \
-	"$(find "$bin" -type f -printf '%f\n' | sort | xargs)"
+want_eq 'the replaced one has a backup' flannel "$(cat "$bin/.flannel.before-loden")"
+want_eq 'nothing else is left over' ".flannel.before-loden $(find "$BUILD/cni" -type l -printf '%f\n' | LC_ALL=C sort | xargs)" \
+	"$(find "$bin" -type f -printf '%f\n' | LC_ALL=C sort | xargs)"
 waits() {
 	on a loden status | grep -q 'config'
 }

@@ -81,6 +81,7 @@ on a iptables-nft -X FLANNEL-FWD
 install /bin/true "$T/bin/flannel"
 want_exit "with flannel's own plugin" 0 with_cni uninstall --cni
 want_eq 'all files stay' "$files" "$(ls "$T/bin" "$T/net.d")"
+rm "$T/bin/flannel"
 quiet with_cni install-cni
 mv "$T/net.d/.10-flannel.conflist.loden" "$T"
 want_exit 'with a configuration that somebody else has written' 0 with_cni uninstall --cni

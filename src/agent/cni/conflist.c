@@ -205,8 +205,12 @@ static int write_list(struct job *j, struct err *err)
 {
 	const char *text = j->source.text;
 	struct arena a;
-	int r;
+	const bool is_foreign = j->there.bytes && !j->record.bytes &&
+				install_backup_look(j->path) == INSTALL_BACKUP_UNKNOWN;
+	int r = is_foreign ? install_backup_make(j->path, err) : 0;
 
+	if (r < 0)
+		return r;
 	arena_init(&a, 0);
 	if (!json_equal(j->merged, j->source.root))
 		text = arena_printf(&a, "%s\n", gojson_print(j->merged, GOJSON_PRETTY, &a, NULL));

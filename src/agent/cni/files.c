@@ -101,6 +101,33 @@ static bool is_refused(const struct cni_files *f, const char *name, struct condi
 	return refused;
 }
 
+static bool is_link(const char *path)
+{
+	struct stat st;
+
+	return lstat(path, &st) == 0 && S_ISLNK(st.st_mode);
+}
+
+/* Installs the plugin, and records what was there. A symbolic link is foreign, even if its target
+ * is missing: a container does not see all targets. */
+static int replace(const struct cni_files *f, const char *path, enum install_found found,
+		   bool always_ours, struct err *err)
+{
+	const bool is_foreign = is_link(path) ||
+				(found == INSTALL_OTHER && !install_is_truncated(path, f->program));
+	char backup[FILE_PATH_SIZE];
+	int r = is_foreign ? install_backup_make(path, err) : 0;
+
+	if (r == 0)
+		r = install_copy(path, f->program, MODE_PLUGIN, err);
+	if (r < 0 || found != INSTALL_NONE || !always_ours)
+		return r;
+	/* If this fails, `loden uninstall` leaves the plugin in place. */
+	if (install_backup_look(path) == INSTALL_BACKUP_UNKNOWN)
+		(void)file_replace(install_backup_path(path, backup), "", NULL);
+	return 0;
+}
+
 static void put_plugin(struct cni_files *f, size_t i, struct conditions *problems)
 {
 	const struct file_id program = file_identify(f->program);
@@ -121,7 +148,7 @@ static void put_plugin(struct cni_files *f, size_t i, struct conditions *problem
 	    !(r == INSTALL_OTHER && is_refused(f, plugins[i].name, problems))) {
 		const char *why = install_found_names[r];
 
-		r = install_copy(path, f->program, MODE_PLUGIN, &err);
+		r = replace(f, path, r, plugins[i].always_ours, &err);
 		if (r == 0)
 			f->fn(path, why, true);
 		f->seen[i].ours = true;
@@ -144,6 +171,26 @@ void cni_files_put_plugins(struct cni_files *f, struct conditions *problems)
 {
 	for (size_t i = 0; i < CNI_FILES_PLUGINS; i++)
 		put_plugin(f, i, problems);
+}
+
+int cni_files_add_plugins(const struct cni_files *f, struct err *err)
+{
+	char path[FILE_PATH_SIZE];
+
+	for (size_t i = 0; i < CNI_FILES_PLUGINS; i++) {
+		int found, r;
+
+		file_in_dir(f->opts->cni_bin_dir, plugins[i].name, path);
+		found = is_link(path) ? INSTALL_OTHER
+				      : install_look(path, f->program, MODE_PLUGIN, NULL);
+		if (found < 0 || !cni_files_is_to_put(found, false, false))
+			continue;
+		r = replace(f, path, found, plugins[i].always_ours, err);
+		if (r < 0)
+			return r;
+		f->fn(path, install_found_names[found], true);
+	}
+	return 0;
 }
 
 bool cni_files_is_ours(void *files, const char *type)

@@ -7,7 +7,8 @@
  * Each plugin is a complete copy of the program loden-cni, which lies beside loden. Our flannel
  * replaces any other. Distributions have plugins called bridge, host-local and loopback, too: those
  * stay, unless --cni-replace is given. Older versions of our plugins are recognised by a mark
- * (os/install.h) and replaced.
+ * (os/install.h) and replaced. A foreign file that is replaced gets a backup, for
+ * agent/cni/restore.h.
  */
 
 #include "agent/options/opts.h"
@@ -17,11 +18,14 @@
 #include "wire/cni/keys.h"
 #include "wire/gojson.h"
 
-#define CNI_FILES_CONFLIST "10-flannel.conflist"
+#define CNI_FILES_CONFLIST   "10-flannel.conflist"
 /* What was last installed into it. Runtimes read no file of such a name. */
-#define CNI_FILES_RECORD   "." CNI_FILES_CONFLIST ".loden"
-#define CNI_FILES_CONF_MAX (1 << 20)
-#define CNI_FILES_PLUGINS  CNI_KEYS__COUNT
+#define CNI_FILES_RECORD     "." CNI_FILES_CONFLIST ".loden"
+#define CNI_FILES_CONF_MAX   (1 << 20)
+#define CNI_FILES_PLUGINS    CNI_KEYS__COUNT
+/* The directories of plugins that Loden's manifests serve. */
+#define CNI_FILES_USUAL_DIR  "/opt/cni/bin"
+#define CNI_FILES_DEBIAN_DIR "/usr/lib/cni"
 
 struct cni_files {
 	const struct opts *opts;
@@ -48,7 +52,10 @@ bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err);
 /* Installs what is missing or different, once. Adds a condition to `problems` for each file that
  * cannot be written, and for what will not work. */
 void cni_files_put_plugins(struct cni_files *f, struct conditions *problems);
-/* Is the plugin of this type ours, since that call? `files` is a struct cni_files. */
+/* Installs the missing plugins and updates ours. Replaces no foreign file, not even flannel. Stops
+ * at the first that cannot be written. */
+int cni_files_add_plugins(const struct cni_files *f, struct err *err);
+/* Is the plugin of this type ours, since cni_files_put_plugins()? `files` is a struct cni_files. */
 bool cni_files_is_ours(void *files, const char *type);
 
 /* Reports that `what` cannot be installed. */

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/cni/conflist.h"
+#include "agent/cni/restore.h"
 #include "base/hash.h"
 #include "base/log.h"
 #include "base/text.h"
@@ -19,6 +20,7 @@
 
 #define EXIT_USAGE	2
 #define COMPLAINTS_MAX	2048
+#define OS_RELEASE_MAX	4096
 #define SOON_MS		100  /* after a change: other files may follow */
 #define AFTER_PUT_MS	1000 /* after a repair: another program may undo it again and again */
 /* After so many repairs of the configuration, each soon after the last one, we yield. */
@@ -191,6 +193,26 @@ void cni_installer_tell(const struct cni_installer *k, struct conditions *ret)
 		conditions_append(ret, &k->problems);
 }
 
+bool cni_installer_has_replaced(const struct cni_installer *k)
+{
+	return k && k->files.opts && cni_restore_is_needed(k->files.opts);
+}
+
+static void log_restored(const char *path, const char *problem)
+{
+	if (problem)
+		log_warn("cni.not_restored", "file=%s why=\"%s\"", TEXT_VALUE(path), problem);
+	else
+		log_info("cni.restored", "file=%s why=\"the DaemonSet is rolled back\"",
+			 TEXT_VALUE(path));
+}
+
+void cni_installer_roll_back(const struct cni_installer *k)
+{
+	if (cni_installer_has_replaced(k))
+		(void)cni_restore_all(k->files.opts, log_restored);
+}
+
 /* --- once ------------------------------------------------------------------------------------- */
 
 static void print_put(const char *path, const char *why, bool was_put)
@@ -199,6 +221,51 @@ static void print_put(const char *path, const char *why, bool was_put)
 		printf("installed %s (it was %s)\n", path, why);
 	else
 		printf("left %s: it is %s. To replace it: --cni-replace\n", path, why);
+}
+
+void cni_installer_print_restored(const char *path, const char *problem)
+{
+	if (problem)
+		printf("left     %s: %s\n", TEXT_VALUE(path), problem);
+	else
+		printf("restored %s\n", TEXT_VALUE(path));
+}
+
+/* Reads ID and ID_LIKE in the os-release of a directory such as /usr/lib. */
+static bool is_like_debian(const char *dir_in_lib)
+{
+	const char *slash = strrchr(dir_in_lib, '/');
+	char path[FILE_PATH_SIZE], text[OS_RELEASE_MAX];
+
+	text_add(&TEXT(path), "%.*s/os-release", (int)(slash - dir_in_lib), dir_in_lib);
+	if (file_read(path, text, sizeof(text), NULL) < 0)
+		return false;
+	for (char *rest, *line = strtok_r(text, "\n", &rest); line;
+	     line = strtok_r(NULL, "\n", &rest)) {
+		const bool is_id = text_begins(line, "ID=") || text_begins(line, "ID_LIKE=");
+
+		if (is_id && strstr(line, "debian"))
+			return true;
+	}
+	return false;
+}
+
+/* Serves a directory that the runtime of this node may or may not read. Debian's containerd reads
+ * /usr/lib/cni, but its package does not create it. Other systems do not get that directory. */
+static void add_optional(const struct cni_files *files)
+{
+	const char *dir = files->opts->cni_bin_dir;
+	struct err err = {0};
+	struct stat st;
+	const bool exists = lstat(dir, &st) == 0;
+
+	if (exists && !S_ISDIR(st.st_mode))
+		printf("left %s: it is a link or a file, not a directory\n", dir);
+	else if (!exists && text_ends(dir, CNI_FILES_DEBIAN_DIR) && !is_like_debian(dir))
+		printf("left %s: it does not exist, and this system is not based on Debian\n", dir);
+	else if (cni_files_add_plugins(files, &err) < 0)
+		printf("left %s: %s. That matters only if the container runtime reads it\n", dir,
+		       err.text);
 }
 
 static int usage(const char *complaint)
@@ -213,25 +280,39 @@ int cni_installer_main(int argc, char *argv[])
 	_cleanup_(conditions_clear) struct conditions problems = {0};
 	struct text bad = TEXT(complaints);
 	struct cni_files files = {.fn = print_put};
+	const bool optional = opts_take(&argc, argv, "optional");
+	const bool undo = opts_take(&argc, argv, "undo");
 	struct opts o;
 	struct err err;
 
+	if (optional && undo)
+		return usage("give either --optional or --undo");
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
 		return usage(err.text);
 	if (o.help) {
 		puts("Usage: loden install-cni [--cni-bin-dir DIR] [--cni-conf-dir DIR]\n"
 		     "                         [--cni-conf-file FILE] [--cni-replace]\n"
+		     "                         [--optional | --undo]\n"
 		     "Copies the CNI plugins and the CNI configuration to where the container\n"
 		     "runtime looks for them. Does not touch files that are already right. With\n"
 		     "the flag --install-cni the agent does this itself.\n"
-		     "What the flags mean: loden agent --help");
+		     "  --optional  the runtime may not read --cni-bin-dir: only add and update\n"
+		     "              Loden's plugins, and exit with 0 even if that is impossible\n"
+		     "  --undo      restore the files that Loden has replaced, for a rollback\n"
+		     "What the other flags mean: loden agent --help");
 		return 0;
 	}
 	if (opts_env(environ, &o, &bad) > 0)
 		fprintf(stderr, "loden install-cni: %s", complaints);
+	if (undo)
+		return cni_restore_all(&o, cni_installer_print_restored) ? 0 : EXIT_FAILURE;
 	if (!cni_files_init(&files, &o, &err)) {
 		fprintf(stderr, "loden install-cni: %s\n", err.text);
 		return EXIT_FAILURE;
+	}
+	if (optional) {
+		add_optional(&files);
+		return 0;
 	}
 	cni_files_put_plugins(&files, &problems);
 	cni_conflist_put(&files, CNI_CONFLIST_PUT, &problems);

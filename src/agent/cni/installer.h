@@ -28,6 +28,14 @@ void cni_installer_ready(struct cni_installer *k);
 /* Adds what is wrong. If no pod can start, the node is not ready. */
 void cni_installer_tell(const struct cni_installer *k, struct conditions *ret);
 
+/* Has it replaced foreign files? cni_installer_roll_back() restores them; the loop must not run
+ * after that. */
+bool cni_installer_has_replaced(const struct cni_installer *k);
+void cni_installer_roll_back(const struct cni_installer *k);
+
+/* A cni_restore_fn for commands. */
+void cni_installer_print_restored(const char *path, const char *problem);
+
 /* The command install-cni, and flannel's program install-conf SOURCE TARGET. */
 int cni_installer_main(int argc, char *argv[]);
 int cni_installer_conf_main(int argc, char *argv[]);

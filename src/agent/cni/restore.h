@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_CNI_RESTORE_H
+#define AGENT_CNI_RESTORE_H
+/* Restores the CNI files that Loden has replaced, from their backups (os/install.h).
+ *
+ * Each file is restored by one rename, so it is never missing, and an overlay gets no whiteout.
+ * After a crash, the same call finishes the work.
+ */
+
+#include "agent/options/opts.h"
+
+/* Called for each file that has a backup. `problem` is NULL if it was restored. */
+typedef void cni_restore_fn(const char *path, const char *problem);
+
+/* Is there anything to restore? */
+bool cni_restore_is_needed(const struct opts *o);
+
+/* These return false if a file could not be written. */
+
+/* Leaves a plugin that another program has replaced since, and its backup. */
+bool cni_restore_plugins(const char *dir, cni_restore_fn *fn);
+/* Also removes the record of our entries. */
+bool cni_restore_conflist(const char *dir, cni_restore_fn *fn);
+/* For a rollback: the plugins, and the conflist unless another program has changed it. */
+bool cni_restore_all(const struct opts *o, cni_restore_fn *fn);
+
+#endif
