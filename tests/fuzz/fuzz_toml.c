@@ -32,6 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		abort();
 	arena_init(&arena, 0);
 	cni_runtime_containerd(text, size, "a", &a, &err);
+	cni_runtime_containerd_default(text, size, &a, &err);
 	cni_runtime_crio(text, size, "b", &b, &err);
 	if (a.dirs.n_bins > CNI_RUNTIME_DIRS || b.dirs.n_bins > CNI_RUNTIME_DIRS ||
 	    !a.dirs.n_bins || !b.dirs.n_bins)

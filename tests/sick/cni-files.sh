@@ -8,8 +8,8 @@ own_etc a
 on a sh -ec 'mount -t tmpfs tmpfs /opt
 	mkdir -p /etc/cni/net.d /var/lib/kubelet
 	touch /var/lib/kubelet/config.yaml'
-touch "$T/config.toml"
-[ ! -e /etc/containerd/config.toml ] || on a mount --bind "$T/config.toml" /etc/containerd/config.toml
+printf 'version = 2\n[plugins."io.containerd.grpc.v1.cri".cni]\nbin_dir = "/opt/cni/bin"\n' >"$T/config.toml"
+on a install -D "$T/config.toml" /etc/containerd/config.toml
 echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":[{"type":"flannel"},{"type":"portmap"}]}' >"$T/conf.json"
 
 install() { on a loden install-cni --cni-conf-file="$T/conf.json" >/dev/null; }
@@ -26,15 +26,47 @@ sick cni-plugin-missing 'bridge: missing in /opt/cni/bin' on a rm /opt/cni/bin/b
 cure cni-plugin-missing
 sick cni-plugin-damaged 'host-local: damaged /opt/cni/bin/host-local 0 bytes' on a truncate -s 0 /opt/cni/bin/host-local
 cure cni-plugin-damaged
-sick cni-plugin-damaged 'cut off after 100000 bytes' on a truncate -s 100000 /opt/cni/bin/flannel
+sick cni-plugin-damaged 'flannel: damaged .* ended by signal' on a truncate -s 100000 /opt/cni/bin/flannel
 cure cni-plugin-damaged
 sick cni-plugin-not-executable 'mode 0644' on a chmod 0644 /opt/cni/bin/portmap
 cure cni-plugin-not-executable
 # Byte 18 of a program names the processor: here MIPS.
-sick cni-plugin-for-others 'this machine is' on a sh -c 'printf "\010\0" | dd of=/opt/cni/bin/bridge bs=1 seek=18 conv=notrunc 2>/dev/null'
+sick cni-plugin-for-others 'bridge: foreign .*Exec format error' on a sh -c 'printf "\010\0" | dd of=/opt/cni/bin/bridge bs=1 seek=18 conv=notrunc 2>/dev/null'
 cure cni-plugin-for-others
 sick cni-plugins-noexec 'noexec /opt/cni/bin/flannel' on a mount -o remount,noexec /opt
 cure cni-plugins-noexec
+
+# plugin NAME TEXT
+plugin() {
+	printf '%b\n' "$2" | on a install /dev/stdin "/opt/cni/bin/$1"
+}
+fact() {
+	on a loden doctor --facts | grep "^cni/plugin/$1 "
+}
+sick cni-plugin-unloadable 'its interpreter is missing' plugin bridge '#!/no/shell'
+cure cni-plugin-unloadable
+sick cni-plugin-unloadable 'exit code 127 .*nothing' plugin bridge '#!/usr/bin/env nothing'
+cure cni-plugin-unloadable
+# The kernel refuses this file although its mode and its file system allow it, as with fapolicyd.
+sick cni-plugin-denied 'bridge: denied .*Permission denied' plugin bridge '#!/etc/passwd'
+
+echo '--- a plugin that does not answer is unknown'
+plugin bridge '#!/bin/sh\nexit 1'
+want_match 'it refuses' '\? exit code 1' "$(fact bridge)"
+plugin bridge '#!/bin/sh\nexec yes'
+want_match 'its output has no end' '\? ended by signal' "$(fact bridge)"
+plugin bridge "#!/bin/sh\nsleep 1000 & echo \$! >$T/child; wait"
+want_match 'it hangs' '\? no answer within 3 s' "$(fact bridge)"
+want_no_match 'and its child is killed' '^State:.S' "$(cat "/proc/$(cat "$T/child")/status" 2>&1 || :)"
+on a rm /opt/cni/bin/bridge
+install
+
+echo '--- only the configuration in use is tried'
+plugin other "#!/bin/sh\ntouch $T/ran"
+echo '{"name":"x","cniVersion":"1.0.0","type":"other"}' | on a tee /etc/cni/net.d/99-other.conf >/dev/null
+want_match 'a plugin of another one' 'unused /opt/cni/bin/other' "$(fact other)"
+want_exit 'has not run' 1 test -e "$T/ran"
+on a rm /etc/cni/net.d/99-other.conf
 
 on a rm /opt/cni/bin/bridge
 sick cni-folder-read-only 'disk/opt/cni/bin: ro' on a mount -o remount,ro /opt

@@ -8,7 +8,15 @@
 
 kubeadm_node a
 node_add b
-echo 'int pause(void); int main(void) { return pause(); }' | cc -x c -o "$T/sleeper" -
+# Asked for `config default`, it prints the file $T/default.
+cc -x c -o "$T/sleeper" - <<END
+#include <string.h>
+#include <unistd.h>
+int main(int argc, char **argv) {
+	if (argc == 3 && !strcmp(argv[1], "config")) execl("/bin/cat", "cat", "$T/default", NULL);
+	return pause();
+}
+END
 mkdir -p "$T/bin" "$T/var" "$T/var.work"
 on a mount -t overlay -o "lowerdir=/var,upperdir=$T/var,workdir=$T/var.work" overlay /var
 on a mount -t tmpfs tmpfs /var/lib
@@ -64,6 +72,26 @@ put /etc/c/main.toml 'version = 2\nimports = ["*.toml"]'
 put /etc/c/more.toml "disabled_plugins = [\n'io.containerd.grpc.v1.cri']\n${cni}conf_dir = '/c'\n[grpc]\naddress = '/run/c.sock'"
 runs containerd -config /none -c=/etc/c/main.toml
 reads imports 'cni/conf-dir /c set in /etc/c/more.toml' 'runtime/config /etc/c/main.toml cri disabled in /etc/c/more.toml'
+reads 'it does not tell its default' 'cni/bin-dir \? containerd config default: exit code 1' 'cni/plugin/ \?'
+printf '%b\n' "${cni}bin_dir = '/usr/lib/built-in'" >"$T/default"
+put /etc/c/z.toml "${cni}conf_dir = '/var/lib/c'"
+put /var/lib/c/10-flannel.conflist '{"cniVersion": "1.0.0", "name": "cbr0", "plugins": [{"type": "flannel"}]}'
+reads 'a build with another default' 'cni/bin-dir /usr/lib/built-in by default' \
+	'cni/plugin/flannel missing in /usr/lib/built-in'
+
+echo '--- a process of another user has the name'
+stop containerd-a
+put /var/lib/c/flannel "#!/bin/sh\ntouch $T/ran"
+on a chmod 755 /var/lib/c/flannel
+on a install "$T/sleeper" /var/lib/c/containerd
+on_bg a containerd-a setpriv --reuid=65534 /var/lib/c/containerd -c=/etc/c/main.toml
+wait_for 10 'it runs' grep -qx containerd "/proc/$(pid_of containerd-a)/comm"
+reads 'its program is not run' 'cni/bin-dir \? containerd cannot be asked'
+put /etc/c/z.toml "${cni}conf_dir = '/var/lib/c'\nbin_dir = '/var/lib/c'"
+reads 'nor its plugin' 'cni/plugin/flannel \? it was not run'
+want_exit 'so it is' 1 test -e "$T/ran"
+runs containerd -c=/etc/c/main.toml
+reads "root's is run" 'cni/plugin/flannel \? it names no CNI versions'
 put /etc/c/z.toml 'version = 2\0302\0240'
 reads 'a no-break space' 'cni/conf-dir \? /etc/c/z.toml: line 1: .*no-break' 'runtime/config \?'
 stop containerd-a

@@ -48,9 +48,14 @@ cure containerd-without-cri
 want_eq 'it serves kubelet' ok "$(cri)"
 
 table='version = 2\n[plugins."io.containerd.grpc.v1.cri".cni]\n'
+run_with 'version = 2\n'
+want_match "the directory is containerd's own default" \
+	"^cni/bin-dir $(containerd config default | grep bin_dir | grep -o '/[a-z/]*') by default" \
+	"$(on a loden doctor --facts)"
+run_with "$table bin_dir = '/opt/cni/bin'\n"
 sick cni-plugins-elsewhere 'flannel: missing in /usr/lib/x but-in /opt/cni/bin' run_with "$table bin_dir = '/usr/lib/x'\n"
 cure cni-plugins-elsewhere
-sick cni-conf-elsewhere 'cni/conf-dir: /srv/net.d' run_with "$table conf_dir = '/srv/net.d'\n"
+sick cni-conf-elsewhere 'cni/conf-dir: /srv/net.d' run_with "$table bin_dir = '/opt/cni/bin'\n conf_dir = '/srv/net.d'\n"
 want_eq 'it is the cause' cni-conf-elsewhere "$(finding cni-conf-missing | jq -r .caused_by)"
 cure cni-conf-elsewhere
 

@@ -61,9 +61,9 @@ const struct facts_row facts_table[] = {
 	{"cni/pods-bridge cni/subnet cni/bridge/", "", "diag/os/doctor/pod_needs"},
 	{"ptp/", "dev gateway unrouted", "diag/os/doctor/ptp_pods"},
 	{"cni/conf/", "*", "diag/os/doctor/cni"},
-	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ "
+	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ cni/installer "
 	 "/etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
-	 "in but-in only-there loden disabled silent missing",
+	 "in default but-in only-there loden disabled silent missing",
 	 "diag/os/doctor/cni diag/os/doctor/runtime"},
 	/* kubelet, its API server, and Services. */
 	{"kubelet/kubeconfig", "server", "diag/os/doctor/cluster", true},

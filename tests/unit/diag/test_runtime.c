@@ -118,6 +118,63 @@ static void test_dirs(void **state)
 	arena_fini(&a);
 }
 
+#define DEBIAN_13 V2 "bin_dir = '/usr/lib/cni'\nconf_dir = '/etc/cni/net.d'"
+#define OF_2_1	  V3 "bin_dir = ''\nbin_dirs = ['/opt/cni/bin', '/usr/lib/cni']"
+#define OF_2_3	  "version = 4\n" NEW "bin_dirs = ['/opt/cni/bin']"
+#define OLD_IN_V3 "version = 3\n[plugins.'io.containerd.grpc.v1.cri'.cni]\nbin_dir = '/b'"
+
+static const struct {
+	const char *built_in, *files[2];
+	const char *want;
+} defaults[] = {
+	{DEBIAN_13, {"version = 2"}, "/etc/cni/net.d /usr/lib/cni"},
+	{OF_2_1, {V3 "conf_dir = '/c'"}, "/c /opt/cni/bin /usr/lib/cni"},
+	/* containerd 1 has no bin_dirs, and an import replaces the whole table. */
+	{DEBIAN_13, {V2 "bin_dirs = ['/b']"}, "/etc/cni/net.d /usr/lib/cni"},
+	{DEBIAN_13,
+	 {V2 "bin_dir = '/opt/cni/bin'", V2 "max_conf_num = 1"},
+	 "/etc/cni/net.d /usr/lib/cni"},
+	{OF_2_1, {V2 "bin_dir = '/b'", V2 "conf_dir = '/c'"}, "/c /b set"},
+	{V3 "bin_dir = '/of/2.0'", {V3 "bin_dirs = ['/b']"}, "/etc/cni/net.d /b set unsure"},
+	{OF_2_1, {OLD_IN_V3}, "/etc/cni/net.d /opt/cni/bin /usr/lib/cni"},
+	{OF_2_3, {V2 "bin_dir = '/b'", V2 "conf_dir = '/c'"}, "/c /b set"},
+	{OF_2_3, {"version = 22"}, "/etc/cni/net.d /opt/cni/bin unsure"},
+};
+
+static void test_defaults(void **state)
+{
+	static const char *const useless[] = {"", "version", "version = 2", V1 "bin_dir = '/b'",
+					      V2 "bin_dir = 'b'"};
+	struct arena a;
+	struct err err;
+
+	(void)state;
+	arena_init(&a, 0);
+	for (size_t i = 0; i < ARRAY_SIZE(defaults); i++) {
+		const char *const *files = defaults[i].files, *built_in = defaults[i].built_in;
+		struct cni_runtime r = CNI_RUNTIME(&a);
+		char buf[200] = "";
+		struct text t = TEXT(buf);
+
+		for (size_t j = 0; j < 2 && files[j]; j++)
+			assert_int_equal(
+				cni_runtime_containerd(files[j], strlen(files[j]), "f", &r, &err),
+				0);
+		for (size_t j = 0; j < ARRAY_SIZE(useless); j++)
+			assert_true(cni_runtime_containerd_default(useless[j], strlen(useless[j]),
+								   &r, &err) < 0);
+		assert_true(r.needs_default);
+		assert_int_equal(
+			cni_runtime_containerd_default(built_in, strlen(built_in), &r, &err), 0);
+		text_add(&t, "%s", r.dirs.conf);
+		for (size_t j = 0; j < r.dirs.n_bins; j++)
+			text_add(&t, " %s", r.dirs.bins[j]);
+		text_add(&t, "%s%s", r.dirs.bins_in ? " set" : "", r.unsure ? " unsure" : "");
+		assert_string_equal(buf, defaults[i].want);
+	}
+	arena_fini(&a);
+}
+
 static void test_imports(void **state)
 {
 	static const char one[] = "imports = ['/etc/containerd/conf.d/*.toml', 'b']",
@@ -145,6 +202,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_dirs),
+		cmocka_unit_test(test_defaults),
 		cmocka_unit_test(test_imports),
 	};
 

@@ -73,6 +73,22 @@ static bool cgroup_drivers_differ(struct ask *a)
 
 /* ---- configurations ---- */
 
+/* Is the program loden on the node? A node whose agent is a pod usually lacks it. */
+static bool has_installer(const struct ask *a)
+{
+	struct fact f;
+
+	return !facts_find(a->facts, "cni/installer", &f) || !text_begins(f.value, "none ");
+}
+
+/* {by}: who installs CNI files in this directory. The pod serves only the two usual ones. */
+static void name_installer(struct ask *a, const char *dir)
+{
+	const bool is_usual = !strcmp(dir, "/opt/cni/bin") || !strcmp(dir, "/usr/lib/cni");
+
+	ask_word(a, "by", has_installer(a) ? "loden" : is_usual ? "pod" : "volume");
+}
+
 /* CRI-O can be told which network to use. */
 static bool is_named(struct ask *a, struct fact *ret_network)
 {
@@ -166,12 +182,12 @@ static bool conf_missing(struct ask *a)
 	ask_word(a, "dir", first_word(&dir));
 	if (!facts_find(a->facts, "/etc/cni/net.d/10-flannel.conflist", &ours) ||
 	    strcmp(ours.value, "there") != 0 || !ask_fact(a, "cni/bin-dir", &bins)) {
-		ask_word(a, "kind", "none");
+		ask_word(a, "kind", has_installer(a) ? "none" : "pod");
 		return true;
 	}
 	ask_prove(a, &bins);
 	ask_prove(a, &ours);
-	ask_word(a, "kind", "elsewhere");
+	ask_word(a, "kind", has_installer(a) ? "elsewhere" : "volume");
 	ask_word(a, "plugins", first_word(&bins));
 	return true;
 }
@@ -199,6 +215,7 @@ static bool conf_invalid(struct ask *a)
 	if (!ask_used(a, &used) || !text_begins(used.value, "invalid:"))
 		return false;
 	name_conf(a, &used);
+	ask_word(a, "by", has_installer(a) ? "loden" : "pod");
 	return true;
 }
 
@@ -253,13 +270,30 @@ static bool other_named(struct ask *a)
 
 /* ---- plugins ---- */
 
-/* Plugins in this state that our configuration needs. {dir} is their directory. */
-static bool find_plugins(struct ask *a, const char *state, const char *also)
+/* Gets the directory in which a plugin is, or the first in which it is missing. */
+static const char *dir_of(const struct fact *plugin, char ret[FACT_VALUE_SIZE])
 {
+	char *slash;
+
+	if (text_begins(plugin->value, "missing "))
+		return fact_after(plugin, "in", ret);
+	text_copy(ret, FACT_VALUE_SIZE, strchr(plugin->value, ' ') + 1);
+	ret[strcspn(ret, " ")] = '\0';
+	slash = strrchr(ret, '/');
+	if (slash)
+		*slash = '\0';
+	return ret;
+}
+
+/* Finds the plugins in this state that our configuration needs, in one directory. */
+static bool find_in_dir(struct ask *a, const char *state, const char *also,
+			char ret_dir[FACT_VALUE_SIZE])
+{
+	char dir[FACT_VALUE_SIZE];
 	const char *at = NULL, *type;
 	struct fact used, f;
-	bool found = false;
 
+	ret_dir[0] = '\0';
 	if (!ask_ours_used(a, &used))
 		return false;
 	while (ask_next(a, &at, "cni/plugin/", &f)) {
@@ -267,13 +301,25 @@ static bool find_plugins(struct ask *a, const char *state, const char *also)
 		if (!fact_has(&used, type) || !text_begins(f.value, state) ||
 		    (also && !fact_has(&f, also)))
 			continue;
+		if (strcmp(dir_of(&f, dir), ret_dir) != 0 && ret_dir[0])
+			continue;
+		text_copy(ret_dir, FACT_VALUE_SIZE, dir);
 		ask_prove(a, &f);
 		ask_word(a, "plugin", type);
-		found = true;
 	}
-	if (found && ask_fact(a, "cni/bin-dir", &f))
-		ask_word(a, "dir", first_word(&f));
-	return found;
+	return ret_dir[0] != '\0';
+}
+
+/* The same, and names {dir} and {by}. */
+static bool find_plugins(struct ask *a, const char *state)
+{
+	char dir[FACT_VALUE_SIZE];
+
+	if (!find_in_dir(a, state, NULL, dir))
+		return false;
+	ask_word(a, "dir", dir);
+	name_installer(a, dir);
+	return true;
 }
 
 /* Then the runtime has to keep its directory. */
@@ -289,56 +335,83 @@ static bool has_plugins_of_others(struct ask *a)
 	return false;
 }
 
-/* They are where Loden installs them. */
+/* They are where Loden installs them. The runtime's setting is changed if there is one. */
 static bool plugins_elsewhere(struct ask *a)
 {
-	return find_plugins(a, "missing ", "but-in") && !has_plugins_of_others(a) &&
-	       name_dir(a, "cni/bin-dir");
+	char dir[FACT_VALUE_SIZE];
+	struct fact bins;
+
+	if (!find_in_dir(a, "missing ", "but-in", dir) || has_plugins_of_others(a) ||
+	    !ask_fact(a, "cni/bin-dir", &bins))
+		return false;
+	if (fact_has(&bins, "default")) {
+		ask_prove(a, &bins);
+		ask_word(a, "dir", dir);
+	} else if (!name_dir(a, "cni/bin-dir")) {
+		return false;
+	} else if (has_installer(a)) {
+		ask_word(a, "by", "edit");
+		return true;
+	}
+	name_installer(a, dir);
+	return true;
 }
 
 static bool plugin_missing(struct ask *a)
 {
-	return find_plugins(a, "missing ", NULL);
+	return find_plugins(a, "missing ");
 }
 
 static bool plugin_damaged(struct ask *a)
 {
-	return find_plugins(a, "damaged ", NULL);
+	return find_plugins(a, "damaged ");
 }
 
 static bool plugin_foreign(struct ask *a)
 {
-	return find_plugins(a, "foreign ", NULL);
+	return find_plugins(a, "foreign ");
 }
 
 static bool plugin_not_executable(struct ask *a)
 {
-	return find_plugins(a, "not-executable ", NULL);
+	return find_plugins(a, "not-executable ");
 }
 
 static bool plugin_noexec(struct ask *a)
 {
-	return find_plugins(a, "noexec ", NULL);
+	return find_plugins(a, "noexec ");
+}
+
+static bool plugin_denied(struct ask *a)
+{
+	return find_plugins(a, "denied ");
+}
+
+static bool plugin_unloadable(struct ask *a)
+{
+	return find_plugins(a, "unloadable ");
 }
 
 static bool portmap_lacks_tools(struct ask *a)
 {
-	struct fact used, portmap, iptables, nft, dir;
+	struct fact used, portmap, iptables, nft;
+	char dir[FACT_VALUE_SIZE];
 
 	if (!ask_used(a, &used) || !fact_has(&used, "portmap") || !fact_has(&used, "flannel"))
 		return false;
 	if (!ask_fact(a, "cni/plugin/portmap", &portmap) || !text_begins(portmap.value, "fine ") ||
 	    fact_has(&portmap, "loden"))
 		return false;
-	if (!ask_fact(a, "runtime/iptables", &iptables) || !ask_fact(a, "runtime/nft", &nft) ||
-	    !ask_fact(a, "cni/bin-dir", &dir))
+	if (!ask_fact(a, "runtime/iptables", &iptables) || !ask_fact(a, "runtime/nft", &nft))
 		return false;
 	if (!text_begins(iptables.value, "none ") || !text_begins(nft.value, "none "))
 		return false;
 	ask_prove(a, &portmap);
 	ask_prove(a, &iptables);
 	ask_prove(a, &nft);
-	ask_word(a, "dir", first_word(&dir));
+	ask_word(a, "plugin", "portmap");
+	ask_word(a, "dir", dir_of(&portmap, dir));
+	name_installer(a, dir);
 	return true;
 }
 
@@ -351,7 +424,7 @@ static bool folder_read_only(struct ask *a)
 	bool found = false;
 	struct fact f;
 
-	if (!has_no_conf(a, &f) && !find_plugins(&quiet, "missing ", NULL))
+	if (!has_no_conf(a, &f) && !find_plugins(&quiet, "missing "))
 		return false;
 	while (ask_next(a, &at, "disk/", &f)) {
 		if (!fact_has(&f, "ro") || !strstr(f.name, "/cni/"))
@@ -380,8 +453,23 @@ static bool subnet_missing(struct ask *a)
 	return false;
 }
 
-/* Loden's plugins take the place of all of the same names. */
-#define INSTALL "loden install-cni --cni-replace --cni-bin-dir={dir}"
+#define RESTART "kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds"
+#define EDIT	"kubectl -n kube-flannel edit daemonset kube-flannel-ds"
+
+/* Installs the plugins that are missing. */
+#define INSTALL "{by=loden}loden install-cni --cni-bin-dir={dir}\n" BY_POD
+#define BY_POD                                                                                   \
+	"{by=pod}# with the manifests of Loden 0.5.0 or later, its pod installs them when it "   \
+	"starts. On a machine with kubectl:\n"                                                   \
+	"{by=pod}" RESTART "\n"                                                                  \
+	"{by=volume}# on a machine with kubectl, make {dir} the hostPath of the volume for CNI " \
+	"plugins, if all nodes use it:\n"                                                        \
+	"{by=volume}" EDIT
+/* Loden's plugins take the place of those of the same names. */
+#define REPLACE                                                           \
+	"{by=loden}loden install-cni --cni-replace --cni-bin-dir={dir}\n" \
+	"{by=pod}mv -i {dir}/{plugin} {dir}/{plugin}.off\n"               \
+	"{by=volume}mv -i {dir}/{plugin} {dir}/{plugin}.off\n" BY_POD
 
 /* The agent writes the subnet and the CNI configuration. It can be a pod. */
 #define CAUSES_OF_NO_AGENT \
@@ -453,7 +541,13 @@ static const struct check checks[] = {
 			  "the runtime's directories, too:\n"
 			  "{kind=elsewhere}loden install-cni --cni-conf-dir={dir} "
 			  "--cni-bin-dir={plugins} "
-			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
+			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist\n"
+			  "{kind=pod}# the agent installs it when the network is ready. On "
+			  "a machine with kubectl:\n"
+			  "{kind=pod}kubectl -n kube-flannel get pods -o wide\n"
+			  "{kind=volume}# on a machine with kubectl, make {dir} and {plugins} "
+			  "the hostPaths of the CNI volumes:\n"
+			  "{kind=volume}" EDIT,
 	},
 	{
 		.id = "cni-conf-invalid",
@@ -464,7 +558,7 @@ static const struct check checks[] = {
 		.effect = "This node is NotReady, and no pod starts",
 		.remedy = "# rename the file, so that the runtime ignores it:\n"
 			  "mv -i {file} {file}.off\n"
-			  "loden install-cni --cni-conf-dir={dir}",
+			  "{by=loden}loden install-cni --cni-conf-dir={dir}",
 	},
 	{
 		.id = "cni-conf-of-others",
@@ -492,8 +586,8 @@ static const struct check checks[] = {
 		.cause = "The container runtime looks for CNI plugins in {dir}, but Loden's are in "
 			 "/opt/cni/bin",
 		.effect = "No pod starts",
-		.remedy = "loden edit {config} cni-bin-dir /opt/cni/bin\n"
-			  "systemctl restart {service}",
+		.remedy = "{by=edit}loden edit {config} cni-bin-dir /opt/cni/bin\n"
+			  "{by=edit}systemctl restart {service}\n" INSTALL,
 	},
 	{
 		.id = "cni-plugin-missing",
@@ -503,24 +597,25 @@ static const struct check checks[] = {
 		.found = plugin_missing,
 		.cause = "CNI plugins are missing in {dir}: {plugin}",
 		.effect = "No pod starts",
-		.remedy = "loden install-cni --cni-bin-dir={dir}",
+		.remedy = INSTALL,
 	},
 	{
 		.id = "cni-plugin-damaged",
 		.severity = SEVERITY_BROKEN,
 		.after = "disk-full inodes-used-up",
 		.found = plugin_damaged,
-		.cause = "CNI plugins in {dir} are empty or truncated: {plugin}",
+		.cause = "CNI plugins in {dir} are empty, or crash at their start: {plugin}",
 		.effect = "No pod starts",
-		.remedy = INSTALL,
+		.remedy = REPLACE,
 	},
 	{
 		.id = "cni-plugin-for-others",
 		.severity = SEVERITY_BROKEN,
 		.found = plugin_foreign,
-		.cause = "CNI plugins in {dir} are for another architecture: {plugin}",
+		.cause = "CNI plugins in {dir} are for another architecture, "
+			 "or are no programs: {plugin}",
 		.effect = "No pod starts (\"exec format error\")",
-		.remedy = INSTALL,
+		.remedy = REPLACE,
 	},
 	{
 		.id = "cni-plugin-not-executable",
@@ -540,12 +635,31 @@ static const struct check checks[] = {
 			  "# and remove noexec from its line in /etc/fstab",
 	},
 	{
+		.id = "cni-plugin-denied",
+		.severity = SEVERITY_BROKEN,
+		.found = plugin_denied,
+		.cause = "The kernel does not let root run CNI plugins in {dir}: {plugin}",
+		.effect = "No pod starts (\"operation not permitted\" or \"permission denied\")",
+		.remedy = "# find the denial. If it "
+			  "comes from fapolicyd, allow {dir}/ in a file of "
+			  "/etc/fapolicyd/rules.d:\n"
+			  "ausearch -m fanotify,avc -ts recent",
+	},
+	{
+		.id = "cni-plugin-unloadable",
+		.severity = SEVERITY_BROKEN,
+		.found = plugin_unloadable,
+		.cause = "CNI plugins in {dir} lack their interpreter or a library: {plugin}",
+		.effect = "No pod starts",
+		.remedy = "# Loden's plugins need neither:\n" REPLACE,
+	},
+	{
 		.id = "portmap-lacks-iptables",
 		.severity = SEVERITY_FAULT,
 		.found = portmap_lacks_tools,
 		.cause = "The CNI plugin portmap finds neither iptables nor nft",
 		.effect = "Pods with a hostPort do not start",
-		.remedy = "# Loden's portmap needs neither:\n" INSTALL,
+		.remedy = "# Loden's portmap needs neither:\n" REPLACE,
 	},
 	{
 		.id = "subnet-missing",

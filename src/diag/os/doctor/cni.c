@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -24,6 +25,7 @@
 /* Where `loden install-cni` writes. */
 #define OUR_BIN_DIR  "/opt/cni/bin"
 #define OUR_CONFLIST "/etc/cni/net.d/10-flannel.conflist"
+#define USUAL_PATH   "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 /* ---- the runtime ---- */
 
@@ -82,8 +84,14 @@ static bool add_dirs(struct text *facts, const struct runtime *r)
 	}
 	facts_add(facts, "cni/conf-dir", "%s%s%s", FACT_WORD(d->conf), d->conf_in ? " set in " : "",
 		  d->conf_in ? FACT_WORD(d->conf_in) : "");
-	facts_add(facts, "cni/bin-dir", "%s%s%s", FACT_WORD(d->bins[0]),
-		  d->bins_in ? " set in " : "", d->bins_in ? FACT_WORD(d->bins_in) : "");
+	if (r->bins_why)
+		facts_unknown(facts, "cni/bin-dir", r->bins_why);
+	else if (d->bins_in)
+		facts_add(facts, "cni/bin-dir", "%s set in %s", FACT_WORD(d->bins[0]),
+			  FACT_WORD(d->bins_in));
+	else
+		facts_add(facts, "cni/bin-dir", "%s%s", FACT_WORD(d->bins[0]),
+			  r->has_default_bins ? " by default" : "");
 	return true;
 }
 
@@ -94,69 +102,124 @@ struct cni {
 	const struct runtime *runtime;
 	char plugins[PLUGINS_MAX][64]; /* that some configuration needs */
 	size_t n_plugins;
+	bool is_used[PLUGINS_MAX]; /* the configuration that the runtime uses needs it */
 	struct pod_needs pods;
-	char named[FACT_NAME_SIZE]; /* the first file with the network that CRI-O is told */
+	char used[FACT_NAME_SIZE]; /* the file of that configuration */
 };
 
-static void need_plugin(struct cni *c, const char *type)
+static void need_plugin(struct cni *c, const char *type, bool is_used)
 {
-	for (size_t i = 0; i < c->n_plugins; i++) {
-		if (strcmp(c->plugins[i], type) == 0)
-			return;
-	}
-	if (strpbrk(type, " \t\r\n"))
+	size_t i = 0;
+
+	if (strpbrk(type, " \t\r\n/"))
 		return; /* it cannot be a part of a fact's name */
-	if (c->n_plugins < PLUGINS_MAX && text_copy(c->plugins[c->n_plugins], 64, type))
-		c->n_plugins++;
+	while (i < c->n_plugins && strcmp(c->plugins[i], type) != 0)
+		i++;
+	if (i == PLUGINS_MAX || !text_copy(c->plugins[i], sizeof(c->plugins[i]), type))
+		return;
+	c->n_plugins = MAX(c->n_plugins, i + 1);
+	c->is_used[i] |= is_used;
 }
 
-/* The runtime takes the first file of this name, whatever it is. */
-static void add_plugin(struct cni *c, const char *type)
+/* Finds a plugin as libcni does: the first regular file of this name. */
+static int find_plugin(const char *const *dirs, size_t n, const char *type,
+		       char ret_path[FILE_PATH_SIZE])
 {
-	const struct cni_runtime_dirs *r = &c->runtime->cni.dirs;
-	char name[80], path[FILE_PATH_SIZE] = "", usual[FILE_PATH_SIZE], seen[80] = "";
-	enum runnable_state state = RUNNABLE_MISSING;
-	struct text t = TEXT(seen);
+	struct stat st;
+
+	for (size_t i = 0; i < n; i++) {
+		const int r = stat(file_in_dir(dirs[i], type, ret_path), &st) < 0 ? -errno : 0;
+
+		if (r == -EACCES || (r == 0 && S_ISREG(st.st_mode)))
+			return r;
+	}
+	return -ENOENT;
+}
+
+/* Calls the plugin with CNI_COMMAND=VERSION, which changes nothing. */
+static enum runnable_state try_plugin(const struct runtime *r, const char *path, struct text *seen)
+{
+	const char *programs = arena_printf(r->cni.a, "PATH=%s", r->path ?: USUAL_PATH);
+	const struct runnable question = {
+		.path = path,
+		.argv = (const char *[]){path, NULL},
+		.environment = (const char *[]){"CNI_COMMAND=VERSION", programs, NULL},
+		.input = "{\"cniVersion\":\"1.0.0\"}",
+	};
+	enum runnable_state state;
+	const char *answer;
+
+	if (r->is_unproven || !collect_sees_node()) {
+		text_add(seen,
+			 "it was not run: the runtime may have another user or root directory");
+		return RUNNABLE_UNKNOWN;
+	}
+	state = runnable_try(&question, r->cni.a, seen, &answer);
+	if (state != RUNNABLE_FINE || strstr(answer, "\"supportedVersions\""))
+		return state;
+	text_add(seen, "it names no CNI versions");
+	return RUNNABLE_UNKNOWN;
+}
+
+static void add_plugin(struct cni *c, const char *type, bool is_used)
+{
+	const struct cni_runtime_dirs *d = &c->runtime->cni.dirs;
+	char name[80], path[FILE_PATH_SIZE], usual[FILE_PATH_SIZE], seen[200] = "";
+	const int found = find_plugin(d->bins, d->n_bins, type, path);
+	const bool is_in_usual = find_plugin((const char *[]){OUR_BIN_DIR}, 1, type, usual) == 0;
+	enum runnable_state state = RUNNABLE_FINE;
 
 	snprintf(name, sizeof(name), "cni/plugin/%s", type);
-	for (size_t i = 0; i < r->n_bins && state == RUNNABLE_MISSING; i++)
-		state = runnable_look(file_in_dir(r->bins[i], type, path), &t);
-	if (state == RUNNABLE_FINE && access(path, R_OK) < 0) {
-		facts_unknown(c->facts, name, strerror(errno));
+	if (found == -ENOENT) {
+		facts_add(c->facts, name, "missing in %s%s", FACT_WORD(d->bins[0]),
+			  is_in_usual ? " but-in " OUR_BIN_DIR : "");
 		return;
 	}
-	if (state == RUNNABLE_MISSING) {
-		bool elsewhere =
-			runnable_look(file_in_dir(OUR_BIN_DIR, type, path), &t) != RUNNABLE_MISSING;
+	if (is_used)
+		state = try_plugin(c->runtime, path, &TEXT(seen));
+	if (found < 0 || state == RUNNABLE_UNKNOWN) {
+		facts_unknown(c->facts, name, found < 0 ? strerror(-found) : seen);
+		return;
+	}
+	facts_add(c->facts, name, "%s %s%s%s %s", is_used ? runnable_names[state] : "unused",
+		  FACT_WORD(path), is_in_usual ? "" : " only-there",
+		  install_is_ours(path) ? " loden" : "", seen);
+}
 
-		facts_add(c->facts, name, "missing in %s%s", FACT_WORD(r->bins[0]),
-			  elsewhere ? " but-in " OUR_BIN_DIR : "");
+static void add_plugins(struct cni *c)
+{
+	if (c->runtime->bins_why) {
+		facts_unknown(c->facts, "cni/plugin/", c->runtime->bins_why);
 		return;
 	}
-	facts_add(c->facts, name, "%s %s%s%s%s%s", runnable_names[state], FACT_WORD(path),
-		  access(file_in_dir(OUR_BIN_DIR, type, usual), F_OK) < 0 ? " only-there" : "",
-		  install_look(path, "/proc/self/exe", 0, NULL) == INSTALL_OURS ? " loden" : "",
-		  seen[0] ? " " : "", seen);
+	for (size_t i = 0; i < c->n_plugins; i++)
+		add_plugin(c, c->plugins[i], c->is_used[i]);
+	facts_add(c->facts, "cni/plugin/", "%zu", c->n_plugins);
+}
+
+/* `dirs` is a value of PATH. */
+static void add_program(struct cni *c, const char *name, const char *program, const char *dirs)
+{
+	char path[FILE_PATH_SIZE], *copy = arena_strdup(c->runtime->cni.a, dirs), *rest;
+
+	for (char *dir = strtok_r(copy, ":", &rest); dir; dir = strtok_r(NULL, ":", &rest)) {
+		if (access(file_in_dir(dir, program, path), X_OK) == 0) {
+			facts_add(c->facts, name, "%s", path);
+			return;
+		}
+	}
+	facts_add(c->facts, name, "none in %s", dirs);
 }
 
 /* Programs that the reference's plugin portmap runs. */
 static void add_tool(struct cni *c, const char *tool)
 {
-	char name[40], *dirs, path[FILE_PATH_SIZE];
+	const char *name = FACT_NAME("runtime/%s", tool);
 
-	snprintf(name, sizeof(name), "runtime/%s", tool);
-	if (!c->runtime->path) {
+	if (c->runtime->path)
+		add_program(c, name, tool, c->runtime->path);
+	else
 		facts_unknown(c->facts, name, "the runtime's PATH is not known");
-		return;
-	}
-	dirs = arena_strdup(c->runtime->cni.a, c->runtime->path);
-	for (char *rest, *dir = strtok_r(dirs, ":", &rest); dir; dir = strtok_r(NULL, ":", &rest)) {
-		if (access(file_in_dir(dir, tool, path), X_OK) == 0) {
-			facts_add(c->facts, name, "%s", path);
-			return;
-		}
-	}
-	facts_add(c->facts, name, "none in %s", c->runtime->path);
 }
 
 /* ---- configurations ---- */
@@ -176,12 +239,25 @@ static void see_plugin(struct cni *c, const json_t *plugin)
 		(void)text_copy(c->pods.bridge, sizeof(c->pods.bridge), bridge);
 }
 
+/* Notes a valid file, and says whether the runtime uses it: the first, or the first with the
+ * network that CRI-O is told. There, a network without a name has that of its file. */
+static bool see_file(struct cni *c, const json_t *root, const char *file)
+{
+	const char *name = "", *wanted = c->runtime->cni.network;
+
+	gojson_get_text(root, "name", &name, NULL);
+	if (c->used[0] || (*wanted && strcmp(*name ? name : file, wanted) != 0))
+		return false;
+	return text_copy(c->used, sizeof(c->used), file);
+}
+
 /* The file's name says whether it has a list or a single plugin. The decoder takes only lists. */
 static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *types,
 			struct err *err)
 {
 	json_t *plugins = NULL, *plugin, *list = NULL;
 	struct cni_list l = {0};
+	bool is_used;
 	size_t i;
 	int r;
 
@@ -193,9 +269,10 @@ static int read_plugins(struct cni *c, const char *file, json_t *root, struct te
 	else
 		list = json_pack("{s:s, s:[O]}", "name", "x", "plugins", root);
 	r = cni_list_decode(list ? list : root, &l, err);
+	is_used = r == 0 && see_file(c, root, file);
 	for (i = 0; r == 0 && i < l.n; i++) {
 		text_add(types, " %s", l.types[i]);
-		need_plugin(c, l.types[i]);
+		need_plugin(c, l.types[i], is_used);
 	}
 	json_array_foreach(plugins, i, plugin)
 	{
@@ -204,16 +281,6 @@ static int read_plugins(struct cni *c, const char *file, json_t *root, struct te
 	}
 	json_decref(list);
 	return r;
-}
-
-/* For CRI-O, a network without a name has that of its file. */
-static void see_name(struct cni *c, const json_t *root, const char *file)
-{
-	const char *name = "";
-
-	gojson_get_text(root, "name", &name, NULL);
-	if (!c->named[0] && strcmp(*name ? name : file, c->runtime->cni.network) == 0)
-		(void)text_copy(c->named, sizeof(c->named), file);
 }
 
 static void add_conf(struct cni *c, const char *dir, const char *file)
@@ -238,8 +305,6 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 		r = gojson_parse((const char *)bytes, n, &root, &err);
 	if (r == 0)
 		r = read_plugins(c, file, root, &t, &err);
-	if (r == 0)
-		see_name(c, root, file);
 	if (r < 0)
 		facts_add(c->facts, name, "invalid: %s", n ? err.text : "it is empty");
 	else
@@ -270,7 +335,15 @@ static void add_confs(struct cni *c, const char *dir)
 	free(names);
 	facts_add(c->facts, "cni/conf/", "%d", MAX(n, 0));
 	if (c->runtime->cni.network[0])
-		facts_add(c->facts, "cni/network/in", "%s", c->named[0] ? c->named : "none");
+		facts_add(c->facts, "cni/network/in", "%s", c->used[0] ? c->used : "none");
+}
+
+/* Where a shell on the node finds loden. The PATH of a pod says nothing about that. */
+static const char *installer_path(void)
+{
+	const char *own = getenv("PATH");
+
+	return own && !getenv("KUBERNETES_SERVICE_HOST") ? own : USUAL_PATH;
 }
 
 void collect_cni(struct text *facts)
@@ -278,6 +351,7 @@ void collect_cni(struct text *facts)
 	static struct runtime runtime;
 	static struct arena arena;
 	static struct cni c;
+	bool has_dirs;
 
 	arena_init(&arena, 0);
 	runtime_find(&arena, &runtime);
@@ -290,13 +364,13 @@ void collect_cni(struct text *facts)
 		facts_add(facts, OUR_CONFLIST, "none");
 	else
 		facts_unknown(facts, OUR_CONFLIST, strerror(errno));
-	if (add_dirs(facts, &runtime)) {
+	has_dirs = add_dirs(facts, &runtime);
+	if (has_dirs)
 		add_confs(&c, runtime.cni.dirs.conf);
-		for (size_t i = 0; i < c.n_plugins; i++)
-			add_plugin(&c, c.plugins[i]);
-		facts_add(facts, "cni/plugin/", "%zu", c.n_plugins);
-	}
+	add_program(&c, "cni/installer", "loden", installer_path());
 	add_tool(&c, "iptables");
 	add_tool(&c, "nft");
 	pod_needs_collect(&c.pods, facts);
+	if (has_dirs) /* last, because plugins may hang */
+		add_plugins(&c);
 }

@@ -14,7 +14,8 @@
 #include "os/file.h"
 #include "wire/proxy.h"
 
-#define UNIT_BYTES (64u << 10)
+#define UNIT_BYTES   (64u << 10)
+#define STATUS_BYTES 512 /* of /proc/PID/status, up to the users */
 
 /* ---- one that runs ---- */
 
@@ -62,6 +63,24 @@ bool program_find(const char *name, struct arena *a, struct program *ret)
 			*ret = p;
 	}
 	return found;
+}
+
+bool program_is_of_node(const struct program *p)
+{
+	const int pid = p->process.pid;
+	char status[STATUS_BYTES];
+	struct stat own, its;
+
+	if (!pid)
+		return true;
+	/* The first number is the real user, which a setuid program does not change. */
+	if (file_read(arena_printf(p->a, "/proc/%d/status", pid), status, sizeof(status), NULL) <
+		    0 ||
+	    !strstr(status, "\nUid:\t0\t"))
+		return false;
+	if (stat("/", &own) < 0 || stat(arena_printf(p->a, "/proc/%d/root", pid), &its) < 0)
+		return false;
+	return own.st_dev == its.st_dev && own.st_ino == its.st_ino;
 }
 
 /* ---- one that systemd would start ---- */

@@ -23,6 +23,10 @@ bool program_find(const char *name, struct arena *a, struct program *ret);
 /* What systemd would start as NAME.service. `usual` is the text of the unit if there is none. */
 void program_of_unit(const char *name, const char *usual, struct arena *a, struct program *ret);
 
+/* Has root started it, and does it see the same files as this process? Any user or pod can give a
+ * process a name and flags. True for what systemd would start. */
+bool program_is_of_node(const struct program *p);
+
 /* The value of a variable; NULL = it has none. */
 const char *program_variable(const struct program *p, const char *name);
 /* A path in its command line, as others can open it. NULL and "" stay as they are. */

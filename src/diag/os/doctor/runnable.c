@@ -1,137 +1,172 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/os/doctor/runnable.h"
 
-#include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/utsname.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "os/clock.h"
 #include "os/file.h"
 
-#define HEAD_BYTES 4096 /* the header, and the table of segments, which follows it */
+#define LIMIT_MS      3000
+#define LIMIT_OUTPUT  (64 << 10) /* containerd's default configuration has about 10 KiB */
+#define SHOWN_BYTES   160
+#define EXIT_UNLOADED 127 /* of ld.so, env and shells, if something is not found */
 
 const char *const runnable_names[RUNNABLE__COUNT] = {
-	"fine", "missing", "damaged", "foreign", "not-executable", "noexec",
+	"fine", "unknown", "damaged", "foreign", "not-executable", "noexec", "denied", "unloadable",
 };
 
-/* What kernels of these machines run. */
-static const struct {
-	const char *machine; /* as uname says; its beginning */
-	uint16_t elf[2];
-} machines[] = {
-	{"x86_64", {EM_X86_64, EM_386}}, {"aarch64", {EM_AARCH64, EM_ARM}},
-	{"armv", {EM_ARM, EM_ARM}},	 {"riscv64", {EM_RISCV, EM_RISCV}},
-	{"i686", {EM_386, EM_386}},	 {"ppc64le", {EM_PPC64, EM_PPC64}},
-	{"s390x", {EM_S390, EM_S390}},
+/* Files in memory: no pipe can block, and RLIMIT_FSIZE limits the output. The first three are the
+ * standard streams. */
+enum {
+	STREAM_IN,
+	STREAM_OUT,
+	STREAM_ERROR,
+	STREAM_ERRNO,
+	STREAM__COUNT
 };
 
-static const char *elf_name(uint16_t machine)
+struct streams {
+	int fds[STREAM__COUNT];
+};
+
+static void streams_close(struct streams *s)
 {
-	switch (machine) {
-	case EM_X86_64:
-		return "amd64";
-	case EM_AARCH64:
-		return "arm64";
-	case EM_ARM:
-		return "arm";
-	case EM_386:
-		return "386";
-	case EM_RISCV:
-		return "riscv64";
-	case EM_PPC64:
-		return "ppc64le";
-	case EM_S390:
-		return "s390x";
-	}
-	return "another architecture";
+	for (int i = 0; i < STREAM__COUNT; i++)
+		file_close(&s->fds[i]);
 }
 
-static bool is_foreign(uint16_t elf, struct text *seen)
+static bool streams_open(struct streams *s, const char *input)
 {
-	struct utsname name;
+	bool ok = true;
 
-	if (uname(&name) < 0)
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(machines); i++) {
-		if (!text_begins(name.machine, machines[i].machine))
-			continue;
-		if (elf == machines[i].elf[0] || elf == machines[i].elf[1])
-			return false;
-		text_add(seen, "for %s, this machine is %s", elf_name(elf), name.machine);
-		return true;
+	for (int i = 0; i < STREAM__COUNT; i++) {
+		s->fds[i] = memfd_create("doctor", MFD_CLOEXEC);
+		ok = ok && s->fds[i] > STDERR_FILENO;
 	}
-	return false;
+	return ok && pwrite(s->fds[STREAM_IN], input, strlen(input), 0) >= 0;
 }
 
-/* The end of the last segment that is loaded. Tables behind it may be missing. */
-static uint64_t loaded_end(const uint8_t *head, size_t n)
+static const char *stream_text(int fd, size_t limit_bytes, struct arena *a)
 {
-	Elf64_Ehdr all;
-	uint64_t end = 0;
+	char *text = arena_array(a, char, limit_bytes + 1);
 
-	memcpy(&all, head, sizeof(all));
-	if (head[EI_CLASS] != ELFCLASS64 || all.e_phentsize != sizeof(Elf64_Phdr))
-		return 0;
-	for (size_t i = 0; i < all.e_phnum; i++) {
-		Elf64_Phdr one;
-		size_t at = all.e_phoff + i * sizeof(one);
-
-		if (all.e_phoff > n || at + sizeof(one) > n)
-			break;
-		memcpy(&one, head + at, sizeof(one));
-		if (one.p_type == PT_LOAD)
-			end = MAX(end, one.p_offset + one.p_filesz);
-	}
-	return end;
+	return pread(fd, text, limit_bytes, 0) < 0 ? "" : text;
 }
 
-static enum runnable_state look_inside(const uint8_t *head, size_t n, uint64_t size,
-				       struct text *seen)
+_Noreturn static void become(const struct runnable *r, const struct streams *s)
 {
-	Elf64_Ehdr all; /* e_machine has the same place in files of 32 bits */
+	int code;
 
-	if (n >= 2 && memcmp(head, "#!", 2) == 0)
-		return RUNNABLE_FINE;
-	if (n < sizeof(all) || memcmp(head, ELFMAG, SELFMAG) != 0) {
-		text_add(seen, n == 0 ? "0 bytes" : "no program");
-		return RUNNABLE_DAMAGED;
-	}
-	memcpy(&all, head, sizeof(all));
-	if (is_foreign(all.e_machine, seen))
-		return RUNNABLE_FOREIGN;
-	if (loaded_end(head, n) > size) {
-		text_add(seen, "cut off after %llu bytes", (unsigned long long)size);
-		return RUNNABLE_DAMAGED;
-	}
-	return RUNNABLE_FINE;
+	setpgid(0, 0);
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	setrlimit(RLIMIT_FSIZE, &(struct rlimit){LIMIT_OUTPUT, LIMIT_OUTPUT});
+	setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+	for (int i = STREAM_IN; i <= STREAM_ERROR; i++)
+		dup2(s->fds[i], i);
+	execve(r->path, (char *const *)(uintptr_t)r->argv,
+	       (char *const *)(uintptr_t)r->environment);
+	code = errno;
+	(void)!write(s->fds[STREAM_ERRNO], &code, sizeof(code));
+	_exit(1);
 }
 
-enum runnable_state runnable_look(const char *path, struct text *seen)
+/* Waits for the program, and kills what it leaves behind. False: it has not ended in time. */
+static bool await(pid_t pid, int *ret_status)
 {
-	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	uint8_t head[HEAD_BYTES];
+	const uint64_t end_ms = clock_ms() + LIMIT_MS;
+	pid_t ended;
+
+	while ((ended = waitpid(pid, ret_status, WNOHANG)) == 0 && clock_ms() < end_ms)
+		poll(NULL, 0, 2);
+	kill(-pid, SIGKILL);
+	return ended == pid;
+}
+
+/* Explains an error of execve(). */
+static enum runnable_state not_started(const char *path, int code, struct text *seen)
+{
 	struct statvfs fs;
 	struct stat st;
-	enum runnable_state inside;
-	ssize_t n;
 
-	if (fd < 0)
-		return errno == ENOENT ? RUNNABLE_MISSING : RUNNABLE_FINE;
-	if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
-		return RUNNABLE_FINE;
-	n = file_read_fd(fd, head, sizeof(head));
-	if (n < 0)
-		return RUNNABLE_FINE;
-	inside = look_inside(head, (size_t)n, (uint64_t)st.st_size, seen);
-	if (inside != RUNNABLE_FINE)
-		return inside;
-	if (!(st.st_mode & 0111)) {
+	if (stat(path, &st) < 0) {
+		text_add(seen, "%s", strerror(errno));
+		return RUNNABLE_UNKNOWN;
+	}
+	if (code == ENOEXEC && st.st_size == 0) {
+		text_add(seen, "0 bytes");
+		return RUNNABLE_DAMAGED;
+	}
+	if (code == EACCES && !(st.st_mode & 0111)) {
 		text_add(seen, "mode %04o", st.st_mode & 07777);
 		return RUNNABLE_NOT_EXECUTABLE;
 	}
-	return fstatvfs(fd, &fs) == 0 && (fs.f_flag & ST_NOEXEC) ? RUNNABLE_NOEXEC : RUNNABLE_FINE;
+	if (code == EACCES && statvfs(path, &fs) == 0 && (fs.f_flag & ST_NOEXEC))
+		return RUNNABLE_NOEXEC;
+	text_add(seen, "%s", code == ENOENT ? "its interpreter is missing" : strerror(code));
+	switch (code) {
+	case ENOENT:
+		return RUNNABLE_UNLOADABLE;
+	case ENOEXEC:
+		return RUNNABLE_FOREIGN;
+	case EACCES:
+	case EPERM:
+		return geteuid() == 0 ? RUNNABLE_DENIED : RUNNABLE_UNKNOWN;
+	}
+	return RUNNABLE_UNKNOWN;
+}
+
+static enum runnable_state ended(int status, const char *errors, struct text *seen)
+{
+	if (status == 0)
+		return RUNNABLE_FINE;
+	if (WIFEXITED(status)) {
+		text_add(seen, "exit code %d %.*s", WEXITSTATUS(status), (int)strcspn(errors, "\n"),
+			 errors);
+		return WEXITSTATUS(status) == EXIT_UNLOADED ? RUNNABLE_UNLOADABLE
+							    : RUNNABLE_UNKNOWN;
+	}
+	text_add(seen, "ended by signal %d", WTERMSIG(status));
+	switch (WTERMSIG(status)) {
+	case SIGSEGV:
+	case SIGBUS:
+		return RUNNABLE_DAMAGED;
+	case SIGILL:
+		return RUNNABLE_FOREIGN;
+	}
+	return RUNNABLE_UNKNOWN;
+}
+
+enum runnable_state runnable_try(const struct runnable *r, struct arena *a, struct text *seen,
+				 const char **ret_output)
+{
+	_cleanup_(streams_close) struct streams s;
+	const pid_t pid = streams_open(&s, r->input) ? fork() : -1;
+	int status = 0, code = 0;
+
+	*ret_output = "";
+	if (pid == 0)
+		become(r, &s);
+	if (pid < 0) {
+		text_add(seen, "no process can be started");
+		return RUNNABLE_UNKNOWN;
+	}
+	if (!await(pid, &status)) {
+		text_add(seen, "no answer within %d s", LIMIT_MS / 1000);
+		return RUNNABLE_UNKNOWN;
+	}
+	if (pread(s.fds[STREAM_ERRNO], &code, sizeof(code), 0) == sizeof(code))
+		return not_started(r->path, code, seen);
+	*ret_output = stream_text(s.fds[STREAM_OUT], LIMIT_OUTPUT, a);
+	return ended(status, stream_text(s.fds[STREAM_ERROR], SHOWN_BYTES, a), seen);
 }

@@ -2,12 +2,14 @@
 #include "diag/os/doctor/runtime.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "diag/os/doctor/kubelet.h"
+#include "diag/os/doctor/runnable.h"
 #include "diag/wire/flags.h"
 #include "os/file.h"
 
@@ -125,12 +127,45 @@ static void read_containerd(const struct program *p, const struct distribution *
 		config = d->containerd_config;
 		socket = d->containerd_socket;
 	}
+	if (p->process.pid)
+		r->program = arena_printf(p->a, "/proc/%d/exe", p->process.pid);
+	else if (p->args[0] && strcmp(strrchr(p->args[0], '/') ?: "", "/containerd") == 0)
+		r->program = p->args[0];
 	r->config = either(config, "/etc/containerd/config.toml");
+	r->cni.needs_default = true;
 	read_files(r, NULL, !config);
 	socket = either(flags_value(p->args, "address a"), either(socket, r->cni.socket));
 	if (!socket && d->containerd_config && strcmp(r->config, d->containerd_config) == 0)
 		socket = d->containerd_socket;
 	r->socket = either(socket, CONTAINERD_SOCKET);
+}
+
+/* Asks containerd for its built-in directories: Debian 13's differ from those of other builds. The
+ * path through a descriptor keeps the child from being seen as a second containerd. k3s needs the
+ * name in the first argument. */
+static void ask_containerd(struct runtime *r)
+{
+	struct arena *a = r->cni.a;
+	const bool may_run = r->program && !r->is_unproven;
+	_cleanup_(file_close) int fd = may_run ? open(r->program, O_PATH) : -1;
+	const struct runnable question = {
+		.path = arena_printf(a, "/proc/self/fd/%d", fd),
+		.argv = (const char *[]){"containerd", "config", "default", NULL},
+		.environment = (const char *[]){NULL},
+		.input = "",
+	};
+	char seen[200] = "";
+	const char *answer;
+	struct err err = {0};
+
+	if (fd < 0)
+		r->bins_why = "containerd cannot be asked for its default directories";
+	else if (runnable_try(&question, a, &TEXT(seen), &answer) != RUNNABLE_FINE)
+		r->bins_why = arena_printf(a, "containerd config default: %s", seen);
+	else if (cni_runtime_containerd_default(answer, strlen(answer), &r->cni, &err) < 0)
+		r->bins_why = arena_printf(a, "containerd config default: %s", err.text);
+	else
+		r->has_default_bins = !r->cni.dirs.bins_in;
 }
 
 static void read_crio(const struct program *p, const struct distribution *d _unused_,
@@ -195,6 +230,7 @@ static struct runtime read_one(const struct kind *kind, const struct program *p,
 	struct runtime r = blank(p->a);
 
 	kind->read(p, d, &r);
+	r.is_unproven = !program_is_of_node(p);
 	r.socket = socket_path(r.socket);
 	r.name = p->process.pid ? kind->name : NULL;
 	r.path = p->process.pid ? program_variable(p, "PATH") : NULL;
@@ -220,8 +256,9 @@ static size_t find_running(const char *socket, const struct distribution *d, str
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		for (void *at = NULL; program_next(&at, kinds[i].name, d->kubelet.a, &p); n++) {
 			const struct runtime r = read_one(&kinds[i], &p, d);
+			const bool is_worse = r.is_unproven && ret->name && !ret->is_unproven;
 
-			if (!socket || is_same(socket, r.socket))
+			if (!is_worse && (!socket || is_same(socket, r.socket)))
 				*ret = r;
 		}
 	}
@@ -236,6 +273,7 @@ static void find_stopped(const char *socket, const struct distribution *d, struc
 
 	if (d->containerd_config && is_same(socket, d->containerd_socket)) {
 		ret->config = d->containerd_config;
+		ret->cni.needs_default = true;
 		read_files(ret, NULL, false);
 		return;
 	}
@@ -284,6 +322,8 @@ void runtime_find(struct arena *a, struct runtime *ret)
 		find_running(socket, &k.of, ret);
 	if (*socket && !ret->name)
 		find_stopped(socket, &k.of, ret);
+	if (ret->cni.needs_default && !ret->why)
+		ask_containerd(ret);
 	ret->socket = socket;
 	ret->has_kubelet = joined || k.has_files || *socket;
 	if (ret->has_kubelet && !*socket)

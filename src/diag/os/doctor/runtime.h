@@ -10,11 +10,16 @@ struct runtime {
 	/* Where kubelet expects the runtime; "" = unknown, or there is no kubelet. */
 	const char *socket;
 	bool has_kubelet;
-	const char *name;    /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
-	const char *service; /* that starts it, if the distribution brings it; else NULL */
-	const char *config;  /* its main configuration file; "" = none */
-	const char *path;    /* its variable PATH; NULL = unknown */
-	const char *why;     /* why its configuration is not known; NULL = it is */
+	const char *name;      /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
+	const char *service;   /* that starts it, if the distribution brings it; else NULL */
+	const char *config;    /* its main configuration file; "" = none */
+	const char *path;      /* its variable PATH; NULL = unknown */
+	const char *why;       /* why its configuration is not known; NULL = it is */
+	const char *bins_why;  /* the same for its directories of plugins alone */
+	bool has_default_bins; /* it has named them as its built-in default */
+	/* Doctor must not run what this process names (diag/os/doctor/program.h). */
+	bool is_unproven;
+	const char *program; /* of a containerd; NULL = unknown */
 	struct cni_runtime cni;
 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/wire/cni/runtime.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "diag/wire/toml.h"
@@ -158,6 +159,7 @@ static void join(struct part *p)
 		if (i == 0 && p->version > 1)
 			continue;
 		r->lost |= t->one.bins_in && t->several.bins_in;
+		r->has_bin_dirs |= t->several.bins_in != NULL;
 		merge(&t->one, &t->several);
 		merge(i < 2 ? &r->old_keys : &r->new_keys, &t->one);
 		merge(&r->dirs, &t->one);
@@ -168,6 +170,8 @@ static void join(struct part *p)
 	merge(&second, &r->new_keys);
 	r->unsure =
 		r->lost || differ(&r->dirs, &second) || (r->newest < 3 && differ(&r->dirs, &first));
+	r->needs_default = r->unsure || r->has_bin_dirs;
+	r->needs_default |= !second.bins_in || (r->newest < 3 && !first.bins_in);
 }
 
 int cni_runtime_containerd(const char *text, size_t n, const char *path, struct cni_runtime *r,
@@ -182,6 +186,36 @@ int cni_runtime_containerd(const char *text, size_t n, const char *path, struct 
 		return code;
 	join(&p);
 	*r = p.r;
+	return 0;
+}
+
+/* The format of the defaults tells how this version joins files: 2 is 1.x, 3 is 2.0 to 2.2. */
+int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtime *r,
+				   struct err *err)
+{
+	struct cni_runtime built_in = CNI_RUNTIME(r->a);
+	struct cni_runtime_dirs dirs;
+	int code = cni_runtime_containerd(text, n, "", &built_in, err);
+
+	if (code != 0)
+		return code;
+	if (built_in.lost || !built_in.dirs.bins_in || built_in.version < 2)
+		return err_set(err, -EINVAL, "it names no directory for CNI plugins");
+	dirs = built_in.dirs;
+	dirs.conf_in = dirs.bins_in = NULL;
+	if (built_in.version == 2) {
+		merge(&dirs, &r->whole[r->version > 1]);
+	} else if (built_in.version == 3) {
+		r->lost |= r->has_bin_dirs && !built_in.has_bin_dirs;
+		if (r->version < 3)
+			merge(&dirs, &r->old_keys);
+		merge(&dirs, &r->new_keys);
+	} else {
+		merge(&dirs, &r->dirs);
+	}
+	r->dirs = dirs;
+	r->unsure = r->lost;
+	r->needs_default = false;
 	return 0;
 }
 

@@ -5,7 +5,8 @@
  * configurations and plugins.
  *
  * Begin with CNI_RUNTIME, and decode the main file, then those that it imports or that lie beside
- * it, in the runtime's order.
+ * it, in the runtime's order. Builds of containerd differ in their default directory for plugins.
+ * So if `needs_default` is set at the end, ask the program, and decode its answer.
  */
 
 #include "base/arena.h"
@@ -26,6 +27,7 @@ struct cni_runtime {
 	struct cni_runtime_dirs dirs;
 	/* The directories are not certain: versions of the runtime read these files differently. */
 	bool unsure;
+	bool needs_default; /* containerd: the directories depend on its build or version */
 	const char *socket; /* NULL = no file sets it */
 	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
 	const char *cri_off_in;
@@ -37,7 +39,8 @@ struct cni_runtime {
 
 	/* What the decoder remembers for the next file. */
 	unsigned version, newest;
-	bool lost; /* a value could not be kept */
+	bool has_bin_dirs; /* a key that containerd has from 2.1 */
+	bool lost;	   /* a value could not be kept */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
 };
 
@@ -50,6 +53,9 @@ struct cni_runtime {
  * changed. */
 int cni_runtime_containerd(const char *text, size_t n, const char *path, struct cni_runtime *r,
 			   struct err *err);
+/* Decodes the output of `containerd config default`, after all files. 0, or -EINVAL. */
+int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtime *r,
+				   struct err *err);
 int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_runtime *r,
 		     struct err *err);
 
