@@ -13,6 +13,8 @@ metadata:
     k8s-app: flannel
     # The agent uses the network of the host, which the stricter levels forbid.
     pod-security.kubernetes.io/enforce: privileged
+    pod-security.kubernetes.io/audit: privileged
+    pod-security.kubernetes.io/warn: privileged
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -164,6 +166,8 @@ spec:
         app: flannel
         k8s-app: flannel
         loden-part: agent
+      annotations:
+        kubectl.kubernetes.io/default-container: kube-flannel
     spec:
       hostNetwork: true
       dnsPolicy: Default
@@ -181,7 +185,26 @@ spec:
       # A node becomes ready only with the agent, so no taint may keep the agent away.
       tolerations:
       - operator: Exists
-      initContainers: []
+      initContainers:
+      # Adds the plugins to the second directory that a runtime may read, so that one manifest fits
+      # nodes with Debian's containerd and all others. It replaces no foreign file, and never fails.
+      - image: localhost/loden:0.5.0
+        name: add-cni-plugins
+        imagePullPolicy: IfNotPresent
+        command: [/loden, install-cni, --optional, --cni-bin-dir=/host/usr/lib/cni]
+        resources:
+          requests: {cpu: 10m, memory: 32Mi}
+          limits: {memory: 32Mi}
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          runAsUser: 0
+          runAsNonRoot: false
+          capabilities: {drop: [ALL], add: [DAC_OVERRIDE]}
+          seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {type: spc_t}
+        volumeMounts:
+        - {name: cni-parent, mountPath: /host/usr/lib}
       containers:
       - name: kube-flannel
         image: localhost/loden:0.5.0
@@ -268,6 +291,10 @@ spec:
         hostPath: {path: /var/lib/loden, type: DirectoryOrCreate}
       - name: cni-bin
         hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}
+      # A mount of the second directory itself would stop the pod where that cannot be created.
+      # Only the init container gets its parent.
+      - name: cni-parent
+        hostPath: {path: /usr/lib}
       - name: cni-conf
         hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}
       # The container's own /proc/sys is read-only.

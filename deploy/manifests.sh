@@ -35,6 +35,17 @@ with_directories() {
 	sed -E "s,(path: |-dir=)/opt/cni/bin,\1$1,; s,(path: |-dir=)/etc/cni/net.d,\1$2,"
 }
 
+# with_second_directory: as in the distribution's folder of deploy/kustomize
+with_second_directory() {
+	if grep -q one-directory "$special/kustomization.yaml"; then
+		sed -e '/^      initContainers:/,/name: cni-parent, mountPath/d' -e '/# A mount of the second/,/hostPath/d'
+	elif [ "$(directory cni-parent)" = /opt ]; then
+		sed -e 's,/host/usr/lib/cni,/host/opt/cni/bin,' -e 's,/usr/lib},/opt},'
+	else
+		cat
+	fi
+}
+
 # with_key KEY TEXT: of a ConfigMap
 with_key() {
 	TEXT=$(printf '%s\n' "$2" | sed 's/^/    /') awk -v head="  $1: |" '
@@ -80,6 +91,7 @@ distribution() {
 	with_image <"$here/once/remove.yml" | with_directories "$plugins" "$configurations" >"$out/$1-remove.yml"
 	[ "$1" != k3s ] ||
 		with_image <"$here/once/prepare.yml" | with_key cni-conf.json "$cni" >"$out/$1-prepare.yml"
+	[ "$1" != talos ] || with_image <"$here/once/restore.yml" >"$out/$1-restore.yml"
 }
 
 # setting KEY: of the distribution's ConfigMap
@@ -110,7 +122,7 @@ heading() {
 objects() {
 	for name; do
 		echo ---
-		with_image <"$base/$name.yml" | with_directories "$plugins" "$configurations"
+		with_image <"$base/$name.yml" | with_directories "$plugins" "$configurations" | with_second_directory
 	done
 }
 

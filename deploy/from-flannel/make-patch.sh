@@ -290,6 +290,19 @@ def as_agent($file):
       runAsUser: 0, runAsNonRoot: false, capabilities: {drop: ["ALL"], add: ["NET_ADMIN", "NET_RAW", "DAC_OVERRIDE"]},
       seccompProfile: {type: "RuntimeDefault"}, seLinuxOptions: {type: "spc_t"}};
 
+# Gives the pod the init container of deploy/kube-loden.yml, if its plugins are in the usual directory.
+def with_second_directory($bin):
+  if $bin != "/opt/cni/bin" then . else
+    .volumes += [{name: "cni-parent", hostPath: {path: "/usr/lib"}}]
+    | .initContainers += [{name: "add-cni-plugins", image: $image, imagePullPolicy: "IfNotPresent",
+        command: ["/loden", "install-cni", "--optional", "--cni-bin-dir=/host/usr/lib/cni"],
+        resources: {requests: {cpu: "10m", memory: "32Mi"}, limits: {memory: "32Mi"}},
+        securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, runAsUser: 0, runAsNonRoot: false,
+          capabilities: {drop: ["ALL"], add: ["DAC_OVERRIDE"]}, seccompProfile: {type: "RuntimeDefault"},
+          seLinuxOptions: {type: "spc_t"}},
+        volumeMounts: [{name: "cni-parent", mountPath: "/host/usr/lib"}]}]
+  end;
+
 # What only one backend needs. The input is the pod with Loden; $was is flannel's container.
 def for_backend($type; $i; $was):
   . as $pod
@@ -342,6 +355,7 @@ def switched($maps; $nodes):
   | mount($i; "loden-state"; "/var/lib/loden"; "/var/lib/loden")
   | mount($i; "loden-proc-sys-net"; "/host/proc/sys/net"; "/proc/sys/net"; "Directory")
   | for_backend($type; $i; $agent)
+  | with_second_directory($bin // "/opt/cni/bin")
   | {pod: ., type: $type, notes: [
       (select($pod.containers[$i].command == null) | $agent
         | "it has no command, and Loden does not run the entry point of its image. If that adds flags, first write them "
@@ -356,7 +370,7 @@ def switched($maps; $nodes):
       (select($bin == null) | "it does not show where the CNI plugins are. Loden takes /opt/cni/bin; --cni-bin-dir names another."),
       (select($confs == null) | "it does not show where the CNI configuration is. Loden takes /etc/cni/net.d; --cni-conf-dir names another."),
       (select($file == "/dev/null") | "the CNI configuration comes from where it came before. Loden installs none."),
-      ([.initContainers[].name] + [.containers[].name] - [$agent.name] | select(. != []) | "these containers stay: \(join(", "))")]};
+      ([.initContainers[].name] + [.containers[].name] - [$agent.name, "add-cni-plugins"] | select(. != []) | "these containers stay: \(join(", "))")]};
 
 # flanneld deletes its WireGuard link when it is told to stop, and Kubernetes always tells it. So Loden starts beside
 # it, and makes the link again at once. Two agents of Loden cannot share a node: `after` undoes that strategy.
@@ -391,7 +405,9 @@ def forward($maps; $nodes):
         + "\($cpus | join(" and ")). Make an image for it (./dev image --arch) and use its make-patch.sh, or give such nodes a DaemonSet of their own.")
     else
       if $pod.containers[$i] | is_patched then
-        {operations: [{op: "replace", path: "/spec/template/spec/containers/\($i)/image", value: $image}],
+        {operations: [{op: "replace", path: "/spec/template/spec/containers/\($i)/image", value: $image},
+           ($pod.initContainers // [] | map(.name) | index("add-cni-plugins") | values
+            | {op: "replace", path: "/spec/template/spec/initContainers/\(.)/image", value: $image})],
          notes: ["has Loden already, and gets the new image."]}
       elif $second then
         refuse("the node \($second.node) also has a pod of \($second.id), and this script cannot set up two networks on a node. "
@@ -401,7 +417,9 @@ def forward($maps; $nodes):
             (select($set.metadata.annotations == null) | {op: "add", path: "/metadata/annotations", value: {}}),
             {op: "add", path: "/metadata/annotations/\(SAVED)", value: ($template | tojson)}, .before[]?]}
       end
-      | .operations += [{op: "add", path: "/spec/template/metadata/labels/loden-part", value: "agent"}]
+      | .operations += [{op: "add", path: "/spec/template/metadata/labels/loden-part", value: "agent"},
+          {op: "add", path: "/spec/template/metadata/annotations",
+           value: ({"kubectl.kubernetes.io/default-container": $pod.containers[$i].name} + $template.metadata.annotations)}]
       # A Node lists only its largest images, so this proves nothing.
       | .notes += [select($image | startswith("localhost/")) | $its[] | select(any(.status.images[]?.names[]?; . == $image) | not)
           | "nodes cannot pull \($image), and the node \(.metadata.name) does not list it. See that each node has it: "

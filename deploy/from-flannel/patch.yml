@@ -15,11 +15,30 @@ spec:
   template:
     metadata:
       labels: {loden-part: agent}
+      annotations:
+        kubectl.kubernetes.io/default-container: kube-flannel
     spec:
-      # The agent does the work of these two.
       initContainers:
+      # The agent does the work of these two.
       - {name: install-cni-plugin, $patch: delete}
       - {name: install-cni, $patch: delete}
+      - image: localhost/loden:0.5.0
+        name: add-cni-plugins
+        imagePullPolicy: IfNotPresent
+        command: [/loden, install-cni, --optional, --cni-bin-dir=/host/usr/lib/cni]
+        resources:
+          requests: {cpu: 10m, memory: 32Mi}
+          limits: {memory: 32Mi}
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          runAsUser: 0
+          runAsNonRoot: false
+          capabilities: {drop: [ALL], add: [DAC_OVERRIDE]}
+          seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {type: spc_t}
+        volumeMounts:
+        - {name: cni-parent, mountPath: /host/usr/lib}
       containers:
       - name: kube-flannel
         image: localhost/loden:0.5.0
@@ -69,6 +88,8 @@ spec:
         - {name: state, mountPath: /var/lib/loden}
         - {name: proc-sys-net, mountPath: /host/proc/sys/net}
       volumes:
+      - name: cni-parent
+        hostPath: {path: /usr/lib}
       - name: run-loden
         hostPath: {path: /run/loden, type: DirectoryOrCreate}
       - name: state

@@ -71,7 +71,7 @@ flannel:
   ## Flags of the agent, in place of --kube-subnet-mgr and --ip-masq. `loden agent --help` lists them.
   # args: [--kube-subnet-mgr, --ip-masq, --iface=eth1]
 
-  ## The directory in which the nodes' container runtime looks for CNI plugins.
+  ## The directory in which the nodes' container runtime looks for CNI plugins. The default also serves /usr/lib/cni, for Debian's containerd.
   # cniBinDir: /opt/cni/bin
   ## The directory in which it looks for CNI configurations.
   # cniConfDir: /etc/cni/net.d

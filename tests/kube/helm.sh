@@ -35,6 +35,9 @@ same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
+second='select(.kind == "DaemonSet").spec.template.spec | [.initContainers[]?.image, (.volumes[].name | select(. == "cni-parent"))]'
+want_eq 'the init container has the image' '["x:1","cni-parent"]' "$(ours "$second" --set loden.image=x:1)"
+want_eq 'another directory is the only one' '[]' "$(ours "$second" --set flannel.cniBinDir=/usr/lib/cni)"
 mode='select(.kind == "ConfigMap").data["network-policy"]'
 want_eq 'but it has a mode for policies only if one is given' ' on' "$(ours "$mode") $(ours "$mode" --set loden.networkPolicy=on)"
 tiers='select(.kind == "ConfigMap").data["cluster-network-policy"]'
@@ -202,8 +205,9 @@ want_match 'and the values that no chart has' 'no effect.*: flannel.logLevel, vn
 want_match 'says how to go back' 'helm -n kube-flannel rollback flannel' "$out"
 loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 wait_for 120 'it runs' runs "$loden_image"
-want_eq 'nothing of flannel is left in the DaemonSet' 'null ["run-flannel","run-loden","state","cni-bin","cni-conf","proc-sys-net","flannel-cfg"]' \
-	"$(spec | jq -r '.template.spec | "\(.initContainers) \([.volumes[].name] | tojson)"')"
+want_eq 'nothing of flannel is left in the DaemonSet' \
+	'add-cni-plugins ["run-flannel","run-loden","state","cni-bin","cni-parent","cni-conf","proc-sys-net","flannel-cfg"]' \
+	"$(spec | jq -r '.template.spec | "\(.initContainers | map(.name) | join(" ")) \([.volumes[].name] | tojson)"')"
 want_eq 'the values of the release stay' --iface=eth0 "$(spec | jq -r '.template.spec.containers[0].args[-1]')"
 want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"

@@ -8,8 +8,8 @@
 #	kubectl apply -f -
 #
 # A machine is a node (tests/netns/lib.sh) with containerd, kubelet and kube-proxy. They use their
-# usual paths: /etc, /opt, /var/lib and /var/log of the machine are in $T/disk-NAME, which stays
-# when the machine is killed. All processes of a machine are in one control group, by which
+# usual paths: /etc, /opt, /usr/lib/cni, /var/lib and /var/log of the machine are in $T/disk-NAME,
+# which stays when the machine is killed. All processes of a machine are in one control group, by which
 # machine_kill finds them. Machines need no registry: they get the images $T/images/*.tar.
 #
 # By default the cluster is what kubeadm gives: kube-proxy in its default mode and without --masquerade-all, the
@@ -294,7 +294,7 @@ machine_boot() {
 	on "$1" sysctl -eqw "net.bridge.bridge-nf-call-iptables=${KUBE_BR_NETFILTER:-0}" \
 		"net.bridge.bridge-nf-call-ip6tables=${KUBE_BR_NETFILTER:-0}"
 	disk_=$T/disk-$1
-	mkdir -p "$disk_/etc" "$disk_/etc.work" "$disk_/lib" "$disk_/log" "$disk_/opt/cni/bin"
+	mkdir -p "$disk_/etc" "$disk_/etc.work" "$disk_/lib" "$disk_/log" "$disk_/opt/cni/bin" "$disk_/cni" "$disk_/cni.work"
 	# shellcheck disable=SC2016 # expanded by the inner shell
 	on "$1" sh -ec 'mount --move "$2" /sys/fs/cgroup
 		mount -t overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/etc.work" overlay /etc
@@ -302,6 +302,7 @@ machine_boot() {
 		mount --bind "$1/lib" /var/lib
 		mount --bind "$1/log" /var/log
 		mount --bind "$1/opt" /opt
+		mount -t overlay -o "lowerdir=/usr/lib/cni,upperdir=$1/cni,workdir=$1/cni.work" overlay /usr/lib/cni
 		# kubelet sets these sysctls of the whole kernel. It gets files of its own instead.
 		for i in vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops \
 			kernel/keys/root_maxkeys kernel/keys/root_maxbytes; do

@@ -106,6 +106,9 @@ becomes 'an installer that is not understood stays' '.initContainers[1].command 
 	"($INSTALLS) + \" \" + ($DIRECTORIES)" '["conf"] /dev/null /opt/their/bin /opt/their/net'
 becomes 'no installer at all' 'del(.initContainers)' "$DIRECTORIES" '/opt/cni/bin /x' --cni-conf-dir /x
 want_match 'the default is named' 'Loden takes /opt/cni/bin; --cni-bin-dir' "$(cat "$T/notes")"
+make_patch --image localhost/loden:next 2>"$T/notes"
+apply
+want_eq 'an upgrade also renews the init container' localhost/loden:next "$(pod '.initContainers[].image')"
 becomes 'a sidecar in front' '.containers |= [{name: "flannel-exporter", image: "flannel-exporter"}] + .' \
 	'[.containers[].image] | join(" ")' "flannel-exporter $image"
 becomes 'the entry point of the image' ".containers[0] |= (del(.command) | .args = (\"$FLAGS -logtostderr\" / \" \"))" \
@@ -121,7 +124,7 @@ becomes "the entry point's CNI configuration" "$ENTRY"' | .containers[0].volumeM
 want_match 'is named' 'Loden installs /etc/kube-flannel/cni-conf.json as' "$(cat "$T/notes")"
 refuses 'if it is elsewhere' "$ENTRY" 'seems to install the CNI configuration.*--cni-conf-file'
 refuses 'a wrong file' "$ENTRY" 'no ConfigMap gives .* /settings/network' --cni-conf-file /settings/network
-becomes "with the user's word" "$ENTRY" "$INSTALLS" '[] /settings/pods' --cni-conf-file /settings/pods
+becomes "with the user's word" "$ENTRY" "$INSTALLS" '["add-cni-plugins"] /settings/pods' --cni-conf-file /settings/pods
 becomes 'or none' . "$INSTALLS" '["conf"] /dev/null' --cni-conf-file /dev/null
 becomes 'another path' '.containers[0].command[0] = "/app/flanneld"' '.containers[0].command[:2]' \
 	'["/opt/bin/flanneld","--kube-subnet-mgr"]'

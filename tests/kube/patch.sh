@@ -94,8 +94,9 @@ done
 shape '.initContainers |= [{name: "wait", image: "x"}] + . | .securityContext.runAsNonRoot = true
 	| .containers[0] += {livenessProbe: {tcpSocket: {port: 1}}, startupProbe: {exec: {command: ["ls"]}}}'
 want_exit 'with probes and an init container of its own' 0 patch "$PATCH"
-want_eq 'that container stays' '["wait"]' "$(daemonset '[.spec.template.spec.initContainers[].name]' | jq -c .)"
-want_eq 'beside the agent of the manifest' "$agent" "$(daemonset "del(.spec.template.spec.initContainers) | $AGENT")"
+want_eq 'that container stays' '["add-cni-plugins","wait"]' "$(daemonset '[.spec.template.spec.initContainers[].name] | sort' | jq -c .)"
+want_eq 'beside the agent of the manifest' "$agent" \
+	"$(daemonset "del(.spec.template.spec.initContainers[] | select(.name == \"wait\")) | $AGENT")"
 want_eq "Prometheus' selector finds its pods" true "$(daemonset ".spec.template.metadata.labels | to_entries
 	| any(\"\\(.key)=\\(.value)\" == \"$(sed -n 's/.*selectors:.*label: \(.*\)}.*/\1/p' "$ROOT/docs/monitoring.md")\")")"
 forget
@@ -125,3 +126,11 @@ for file in "$T/git.yml" "$T/0.1.0.yml"; do
 done
 want_exit 'an upgrade by kustomize' 0 kubectl apply -k "$ROOT/deploy/kustomize/microk8s" -l 'loden-part!=config'
 want_eq 'leaves the configuration alone' daemonset "$(echo "$out" | grep -oE '^(daemonset|configmap)')"
+
+echo '--- the flat manifests have the init container of their overlays'
+"$ROOT/deploy/manifests.sh" "$T/manifests" "$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")" amd64
+SECOND='select(.kind == "DaemonSet").spec.template.spec | .initContainers // [], (.volumes | sort_by(.name))'
+for name in debian talos k3s microk8s; do
+	kubectl kustomize "$ROOT/deploy/kustomize/$name" >"$T/overlay.yml"
+	want_eq $name "$(yaml "$T/overlay.yml" | jq -S "$SECOND")" "$(yaml "$T/manifests/$name.yml" | jq -S "$SECOND")"
+done

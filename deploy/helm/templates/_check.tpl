@@ -74,7 +74,9 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- end }}
 {{- $_ := set $is "flannel.args" ($flags | sortAlpha | join " ") }}
 {{- $skips := has "--cni-conf-file=/dev/null" $words }}
-{{- if and $.initContainers (ne (first $words) "/loden") }}
+{{- $others := false }}
+{{- range $.initContainers }}{{ $others = or $others (ne .name "add-cni-plugins") }}{{ end }}
+{{- if and $others (ne (first $words) "/loden") }}
 {{- $skips = not (regexMatch "cni/net\\.d" (toJson $.initContainers)) }}
 {{- end }}
 {{- $_ := set $is "flannel.skipCNIConfigInstallation" (toString $skips) }}

@@ -12,7 +12,7 @@
 {{- with (.Values.global).imagePullSecrets }}{{ $_ := set $pod "imagePullSecrets" . }}{{ end }}
 
 {{- $agent := first $pod.containers }}
-{{- with (.Values.loden).image }}{{ $_ := set $agent "image" . }}{{ end }}
+{{- with (.Values.loden).image }}{{ $_ := set $agent "image" . }}{{ $_ := set (first $pod.initContainers) "image" . }}{{ end }}
 {{- with $flannel.resources }}{{ $_ := set $agent "resources" . }}{{ end }}
 {{- if hasKey $flannel "args" }}
 {{- $_ := set $agent "args" (concat (without $agent.args "--kube-subnet-mgr" "--ip-masq") ($flannel.args | default list | toStrings)) }}
@@ -51,7 +51,11 @@
 {{- $_ := mergeOverwrite (get $agent $probe) (get $healthz $probe | default dict) }}
 {{- end }}
 
+{{- /* If the values name another directory for plugins, it is the only one. */}}
+{{- $onlyOne := ne ($flannel.cniBinDir | default "/opt/cni/bin" | clean) "/opt/cni/bin" }}
+{{- if $onlyOne }}{{ $_ := unset $pod "initContainers" }}{{ end }}
 {{- range $pod.volumes }}
+{{- if and (eq .name "cni-parent") $onlyOne }}{{ $_ := set $pod "volumes" (without $pod.volumes .) }}{{ end }}
 {{- if and (eq .name "cni-bin") $flannel.cniBinDir }}{{ $_ := set .hostPath "path" $flannel.cniBinDir }}{{ end }}
 {{- if and (eq .name "cni-conf") $flannel.cniConfDir }}{{ $_ := set .hostPath "path" $flannel.cniConfDir }}{{ end }}
 {{- end }}

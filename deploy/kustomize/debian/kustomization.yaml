@@ -1,4 +1,4 @@
-# The CNI plugins' directory of Debian's package containerd (docs/install/kubeadm.md).
+# Swaps the two directories of CNI plugins: the agent repairs /usr/lib/cni (docs/install/settings.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
