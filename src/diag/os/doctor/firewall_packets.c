@@ -68,19 +68,26 @@ static struct ip last_pod(const struct cidr *subnet)
 	return ip_from_bytes(bytes, n);
 }
 
+/* Inverts one bit of the address. The first bit has the number 1. */
+static struct ip flip_bit(const struct ip *ip, unsigned number)
+{
+	uint8_t bytes[16];
+	size_t n;
+	const uint8_t *from = ip_bytes(ip, &n);
+
+	memcpy(bytes, from, n);
+	bytes[(number - 1) / 8] ^= (uint8_t)(0x80 >> (number - 1) % 8);
+	return ip_from_bytes(bytes, n);
+}
+
 /* A pod of another node: its subnet is beside ours. */
 static struct ip other_pod(const struct pod_network_family *f)
 {
 	struct cidr beside = f->subnet;
-	uint8_t bytes[16];
-	size_t n;
-	const uint8_t *from = ip_bytes(&f->subnet.ip, &n);
 
 	if (!cidr_is_set(&f->subnet))
 		return (struct ip){0};
-	memcpy(bytes, from, n);
-	bytes[(f->subnet.len - 1) / 8] ^= (uint8_t)(0x80 >> (f->subnet.len - 1) % 8);
-	beside.ip = ip_from_bytes(bytes, n);
+	beside.ip = flip_bit(&f->subnet.ip, f->subnet.len);
 	return last_pod(&beside);
 }
 
@@ -153,6 +160,36 @@ static bool matters(const struct pod_network *net, const struct question *q, boo
 	return cidr_is_set(&f->subnet) && (q->protocol != OVERLAY || f->n_peers);
 }
 
+/* Follows the packet from all sources outside the pod network: for each of its bits, from the
+ * prefix that first differs there. Are all of them dropped? */
+static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const struct cidr *pods)
+{
+	for (p.saddr_len = 1; p.saddr_len <= pods->len; p.saddr_len++) {
+		char unused[4 * FACT_VALUE_SIZE] = "";
+		struct firewall_list l = {&TEXT(unused), "", .skips_leak_guard = true};
+
+		p.saddr = flip_bit(&pods->ip, p.saddr_len);
+		firewall_follow(fw, &p, &l);
+		if (!l.n_drops)
+			return false;
+	}
+	return pods->len > 0;
+}
+
+/* Follows a packet from anybody to a port of this node. It passes if it does from one source, but
+ * pods do not count: a firewall that trusts only them keeps all other machines out. */
+static void follow_from_machines(struct firewall *fw, struct fw_packet p,
+				 const struct pod_network_family *f, struct firewall_list *l)
+{
+	const size_t before = l->n_drops;
+
+	firewall_follow(fw, &p, l);
+	if (l->n_drops > before || !drops_all_but_pods(fw, p, &f->network))
+		return;
+	p.saddr = f->n_peers ? f->peers[0].ip : flip_bit(&f->network.ip, 1);
+	firewall_follow(fw, &p, l);
+}
+
 /* Asks about each peer until the packets of one are dropped. */
 static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 		       struct firewall_list *l)
@@ -168,7 +205,10 @@ static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 
 		if (l->n_drops > before || (each && stays_direct(f, i)))
 			continue;
-		firewall_follow(fw, &p, l);
+		if (q->from == END_ANYBODY && q->port)
+			follow_from_machines(fw, p, f, l);
+		else
+			firewall_follow(fw, &p, l);
 		n++;
 	}
 }
