@@ -237,6 +237,19 @@ want_eq 'doctor names the usual mistakes' \
 service-port without-dns" \
 	"$(on a loden doctor --json | jq -r '.findings[].id' | sed -n 's/^policy-//p' | sort |
 		awk '!/foreign/ || !n++' | paste -sd ' ')"
+quiet kubectl create namespace leaving
+policy leaving nobody '{podSelector: {matchLabels: {app: bd}}}'
+names_leaving() {
+	on a loden doctor --json | jq -e 'any(.findings[]; .cause | contains("leaving/nobody"))'
+}
+wait_for 10 'doctor names a mistake in another namespace' names_leaving
+quiet kubectl delete namespace leaving --wait=false # it stays, because no controller empties it
+is_silent() {
+	! names_leaving
+}
+wait_for 10 'but not once that namespace is terminating' is_silent
+want_exit 'although its policy is still there' 0 kubectl -n leaving get networkpolicy nobody
+policy_del leaving nobody
 quiet kubectl -n shop delete -f "$T/try.yml" -f "$T/allow.yml"
 policy_del shop nobody
 policy_del shop hosts

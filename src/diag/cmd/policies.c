@@ -23,6 +23,9 @@
 #define DETAILS_SIZE   20000
 #define ENDPOINTS_SIZE 8192
 
+#define TERMINATING_PATH \
+	"/api/v1/namespaces?resourceVersion=0&fieldSelector=status.phase%3DTerminating"
+
 struct loading {
 	struct policies *p;
 	struct arena arena; /* for one object */
@@ -145,6 +148,16 @@ static void on_host_pod(void *arg, struct pb_bytes object)
 	    kube_netpol_decode(NETPOL_POD, object, &l->arena, &item) == KUBE_NETPOL_NONE &&
 	    is_needed(l, &item))
 		store_put(&l->p->host_pods, &item);
+	arena_reset(&l->arena);
+}
+
+static void on_terminating_namespace(void *arg, struct pb_bytes object)
+{
+	struct loading *l = arg;
+	struct netpol_item item;
+
+	if (has_room(l) && kube_netpol_decode(NETPOL_NAMESPACE, object, &l->arena, &item) == 0)
+		index_add(&l->p->terminating, hash_text(HASH_SEED, item.name), 0);
 	arena_reset(&l->arena);
 }
 
@@ -349,6 +362,9 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 	if (r == 0)
 		r = list(ask, &l, NETPOL_NAMESPACE, "", err);
 	if (r == 0 && p->profiles)
+		r = kube_ask_objects(ask, TERMINATING_PATH, "Namespace", on_terminating_namespace,
+				     &l, err);
+	if (r == 0 && p->profiles)
 		r = kube_ask_objects(
 			ask, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.hostNetwork%3Dtrue",
 			"Pod", on_host_pod, &l, err);
@@ -366,6 +382,7 @@ void policies_fini(struct policies *p)
 {
 	store_fini(&p->store);
 	store_fini(&p->host_pods);
+	index_fini(&p->terminating);
 	arena_fini(&p->arena);
 }
 
@@ -555,8 +572,13 @@ static bool check_mistakes(const struct opts *o, struct findings *found, struct 
 	review = policies_review(&p);
 	m = policies_mistakes(&p, &review);
 	mistakes_find_foreign(&m);
-	for (size_t i = 0; i < review.policies.n; i++)
-		mistakes_find(&m, review.policies.v[i]);
+	for (size_t i = 0; i < review.policies.n; i++) {
+		const struct netpol_item *policy = review.policies.v[i];
+
+		/* A terminating namespace loses its pods and its policies in any order. */
+		if (!has(&p.terminating, hash_text(HASH_SEED, policy->profile->namespace)))
+			mistakes_find(&m, policy);
+	}
 	for (size_t i = 0; i < review.policies.n_cluster; i++)
 		tier_mistakes_find(&m, review.policies.cluster[i]);
 	found->n_left_out = m.n_left_out;

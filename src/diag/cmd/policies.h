@@ -22,6 +22,7 @@ struct policies {
 	/* The endpoints of the Service "kubernetes", with `profiles` and ClusterNetworkPolicies. */
 	struct netpol_flow api_servers[LIMIT_MISTAKES_API_SERVERS];
 	size_t n_api_servers;
+	struct index terminating; /* with `profiles`: hashes of namespaces that are being deleted */
 	/* Set before policies_load(): */
 	enum netpol_mode cluster_mode;	/* the agent's, in effect */
 	bool enforces_tiers;		/* ClusterNetworkPolicies are judged as in the mode on */
