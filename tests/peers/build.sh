@@ -12,8 +12,9 @@
 #			contain what it must do
 #	cnitool		calls plugins as container runtimes do, through the same library
 #	kubernetes	kube-apiserver, kube-controller-manager, kube-scheduler, kube-proxy, kubelet, kubectl and
-#			kubeadm: packaged ones (packaged.sh), or else one program with all these names. With
-#			KUBERNETES=1.30 they are of that series, in $LODEN_PEERS/1.30. KUBERNETES=newest takes no package
+#			kubeadm: packaged ones (packaged.sh), or else one program with all these names.
+#			With KUBERNETES=1.30 they are of that series, in $LODEN_PEERS/1.30; with KUBERNETES=newest
+#			they are never packaged ones
 #	e2e.test	Kubernetes' own end-to-end tests
 #	ginkgo		runs several of them at once
 #	agnhost		the program that most of their containers run
@@ -28,6 +29,8 @@
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
 #	policy-suite	the conformance tests of that API
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
+#
+# With LODEN_BENCH=yes, flanneld is compiled with all optimizations.
 #
 # It needs only the Go module proxy. A program is built again when its version or its directory here
 # changes; until then cache.sh keeps it. On two cores Kubernetes takes ten minutes, all others together five.
@@ -58,7 +61,7 @@ describe() {
 	cnitool) module=github.com/containernetworking/cni packages=$module/cnitool ;;
 	etcd) module=go.etcd.io/etcd/server/v3 packages=$module ;;
 	containerd*) module=github.com/containerd/containerd/v2 packages=$module/cmd/$1 ;;
-	coredns) module=github.com/coredns/coredns packages=. ;;
+	coredns) module=github.com/coredns/coredns packages=. series=v1.13 ;; # with flannel's client-go
 	metallb) module=go.universe.tf/metallb packages="$module/controller $module/speaker" output=metallb/ ;;
 	kind) module=sigs.k8s.io/kind packages=$module output=kind/ ;;
 	kube-probe) module='' packages=. ;;
@@ -100,13 +103,16 @@ describe() {
 		done
 		;;
 	esac
+	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
 	# Without inlining and debug information the compiler needs a third less time. Programs that benches
 	# measure get the same code as from their makers, and so does Go's own library.
-	case $1 in
-	flanneld* | cni | cnitool | netlink-peer | netpol) compiler=-dwarf=false ;;
-	*) compiler='-l -dwarf=false' ;;
+	compiler='-l -dwarf=false'
+	case $1:${LODEN_BENCH:-} in
+	flanneld*:yes | cni:* | cnitool:* | netlink-peer:* | netpol:*) compiler=-dwarf=false ;;
+	flanneld*) stamp="$stamp quick" ;;
 	esac
-	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
+	# With these tags, cgo makes no difference to the libraries that the three programs share.
+	case $1:$compiler in flanneld*:-l* | coredns:* | etcd:*) make='build -tags netgo,osusergo' ;; esac
 }
 
 # module_file GoMod|Dir [MODULE@VERSION]: the path of the module's go.mod or source
@@ -126,15 +132,19 @@ require() {
 			"$go" mod edit -replace="$library=$library@v0.${version#v1.}"
 		done
 	[ "$sources" != kubernetes ] || "$go" list -deps . >/dev/null
-	case $sources in coredns | helm | metallb | policy-suite) share_libraries ;; esac
+	case $sources in
+	coredns | etcd) share_libraries flanneld ;;
+	helm | metallb | policy-suite) share_libraries kubernetes ;;
+	esac
 }
 
-# share_libraries: selects the library versions that Kubernetes uses. These are compiled already, which saves minutes.
-# MetalLB does not compile with the newer mdlayher/socket.
+# share_libraries PROGRAM: selects the library versions of that program. They are compiled already, which saves minutes.
+# MetalLB does not compile with the newer mdlayher/socket, and etcd keeps its own modules.
 share_libraries() (
-	KUBERNETES='' describe kubernetes
+	KUBERNETES='' describe "$1"
 	# shellcheck disable=SC2046 # a list of flags
-	"$go" mod edit $(awk -v staging="v0.${version#v1.}" '/^\t/ && $2 ~ /^v/ && $1 !~ /mdlayher/ {
+	"$go" mod edit $(awk -v staging="v0.${version#v1.}" '/^\t/ && $2 ~ /^v/ && $1 !~ /mdlayher|^go.etcd.io/ {
+		if ($2 != "v0.0.0") print "-require=" $1 "@" $2 # the build cache goes by the required version
 		print "-replace=" $1 "=" $1 "@" ($2 == "v0.0.0" ? staging : $2) }' "$(module_file GoMod)")
 )
 
