@@ -5,7 +5,7 @@
 
 # outline FILE: the names that it sets and uses, and the files that it sources. shellcheck reads
 # these instead of whole helper files, which it would read again for each script: that took three
-# times as long as everything else.
+# times as long as everything else. One command for all names takes half the time of one for each.
 # shellcheck disable=SC2016 # what scripts say
 outline() {
 	awk -v q='"' '
@@ -21,9 +21,11 @@ outline() {
 		}
 	}
 	END {
-		for (name in set_) if (!(name in known)) print name "=$(:)"
-		for (name in used) print ": " q "$" name q
-	}' "$1" | sort
+		for (name in set_) if (!(name in known)) all_set = all_set " " name
+		for (name in used) all_used = all_used " $" name
+		print "read -r _" all_set
+		print ": " q all_used q
+	}' "$1"
 }
 
 files '*' | xargs awk 'FNR == 1 && (/^#!.*sh$/ || FILENAME ~ /\.sh$/) { print FILENAME } { nextfile }' >"$work/scripts"
