@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The programs cross-compile for arm64 without a warning.
 # timeout: 3600
+# seldom: it builds everything again, for arm64
 set -eu
 
 ./dev rootfs arm64 "$TMPDIR/rootfs"

@@ -3,6 +3,7 @@
 # The container image: two builds give the same bytes, it is small, it has programs for each
 # architecture, and they run.
 # timeout: 3600
+# seldom: it builds everything again, for arm64
 set -eu
 
 ./dev rootfs arm64 "$TMPDIR/rootfs" >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The packages: two builds give the same bytes, the files lie where they belong, and the program runs.
 # timeout: 600
+# seldom: it makes packages
 set -eu
 
 fail() {

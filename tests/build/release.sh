@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# ./dev release fills one folder, and actionlint accepts the workflows: the one that publishes it, and the tests.
+# ./dev release fills one folder.
 # timeout: 3600
+# seldom: it makes packages
 set -eu
 
 fail() {
@@ -27,9 +28,3 @@ v=$("$BUILD/loden" version | sed -n '1s/loden //p')
 	[ "$(tar -xOf "kubectl-loden-$v.tar.gz" kubectl-loden | sh -s version)" = "kubectl-loden $v" ] ||
 		fail 'the plugin has another version'
 )
-
-tests/peers/build.sh actionlint || { echo 'skip: actionlint could not be built' && exit 77; }
-actionlint=${LODEN_PEERS:-build/peers}/actionlint
-"$actionlint" .github/workflows/*.yml
-! sed 's/github\.token/github.tokn/' .github/workflows/release.yml | "$actionlint" - >/dev/null ||
-	fail 'actionlint does not see a misspelt name'

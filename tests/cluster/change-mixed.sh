@@ -3,7 +3,8 @@
 # A change from vxlan to host-gw beside flanneld and release 0.2.0. They keep their traffic, and are named. Half way a
 # node reboots without etcd, and one joins. The change ends when both are upgraded.
 # timeout: 480
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+# seldom: it builds an old release
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 32796390 || exit
 . "$(dirname "$0")/../netns/flannel.sh"
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4

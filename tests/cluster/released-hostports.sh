@@ -3,8 +3,9 @@
 # Release 0.2.0 and this version replace each other under pods with host ports, both ways, agent and plugins
 # one after the other. Each checks, ends and restores the ports that the other has made. No connection is
 # lost, and 127.0.0.1 is always guarded.
+# seldom: it builds an old release
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" 32796390 || exit
 fi
 . "$(dirname "$0")/../netns/pods.sh"
 OLD=$ROOT/build/released/32796390/build

@@ -1,23 +1,26 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 480
-# Node a runs release 0.2.0, b 0.1.0, and c 0.3.0. One after the other is upgraded and goes back, each time while
-# etcd is down: the next version starts from what the last one has saved, ends its pods and starts new
-# ones. No ping between pods is lost. Each version's commands understand the other's agent. Status, metrics
-# and log of the new version have all that the release had on the same node.
+# Three nodes run the last release, and node a is upgraded and goes back. With three commits as arguments, they run
+# those releases, and each node does it in turn. etcd is down each time: the next version starts from what the last
+# one has saved, ends its pods and starts new ones. No ping between pods is lost. Each version's commands understand the
+# other's agent. Status, metrics and log of the new version have all that the release had on the same node.
 # shellcheck disable=SC2119
+LAST=b8396331 UPGRADED=a
+OF_A=${1:-$LAST} OF_B=${2:-$LAST} OF_C=${3:-$LAST}
+[ $# = 0 ] || UPGRADED='a b c'
 if [ -z "${LODEN_SANDBOX:-}" ]; then
 	# The sandbox has neither ccache's directory nor time for this.
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" "$OF_A" "$OF_B" "$OF_C" || exit
 fi
 . "$(dirname "$0")/../netns/pods.sh"
 
 # release NODE: the directory with the programs of its release
 release() {
 	case $1 in
-	a) echo "$ROOT/build/released/32796390/build" ;;
-	b) echo "$ROOT/build/released/b375b4a/build" ;;
-	c) echo "$ROOT/build/released/0fb26e20/build" ;;
+	a) echo "$ROOT/build/released/$OF_A/build" ;;
+	b) echo "$ROOT/build/released/$OF_B/build" ;;
+	c) echo "$ROOT/build/released/$OF_C/build" ;;
 	esac
 }
 
@@ -133,7 +136,7 @@ for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none'
 done
 
 peers=3
-for n in a b c; do
+for n in $UPGRADED; do
 	echo "--- $n: upgraded"
 	: >"$T/agent-$n.log"
 	replace $n "$BUILD" $peers

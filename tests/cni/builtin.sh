@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # With builtinPlugins, the plugin flannel runs no installed bridge or host-local. Release 0.3.0 ignores the key.
 # Its reference plugins and the built-in ones delete each other's pods.
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+[ -n "${LODEN_SANDBOX:-}" ] || [ -z "${LODEN_SELDOM:-}" ] ||
+	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 . "$(dirname "$0")/../netns/lib.sh"
 [ -x /usr/lib/cni/bridge ] || skip 'no /usr/lib/cni/bridge: install containernetworking-plugins'
 
@@ -26,6 +27,11 @@ flannel() {
 	xargs <"$T/calls"
 }
 
+# with_reference VERB POD: with the long tests, release 0.3.0 calls the reference plugins, because it ignores the key
+with_reference() {
+	if [ -n "${LODEN_SELDOM:-}" ]; then flannel old "$@" true; else flannel new "$@" false; fi
+}
+
 node_add a
 on a sysctl -eqw net.bridge.bridge-nf-call-iptables=0
 on a mkdir /run/flannel
@@ -33,11 +39,11 @@ printf 'FLANNEL_%s\n' NETWORK=10.244.0.0/16 SUBNET=10.244.1.1/24 MTU=1450 IPMASQ
 
 want_eq 'with the key, no installed plugin runs' '' "$(flannel new ADD one true)"
 want_eq 'without it, they do' 'bridge host-local' "$(flannel new ADD two false)"
-want_eq '0.3.0 ignores the key' 'bridge host-local' "$(flannel old ADD three true)"
+want_eq 'also for a third pod' 'bridge host-local' "$(with_reference ADD three)"
 for byte in 3 4; do
 	want_exit "the first pod reaches 10.244.1.$byte" 0 on a ip netns exec one ping -c 1 -W 5 10.244.1.$byte
 done
-want_eq '0.3.0 deletes a pod of the built-in plugins' 'bridge host-local' "$(flannel old DEL one true)"
+want_eq 'they delete a pod of the built-in plugins' 'bridge host-local' "$(with_reference DEL one)"
 want_eq 'the built-in plugins delete the others' '' "$(flannel new DEL two true)$(flannel new DEL three true)"
 want_eq 'no address or interface is left' '' "$(on a find /var/lib/cni -name '10.*')$(on a ip link show master cni0)"
 want_eq 'other delegates still run from their files' 'ptp host-local' "$(flannel new ADD four true ptp)"

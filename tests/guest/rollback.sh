@@ -1,13 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# With NetworkPolicies, WireGuard and the fast path on, two nodes are upgraded from 0.3.0 and rolled back, and lose no
-# ping or connection. Then they are rolled back to flanneld: with wireguard, as by `kubectl rollout undo`, and with
-# vxlan, as by `helm rollback`. Where the agent was killed, doctor names its tables. The test acts as the kubelets;
-# kube/helm and kube/policy-undo run the two commands with real ones.
+# With NetworkPolicies, WireGuard and the fast path on, two nodes are upgraded from the last release and rolled back,
+# and lose no ping or connection.
+# Then they are rolled back to flanneld: with wireguard, as by `kubectl rollout undo`, and with vxlan, as by
+# `helm rollback`. Where the agent was killed, doctor names its tables. The test acts as the kubelets; kube/helm and
+# kube/policy-undo run the two commands with real ones.
 # seldom: it boots a kernel of its own, which has both WireGuard and tcx
 # timeout: 2400
 # shellcheck disable=SC2154 # variables of the helpers
-[ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+RELEASE=${1:-b8396331}
+[ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
+	"$(dirname "$0")/../peers/build-released.sh" "$RELEASE" || exit
 [ "${LODEN_GUEST:-}" = inside ] || [ "${GUEST_DEBIAN:-}" = trixie ] || unset LODEN_GUEST
 export GUEST_DEBIAN=trixie KUBE_FAMILY=46
 GUEST_HELPERS=kube/policies.sh
@@ -43,7 +46,7 @@ agent_pod() {
 . "$(dirname "$0")/wg.sh"
 . "$(dirname "$0")/../netns/change.sh"
 run_outside policy policy_rights daemonset agent_pod
-OLD=$ROOT/build/released/0fb26e20/build
+OLD=$ROOT/build/released/$RELEASE/build
 CNI_BIN=/run/cni-bin
 export PACE=100
 
@@ -88,7 +91,7 @@ namespace shop ''
 # Pods of shop accept two ports.
 policy shop ports '{podSelector: {}, ingress: [{ports: [{port: 80}, {port: 9}]}]}'
 
-echo '--- 0.3.0'
+echo '--- the release'
 for i in a b; do start $i "$OLD"; done
 for i in a1 a2 b1 b2; do pod shop $i ''; done
 reaches 'the policy holds' a1 b1:80 b1:81

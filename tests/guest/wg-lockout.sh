@@ -6,7 +6,7 @@
 # stay connected through a change to wireguard, a reboot, and the change back. Release 0.3.0 takes over this version's
 # rules, and locks b out; an upgrade ends that.
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "${LODEN_GUEST:-}" != inside ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 fi
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"

@@ -6,7 +6,7 @@
 # It waits for older agents, isolates pods from their first packet, ignores IPv6 podCIDRs, and refuses to move a subnet.
 # Its subnets survive a reboot without the API server, and a rollback of one node.
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 	"$(dirname "$0")/../peers/build.sh" policy-crds || exit
 fi
 . "$(dirname "$0")/policies.sh"

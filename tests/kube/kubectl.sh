@@ -3,7 +3,6 @@
 # timeout: 1200
 # `kubectl loden` on two machines with real kubelets: with both families, with a closed firewall,
 # with few rights, and with a dead machine. Its short-lived pods do not stay, however it ends.
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
 KUBE_FAMILY=46
 . "$(dirname "$0")/kubelet.sh"
 
@@ -21,8 +20,10 @@ printf '#!/bin/sh\nKUBERC=%s exec %s "$@"\n' "$T/kuberc" "$ROOT/deploy/kubectl-l
 chmod +x "$T/asking/kubectl-loden"
 PATH=$T/asking:$PATH
 
+git -C "$ROOT" show 0fb26e20:deploy/kubectl-loden >"$T/plugin-0.3.0" || skip 'this clone lacks its history'
+chmod +x "$T/plugin-0.3.0"
 old_plugin() {
-	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$ROOT/build/released/0fb26e20/deploy/kubectl-loden" "$@"
+	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$T/plugin-0.3.0" "$@"
 }
 # on_terminal VARIABLE=VALUE ARGUMENTS: with 60 columns. Prints what stays on the screen; $T/screen has all.
 on_terminal() {

@@ -10,7 +10,7 @@ for program in skopeo docker-registry; do
 	command -v $program >/dev/null || { echo "skip: no $program" && exit 77; }
 done
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" b8396331 || exit
 	"$(dirname "$0")/../peers/build.sh" helm || { echo 'skip: Helm could not be built' && exit 77; }
 fi
 . "$(dirname "$0")/kubelet.sh"

@@ -3,8 +3,9 @@
 # The agent is killed while a policy closes all pods. Release 0.2.0, and then flanneld, take over. The tables stay
 # behind. New pods start and are open, also at the address of a closed pod, and the documented commands open the
 # old ones. An agent that sees its DaemonSet go back leaves no tables.
+# seldom: it builds an old release
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build-released.sh" 32796390 || exit
 fi
 export KUBE_FAMILY=46
 . "$(dirname "$0")/policies.sh"

@@ -5,7 +5,7 @@
 # one small change.
 # seldom: it loads millions of elements
 # timeout: 1800
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 . "$(dirname "$0")/policies.sh"
 
 memory_group 128

@@ -4,7 +4,7 @@
 # ClusterNetworkPolicies with the real CRDs and real packets: the modes, the order of the tiers, nodes, new pods,
 # commands, a reboot, a rollback, and a CRD that comes, changes and goes.
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+	[ -z "${LODEN_SELDOM:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
 fi
 . "$(dirname "$0")/policies.sh"
@@ -250,21 +250,24 @@ reaches 'nor do unknown ones' b4 a2:80 a1:80
 kube_mend a
 wait_for 60 'the API server is back' settled a
 
-echo '--- a rollback to 0.3.0'
+echo '--- both kinds'
 policy shop web '{podSelector: {matchLabels: {app: web}}, ingress: [{ports: [{port: 80}]}]}'
 reaches 'both kinds are in force' b2 a2:80 'a1:80 a2:81'
-agent_stop a
-kube_cut a
-new_path=$PATH PATH=$ROOT/build/released/0fb26e20/build:$PATH
-kube_agent_start a --ip-masq
-wait_for 30 'it reads the saved state' in_force a 1
-reaches 'and enforces only the NetworkPolicy' b2 'a1:80 a2:80' a2:81
-want_no_match 'it has removed the new sets' '_others|portsets|shared_' "$(on a nft list table ip loden_policy)"
-agent_stop a
-PATH=$new_path
-kube_mend a
-kube_agent_start a --ip-masq
-wait_for 30 'this version enforces both again' reaches_ b2 a2:80 'a1:80 a2:81'
+if [ -n "${LODEN_SELDOM:-}" ]; then
+	echo '--- a rollback to 0.3.0'
+	agent_stop a
+	kube_cut a
+	new_path=$PATH PATH=$ROOT/build/released/0fb26e20/build:$PATH
+	kube_agent_start a --ip-masq
+	wait_for 30 'it reads the saved state' in_force a 1
+	reaches 'and enforces only the NetworkPolicy' b2 'a1:80 a2:80' a2:81
+	want_no_match 'it has removed the new sets' '_others|portsets|shared_' "$(on a nft list table ip loden_policy)"
+	agent_stop a
+	PATH=$new_path
+	kube_mend a
+	kube_agent_start a --ip-masq
+	wait_for 30 'this version enforces both again' reaches_ b2 a2:80 'a1:80 a2:81'
+fi
 policy_del shop
 
 echo '--- the older kinds'

@@ -4,7 +4,7 @@
 # The agents remove their tables. New pods start and are open, also at the address of a pod that was closed.
 # seldom: policy-back.sh does the same without kubelets
 # timeout: 900
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 32796390 || exit
 . "$(dirname "$0")/kubelet.sh"
 OLD=$ROOT/build/released/32796390
 LODEN=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")

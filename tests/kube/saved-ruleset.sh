@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # A saved `nft list ruleset` loads at boot, and the agent replaces the stale copies of its tables. Policies stay
 # enforced across a rollback to 0.3.0, whose sets have other types, and across the upgrade from it.
-if [ -z "${LODEN_SANDBOX:-}" ]; then
-	"$(dirname "$0")/../peers/build-released.sh" || exit
+if [ -z "${LODEN_SANDBOX:-}" ] && [ -n "${LODEN_SELDOM:-}" ]; then
+	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 fi
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/saved-ruleset-cases.sh"
 
 saved_ruleset vxlan 'ip loden_peers'
+[ -n "${LODEN_SELDOM:-}" ] || exit 0 # the rest needs an old release
 
 # The policy forbids the first datagram. The second has a source address that is not the pod's.
 in_pod a2 ip addr add 10.244.1.99/32 dev eth0

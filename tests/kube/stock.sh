@@ -4,7 +4,8 @@
 # The unchanged manifest gives a stock cluster working Services and DNS, without br_netfilter (node a) and with it
 # (node b). The packaged CNI plugins stay as they are, and the agent's memory limit is enforced. A cluster that is
 # upgraded from 0.3.0 keeps its plugins, also after a reboot. Its status reports the broken Services, and the fix works.
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+[ -n "${LODEN_SANDBOX:-}" ] || [ -z "${LODEN_SELDOM:-}" ] ||
+	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 . "$(dirname "$0")/kubelet.sh"
 PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 [ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
@@ -49,7 +50,7 @@ cluster_up
 image_programs "$T/test" "$BUILD/tests/netns/tcp_probe"
 image_test
 image_loden
-image_released 0fb26e20
+[ -z "${LODEN_SELDOM:-}" ] || image_released 0fb26e20
 
 echo '--- a new cluster'
 # As after `kubeadm init`, both CoreDNS pods start on the first node.
@@ -87,6 +88,8 @@ allocate() {
 }
 want_exit 'half of it is free' 0 allocate 64M
 want_exit 'a process that exceeds it is killed' 137 allocate 256M
+
+[ -n "${LODEN_SELDOM:-}" ] || exit 0 # the rest needs an old release
 machine_kill b
 quiet kubectl delete node b
 quiet kubectl delete pods -A --field-selector spec.nodeName=b --force

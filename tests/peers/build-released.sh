@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds the releases of Loden, to upgrade from and to go back to.
 #
-#	build-released.sh	makes build/released/COMMIT for each list in tests/released: the source, and
-#				the programs in build/released/COMMIT/build
+#	build-released.sh COMMIT…	makes build/released/COMMIT: the source, and the programs in its folder build.
+#					tests/released has a list for each COMMIT
 #
 # It takes the source from the history of this repository, and builds nothing that cache.sh has.
 # Exit code 77: it cannot be built here; the last line says why.
@@ -30,7 +30,6 @@ build() { # COMMIT
 	rm -r "$new/source.tar" "$new"/build/*.p "$new"/build/*.a
 }
 
-for list in tests/released/*.txt; do
-	released=$(basename "$list" .txt)
+for released; do
 	provide "loden-$released" "build/released/$released" .stamp "$released" build "$released"
 done

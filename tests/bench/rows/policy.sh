@@ -51,7 +51,7 @@ bench_policy_scale() {
 	local parts=${LODEN_BENCH_PARTS:-networks bytes events change add stall} part kind
 	reduced_by PODS PARTS
 	need netpol
-	need_releases
+	need_release 0fb26e20
 	# shellcheck disable=SC2086 # a list
 	measure policy-scale.sh $parts
 	for part in $parts; do
