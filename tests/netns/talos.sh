@@ -24,7 +24,8 @@ tunnel_by_mark() {
 # count_bare_overlay: counts VXLAN packets on the switch, outside of a tunnel. bare_overlay prints how many.
 count_bare_overlay() {
 	nft 'add table bridge bare; delete table bridge bare
-		table bridge bare { chain c { type filter hook forward priority 0; udp dport { 4789, 8472 } counter; }; }'
+		table bridge bare { chain c { type filter hook forward priority 0
+			udp dport { 4789, 8472 } counter; }; }'
 }
 
 bare_overlay() {

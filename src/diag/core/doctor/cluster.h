@@ -11,8 +11,8 @@ bool cluster_joined(struct ask *a);
 bool cluster_by_kubeadm(struct ask *a);
 /* Has Loden or flannel given this node a subnet? */
 bool cluster_has_pod_network(const struct ask *a);
-/* Is this node in a Kubernetes cluster, or can it be about to join one? A node that has a pod network
- * and no kubelet is neither. */
+/* Is this node in a Kubernetes cluster, or can it be about to join one? A node that has a pod
+ * network and no kubelet is neither. */
 bool cluster_is_expected(const struct ask *a);
 /* Is it certain that the component runs neither by itself, nor embedded in k3s or MicroK8s? */
 bool cluster_lacks(struct ask *a, const char *component);

@@ -553,15 +553,16 @@ static const struct check checks[] = {
 		.after = CAUSES,
 		.found = dnat_is_dropped,
 		.cause = "{owner} blocks connections whose destination was changed by DNAT",
-		.effect =
-			"Host ports fail on this node, and so do Services, unless kube-proxy uses IPVS",
+		.effect = "Host ports fail on this node, and so do Services, unless kube-proxy "
+			  "uses IPVS",
 		.remedy =
 			"{kind=firewalld}# StrictForwardPorts=yes does that. Without it, the ports "
 			"that containers publish are open:\n"
 			"{kind=firewalld}loden edit /etc/firewalld/firewalld.conf comment-out "
 			"'StrictForwardPorts[[:blank:]]*=.*'\n"
 			"{kind=firewalld}firewall-cmd --reload\n"
-			"{kind=UFW}# remove the rule with --ctstate DNAT from the files in /etc/ufw, then:\n"
+			"{kind=UFW}# remove the rule with --ctstate DNAT from the files in "
+			"/etc/ufw, then:\n"
 			"{kind=UFW}ufw reload\n" ACCEPT("-m conntrack --ctstate DNAT",
 							"ct status dnat") ELSE,
 	},
