@@ -139,26 +139,26 @@ peers=3
 for n in $UPGRADED; do
 	echo "--- $n: upgraded"
 	: >"$T/agent-$n.log"
-	replace $n "$BUILD" $peers
-	offers $n >"$T/offers"
-	renew ${n}2 ${n}3
+	replace "$n" "$BUILD" $peers
+	offers "$n" >"$T/offers"
+	renew "${n}2" "${n}3"
 	# What it saves differs from what it has read.
 	etcd_peer 10.244.25$peers.0/24 192.168.77.10$peers 02:00:00:00:00:f$peers
-	wait_for 10 "$n: learns of another node" has_route $n 10.244.25$peers.0/24
-	wait_for 10 "$n: has set it up" settled $n
+	wait_for 10 "$n: learns of another node" has_route "$n" 10.244.25$peers.0/24
+	wait_for 10 "$n: has set it up" settled "$n"
 	peers=$((peers + 1))
 
-	want_exit "$n: loden status of the release asks it" 0 on $n "$(release $n)/loden" status
-	want_exit "$n: and loden plan" 0 on $n "$(release $n)/loden" plan
+	want_exit "$n: loden status of the release asks it" 0 on "$n" "$(release "$n")/loden" status
+	want_exit "$n: and loden plan" 0 on "$n" "$(release "$n")/loden" plan
 
 	echo "--- $n: and back"
 	: >"$T/agent-$n.log"
-	replace $n "$(release $n)" $peers
-	offers $n >"$T/offered"
+	replace "$n" "$(release "$n")" $peers
+	offers "$n" >"$T/offered"
 	want_match "$n: the release has series" '^loden_peers.state="verified"' "$(cat "$T/offered")"
 	want_match "$n: and events" '^warn plan.repair first' "$(cat "$T/offered")"
 	want_eq "$n: the new version has had all that" '' "$(grep -vxFf "$T/offers" "$T/offered")"
-	renew ${n}3 ${n}4
+	renew "${n}3" "${n}4"
 done
 
 for n in a1 b1 c1; do

@@ -58,7 +58,7 @@ standin_up() {
 }
 
 standin_root_() (
-	mkdir "$STANDIN_ROOT" && cd "$STANDIN_ROOT"
+	mkdir "$STANDIN_ROOT" && cd "$STANDIN_ROOT" || exit
 	mkdir -p dev proc sys run tmp mnt old var/lib var/log opt/cni/bin etc/cni/net.d etc/cri etc/kubernetes
 	ln -s ../run var/run
 	image_programs . "$(command -v containerd)" "$(command -v containerd-shim-runc-v2)" "$(command -v runc)"
