@@ -3,6 +3,8 @@
 # timeout: 600
 # ClusterNetworkPolicies with the real CRDs and real packets: the modes, the order of the tiers, nodes, new pods,
 # commands, a reboot, a rollback, and a CRD that comes, changes and goes.
+# With Kubernetes 1.34, the status does not name a CRD whose conversion webhook is down.
+export KUBERNETES="${KUBERNETES:-newest}"
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	[ -z "${LODEN_SELDOM:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
