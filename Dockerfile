@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # Loden's image, with the same contents as that of `./dev image`:
 #
-#	docker buildx build --platform linux/amd64,linux/arm64 --tag REGISTRY/loden --push .
+#	docker buildx build --platform linux/amd64 --tag REGISTRY/loden --push .
 #
-# linux/arm/v7 and linux/riscv64 are platforms, too; ./dev then installs their compilers.
+# The other platforms are linux/arm64, linux/arm/v7 and linux/riscv64.
 # The compilers run on the build host's own architecture, and cross-compile. No emulator is needed.
-# docs/install/image.md has the commands for Podman, and for the manifests.
+# docs/install/image.md has the commands for several platforms, for Podman, and for the manifests.
 
 # Debian 12 or 13. Not a slim image: those lack the files from which the SBOM takes its versions.
 ARG BASE=docker.io/library/debian:13
