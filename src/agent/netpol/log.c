@@ -13,7 +13,7 @@
 #include "os/file.h"
 #include "os/kernel/flows.h"
 
-/* The next read of the counters waits this multiple of the last one's time. */
+/* The next read of the counters waits this multiple of the last one's CPU time. */
 #define COUNT_SHARE	 200
 #define COUNT_MS	 1000
 #define RETRY_MS	 30000
@@ -440,14 +440,15 @@ void netpol_log_audited(struct netpol_log *n, const struct local_pods *own,
 static void count(void *arg)
 {
 	struct netpol_log *n = arg;
-	const uint64_t began_ms = clock_ms();
+	const uint64_t began_us = clock_cpu_us();
 
 	n->calls.event(n->calls.arg,
 		       &(struct event){.type = EVENT_NETPOL,
 				       .netpol = &(struct netpol_news){NETPOL_NEWS_DENIED}});
 	if (n->has_checkpoint)
 		save_checkpoint(n);
-	n->count_ms = loop_now_ms(n->loop) + COUNT_MS + COUNT_SHARE * (clock_ms() - began_ms);
+	n->count_ms =
+		loop_now_ms(n->loop) + COUNT_MS + COUNT_SHARE * (clock_cpu_us() - began_us) / 1000;
 }
 
 static void listen_if(struct netpol_log *n, bool wanted)

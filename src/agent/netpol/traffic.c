@@ -12,7 +12,7 @@
 
 #define DENIED_S      600 /* so long a denied connection is shown */
 #define PROBES_MIN    3	  /* `loden why` sends so many at least, and one more from the node */
-#define PICTURE_SHARE 20  /* so many times as long as it took, the next one waits */
+#define PICTURE_SHARE 20  /* the next picture waits this multiple of the last one's CPU time */
 #define PICTURE_FLOWS 2000
 #define PICTURE_MS    50 /* the event loop waits meanwhile */
 
@@ -282,7 +282,7 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	const struct local_pods *own = netpol_own(np);
-	const uint64_t began_ms = clock_ms();
+	const uint64_t began_us = clock_cpu_us();
 	struct traffic_packets *packets = arena_new(&a, struct traffic_packets);
 	struct review review;
 	struct traffic t = {&review,	     packets,	    is_of_node,
@@ -292,7 +292,7 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 	uint64_t age_s;
 	struct err err;
 
-	if (!own || began_ms < p->next_ms)
+	if (!own || clock_ms() < p->next_ms)
 		return own ? &p->flows : NULL;
 	review = review_begin(own->store, &a);
 	review.node = p->node;
@@ -308,6 +308,6 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 	if (traffic_read(&t, &err) < 0)
 		text_add(&TEXT(p->flows.problem), "%s", err.text);
 	fill(p, &t);
-	p->next_ms = clock_ms() + PICTURE_SHARE * (clock_ms() - began_ms);
+	p->next_ms = clock_ms() + PICTURE_SHARE * (clock_cpu_us() - began_us) / 1000;
 	return &p->flows;
 }
