@@ -3,8 +3,6 @@
 # timeout: 600
 # ClusterNetworkPolicies with the real CRDs and real packets: the modes, the order of the tiers, nodes, new pods,
 # commands, a reboot, a rollback, and a CRD that comes, changes and goes.
-# With Kubernetes 1.34, the status does not name a CRD whose conversion webhook is down.
-export KUBERNETES="${KUBERNETES:-newest}"
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	[ -z "${LODEN_SELDOM:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
@@ -138,7 +136,9 @@ convert '{"strategy": "Webhook",
 wait_for 10 'the API server cannot list the policies' cannot_list
 agent_stop a
 kube_agent_start a --ip-masq
-wait_for 60 'the status names them' status_has a 'ClusterNetworkPolicies are no longer updated: .*clusternetworkpolicies'
+# Kubernetes 1.34 names the webhook, and 1.37 the resource.
+wait_for 60 "the status has the API server's reason" status_has a \
+	'ClusterNetworkPolicies are no longer updated: .*(conversion webhook|clusternetworkpolicies)'
 want_no_match 'it does not call the server busy' 'server is busy' "$(on a loden status)"
 policy shop web '{podSelector: {matchLabels: {app: web}}}'
 reaches 'a new NetworkPolicy is enforced' b1 a1:80 a2:80
