@@ -19,7 +19,7 @@ start_pod() { # POD: on the node that its name begins with
 }
 
 identities() { # OPTION…: of pods
-	kubectl get pods "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {..restartCount}{"\n"}{end}'
+	kubectl get pods "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}'
 }
 
 answers() { # FROM ADDRESS PORT: a pod or a node

@@ -36,7 +36,7 @@ echoes() {
 }
 
 pod_identities() {
-	kubectl "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.podIP} {..restartCount}{"\n"}{end}' get pods
+	kubectl "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.podIP} {.status.containerStatuses[*].restartCount}{"\n"}{end}' get pods
 }
 
 # traffic_start: pings in both directions, and one TCP connection that echoes a line every 0.1 s

@@ -78,7 +78,8 @@ wait_for 30 'kubectl loden status finds no fault' kubectl loden status
 echo '--- the memory limit'
 want_eq 'no agent was restarted' '0 0' \
 	"$(kubectl -n kube-flannel get pods -o 'jsonpath={.items[*].status.containerStatuses[0].restartCount}')"
-container=$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=b -o 'jsonpath={..containerID}')
+container=$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=b \
+	-o 'jsonpath={.items[0].status.containerStatuses[0].containerID}')
 # shellcheck disable=SC2046 # a list
 limit=$(find $(cgroups "$KUBELET_CGROUP/b") -path "*/${container##*/}/*" \( -name memory.max -o -name memory.limit_in_bytes \))
 want_eq "the agent's cgroup has it" $((128 << 20)) "$(cat "$limit")"
