@@ -46,7 +46,10 @@ wait_for 10 'ready' on a loden status
 wait_for 10 'then it comes' cmp "$source" "$list"
 want_match 'a plugin that nobody has is named' "^READY, BUT .*\"theirs\", but $bin/theirs: No such file" \
 	"$(on a loden status)"
-cp "$bin/bridge" "$bin/theirs"
+install -m 644 "$bin/bridge" "$bin/theirs"
+wait_for 10 'so is one that cannot run' problem_is a 'theirs: Permission denied.*noexec'
+want_no_match 'which need not be installed' 'Install it' "$(on a loden status)"
+chmod 755 "$bin/theirs"
 names_it() {
 	on a loden status | grep -q theirs
 }

@@ -84,8 +84,10 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 	struct condition *c;
 
 	for (size_t i = 0; i < list->n; i++) {
-		file_in_dir(f->opts->cni_bin_dir, list->types[i], path);
-		if (access(path, X_OK) == 0) {
+		const char *plugin = file_in_dir(f->opts->cni_bin_dir, list->types[i], path);
+		const int error = access(plugin, X_OK) == 0 ? 0 : errno;
+
+		if (!error) {
 			if (strcmp(list->types[i], "portmap") == 0)
 				check_portmap(f, problems);
 			continue;
@@ -93,7 +95,12 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 		c = conditions_add(
 			problems, id,
 			"%s needs the CNI plugin \"%s\", but %s: %s. No pod can start without it",
-			file, list->types[i], path, strerror(errno));
+			file, list->types[i], plugin, strerror(error));
+		if (error != ENOENT) {
+			condition_advise(c, "Check the file's mode, and whether its file system is "
+					    "mounted with noexec. loden doctor does both");
+			continue;
+		}
 		condition_advise(
 			c,
 			"Install it (Debian: apt-get install containernetworking-plugins; cp "
