@@ -10,7 +10,8 @@ static const struct explain_row rows[] = {
 			  "had them.\n"
 			  "The runtime looks in another directory than the one that has them. The "
 			  "text ends with the directory.",
-		.next = "loden install-cni",
+		.next = "# this prints the command that installs them in the right directory:\n"
+			"loden doctor",
 	},
 	{
 		.texts = "subnet.env: no such file or directory",
@@ -144,22 +145,23 @@ static const struct explain_row rows[] = {
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
-		.texts = "/opt/cni/bin/ ... exec format error",
+		.texts = "/opt/cni/bin/ ... exec format error\n"
+			 "netplugin failed with no error message: fork/exec ... exec format error",
 		.means = "A CNI plugin cannot run on this machine.",
 		.causes = "The file is empty or truncated, after a power cut or because the disk "
 			  "was full.\n"
 			  "It is for another architecture, for instance amd64 on a Raspberry Pi.",
-		.next = "ls -l /opt/cni/bin; uname -m\n"
-			"loden install-cni --cni-replace",
+		.next = "loden doctor",
 	},
 	{
-		.texts = "/opt/cni/bin/ ... permission denied",
+		.texts = "/opt/cni/bin/ ... permission denied\n"
+			 "netplugin failed with no error message: fork/exec ... permission denied\n"
+			 "netplugin failed with no error message: fork/exec ... not permitted",
 		.means = "The container runtime may not run a CNI plugin.",
 		.causes = "The file is not executable.\n"
 			  "Its file system is mounted with noexec: findmnt shows it.\n"
-			  "SELinux forbids it: ausearch -m avc shows it.",
-		.next = "ls -lZ /opt/cni/bin; findmnt -T /opt/cni/bin\n"
-			"chmod 755 /opt/cni/bin/*",
+			  "SELinux or fapolicyd forbids it: ausearch -m avc,fanotify shows it.",
+		.next = "loden doctor",
 	},
 	{
 		.texts = "Expected Route ... not found in routing table",

@@ -7,6 +7,7 @@ static const struct explain_row rows[] = {
 			 "no network config found in\n"
 			 "cni config uninitialized\n"
 			 "No CNI configuration file in\n"
+			 "Missing CNI default network\n"
 			 "No networks found in\n"
 			 "NetworkReady=false\n"
 			 "NetworkPluginNotReady\n"
