@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # seldom: each lost probe takes a second; doctor/why has the verdicts
 # `loden why` gives the same verdicts if the nodes talk through a tunnel, which a mark or a routing rule selects.
-# No fix takes traffic out of the tunnel.
+# No fix takes traffic out of the tunnel. The MTU of docs/install/talos.md avoids fragments.
 . "$(dirname "$0")/why.sh"
 . "$(dirname "$0")/../netns/talos.sh"
 
@@ -15,7 +15,7 @@ same_verdicts() {
 
 # stays_inside: the last answer has no command that changes routing
 stays_inside() {
-	fix=$(printf '%s\n' "$out" | sed '/^story/d' | jq -er '.fix[]')
+	fix=$(printf '%s\n' "$out" | sed '/^story/d; /^}/q' | jq -er '.fix[]')
 	want_no_match 'the fix leaves the traffic in the tunnel' 'ip (-6 )?(rule|route)|public-ip-overwrite' "$fix"
 }
 
@@ -58,3 +58,22 @@ want_eq 'the overlay was never outside the tunnel' 0 "$(bare_overlay)"
 switch 'udp dport 51820 drop'
 finds 1 ip-rule 'rule 101' why "$A" "$B:80"
 stays_inside
+
+echo '--- the MTU for KubeSpan'
+nft delete table bridge x
+for node in a b; do on $node ip rule del priority 101; done
+fragments_made() {
+	on a nstat -asz IpFragCreates | awk '/Frag/ { print $2 }'
+}
+# want_fragments COUNT POD MTU: the node makes so many of a full-size ping
+want_fragments() {
+	before=$(fragments_made)
+	want_exit "a packet of $3 bytes arrives" 0 in_pod "$2" ping -c 1 -W 5 -M 'do' -s $(($3 - 28)) "$B"
+	want_eq 'its fragments' "$1" $(($(fragments_made) - before))
+}
+want_fragments 2 a1 1450
+etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan","MTU":1420}}'
+wait_for 10 'the agent follows' on a grep MTU=1370 /run/flannel/subnet.env
+pod_add a a2
+want_match 'a new pod has the smaller MTU' 'mtu 1370' "$(in_pod a2 ip route get "$B")"
+want_fragments 0 a2 1370
