@@ -299,7 +299,7 @@ int cni_installer_main(int argc, char *argv[])
 		     "  --optional  the runtime may not read --cni-bin-dir: only add and update\n"
 		     "              Loden's plugins, and exit with 0 even if that is impossible\n"
 		     "  --undo      restore the files that Loden has replaced, for a rollback\n"
-		     "What the other flags mean: loden agent --help");
+		     "For the other flags, see: loden agent --help");
 		return 0;
 	}
 	if (opts_env(environ, &o, &bad) > 0)
