@@ -88,7 +88,7 @@ on_bg a containerd-a setpriv --reuid=65534 /var/lib/c/containerd -c=/etc/c/main.
 wait_for 10 'it runs' grep -qx containerd "/proc/$(pid_of containerd-a)/comm"
 reads 'its program is not run' 'cni/bin-dir \? containerd cannot be asked'
 put /etc/c/z.toml "${cni}conf_dir = '/var/lib/c'\nbin_dir = '/var/lib/c'"
-reads 'nor its plugin' 'cni/plugin/flannel \? it was not run'
+reads 'nor its plugin' 'cni/plugin/flannel \? not run'
 want_exit 'so it is' 1 test -e "$T/ran"
 runs containerd -c=/etc/c/main.toml
 reads "root's is run" 'cni/plugin/flannel \? it names no CNI versions'
@@ -105,7 +105,10 @@ put /etc/o.d/c "[crio.network]\ncni_default_network = 'lan'\nnetwork_dir = '/etc
 put /etc/o.net/10-a.conf '{"cniVersion": "1.0.0", "name": "wan", "type": "ptp"}'
 reads 'no network has the name' 'cni/network lan' 'cni/network/in none'
 put /etc/o.net/20-b.conf '{"cniVersion": "1.0.0", "name": "lan", "type": "ptp"}'
-reads 'the second has it' 'cni/network/in 20-b.conf'
+reads 'CRI-O skips a file whose plugin is missing' 'cni/conf/20-b.conf skipped: plugins ptp' 'cni/network/in none'
+put /etc/o.d/d "[crio.network]\nplugin_dir = '/etc/o.bin'"
+put /etc/o.bin/ptp ''
+reads 'the second has it, with a plugin in the deprecated plugin_dir' 'cni/network/in 20-b.conf'
 export CONTAINER_CNI_CONFIG_DIR=/e CONTAINER_CNI_PLUGIN_DIR=/e
 runs crio --config-dir=/etc/o.d --cni-plugin-dir /f,/g
 reads 'its flags and variables' 'cni/conf-dir /e$' 'cni/bin-dir /f$'

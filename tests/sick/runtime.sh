@@ -59,6 +59,17 @@ sick cni-conf-elsewhere 'cni/conf-dir: /srv/net.d' run_with "$table bin_dir = '/
 want_eq 'it is the cause' cni-conf-elsewhere "$(finding cni-conf-missing | jq -r .caused_by)"
 cure cni-conf-elsewhere
 
+sick cni-plugin-missing 'loopback: missing in /opt/cni/bin' on a rm /opt/cni/bin/loopback
+run_with "$table bin_dir = '/opt/cni/bin'\n use_internal_loopback = true\n"
+well cni-plugin-missing 'containerd 2 can do without the plugin loopback'
+on a loden install-cni --cni-conf-file="$T/conf.json" >/dev/null
+
+on a mount -t tmpfs -o ro tmpfs /srv
+run_with "$table bin_dir = '/srv/store/bin'\n"
+want_match 'no fix installs into a read-only directory' 'is read-only, so put /opt/cni/bin first' \
+	"$(on a env KUBERNETES_SERVICE_HOST=192.168.77.254 loden doctor || :)"
+run_with "$table bin_dir = '/opt/cni/bin'\n"
+
 if [ -e /usr/lib/cni/portmap ]; then
 	on a cp /usr/lib/cni/portmap /opt/cni/bin
 	containerd_path=/usr/lib/x

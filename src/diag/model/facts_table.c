@@ -62,8 +62,8 @@ const struct facts_row facts_table[] = {
 	{"ptp/", "dev gateway unrouted", "diag/os/doctor/ptp_pods"},
 	{"cni/conf/", "*", "diag/os/doctor/cni"},
 	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ cni/installer "
-	 "/etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
-	 "in default but-in only-there loden disabled silent missing",
+	 "cni/read-only /etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
+	 "in default but-in only-there loden loopback disabled silent missing",
 	 "diag/os/doctor/cni diag/os/doctor/runtime"},
 	/* kubelet, its API server, and Services. */
 	{"kubelet/kubeconfig", "server", "diag/os/doctor/cluster", true},

@@ -87,7 +87,13 @@ static const struct {
 	 "/c /a /b"},
 	{cni_runtime_crio,
 	 {"[crio.network]\nplugin_dir = '/a'\ncni_default_network = 'x'"},
-	 "/etc/cni/net.d /opt/cni/bin unsure x"},
+	 "/etc/cni/net.d /opt/cni/bin /a x"},
+	{cni_runtime_crio,
+	 {"[crio.network]\nplugin_dir = '/a/'", "[crio.network]\nplugin_dirs = ['/b']"},
+	 "/etc/cni/net.d /b /a"},
+	{cni_runtime_crio,
+	 {"[crio.network]\nplugin_dir = '/a'", "[crio.network]\nplugin_dir = ''"},
+	 "/etc/cni/net.d /opt/cni/bin"},
 };
 
 static void test_dirs(void **state)
@@ -106,6 +112,7 @@ static void test_dirs(void **state)
 			assert_int_equal(rows[i].fn(rows[i].files[j], strlen(rows[i].files[j]), "f",
 						    &r, &err),
 					 0);
+		cni_runtime_crio_finish(&r);
 		text_add(&t, "%s", r.dirs.conf);
 		for (size_t j = 0; j < r.dirs.n_bins; j++)
 			text_add(&t, " %s", r.dirs.bins[j]);

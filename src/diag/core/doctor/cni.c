@@ -81,11 +81,19 @@ static bool has_installer(const struct ask *a)
 	return !facts_find(a->facts, "cni/installer", &f) || !text_begins(f.value, "none ");
 }
 
-/* {by}: who installs CNI files in this directory. The pod serves only the two usual ones. */
+/* Names {by}, who installs CNI files in this directory. The pod serves only the two usual ones. */
 static void name_installer(struct ask *a, const char *dir)
 {
-	const bool is_usual = !strcmp(dir, "/opt/cni/bin") || !strcmp(dir, "/usr/lib/cni");
+	const bool is_default = strcmp(dir, "/opt/cni/bin") == 0;
+	const bool is_usual = is_default || strcmp(dir, "/usr/lib/cni") == 0;
+	struct fact read_only;
 
+	if (!is_default && facts_find(a->facts, "cni/read-only", &read_only) &&
+	    strcmp(read_only.value, dir) == 0) {
+		ask_prove(a, &read_only);
+		ask_word(a, "by", "nobody");
+		return;
+	}
 	ask_word(a, "by", has_installer(a) ? "loden" : is_usual ? "pod" : "volume");
 }
 
@@ -95,8 +103,13 @@ static bool is_named(struct ask *a, struct fact *ret_network)
 	return ask_fact(a, "cni/network", ret_network) && strcmp(ret_network->value, "first") != 0;
 }
 
+static bool crio_passes_over(const struct fact *conf)
+{
+	return text_begins(conf->value, "invalid:") || text_begins(conf->value, "skipped:");
+}
+
 /* The configuration that the runtime uses: the one whose name sorts first. CRI-O passes over
- * invalid ones, or takes the one with the network that it is told. False: there is none. */
+ * unusable ones, or takes the one with the network that it is told. False: there is none. */
 static bool ask_used(struct ask *a, struct fact *ret)
 {
 	const char *at = NULL;
@@ -109,7 +122,7 @@ static bool ask_used(struct ask *a, struct fact *ret)
 		return false;
 	while (ask_next(a, &at, "cni/conf/", &f)) {
 		if (named ? strcmp(f.name + strlen("cni/conf/"), in.value) != 0
-			  : crio && text_begins(f.value, "invalid:"))
+			  : crio && crio_passes_over(&f))
 			continue;
 		if (!ret->name[0] || strcmp(f.name, ret->name) < 0)
 			*ret = f;
@@ -285,6 +298,15 @@ static const char *dir_of(const struct fact *plugin, char ret[FACT_VALUE_SIZE])
 	return ret;
 }
 
+/* Does a pod need this plugin, for the configuration or for the runtime itself? */
+static bool is_needed(const struct ask *a, const struct fact *conf, const char *type)
+{
+	struct fact own;
+
+	return fact_has(conf, type) ||
+	       (facts_find(a->facts, "runtime/plugins", &own) && fact_has(&own, type));
+}
+
 /* Finds the plugins in this state that our configuration needs, in one directory. */
 static bool find_in_dir(struct ask *a, const char *state, const char *also,
 			char ret_dir[FACT_VALUE_SIZE])
@@ -298,7 +320,7 @@ static bool find_in_dir(struct ask *a, const char *state, const char *also,
 		return false;
 	while (ask_next(a, &at, "cni/plugin/", &f)) {
 		type = f.name + strlen("cni/plugin/");
-		if (!fact_has(&used, type) || !text_begins(f.value, state) ||
+		if (!is_needed(a, &used, type) || !text_begins(f.value, state) ||
 		    (also && !fact_has(&f, also)))
 			continue;
 		if (strcmp(dir_of(&f, dir), ret_dir) != 0 && ret_dir[0])
@@ -464,7 +486,11 @@ static bool subnet_missing(struct ask *a)
 	"{by=pod}" RESTART "\n"                                                                  \
 	"{by=volume}# on a machine with kubectl, make {dir} the hostPath of the volume for CNI " \
 	"plugins, if all nodes use it:\n"                                                        \
-	"{by=volume}" EDIT
+	"{by=volume}" EDIT "\n"                                                                  \
+	"{by=volume}# otherwise, " USE_DEFAULT "\n"                                              \
+	"{by=nobody}# {dir} is read-only, so " USE_DEFAULT
+#define USE_DEFAULT \
+	"put /opt/cni/bin first in the runtime's bin_dir, bin_dirs or plugin_dirs, and restart it"
 /* Loden's plugins take the place of those of the same names. */
 #define REPLACE                                                           \
 	"{by=loden}loden install-cni --cni-replace --cni-bin-dir={dir}\n" \

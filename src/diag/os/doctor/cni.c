@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -68,6 +69,21 @@ static void add_runtime(struct text *facts, const struct runtime *r)
 		  r->cni.cri_off_in ? FACT_WORD(r->cni.cri_off_in) : "");
 }
 
+/* Asks the file system of the directory, or of its nearest parent that exists. */
+static bool is_read_only(const char *dir, struct arena *a)
+{
+	char *path = arena_strdup(a, dir), *slash;
+	struct statvfs fs;
+
+	while (statvfs(*path ? path : "/", &fs) < 0) {
+		slash = strrchr(path, '/');
+		if (errno != ENOENT || !slash)
+			return false;
+		*slash = '\0';
+	}
+	return fs.f_flag & ST_RDONLY;
+}
+
 /* False: they are not known. */
 static bool add_dirs(struct text *facts, const struct runtime *r)
 {
@@ -92,6 +108,8 @@ static bool add_dirs(struct text *facts, const struct runtime *r)
 	else
 		facts_add(facts, "cni/bin-dir", "%s%s", FACT_WORD(d->bins[0]),
 			  r->has_default_bins ? " by default" : "");
+	if (!r->bins_why && is_read_only(d->bins[0], r->cni.a))
+		facts_add(facts, "cni/read-only", "%s", FACT_WORD(d->bins[0]));
 	return true;
 }
 
@@ -150,8 +168,7 @@ static enum runnable_state try_plugin(const struct runtime *r, const char *path,
 	const char *answer;
 
 	if (r->is_unproven || !collect_sees_node()) {
-		text_add(seen,
-			 "it was not run: the runtime may have another user or root directory");
+		text_add(seen, "not run, because the runtime's user or root directory may differ");
 		return RUNNABLE_UNKNOWN;
 	}
 	state = runnable_try(&question, r->cni.a, seen, &answer);
@@ -186,11 +203,20 @@ static void add_plugin(struct cni *c, const char *type, bool is_used)
 		  install_is_ours(path) ? " loden" : "", seen);
 }
 
+static bool runtime_is(const struct runtime *r, const char *name)
+{
+	return r->name && strcmp(r->name, name) == 0;
+}
+
 static void add_plugins(struct cni *c)
 {
 	if (c->runtime->bins_why) {
 		facts_unknown(c->facts, "cni/plugin/", c->runtime->bins_why);
 		return;
+	}
+	if (runtime_is(c->runtime, "containerd") && !c->runtime->cni.has_internal_loopback) {
+		facts_add(c->facts, "runtime/plugins", "loopback");
+		need_plugin(c, "loopback", true);
 	}
 	for (size_t i = 0; i < c->n_plugins; i++)
 		add_plugin(c, c->plugins[i], c->is_used[i]);
@@ -211,7 +237,7 @@ static void add_program(struct cni *c, const char *name, const char *program, co
 	facts_add(c->facts, name, "none in %s", dirs);
 }
 
-/* Programs that the reference's plugin portmap runs. */
+/* Looks for a program that the upstream portmap plugin needs. */
 static void add_tool(struct cni *c, const char *tool)
 {
 	const char *name = FACT_NAME("runtime/%s", tool);
@@ -251,13 +277,39 @@ static bool see_file(struct cni *c, const json_t *root, const char *file)
 	return text_copy(c->used, sizeof(c->used), file);
 }
 
-/* The file's name says whether it has a list or a single plugin. The decoder takes only lists. */
-static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *types,
+/* Tells whether CRI-O passes over another network's configuration, because a plugin is missing.
+ * A missing plugin of our own configuration is a finding instead. */
+static bool is_skipped(const struct runtime *r, const json_t *list)
+{
+	json_t *plugins = NULL, *plugin;
+	char path[FILE_PATH_SIZE];
+	bool lacks_plugin = false;
+	size_t i;
+
+	if (!runtime_is(r, "crio") || r->bins_why)
+		return false;
+	gojson_get_array(list, "plugins", &plugins, NULL);
+	json_array_foreach(plugins, i, plugin)
+	{
+		const char *type = "";
+
+		gojson_get_text(plugin, "type", &type, NULL);
+		if (strcmp(type, "flannel") == 0)
+			return false;
+		if (find_plugin(r->cni.dirs.bins, r->cni.dirs.n_bins, type, path) == -ENOENT)
+			lacks_plugin = true;
+	}
+	return lacks_plugin;
+}
+
+/* Writes the value of the file's fact. Its name says whether it has a list or a single plugin. The
+ * decoder takes only lists. */
+static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *value,
 			struct err *err)
 {
 	json_t *plugins = NULL, *plugin, *list = NULL;
 	struct cni_list l = {0};
-	bool is_used;
+	bool skipped, is_used;
 	size_t i;
 	int r;
 
@@ -269,9 +321,11 @@ static int read_plugins(struct cni *c, const char *file, json_t *root, struct te
 	else
 		list = json_pack("{s:s, s:[O]}", "name", "x", "plugins", root);
 	r = cni_list_decode(list ? list : root, &l, err);
-	is_used = r == 0 && see_file(c, root, file);
+	skipped = r == 0 && is_skipped(c->runtime, list ? list : root);
+	is_used = r == 0 && !skipped && see_file(c, root, file);
+	text_add(value, "%splugins", skipped ? "skipped: " : "");
 	for (i = 0; r == 0 && i < l.n; i++) {
-		text_add(types, " %s", l.types[i]);
+		text_add(value, " %s", l.types[i]);
 		need_plugin(c, l.types[i], is_used);
 	}
 	json_array_foreach(plugins, i, plugin)
@@ -285,8 +339,8 @@ static int read_plugins(struct cni *c, const char *file, json_t *root, struct te
 
 static void add_conf(struct cni *c, const char *dir, const char *file)
 {
-	char name[FACT_NAME_SIZE], path[FILE_PATH_SIZE], types[300] = "";
-	struct text t = TEXT(types);
+	char name[FACT_NAME_SIZE], path[FILE_PATH_SIZE], value[300] = "";
+	struct text t = TEXT(value);
 	uint8_t *bytes = NULL;
 	json_t *root = NULL;
 	struct err err = {0};
@@ -308,7 +362,7 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 	if (r < 0)
 		facts_add(c->facts, name, "invalid: %s", n ? err.text : "it is empty");
 	else
-		facts_add(c->facts, name, "plugins%s", types);
+		facts_add(c->facts, name, "%s", value);
 	json_decref(root);
 	free(bytes);
 }

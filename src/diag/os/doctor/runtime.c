@@ -183,6 +183,7 @@ static void read_crio(const struct program *p, const struct distribution *d _unu
 		add_bins(r, list, &n);
 	if (n == 0)
 		add_bins(r, program_variable(p, "CONTAINER_CNI_PLUGIN_DIR"), &n);
+	cni_runtime_crio_finish(&r->cni);
 	r->cni.network = either(setting(p, "cni-default-network", "CONTAINER_CNI_DEFAULT_NETWORK"),
 				r->cni.network);
 	r->socket = either(setting(p, "listen", "CONTAINER_LISTEN"),

@@ -102,6 +102,8 @@ static void on_table(struct part *p, struct table *t, const char *key, const cha
 		add_bin(p, &t->one, value);
 	else if (strcmp(key, "cni/bin_dirs") == 0)
 		add_bin(p, &t->several, value);
+	else if (strcmp(key, "cni/use_internal_loopback") == 0)
+		p->r.has_internal_loopback = !value || strcmp(value, "false") != 0;
 }
 
 static bool serves_kubelet(const char *plugin)
@@ -230,7 +232,7 @@ static void on_crio(void *arg, const char *path, const char *value)
 	else if (strcmp(path, "crio/network/plugin_dirs") == 0)
 		add_bin(p, &p->of[0].one, value);
 	else if (strcmp(path, "crio/network/plugin_dir") == 0)
-		p->r.lost |= !value || *value; /* old: versions differ in what it means */
+		p->r.last_bin = value && !*value ? NULL : keep_dir(p, value);
 	else if (strcmp(path, "crio/network/cni_default_network") == 0)
 		p->r.network = keep(p, value);
 	else if (strcmp(path, "crio/api/listen") == 0)
@@ -249,4 +251,14 @@ int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_ru
 	p.r.unsure = p.r.lost;
 	*r = p.r;
 	return 0;
+}
+
+void cni_runtime_crio_finish(struct cni_runtime *r)
+{
+	if (!r->last_bin)
+		return;
+	if (r->dirs.n_bins == CNI_RUNTIME_DIRS)
+		r->unsure = true;
+	else
+		r->dirs.bins[r->dirs.n_bins++] = r->last_bin;
 }

@@ -31,6 +31,7 @@ struct cni_runtime {
 	const char *socket; /* NULL = no file sets it */
 	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
 	const char *cri_off_in;
+	bool has_internal_loopback; /* containerd: it does not run the plugin loopback */
 	/* CRI-O: the name of the network that it uses, wherever its file sorts; "" = the first. */
 	const char *network;
 	/* containerd: what the last file imports. The names may have wildcards. */
@@ -42,6 +43,7 @@ struct cni_runtime {
 	bool has_bin_dirs; /* a key that containerd has from 2.1 */
 	bool lost;	   /* a value could not be kept */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
+	const char *last_bin; /* CRI-O's deprecated key plugin_dir; NULL = none */
 };
 
 #define CNI_RUNTIME_USUAL \
@@ -58,5 +60,7 @@ int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtim
 				   struct err *err);
 int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_runtime *r,
 		     struct err *err);
+/* Appends CRI-O's plugin_dir to the directories. Call it after all files and flags. */
+void cni_runtime_crio_finish(struct cni_runtime *r);
 
 #endif
