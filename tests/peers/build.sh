@@ -24,6 +24,7 @@
 #	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
 #	kind		a directory with kind, and the files of its node image
+#	crio		a directory with CRI-O and its helper pinns; needs libseccomp-dev and libsqlite3-dev
 #	netpol		kube-network-policies, which flannel's chart can add
 #	netpol-crd	the experimental CRD of AdminNetworkPolicy, in the version that netpol is built with
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
@@ -64,6 +65,10 @@ describe() {
 	coredns) module=github.com/coredns/coredns packages=. series=v1.13 ;; # with flannel's client-go
 	metallb) module=go.universe.tf/metallb packages="$module/controller $module/speaker" output=metallb/ ;;
 	kind) module=sigs.k8s.io/kind packages=$module output=kind/ ;;
+	crio)
+		module=github.com/cri-o/cri-o packages=$module/cmd/crio output=crio/
+		make='build -tags seccomp,selinux,libsqlite3,nri_no_wasm,exclude_graphdriver_btrfs,containers_image_openpgp'
+		;;
 	kube-probe) module='' packages=. ;;
 	# With the sources of the programs, go selects the same versions, and compiles little again.
 	agnhost) sources=kubernetes module=k8s.io/kubernetes packages=$module/test/images/agnhost ;;
@@ -110,6 +115,7 @@ describe() {
 	case $1:${LODEN_BENCH:-} in
 	flanneld*:yes | cni:* | cnitool:* | netlink-peer:* | netpol:*) compiler=-dwarf=false ;;
 	flanneld*) stamp="$stamp quick" ;;
+	crio:*) compiler='-N -l -dwarf=false' ;; # it shares no compiled library with the others
 	esac
 	# With these tags, cgo makes no difference to the libraries that the three programs share.
 	case $1:$compiler in flanneld*:-l* | coredns:* | etcd:*) make='build -tags netgo,osusergo' ;; esac
@@ -162,7 +168,7 @@ build() { # PROGRAM
 			cat log >&2
 			exit 1
 		}
-		[ "$sources" != flanneld ] || export CGO_ENABLED=1
+		case $sources in flanneld | crio) export CGO_ENABLED=1 ;; esac
 		# Tests come first, but other builds (nice 10) later: some tests wait for this.
 		# shellcheck disable=SC2086 # lists
 		[ -z "$packages" ] || nice -n 5 "$go" $make -trimpath -gcflags "all=$compiler" -gcflags std= \
@@ -177,6 +183,7 @@ build() { # PROGRAM
 		cp "$flannel/Documentation/kube-flannel.yml" "$output"
 		chmod -R u+w "$output"
 	fi
+	[ "$1" != crio ] || gcc -std=c99 -Os -o "$output/pinns" "$(module_file Dir)"/pinns/src/*.c
 	[ "$1" != kind ] || cp -r --no-preserve=mode "$(module_file Dir)/images/base/files" "$output"
 	[ "$1" != metallb ] || install -m 644 "$(module_file Dir)/config/manifests/metallb-native.yaml" "$output"
 	[ "$1" != policy-crds ] || for channel in standard experimental; do
