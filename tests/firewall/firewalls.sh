@@ -165,7 +165,7 @@ begin firewalld.nft
 named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
 	'UDP port 8472: open it in the uplink.s zone. Try: loden doctor' \
 	'nf_tables chain inet firewalld filter_FORWARD .* may drop ' \
-	'firewall-cmd --permanent --zone=trusted --add-source=10.244.0.0/16 && firewall-cmd --reload$'
+	'firewall-cmd --permanent --zone=trusted --change-source=10.244.0.0/16 && firewall-cmd --reload$'
 same 'named' a b
 # The rules that these firewall-cmd commands make.
 for n in a b; do

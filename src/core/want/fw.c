@@ -186,11 +186,11 @@ static size_t list_networks(const struct fw_chain *have, const struct netconf *n
 
 static void add_firewalld_command(const struct cidr *networks, size_t n, struct condition *c)
 {
-	char buf[CIDR_STRLEN], sources[2 * (CIDR_STRLEN + 16)] = "";
+	char buf[CIDR_STRLEN], sources[2 * (CIDR_STRLEN + 20)] = "";
 	struct text t = TEXT(sources);
 
 	for (size_t i = 0; i < n; i++)
-		text_add(&t, " --add-source=%s", cidr_format(&networks[i], buf));
+		text_add(&t, " --change-source=%s", cidr_format(&networks[i], buf));
 	condition_advise(c, "this allows them, also to all ports of this node:");
 	condition_command(c, "firewall-cmd --permanent --zone=trusted%s && firewall-cmd --reload",
 			  sources);

@@ -307,7 +307,7 @@ static void test_explain(void **state)
 		"nf_tables chain inet firewalld filter_FORWARD (priority 10, policy accept) "
 		"may drop pod packets: this allows them, also to all ports of this node: "
 		"firewall-cmd --permanent "
-		"--zone=trusted --add-source=10.244.0.0/16 && firewall-cmd --reload");
+		"--zone=trusted --change-source=10.244.0.0/16 && firewall-cmd --reload");
 
 	text_copy(have.table, sizeof(have.table), "firewalld_policy_drop");
 	assert_explained(&s, &have,

@@ -22,15 +22,19 @@ struct chain_place chain_of(const struct fact *f);
 #define FIREWALLD_POLICY "firewall-cmd --permanent --policy=loden-pods "
 #define FIREWALLD_RULE	 "rule family=ipv%d source address=%s accept"
 
-/* Forwards pod traffic, from the next reload on. The zone ANY excludes the node itself. Each line
- * begins with `prefix`. */
+/* Forwards pod traffic, from the next reload on. The zone ANY excludes the node itself. firewalld 2
+ * applies no policy between two interfaces that are bound to no zone, such as cni0 and flannel.1.
+ * So the network is bound to the default zone, which has filtered it so far. Each line begins with
+ * `prefix`. */
 // clang-format off
-#define FIREWALLD_FORWARD(prefix, rule) \
+#define FIREWALLD_FORWARD(prefix, network, rule) \
 	prefix "firewall-cmd --permanent --get-policies | grep -qw loden-pods || " \
 	       "firewall-cmd --permanent --new-policy=loden-pods\n" \
 	prefix FIREWALLD_POLICY "--add-ingress-zone=ANY\n" \
 	prefix FIREWALLD_POLICY "--add-egress-zone=ANY\n" \
-	prefix FIREWALLD_POLICY "--add-rich-rule=" rule "\n"
+	prefix FIREWALLD_POLICY "--add-rich-rule=" rule "\n" \
+	prefix "firewall-cmd --permanent --get-zone-of-source=" network " || " \
+	       "firewall-cmd --permanent --add-source=" network "\n"
 // clang-format on
 
 #endif

@@ -390,14 +390,14 @@ static bool boot_restores_old_rules(struct ask *a)
 #define BY_POLICY \
 	"{kind=firewalld}# a firewalld policy drops them: firewall-cmd --list-all-policies\n"
 
-#define TRUST_PODS                                                         \
-	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n" \
-	"{kind=firewalld}firewall-cmd --permanent --zone=trusted --add-source={net}\n"
+#define TRUST_PODS                                                            \
+	"{kind=firewalld}firewall-cmd --zone=trusted --change-source={net}\n" \
+	"{kind=firewalld}firewall-cmd --permanent --zone=trusted --change-source={net}\n"
 /* --fix runs this, so it must not reload: that would discard the runtime rules of others. */
 // clang-format off
 #define FORWARD_PODS \
 	"{kind=firewalld}# allow forwarding from pods:\n" \
-	FIREWALLD_FORWARD("{kind=firewalld}", "{rule}") \
+	FIREWALLD_FORWARD("{kind=firewalld}", "{net}", "{rule}") \
 	"{kind=firewalld}# that needs firewall-cmd --reload. Until then, trust pods entirely:\n" \
 	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n"
 // clang-format on

@@ -225,8 +225,8 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 		return FMT(w,
 			   "# allow forwarding from pods; the reload discards runtime-only rules:\n"
 			   "%sfirewall-cmd --reload",
-			   FMT(w, FIREWALLD_FORWARD("", "'" FIREWALLD_RULE "'"), x->v6 ? 6 : 4,
-			       x->from));
+			   FMT(w, FIREWALLD_FORWARD("", "%s", "'" FIREWALLD_RULE "'"),
+			       x->v6 ? 6 : 4, x->from, x->from, x->from));
 	if (r->hook != AT_INPUT || x->reply)
 		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
 	traffic = x->port ? FMT(w, "port port=%u protocol=%s", x->port, x->protocol)
