@@ -99,7 +99,7 @@ cluster_up
 image_test
 image_loden
 machine_add a 1
-quiet kubectl wait node a --for=create --timeout=2m
+wait_for 60 'the Node exists' kubectl get node a
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 machine_add b 2

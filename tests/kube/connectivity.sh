@@ -38,7 +38,7 @@ cluster_up
 image_test
 image_loden
 machine_add a 1
-quiet kubectl wait node a --for=create --timeout=2m
+wait_for 60 'the Node exists' kubectl get node a
 quiet kubectl label node a node-role.kubernetes.io/control-plane=
 quiet kubectl taint node a node-role.kubernetes.io/control-plane:NoSchedule
 quiet kubectl apply -k "$ROOT/deploy/kustomize/dual-stack"

@@ -101,7 +101,7 @@ image_loden
 machine_add a 1
 machine_add b 2
 node_add outside 99
-quiet kubectl wait node a b --for=create --timeout=2m
+wait_for 60 'the Nodes exist' kubectl get nodes a b
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"
 want_exit 'without history' 0 kubectl loden status --wait
 want_exit 'policy suggest fails' 2 kubectl loden policy suggest -n default

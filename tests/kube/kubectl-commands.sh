@@ -34,7 +34,7 @@ image_test
 image_loden
 machine_add a 1
 machine_add b 2
-quiet kubectl wait node a b --for=create --timeout=2m
+wait_for 60 'the Nodes exist' kubectl get nodes a b
 want_exit 'check, while no node is Ready' 3 kubectl loden check -o json --image "$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")"
 want_eq 'as JSON' '"unknown" "object"' "$(printf '%s\n' "$out" | jq '.checks[0].result, (.doctor | type)' | paste -sd ' ')"
 

@@ -29,7 +29,7 @@ machine_add a 1
 machine_add b 2
 quiet kubectl apply -f "$ROOT/deploy/kube-loden.yml"
 wait_for 60 'an account' kubectl get serviceaccount default
-quiet kubectl wait node a b --for=create --timeout=2m
+wait_for 60 'the Nodes exist' kubectl get nodes a b
 quiet kubectl wait node a b --for=condition=Ready --timeout=5m
 pod client a
 pod web b

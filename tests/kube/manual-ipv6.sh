@@ -19,7 +19,7 @@ start_pod() { # POD: on the node that its name begins with
 }
 
 identities() { # OPTION…: of pods
-	kubectl get pods "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}'
+	kubectl get pods "$@" -o json | jq -c '.items[] | [.metadata.uid, .status.containerStatuses[]?.restartCount]'
 }
 
 answers() { # FROM ADDRESS PORT: a pod or a node
@@ -46,7 +46,7 @@ machine_add b 2
 node_add out 9
 for n in a:1 b:2 out:9; do dual_stack "${n%:*}" "${n#*:}"; done
 want_exit 'Loden is installed' 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml"
-quiet kubectl wait node a b --for=create --timeout=2m
+wait_for 60 'the Nodes exist' kubectl get nodes a b
 start_pod a1
 start_pod b1
 quiet kubectl create deployment web --image=localhost/test:1 -- nc -ll -p 7 -e busybox cat

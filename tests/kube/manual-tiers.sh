@@ -33,7 +33,7 @@ quiet on a ctr -n k8s.io images tag localhost/test:1 "docker.io/library/$(grep -
 node_add lan 9
 on_bg lan printer "$ROOT/tests/netns/talk.py" serve 80
 want_exit 'Loden is installed' 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml"
-quiet kubectl wait node a --for=create --timeout=2m
+wait_for 60 'the Node exists' kubectl get node a
 want_exit 'the node is Ready' 0 kubectl wait --for=condition=Ready node a --timeout=5m
 
 page docs/cluster-policy-guide.md

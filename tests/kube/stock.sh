@@ -55,7 +55,7 @@ image_loden
 echo '--- a new cluster'
 # As after `kubeadm init`, both CoreDNS pods start on the first node.
 machine_add a 1
-quiet kubectl wait node a --for=create --timeout=2m
+wait_for 60 'the Node exists' kubectl get node a
 roll_out "$T/manifests/kubeadm.yml"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 KUBE_BR_NETFILTER=1 machine_add b 2
