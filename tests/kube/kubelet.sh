@@ -250,8 +250,10 @@ image_released() {
 	release_=$ROOT/build/released/$1
 	mkdir "$T/$1"
 	cp "$release_/build/loden" "$release_/build/loden-cni" "$BUILD/copyright" "$BUILD/sbom.spdx.json" "$T/$1"
-	quiet "$release_/deploy/image.sh" "$T/images/$1.tar" \
-		"$(sed -n 's/^ *image: *//p' "$release_/deploy/kube-loden.yml")" "$T/$1" "$T/$1"
+	amd64_=amd64=$T/$1 arm64_=arm64=$T/$1
+	grep -q ARCH=FOLDER "$release_/deploy/image.sh" || amd64_=$T/$1 arm64_=$T/$1 # before 0.4.0
+	want_exit "the image of $1 is made" 0 "$release_/deploy/image.sh" "$T/images/$1.tar" \
+		"$(sed -n 's/^ *image: *//p' "$release_/deploy/kube-loden.yml")" "$amd64_" "$arm64_"
 }
 
 # image_loden: makes Loden's image, and its manifests in $T/manifests, as `./dev image` does. The part for

@@ -36,7 +36,8 @@ echoes() {
 }
 
 pod_identities() {
-	kubectl "$@" -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.podIP} {.status.containerStatuses[*].restartCount}{"\n"}{end}' get pods
+	kubectl "$@" get pods -o json |
+		jq -c '.items[] | [.metadata.uid, .status.podIP, .status.containerStatuses[]?.restartCount]'
 }
 
 # traffic_start: pings in both directions, and one TCP connection that echoes a line every 0.1 s
@@ -133,7 +134,7 @@ machine_add b 2
 for tag in $(cd "$ROOT" && grep -rhoE 'busybox:[0-9.]+' docs/getting-started.md examples | sort -u); do
 	for node in a b; do quiet on $node ctr -n k8s.io images tag localhost/test:1 "docker.io/library/$tag"; done
 done
-quiet kubectl wait node a b --for=create --timeout=2m
+wait_for 60 'the Nodes exist' kubectl get nodes a b
 want_exit 'the laptop has no loden' 127 on_laptop 'loden version'
 
 page docs/getting-started.md
@@ -276,7 +277,8 @@ traffic_start
 run_block 'make-patch.sh >switch.sh'
 agents_are flanneld
 run_block 'sh switch.sh'
-want_match 'both nodes are ok' '^ok +a, b$' "$out"
+# A slow node has reported its isolated ports before the upgrade above.
+for node in a b; do want_match "$node is ok" "^ok( again)? +(a, )?$node\\b" "$out"; done
 agents_are loden
 want_eq 'the configuration is kept' "$settings" "$(config_map)"
 want_exit 'a policy that denies everything' 0 kubectl apply -f - <<'END'
