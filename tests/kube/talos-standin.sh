@@ -168,7 +168,7 @@ machine_containerd() {
 		mount --bind /mnt mnt # the certificates
 		pivot_root . old
 		exec "/old$1" sh -ec "/old$1 mount --make-rprivate /old; /old$1 umount -l /old; cd /
-			PATH=/bin exec containerd --config /etc/cri/containerd.toml"' "$STANDIN_ROOT" \
+			PATH=/bin TMPDIR=/tmp exec containerd --config /etc/cri/containerd.toml"' "$STANDIN_ROOT" \
 		"$(realpath "$(command -v busybox)")"
 	wait_for 60 "$1: containerd answers" on "$1" ctr version
 }
