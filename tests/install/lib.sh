@@ -35,8 +35,7 @@ system_() {
 
 DISK_A=${SYSTEM:=bare}-bookworm DISK_B=$SYSTEM-trixie-$INSTALL_ARCH
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	mkdir -p "$LODEN_MACHINES"
-	[ -e "$LODEN_MACHINES/key" ] || ssh-keygen -q -t ed25519 -N '' -f "$LODEN_MACHINES/key"
+	debian_key
 	packages_=$INSTALL_PACKAGES commit_=''
 	case $SYSTEM in
 	rpm) packages_="$packages_ rpm" ;;
@@ -50,16 +49,7 @@ fi
 SLOW=$(debian_slowness "$INSTALL_ARCH")
 CNI_BIN=/opt/cni/bin # where the service installs the plugins
 cat >"$T/ssh" <<END
-User root
-IdentityFile $LODEN_MACHINES/key
-UserKnownHostsFile $T/known-hosts
-StrictHostKeyChecking accept-new
-BatchMode yes
-ConnectTimeout 20
-LogLevel ERROR
-ControlMaster auto
-ControlPersist yes
-ControlPath $T/%n.ssh
+$(debian_ssh_config)
 Host a
 	HostName 192.168.77.1
 Host b
@@ -70,12 +60,7 @@ END
 
 # on NODE COMMAND…: runs the command on the machine
 on() {
-	host_=$1 line_=''
-	shift
-	for word_; do
-		line_="$line_ '$(printf '%s\n' "$word_" | sed "s/'/'\\\\''/g")'"
-	done
-	ssh -F "$T/ssh" "$host_" "PATH=/usr/local/bin:\$PATH; $line_"
+	debian_ssh "$T/ssh" "$@"
 }
 
 # put NODE FILE PATH: copies the file to the machine

@@ -11,6 +11,8 @@ LODEN_MACHINES=${LODEN_MACHINES:-$ROOT/build/machines}
 debian_install() {
 	disk_=$LODEN_MACHINES/$1 stamp_=$*
 	[ "$(cat "$disk_.stamp" 2>/dev/null)" != "$stamp_" ] || return 0
+	# tests/run only asks whether something has to be built (tests/peers/cache.sh).
+	[ -z "${LODEN_MISSING:-}" ] || { : >"$LODEN_MISSING" && exit 1; }
 	echo "+ mmdebstrap $1 (takes minutes)"
 	[ "$3" = amd64 ] || update-binfmts --enable qemu-aarch64 # runs programs for arm64
 	mkdir -p "$LODEN_MACHINES"
@@ -45,7 +47,8 @@ debian_slowness() {
 	if [ "$1" = amd64 ] && [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then echo 1; else echo 10; fi
 }
 
-# debian_boot PATH/DISK ARCH OPTION…: this process becomes the machine, with more options of QEMU
+# debian_boot PATH/DISK ARCH OPTION…: this process becomes the machine, with more options of QEMU.
+# $DEBIAN_KERNEL_WORDS are added to the kernel's command line. QEMU runs with the niceness $DEBIAN_NICE (default: 10).
 debian_boot() {
 	disk_=$1 slow_=$(debian_slowness "$2") console_=ttyS0
 	case $2-$slow_ in
@@ -55,9 +58,42 @@ debian_boot() {
 	esac
 	shift 2
 	# shellcheck disable=SC2086 # several words
-	exec nice qemu-system-$qemu_ -nodefaults -no-user-config -display none \
+	exec nice -n "${DEBIAN_NICE:-10}" qemu-system-$qemu_ -nodefaults -no-user-config -display none \
 		-drive "file=$disk_.img,format=raw,if=virtio,cache=unsafe" -device virtio-rng-pci \
 		-kernel "$disk_.kernel" -initrd "$disk_.initrd" \
 		-append "root=/dev/vda rw console=$console_ panic=1 no_timer_check net.ifnames=0\
-			mitigations=off random.trust_cpu=1 systemd.default_timeout_start_sec=$((90 * slow_))" "$@"
+			mitigations=off random.trust_cpu=1 systemd.default_timeout_start_sec=$((90 * slow_))\
+			${DEBIAN_KERNEL_WORDS:-}" "$@"
+}
+
+# debian_key: makes $LODEN_MACHINES/key and key.pub, with which tests log in to their machines
+debian_key() {
+	mkdir -p "$LODEN_MACHINES"
+	[ -e "$LODEN_MACHINES/key" ] || ssh-keygen -q -t ed25519 -N '' -f "$LODEN_MACHINES/key"
+}
+
+# debian_ssh_config: prints the configuration for debian_ssh
+debian_ssh_config() {
+	cat <<-END
+		User root
+		IdentityFile $LODEN_MACHINES/key
+		UserKnownHostsFile $T/known-hosts
+		StrictHostKeyChecking accept-new
+		BatchMode yes
+		ConnectTimeout 20
+		LogLevel ERROR
+		ControlMaster auto
+		ControlPersist yes
+		ControlPath $T/%n.ssh
+	END
+}
+
+# debian_ssh CONFIGURATION HOST COMMAND…: runs the command on the machine, with its words as they are
+debian_ssh() {
+	config_=$1 host_=$2 line_=''
+	shift 2
+	for word_; do
+		line_="$line_ '$(printf '%s\n' "$word_" | sed "s/'/'\\\\''/g")'"
+	done
+	ssh -F "$config_" "$host_" "PATH=/usr/local/bin:\$PATH; $line_"
 }
