@@ -56,7 +56,7 @@ new_terminal() {
 
 # on_laptop COMMANDS: stops at the first one that fails. The pages wait in loops without an end, hence the timeout.
 on_laptop() {
-	timeout $((600 * ${SLOW:-1})) env -i /bin/sh -ec ". $LAPTOP/exported; cd $LAPTOP/clone
+	timeout $((${PATIENCE_S:-600} * ${SLOW:-1})) env -i /bin/sh -ec ". $LAPTOP/exported; cd $LAPTOP/clone
 		$1
 		export -p >$LAPTOP/exported" </dev/null
 }
