@@ -1,0 +1,9 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `./dev build` works as the first command on a new machine.
+# timeout: 3600
+# seldom: it installs a system
+. "$(dirname "$0")/lib.sh"
+
+first build
+made build/loden build/loden-cni
