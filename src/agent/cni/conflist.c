@@ -97,8 +97,9 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 			"%s needs the CNI plugin \"%s\", but %s: %s. No pod can start without it",
 			file, list->types[i], plugin, strerror(error));
 		if (error != ENOENT) {
-			condition_advise(c, "Check the file's mode, and whether its file system is "
-					    "mounted with noexec. loden doctor does both");
+			condition_advise(
+				c,
+				"Make the file executable, and mount its file system without noexec");
 			continue;
 		}
 		condition_advise(
