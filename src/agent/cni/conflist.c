@@ -98,8 +98,7 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 			file, list->types[i], plugin, strerror(error));
 		if (error != ENOENT) {
 			condition_advise(
-				c,
-				"Make the file executable, and mount its file system without noexec");
+				c, "Make it executable, and mount its file system without noexec");
 			continue;
 		}
 		condition_advise(
