@@ -144,6 +144,7 @@ want_exit "kubeadm init, $VERSION" 0 kubeadm a init --config "$T/kubeadm.yml" $I
 on a cat /etc/kubernetes/admin.conf >"$KUBE_CONF/admin.conf"
 # shellcheck disable=SC2046 # a command line
 want_exit 'kubeadm join' 0 kubeadm b $(kubeadm a token create --print-join-command | cut -d ' ' -f 2-) $IGNORE
+wait_for 60 'both Nodes exist, so that the rollout counts them' kubectl get nodes a b
 
 echo '--- kubectl apply'
 sed -i 's/# FLANNELD_IFACE: eth1/FLANNELD_IFACE: eth0/' "$T/out/manifests/kubeadm.yml"
