@@ -4,6 +4,9 @@
 # are, and go on dropping, in audit and in on.
 . "$(dirname "$0")/policies.sh"
 
+# The node's own IGMP reports can reach the isolated pod at any time.
+MULTICAST='(, and [0-9]+ multicast .* pods)?'
+
 others_are() {
 	fact a '.network_policy.other_enforcers | join(" ")' | grep -x -- "$1"
 }
@@ -11,8 +14,8 @@ others_are() {
 # names WHAT NAME: it is named, until the command on standard input has run
 names() {
 	wait_for 10 "$1 is named" others_are "$2"
-	want_match 'also in the text' "^policies +audit; .*dropped. Another enforcer has rules here .$2.: they apply" \
-		"$(on a loden status)"
+	want_match 'also in the text' \
+		"^policies +audit; .*dropped$MULTICAST. Another enforcer has rules here .$2.: they apply" "$(on a loden status)"
 	on a sh -e
 	wait_for 10 'until it is gone' others_are ''
 }
