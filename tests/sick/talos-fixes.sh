@@ -66,6 +66,23 @@ is_patch why 'ports: \[9100\], protocol: tcp}, ingress: \[\{subnet: "10.244.0.0/
 accept "$fix"
 want_exit 'with the patch it connects' 0 in_pod a1 "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 9100
 
+echo '--- the overlay port is closed, but a tunnel carries the overlay'
+echo 'udp 51820 192.168.77.0/24' | talos_firewall a
+on_bg a kubelet "$BUILD/tests/netns/tcp_probe" serve 10250
+tunnel_add a 192.168.77.2
+tunnel_add b 192.168.77.1
+want_match 'a tunnel that no route chooses changes nothing' 8472 "$(finding vxlan-port-closed)"
+tunnel_by_mark a 192.168.77.2
+tunnel_by_mark b 192.168.77.1
+all_ping 'pods talk' a1 b1
+wait_for 10 'b reaches kubelet' on b "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 10250
+for id in vxlan-port-closed kubelet-port-closed; do
+	want_eq "$id is not claimed" '' "$(finding $id)"
+	want_match 'it is unknown' 'unless it uses kubespan' \
+		"$(jq -r --arg id $id '.unknown[] | select(.id == $id) | .missing' "$T/doctor.json")"
+done
+sick vxlan-port-closed 'drops port 8472' on a nft insert rule inet talos ingress udp dport 8472 drop
+
 echo '--- a sysctl'
 agent_stop a
 on a sysctl -qw net.ipv4.ip_forward=0

@@ -368,7 +368,7 @@ static const struct nl_field rule_fields[] = {
 	NL_FIELD(FRA_TABLE, NL_U32, nl_rule, table),
 	NL_FIELD(FRA_IIFNAME, NL_STR, nl_rule, iif),
 	NL_FIELD(FRA_OIFNAME, NL_PRESENT, nl_rule, more),
-	NL_FIELD(FRA_FWMARK, NL_PRESENT, nl_rule, more),
+	NL_FIELD(FRA_FWMARK, NL_U32, nl_rule, mark),
 	NL_FIELD(FRA_L3MDEV, NL_PRESENT, nl_rule, more),
 	NL_FIELD(FRA_UID_RANGE, NL_PRESENT, nl_rule, more),
 	NL_FIELD(FRA_IP_PROTO, NL_PRESENT, nl_rule, more),
@@ -395,6 +395,7 @@ int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret)
 	};
 	if (!READ(rule_fields, attrs, &r) || !is_prefix(&r.from) || !is_prefix(&r.to))
 		return -EBADMSG;
+	r.more |= r.mark != 0;
 	*ret = r;
 	return 0;
 }

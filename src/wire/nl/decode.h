@@ -121,7 +121,8 @@ struct nl_rule {
 	uint8_t action;	      /* FR_ACT_TO_TBL, FR_ACT_UNREACHABLE … */
 	struct cidr from, to; /* length 0 = any */
 	char iif[LINK_NAME_SIZE];
-	bool more; /* it has a condition that is not here, such as a mark */
+	uint32_t mark; /* 0 = none */
+	bool more;     /* it selects by more than addresses and iif, such as by that mark */
 };
 
 int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret);

@@ -160,17 +160,23 @@ static bool matters(const struct pod_network *net, const struct question *q, boo
 	return cidr_is_set(&f->subnet) && (q->protocol != OVERLAY || f->n_peers);
 }
 
+/* Follows the packet, and adds no fact. */
+static bool is_dropped(struct firewall *fw, const struct fw_packet *p)
+{
+	char unused[4 * FACT_VALUE_SIZE] = "";
+	struct firewall_list l = {&TEXT(unused), "", .skips_leak_guard = true};
+
+	firewall_follow(fw, p, &l);
+	return l.n_drops > 0;
+}
+
 /* Follows the packet from all sources outside the pod network: for each of its bits, from the
  * prefix that first differs there. Are all of them dropped? */
 static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const struct cidr *pods)
 {
 	for (p.saddr_len = 1; p.saddr_len <= pods->len; p.saddr_len++) {
-		char unused[4 * FACT_VALUE_SIZE] = "";
-		struct firewall_list l = {&TEXT(unused), "", .skips_leak_guard = true};
-
 		p.saddr = flip_bit(&pods->ip, p.saddr_len);
-		firewall_follow(fw, &p, &l);
-		if (!l.n_drops)
+		if (!is_dropped(fw, &p))
 			return false;
 	}
 	return pods->len > 0;
@@ -190,6 +196,25 @@ static void follow_from_machines(struct firewall *fw, struct fw_packet p,
 	firewall_follow(fw, &p, l);
 }
 
+/* Tells whether a packet to or from the peer is dropped on the uplink, but not in a tunnel that may
+ * carry it. The result is then unknown, and the list gets that as a member. */
+static bool depends_on_tunnel(struct firewall *fw, const struct fw_packet *p, const struct ip *peer,
+			      struct firewall_list *l)
+{
+	const char *name = FACT_NAME("firewall/%s/tunnel", l->name);
+	struct fw_packet inside = *p;
+	char *tunnel = p->hook == FW_HOOK_INPUT ? inside.iif : inside.oif;
+	struct fact earlier;
+
+	if (!route_find_tunnel(peer, tunnel) || !is_dropped(fw, p) || is_dropped(fw, &inside))
+		return false;
+	if (!facts_find(l->facts->buf, name, &earlier)) {
+		facts_add(l->facts, name, "? it is dropped unless it uses %s", FACT_WORD(tunnel));
+		l->n++;
+	}
+	return true;
+}
+
 /* Asks about each peer until the packets of one are dropped. */
 static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 		       struct firewall_list *l)
@@ -197,6 +222,8 @@ static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 	static const struct ip nobody;
 	const struct pod_network_family *f = &pod_network()->of[v6];
 	const bool each = (q->from == END_PEER || q->to == END_PEER) && f->n_peers;
+	const bool to_node_port = q->from == END_ANYBODY && q->port;
+	const bool between_nodes = each || (to_node_port && f->n_peers);
 	const size_t before = l->n_drops;
 
 	for (size_t i = 0, n = 0; i < (each ? f->n_peers : 1) && n < PEERS_ASKED; i++) {
@@ -205,11 +232,13 @@ static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 
 		if (l->n_drops > before || (each && stays_direct(f, i)))
 			continue;
-		if (q->from == END_ANYBODY && q->port)
+		n++;
+		if (between_nodes && depends_on_tunnel(fw, &p, &f->peers[i].ip, l))
+			continue;
+		if (to_node_port)
 			follow_from_machines(fw, p, f, l);
 		else
 			firewall_follow(fw, &p, l);
-		n++;
 	}
 }
 

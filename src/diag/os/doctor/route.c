@@ -4,11 +4,16 @@
 #include <linux/rtnetlink.h>
 #include <unistd.h>
 
+#include "diag/os/doctor/link_list.h"
 #include "os/kernel/nlsock.h"
+#include "wire/nl/link.h"
+#include "wire/nl/rule.h"
+
+/* route_ask() opens it. */
+static struct nlsock sock = {.fd = -1};
 
 int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
 {
-	static struct nlsock sock = {.fd = -1};
 	static uint8_t rx[NLSOCK_RX_BYTES];
 	static int owner;
 	int r;
@@ -27,6 +32,42 @@ struct nl_route route_to(const struct ip *to)
 
 	route_ask(&(struct nl_lookup_packet){.to = *to}, &route);
 	return route;
+}
+
+static bool leads_into_tunnel(const struct ip *to, uint32_t mark, char ret_name[LINK_NAME_SIZE])
+{
+	struct nl_buf b = NL_REQUEST;
+	struct node_link link = {0};
+	struct nl_route route;
+	struct nl_ack ack;
+
+	if (route_ask(&(struct nl_lookup_packet){.to = *to, .mark = mark}, &route) < 0)
+		return false;
+	nl_link_get(&b, route.oif, NULL, nlsock_seq(&sock));
+	if (nlsock_request(&sock, &b, links_decode, &link, &ack) < 0 || !link.tunnel)
+		return false;
+	return text_copy(ret_name, LINK_NAME_SIZE, link.iface.name);
+}
+
+bool route_find_tunnel(const struct ip *to, char ret_name[LINK_NAME_SIZE])
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct nl_list rules = {.a = &a};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_rule rule;
+
+	if (leads_into_tunnel(to, 0, ret_name))
+		return true;
+	nl_rule_dump(&b, !ip_is_v4(to), nlsock_seq(&sock));
+	if (nlsock_list(&sock, &b, &rules, NULL) != 0)
+		return false;
+	for (size_t i = 0; i < rules.n; i++) {
+		const bool has_mark = nl_rule_decode(&rules.v[i], &rule) == 0 && rule.mark;
+
+		if (has_mark && leads_into_tunnel(to, rule.mark, ret_name))
+			return true;
+	}
+	return false;
 }
 
 uint32_t route_link_with(const struct ip *ip)

@@ -10,6 +10,9 @@
 int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret);
 /* The same for a packet of this node. */
 struct nl_route route_to(const struct ip *to);
+/* Finds another program's tunnel that routing can choose for this address: for packets without a
+ * mark, or with the mark of a routing rule. Whether packets get that mark is not known. */
+bool route_find_tunnel(const struct ip *to, char ret_name[LINK_NAME_SIZE]);
 /* The link that has this address; 0 = it is no address of this node. */
 uint32_t route_link_with(const struct ip *ip);
 /* An address that only the default route leads to. */

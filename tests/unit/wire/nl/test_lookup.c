@@ -151,6 +151,7 @@ static void test_rule(void **state)
 		assert_int_equal(r.to.len, 16);
 		assert_int_equal(r.from.len, 0);
 		assert_int_equal(r.more, more);
+		assert_int_equal(r.mark, more);
 	}
 	m.type = RTM_NEWROUTE;
 	assert_int_equal(nl_rule_decode(&m, &r), 1);
