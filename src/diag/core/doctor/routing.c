@@ -132,8 +132,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.found = tailscale_takes_packets,
 		.cause = "Tailscale routes cluster traffic into the VPN",
-		.effect = "Packets to pods or to other nodes are lost in the VPN",
-		.remedy = "# until the next boot, keep these packets out of the VPN:\n"
+		.effect =
+			"Packets to pods or to other nodes are lost, unless the VPN delivers them",
+		.remedy = "# outside of the VPN these packets may be unencrypted.\n"
+			  "# If it should not carry them, keep them out until the next boot:\n"
 			  "ip rule add to {network} lookup main priority 10\n"
 			  "# permanently, unless this node needs the routes or the exit node of "
 			  "others:\n"
@@ -156,7 +158,8 @@ static const struct check checks[] = {
 		.effect = "These packets do not arrive",
 		.remedy = "# this shows the rules:\n"
 			  "ip rule\n"
-			  "# until the next boot, exempt pod traffic:\n"
+			  "# unless {link} is meant to carry or encrypt pod traffic, "
+			  "exempt that until the next boot:\n"
 			  "ip rule add to {network} lookup main priority 10",
 	},
 	{
