@@ -42,7 +42,7 @@ on a touch "$modules/modules.builtin"
 cp /bin/sh "$T/kube-proxy"
 mkfifo "$T/never"
 NFTABLES='nf_tables nft_chain_nat nft_ct nft_nat nft_masq nft_numgen nft_reject'
-IPTABLES='xt_comment xt_conntrack xt_addrtype xt_mark xt_nat'
+IPTABLES='xt_comment xt_conntrack xt_addrtype xt_mark xt_nat xt_statistic'
 
 echo '--- before the node joins'
 # shellcheck disable=SC2086 # a list
@@ -53,6 +53,7 @@ want_eq 'no kube-proxy is blamed' '' "$(proof kube-proxy-modules-missing)"
 echo '--- a running kube-proxy'
 proxy
 want_match 'without flags it needs them' 'xt_comment: missing' "$(proof kube-proxy-modules-missing)"
+want_match 'also the one that balances endpoints' 'xt_statistic missing' "$(on a loden doctor --facts)"
 want_eq 'which is said once' '' "$(proof iptables-modules-missing)"
 proxy --proxy-mode nftables
 well kube-proxy-modules-missing 'nftables needs none of them'

@@ -17,7 +17,8 @@
 static const struct {
 	const char *name, *modules[9];
 } modes[] = {
-	{"iptables", {"xt_comment", "xt_conntrack", "xt_addrtype", "xt_mark", "xt_nat"}},
+	{"iptables",
+	 {"xt_comment", "xt_conntrack", "xt_addrtype", "xt_mark", "xt_nat", "xt_statistic"}},
 	{"ipvs", {"ip_vs", "ip_set", "xt_set", "xt_comment", "xt_conntrack", "xt_mark"}},
 	{"nftables",
 	 {"nf_tables", "nft_chain_nat", "nft_ct", "nft_nat", "nft_masq", "nft_numgen",
