@@ -484,6 +484,8 @@ static bool subnet_missing(struct ask *a)
 	"{by=pod}# with the manifests of Loden 0.5.0 or later, its pod installs them when it "   \
 	"starts. On a machine with kubectl:\n"                                                   \
 	"{by=pod}" RESTART "\n"                                                                  \
+	"{by=pod}# if you have changed the DaemonSet's hostPath for CNI plugins, the runtime "   \
+	"must read that directory\n"                                                             \
 	"{by=volume}# on a machine with kubectl, make {dir} the hostPath of the volume for CNI " \
 	"plugins, if all nodes use it:\n"                                                        \
 	"{by=volume}" EDIT "\n"                                                                  \
