@@ -61,7 +61,11 @@ cure cni-conf-elsewhere
 
 sick cni-plugin-missing 'loopback: missing in /opt/cni/bin' on a rm /opt/cni/bin/loopback
 run_with "$table bin_dir = '/opt/cni/bin'\n use_internal_loopback = true\n"
-well cni-plugin-missing 'containerd 2 can do without the plugin loopback'
+if containerd config default | grep -q use_internal_loopback; then
+	well cni-plugin-missing 'this containerd can do without the plugin loopback'
+else
+	want_match 'this containerd ignores that key' 'loopback: missing' "$(finding cni-plugin-missing)"
+fi
 on a loden install-cni --cni-conf-file="$T/conf.json" >/dev/null
 
 on a mount -t tmpfs -o ro tmpfs /srv

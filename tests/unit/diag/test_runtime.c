@@ -146,6 +146,11 @@ static const struct {
 	{OF_2_1, {OLD_IN_V3}, "/etc/cni/net.d /opt/cni/bin /usr/lib/cni"},
 	{OF_2_3, {V2 "bin_dir = '/b'", V2 "conf_dir = '/c'"}, "/c /b set"},
 	{OF_2_3, {"version = 22"}, "/etc/cni/net.d /opt/cni/bin unsure"},
+	/* A key counts only if the defaults have it. */
+	{DEBIAN_13, {V2 "bin_dir = '/b'\nuse_internal_loopback = true"}, "/etc/cni/net.d /b set"},
+	{OF_2_1 "\nuse_internal_loopback = false",
+	 {V2 "bin_dir = '/b'\nuse_internal_loopback = true"},
+	 "/etc/cni/net.d /b set internal-loopback"},
 };
 
 static void test_defaults(void **state)
@@ -177,6 +182,8 @@ static void test_defaults(void **state)
 		for (size_t j = 0; j < r.dirs.n_bins; j++)
 			text_add(&t, " %s", r.dirs.bins[j]);
 		text_add(&t, "%s%s", r.dirs.bins_in ? " set" : "", r.unsure ? " unsure" : "");
+		if (r.has_internal_loopback)
+			text_add(&t, " internal-loopback");
 		assert_string_equal(buf, defaults[i].want);
 	}
 	arena_fini(&a);

@@ -93,6 +93,12 @@ static bool differ(const struct cni_runtime_dirs *a, const struct cni_runtime_di
 
 /* ---- containerd ---- */
 
+static void set_loopback(struct cni_runtime *r, const char *value)
+{
+	r->has_loopback_key = true;
+	r->has_internal_loopback = !value || strcmp(value, "false") != 0;
+}
+
 static void on_table(struct part *p, struct table *t, const char *key, const char *value)
 {
 	t->there = true;
@@ -103,7 +109,7 @@ static void on_table(struct part *p, struct table *t, const char *key, const cha
 	else if (strcmp(key, "cni/bin_dirs") == 0)
 		add_bin(p, &t->several, value);
 	else if (strcmp(key, "cni/use_internal_loopback") == 0)
-		p->r.has_internal_loopback = !value || strcmp(value, "false") != 0;
+		set_loopback(&p->r, value);
 }
 
 static bool serves_kubelet(const char *plugin)
@@ -172,7 +178,7 @@ static void join(struct part *p)
 	merge(&second, &r->new_keys);
 	r->unsure =
 		r->lost || differ(&r->dirs, &second) || (r->newest < 3 && differ(&r->dirs, &first));
-	r->needs_default = r->unsure || r->has_bin_dirs;
+	r->needs_default = r->unsure || r->has_bin_dirs || r->has_internal_loopback;
 	r->needs_default |= !second.bins_in || (r->newest < 3 && !first.bins_in);
 }
 
@@ -216,6 +222,7 @@ int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtim
 		merge(&dirs, &r->dirs);
 	}
 	r->dirs = dirs;
+	r->has_internal_loopback &= built_in.has_loopback_key;
 	r->unsure = r->lost;
 	r->needs_default = false;
 	return 0;

@@ -27,7 +27,7 @@ struct cni_runtime {
 	struct cni_runtime_dirs dirs;
 	/* The directories are not certain: versions of the runtime read these files differently. */
 	bool unsure;
-	bool needs_default; /* containerd: the directories depend on its build or version */
+	bool needs_default; /* containerd: the result depends on its build or version */
 	const char *socket; /* NULL = no file sets it */
 	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
 	const char *cri_off_in;
@@ -40,8 +40,9 @@ struct cni_runtime {
 
 	/* What the decoder remembers for the next file. */
 	unsigned version, newest;
-	bool has_bin_dirs; /* a key that containerd has from 2.1 */
-	bool lost;	   /* a value could not be kept */
+	bool has_bin_dirs;     /* a key that containerd has from 2.1 */
+	bool has_loopback_key; /* older versions ignore use_internal_loopback */
+	bool lost;	       /* a value could not be kept */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
 	const char *last_bin; /* CRI-O's deprecated key plugin_dir; NULL = none */
 };
