@@ -37,3 +37,11 @@ for i in a b; do
 	wait_for 10 "$i: without policies the tables go" no_tables $i
 	want_no_match "$i: and nothing is missing" 'kernel refuses' "$(on $i loden status)"
 done
+
+echo '--- the bridge family is there, but one of its modules is not'
+agent_stop a
+policy_mode on
+policy shop db '{podSelector: {matchLabels: {app: db}}}'
+start_without a nft_meta_bridge
+wait_for 20 'the module is named' first_line a '^READY, BUT.* is incomplete: .*no module nft_meta_bridge'
+want_no_match 'no other program is blamed' contested "$(on a loden status)"

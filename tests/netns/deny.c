@@ -6,7 +6,7 @@
  *	nftables6	nf_tables without the family ip6
  *	nftables-bridge	the same for the family bridge
  *	vxlan, ipip, wireguard, bridge	rtnetlink without links of this kind
- *	nft_masq, nft_fib, nft_chain_nat	nf_tables without this module
+ *	nft_masq, nft_fib, nft_chain_nat, nft_meta_bridge	nf_tables without this module
  *
  * And: deny hold PORT: holds this UDP port with a socket until it is killed.
  *
@@ -55,6 +55,7 @@ static struct {
 	size_t n;
 	const char *bytes;
 	bool denied;
+	uint8_t family; /* 0 = all */
 } parts[] = {
 	{"vxlan", false, 10, "\12\0\1\0vxlan", false},	       /* IFLA_INFO_KIND */
 	{"bridge", false, 11, "\13\0\1\0bridge", false},       /* IFLA_INFO_KIND */
@@ -63,6 +64,7 @@ static struct {
 	{"nft_fib", true, 8, "\10\0\1\0fib", false},	       /* NFTA_EXPR_NAME */
 	{"nft_masq", true, 9, "\11\0\1\0masq", false},	       /* NFTA_EXPR_NAME */
 	{"nft_chain_nat", true, 8, "\10\0\7\0nat", false},     /* NFTA_CHAIN_TYPE */
+	{"nft_meta_bridge", true, 9, "\11\0\1\0meta", .family = NFPROTO_BRIDGE_},
 };
 
 static bool no_part;
@@ -107,13 +109,15 @@ static void spoil(uint16_t *type, uint8_t *family, bool netfilter)
 		*family = 77; /* no such family: EOPNOTSUPP */
 }
 
-/* Replaces the names of missing parts by names that no kernel knows. */
+/* Replaces the names of missing parts in one message by names that no kernel knows. */
 static void spoil_names(uint8_t *bytes, size_t n, bool netfilter)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
 		uint8_t *at = bytes;
 
 		if (!parts[i].denied || parts[i].netfilter != netfilter)
+			continue;
+		if (parts[i].family && parts[i].family != bytes[sizeof(struct nlmsghdr)])
 			continue;
 		while ((at = memmem(at, n - (size_t)(at - bytes), parts[i].bytes, parts[i].n)))
 			at[4] = 'X';
@@ -172,9 +176,9 @@ static void look_at_message(void)
 			break;
 		spoil(&m.nlmsg_type, &bytes[at + sizeof(m)], netfilter);
 		memcpy(bytes + at, &m, sizeof(m));
+		spoil_names(bytes + at, m.nlmsg_len, netfilter);
 		at += MIN(NLMSG_ALIGN(m.nlmsg_len), n - at);
 	}
-	spoil_names(bytes, n, netfilter);
 	process_vm_writev(child, &mine, 1, &theirs, 1, 0);
 	ptrace(PTRACE_SYSCALL, child, NULL, NULL); /* run until the call returns */
 	if (waitpid(child, &status, 0) != child || !WIFSTOPPED(status))

@@ -2,27 +2,33 @@
 #include "wire/nft/missing.h"
 
 #include <errno.h>
+#include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
 #include <stdio.h>
 #include <string.h>
 
-/* Expressions that are part of the module nf_tables on all kernels. */
-static bool is_built_in(const char *name)
+/* Returns the module of an expression, without "nft_". NULL: it is a part of nf_tables. */
+static const char *module_of(const char *expression, uint8_t family)
 {
-	static const char *const names[] = {"bitwise", "cmp",  "counter", "immediate",
-					    "lookup",  "meta", "payload"};
+	static const char *const built_in[] = {"bitwise", "cmp",  "counter", "immediate",
+					       "lookup",  "meta", "payload"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		if (strcmp(names[i], name) == 0)
-			return true;
+	/* A kernel that is built with this module takes all of "meta" from it. */
+	if (family == NFPROTO_BRIDGE && strcmp(expression, "meta") == 0)
+		return "meta_bridge";
+	if (strcmp(expression, "match") == 0) /* of iptables */
+		return "compat";
+	for (size_t i = 0; i < ARRAY_SIZE(built_in); i++) {
+		if (strcmp(built_in[i], expression) == 0)
+			return NULL;
 	}
-	return false;
+	return expression;
 }
 
-/* The expression to which the error's offset points. Before Linux 5.9 there is no offset: then the
- * first expression that needs a module. */
+/* Returns the module of the expression to which the error's offset points. Before Linux 5.9 there
+ * is no offset: then that of the first expression that needs one. */
 static const char *find_expression(const struct nl_msg *m, const struct nl_ack *ack)
 {
 	const uint8_t *start = m->body.p - sizeof(struct nlmsghdr);
@@ -35,12 +41,15 @@ static const char *find_expression(const struct nl_msg *m, const struct nl_ack *
 		return NULL;
 	while (nl_attr_next(&list.value, &e)) {
 		const uint8_t *at = start + ack->offset;
+		const bool is_at_offset =
+			at >= e.value.p - NLA_HDRLEN && at < e.value.p + e.value.n;
+		const char *module;
 
-		if (!nl_attr_find(e.value, NFTA_EXPR_NAME, &name) ||
-		    is_built_in((const char *)name.value.p))
+		if (!nl_attr_find(e.value, NFTA_EXPR_NAME, &name))
 			continue;
-		if (!ack->offset || (at >= e.value.p - NLA_HDRLEN && at < e.value.p + e.value.n))
-			return (const char *)name.value.p;
+		module = module_of((const char *)name.value.p, h.nfgen_family);
+		if (module && (!ack->offset || is_at_offset))
+			return module;
 	}
 	return NULL;
 }
@@ -76,8 +85,6 @@ bool nft_missing(const struct nl_buf *sent, const struct nl_ack *ack,
 		else if (NFNL_MSG_TYPE(m.type) == NFT_MSG_NEWCHAIN)
 			name = find_chain_type(&m);
 	}
-	if (name && strcmp(name, "match") == 0) /* of iptables */
-		name = "compat";
 	if (name)
 		snprintf(ret_module, NFT_MODULE_SIZE, "nft_%s", name);
 	return name;
