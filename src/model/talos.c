@@ -9,6 +9,7 @@
 #define PATCH(yaml)   TALOSCTL "patch machineconfig --patch '" yaml "'"
 #define SYSCTLS(yaml) PATCH("{machine: {sysctls: {" yaml "}}}")
 #define MODULE	      PATCH("{machine: {kernel: {modules: [{name: $1}]}}}")
+#define ENABLE_NTP    PATCH("{machine: {time: {disabled: false}}}")
 #define NEIGHBOURS    "net.ipv4.neigh.default.gc_thresh"
 #define RESTART_AGENT "kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds"
 #define BY_REBOOT     ". A reboot removes it, unless a program restores it"
@@ -34,6 +35,8 @@ static const struct row {
 	{"ethtool -K @ tx-checksum-ip-generic off",
 	 PATCH("{apiVersion: v1alpha1, kind: EthernetConfig, name: $1, "
 	       "features: {tx-checksum-ip-generic: false}}")},
+	{"timedatectl set-ntp true",
+	 ENABLE_NTP "\n# the node must reach these servers:\n" TALOSCTL "get timeservers"},
 	/* Programs. */
 	{"systemctl restart loden", RESTART_AGENT},
 	{"loden install-cni*", RESTART_AGENT},

@@ -265,8 +265,8 @@ static const struct check checks[] = {
 		.found = has_no_time,
 		.cause = "No NTP client synchronizes this node's clock",
 		.effect = "Certificates and tokens become invalid when the clock is wrong",
-		.remedy = "# with systemd; else install chrony:\n"
-			  "timedatectl set-ntp true",
+		.remedy = "timedatectl set-ntp true\n"
+			  "# without systemd, install chrony",
 	},
 	{
 		.id = "time-servers-silent",
