@@ -18,6 +18,7 @@ case $* in
 	seq -f %02g "$MOCK_SIZE" | sed 's,.*,ds-000& 1/1 Running 0 1h 192.0.2.1 n& <none> <none> loden-part=agent,' ;;
 *'get nodes -o name') printf 'node/%s\n' n01 n02 ;;
 *'--namespace=shop '*'get deployments -o name') echo deployment.apps/web ;;
+create*) case $* in *'-f -'*) cat >"$T/created" ;; esac ;;
 'config view'*) printf home ;;
 exec*)
 	node=n${4#ds-000}
@@ -128,3 +129,9 @@ plugin 0 '^OK: it works' why a svc/b:80 --quick
 want_eq 'the verdict takes 8 calls' 8 "$(wc -l <"$T/calls")"
 want_eq 'it names the nodes that did not watch' 'n04. n05.' "$(echo "$out" | sed -n 's/.*not watched on node //p' | xargs)"
 want_match 'and what agents cannot see' '^The agents cannot see' "$out"
+
+echo '--- a long --timeout gives temporary pods more time'
+for row in 15s:120 5m:330; do
+	quiet kubectl-loden doctor n01 --timeout "${row%:*}" || :
+	want_match "--timeout ${row%:*}" "activeDeadlineSeconds: ${row#*:}," "$(cat "$T/created")"
+done
