@@ -25,6 +25,12 @@ standin_pod b1
 all_ping 'pods talk' a1 b1
 want_exit 'why sees no fault in the tunnel' 0 kubectl loden why --quick a1 b1
 
+echo '--- the tunnel carries the overlay past the closed VXLAN port'
+talos_rules "$CONFIG" | grep -v 4789 | talos_firewall a
+all_ping 'pods talk' a1 b1
+want_match 'doctor claims no outage' 'UNKNOWN: vxlan-port-closed.*kubespan' \
+	"$(kubectl loden doctor --all --timeout 2m a || :)"
+
 echo '--- the firewall closes the metrics port'
 want_exit 'why names it' 1 kubectl loden why --quick a1 192.168.77.1:8081
 patch=$(printf '%s\n' "$out" | sed -n 's/^ *\(talosctl .* patch .*\)/\1/p')
