@@ -296,7 +296,7 @@ for signal in INT TERM; do
 	no_pod_stays || fail "a pod has stayed after $signal"
 	want_eq "$signal: no file stays" '' "$(find "$T" -maxdepth 1 -name 'kubectl-loden.*')"
 done
-sed 's/^JOB_S=[0-9]*/JOB_S=8/' "$ROOT/deploy/kubectl-loden" >"$T/hasty"
+sed 's/^job_s=.*/job_s=8/' "$ROOT/deploy/kubectl-loden" >"$T/hasty"
 chmod +x "$T/hasty"
 interrupt KILL "$T/hasty"
 wait_for 60 'Kubernetes deletes the pod' no_pod_stays
