@@ -15,7 +15,7 @@ static const char *module_of(const char *expression, uint8_t family)
 	static const char *const built_in[] = {"bitwise", "cmp",  "counter", "immediate",
 					       "lookup",  "meta", "payload"};
 
-	/* A kernel that is built with this module takes all of "meta" from it. */
+	/* With CONFIG_NFT_BRIDGE_META=m, each "meta" in the bridge family needs that module. */
 	if (family == NFPROTO_BRIDGE && strcmp(expression, "meta") == 0)
 		return "meta_bridge";
 	if (strcmp(expression, "match") == 0) /* of iptables */

@@ -81,7 +81,8 @@ static bool has_installer(const struct ask *a)
 	return !facts_find(a->facts, "cni/installer", &f) || !text_begins(f.value, "none ");
 }
 
-/* Names {by}, who installs CNI files in this directory. The pod serves only the two usual ones. */
+/* Sets {by}, which selects the fix for this directory. The agent's pod installs plugins only in
+ * /opt/cni/bin and /usr/lib/cni. */
 static void name_installer(struct ask *a, const char *dir)
 {
 	const bool is_default = strcmp(dir, "/opt/cni/bin") == 0;

@@ -69,7 +69,7 @@ static void add_runtime(struct text *facts, const struct runtime *r)
 		  r->cni.cri_off_in ? FACT_WORD(r->cni.cri_off_in) : "");
 }
 
-/* Asks the file system of the directory, or of its nearest parent that exists. */
+/* Tells whether the directory, or its nearest existing parent, is mounted read-only. */
 static bool is_read_only(const char *dir, struct arena *a)
 {
 	char *path = arena_strdup(a, dir), *slash;
