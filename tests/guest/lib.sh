@@ -112,6 +112,11 @@ fi
 
 # --- in the guest ---------------------------------------------------------------------------------
 
+# WireGuard repeats a handshake every 5 s, for 90 s. If both peers initiate at the same moment, that attempt is lost.
+# Here that is common, because their timers run in one kernel.
+# shellcheck disable=SC2034 # for all_ping
+PING_TRIES=75
+
 # outside COMMAND…: runs a program or a helper in the outer sandbox, where it is twenty times as fast. It has no input,
 # and its $T is another directory. Only one can run at a time.
 outside() {

@@ -75,14 +75,14 @@ pings() {
 	pings6 "$1" "$2"
 }
 
-# all_ping WHAT POD…: all pods reach each other. Each pair is tried 20 times, because the first IPv6
+# all_ping WHAT POD…: all pods reach each other. Each pair is tried $PING_TRIES times, because the first IPv6
 # address of a bridge takes a while.
 all_ping() {
 	all_what_=$1
 	shift
 	for from_; do
 		for to_; do
-			tries_=20
+			tries_=${PING_TRIES:-20}
 			until [ "$from_" = "$to_" ] || quiet pings "$from_" "$to_"; do
 				tries_=$((tries_ - 1))
 				[ $tries_ -gt 0 ] || unreached_ "$all_what_" "$from_" "$to_"
