@@ -77,6 +77,7 @@ core_sources = files(
 	'planner/saved.c',
 	'planner/seen.c',
 	'planner/step.c',
+	'planner/uplink_follow.c',
 	'planner/wanted.c',
 	'planner/wg_health.c',
 	'reach/cut_off.c',

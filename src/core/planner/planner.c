@@ -503,3 +503,18 @@ size_t planner_reference_nodes(const struct planner *pl, uint64_t ret[REACH_PEER
 	memcpy(ret, c->nodes, sizeof(c->nodes));
 	return c->n;
 }
+
+void planner_say(char *field, size_t size_bytes, const char *problem, const char *otherwise)
+{
+	struct text t = {.buf = field, .size_bytes = size_bytes};
+	const char *line = problem && problem[0] ? problem : otherwise;
+
+	field[0] = '\0';
+	while (*line) {
+		const size_t n = strcspn(line, "\n");
+
+		if (n)
+			text_add(&t, "%s%.*s", t.len ? "; " : "", (int)n, line);
+		line += n + (line[n] == '\n');
+	}
+}

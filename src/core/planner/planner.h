@@ -146,6 +146,14 @@ bool planner_has_leak_guard(const struct planner *pl);
 /* The host's addresses or the peers have changed: notes conflicts between them again. */
 void planner_note_host(struct planner *pl);
 
+/* Stores a problem as one line, also if it has several. */
+void planner_say(char *field, size_t size_bytes, const char *problem, const char *otherwise);
+#define SAY(field, problem, otherwise) planner_say(field, sizeof(field), problem, otherwise)
+
+/* uplink_follow.c: handles the choice in EVENT_UPLINK; moves once that choice is stable. */
+void uplink_follow_choice(struct planner *pl, const struct event *ev);
+void uplink_follow_timer(struct planner *pl);
+
 /* want/bridge_choose.c: gives our bridge the name in the CNI configuration once it has no ports,
  * and decides whether it yields to another link. */
 void bridge_choose(struct planner *pl);
