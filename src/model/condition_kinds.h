@@ -107,6 +107,7 @@
 	X(VXLAN_ENTRIES_ALTERED, "vxlan-entries-altered", SEVERITY_RISK) \
 	/* The agent itself. */ \
 	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK) \
+	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK) \
 	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK) \
 	X(CHANGE_REFUSED, "change-refused", SEVERITY_RISK) \
 	X(SAVED_STATE_UNUSED, "saved-state-unused", SEVERITY_RISK) \

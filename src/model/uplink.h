@@ -118,6 +118,8 @@ struct uplink {
 	bool has_public[IPV__COUNT];	 /* the host has the public address; false behind NAT */
 	/* The link that has the Node's InternalIP, if no flag has chosen another; else "". */
 	char internal[LINK_NAME_SIZE];
+	/* The link that the routes prefer, if the agent stays on this one instead; else "". */
+	char routed[LINK_NAME_SIZE];
 	struct segment segment; /* only if the backend needs it */
 	/* The host's links with an advertised IPv6 default route; "" = no more. All links matter,
 	 * because forwarding can only be switched on for all of them. */

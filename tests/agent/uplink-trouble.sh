@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 450
 # The uplink loses its address and gets it back, gets another address (DHCP), goes down and up, and
-# is renamed. A second default route with a lower metric appears. A program deletes Loden's routes
+# is renamed. The default route moves, and is deleted. A program deletes Loden's routes
 # every second.
 # shellcheck disable=SC2016
 . "$(dirname "$0")/../netns/lib.sh"
@@ -83,28 +83,29 @@ on a ip route replace default via 192.168.77.254
 wait_for 10 'and back' uplink_is eth0
 wait_for 5 'b reaches a' pings
 
-echo '--- a second default route, better by metric, through another interface; for less than three seconds'
+echo '--- another interface gets the default route, and then there is none'
 on a ip link add eth1 type veth peer name eth9
 on a ip addr add 10.9.9.9/24 dev eth1
 on a ip link set eth1 up && on a ip link set eth9 up
-: >"$T/agent-a.log"
-on a ip route del default
-wait_for 5 'without any it is not ready' logged 'agent.unready .*default route: there is none'
-on a ip route add default via 192.168.77.254 metric 100
-wait_for 5 'ready' logged 'agent.ready'
+wait_for 5 'a has nothing to do' settled a
 : >"$T/agent-a.log"
 on_bg b ping-b ping -ni 0.05 "$(gateway a)"
-# One process does all three steps, because the route must be gone within 3 s.
-# shellcheck disable=SC2016 # expanded by the inner shell
-on a sh -c 'ip route add default via 10.9.9.1 dev eth1 metric 50
-	until grep -q "the uplink has changed from" "$1" || [ $((i = i + 1)) = 100 ]; do sleep 0.02; done
-	ip route del default via 10.9.9.1 dev eth1' sh "$T/agent-a.log"
-wait_for 5 'named, with both' logged 'the uplink has changed from eth0 192.168.77.101 to eth1 10.9.9.9: waiting 3 s'
-wait_for 5 'ready at once when it is gone' logged 'agent.ready'
+on a ip route add default via 10.9.9.1 dev eth1 metric 50
+on a ip route del default via 192.168.77.254
+wait_for 5 'a note names it' has_condition a uplink-kept
+want_match 'with both interfaces' 'stays on eth0, .* prefer eth1.* --iface=eth0' "$(on a loden status)"
+sleep 4 # longer than a move takes
+on a ip route del default
+no_note() { ! has_condition a uplink-kept; }
+wait_for 5 'without any default route, the note is gone' no_note
+want_no_match 'a was always ready' 'agent.unready' "$(agent_log a)"
 want_no_match 'and nothing was changed' 'plan.done' "$(agent_log a)"
 ping_stop ping-b
 want_eq 'b reaches a all the while' 0 "$lost"
+on a ip route flush proto 102
+wait_for 5 'a still repairs its routes' pings
 agent_stop a
+on a ip route add default via 192.168.77.254 metric 100
 on a ip route add default via 10.9.9.1 dev eth1 metric 50
 agent_start a --iface=eth0
 wait_for 10 'with --iface it does not matter' on a loden status

@@ -13,6 +13,7 @@ struct lookup {
 	bool wanted[IPV__COUNT]; /* families that the interface must have */
 	struct text *why;
 	const struct iface *found;
+	const struct iface *routed;   /* the choice of the routes; NULL = none */
 	bool by_default;	      /* no flag has chosen it */
 	struct ip ip[IPV__COUNT];     /* given by a flag; unset = choose one */
 	struct ip source[IPV__COUNT]; /* preferred by the default route */
@@ -344,6 +345,8 @@ static void fill(const struct lookup *l, struct uplink *ret)
 		list_advertised(l->ifaces, &u);
 	}
 	find_internal(l, &u);
+	if (l->routed && l->routed != l->found)
+		text_copy(u.routed, sizeof(u.routed), l->routed->name);
 	u.wider_path = u.mtu_bytes > l->found->mtu_bytes;
 	*ret = u;
 }
@@ -362,7 +365,7 @@ static bool try_method(struct lookup *l, enum method method, size_t i)
 	const struct ip *public_ip = &p->public_ip[!ip_is_set(&p->public_ip[IPV4])];
 	char ip[IP_STRLEN];
 
-	l->found = NULL;
+	l->found = l->routed = NULL;
 	l->by_default = method == METHOD_DEFAULT_ROUTE;
 	memset(l->ip, 0, sizeof(l->ip));
 	memset(l->source, 0, sizeof(l->source));
@@ -392,6 +395,51 @@ static bool try_method(struct lookup *l, enum method method, size_t i)
 	return false;
 }
 
+/* Returns the interface of an earlier uplink, if it still has its carrier and its address. */
+static const struct iface *find_intact(const struct lookup *l, const struct uplink *u)
+{
+	const struct iface *iface = u ? find_by_name(l->ifaces, u->name) : NULL;
+	char unsaid[100];
+
+	if (!iface || !iface->running || !is_candidate(l, iface, &TEXT(unsaid)))
+		return NULL;
+	return prefix_len(iface, &u->ip[!l->flags->enabled[IPV4]]) ? iface : NULL;
+}
+
+static bool try_kept(struct lookup *l, const struct iface *kept)
+{
+	char why[200] = "";
+	struct lookup attempt = {
+		.flags = l->flags,
+		.ifaces = l->ifaces,
+		.wanted = {l->wanted[IPV4], l->wanted[IPV6]},
+		.why = &TEXT(why),
+		.found = kept,
+		.routed = l->routed,
+	};
+
+	if (!complete(&attempt)) {
+		if (l->routed) /* else the routes have given a reason */
+			text_add(l->why, "%s", why);
+		return false;
+	}
+	attempt.why = l->why;
+	*l = attempt;
+	return true;
+}
+
+static bool try_routes(struct lookup *l, enum method method)
+{
+	const struct iface *kept = find_intact(l, l->flags->stay);
+
+	l->routed = try_method(l, method, 0) ? l->found : NULL;
+	if (!kept && !l->routed)
+		kept = find_intact(l, l->flags->last);
+	if (!kept || kept == l->routed)
+		return l->routed;
+	return try_kept(l, kept);
+}
+
 /* With any of the flags the default route is ignored, as with flannel. */
 static bool try_all(struct lookup *l)
 {
@@ -404,12 +452,12 @@ static bool try_all(struct lookup *l)
 		if (try_method(l, METHOD_REGEX, i))
 			return true;
 	if (ip_is_set(&p->can_reach))
-		return try_method(l, METHOD_CAN_REACH, 0);
+		return try_routes(l, METHOD_CAN_REACH);
 	if (p->n_ifaces > 0 || p->n_regexes > 0)
 		return false;
 	if (ip_is_set(&p->public_ip[IPV4]) || ip_is_set(&p->public_ip[IPV6]))
 		return try_method(l, METHOD_PUBLIC_IP, 0);
-	return try_method(l, METHOD_DEFAULT_ROUTE, 0);
+	return try_routes(l, METHOD_DEFAULT_ROUTE);
 }
 
 static bool try_half(const struct lookup *whole, struct uplink *ret)

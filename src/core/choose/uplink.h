@@ -7,6 +7,9 @@
  * only --public-ip it is the interface that has the address, and without any of these that of the
  * default route. Interfaces of the pods' network, ports of bridges and bonds, and interfaces that
  * are down are never chosen, and default routes through them are ignored.
+ *
+ * Routes change while an agent runs, for example with a VPN. So where routes decide, `stay` comes
+ * before them and `last` after them, if that interface has its carrier and its address.
  */
 
 #include "base/err.h"
@@ -30,6 +33,7 @@ struct uplink_flags {
 	struct ip internal[2];
 	struct cidr pods[2];	   /* this node's subnets */
 	const struct uplink *last; /* in use until now; NULL = none */
+	const struct uplink *stay; /* NULL = follow the routes */
 	bool enabled[IPV__COUNT];
 	bool direct_routing; /* also find out which nodes it reaches without a router */
 	bool no_overlay;     /* and nothing else leads to them */

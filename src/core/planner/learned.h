@@ -41,12 +41,20 @@ struct bridge_use {
 /* What the last round of probes has shown. */
 struct losses {
 	bool all_answer;      /* and there is at least one */
+	bool all_silent;      /* for REACH_LOST rounds, and there is at least one */
 	size_t n;	      /* paths that lose packets */
 	size_t n_answering;   /* paths on which some arrive */
 	size_t n_unanswering; /* paths whose last probe got no answer */
 	bool only_ipv6;	      /* see struct status */
 	char how_many[200];   /* the problem, up to its cause; "" = there is none */
 	struct reach_peer first;
+};
+
+/* The last move to another interface. */
+struct uplink_move {
+	struct uplink from;	     /* until peers answer on the new one; ifindex 0 = none */
+	uint64_t judged_ms;	     /* probes before that time say nothing about the new one */
+	char failed[LINK_NAME_SIZE]; /* the routes prefer it, but no peer has answered there */
 };
 
 struct learnt {
@@ -71,8 +79,9 @@ struct learnt {
 	char uplink_lacks[240];	   /* why */
 	struct uplink next;	   /* another uplink, to be used if it is still the choice … */
 	uint64_t next_ms;	   /* … at that time; RESYNC_NEVER = none */
-	uint32_t n_shortcuts;	   /* model/uplink.h */
-	uint32_t n_blocked_ports;  /* the same */
+	struct uplink_move move;
+	uint32_t n_shortcuts;	  /* model/uplink.h */
+	uint32_t n_blocked_ports; /* the same */
 	struct host host;
 	/* When to ask for UPDATE_UPLINK: after changes of the uplink, and of other links;
 	 * RESYNC_NEVER = no need. */

@@ -482,6 +482,7 @@ int planner_choose_uplink(const struct planner *pl, const struct netconf *net,
 	int r;
 
 	p.last = planner_uplink(pl);
+	p.stay = uplink_follow_stay(pl);
 	p.enabled[IPV4] = !net || net->enabled[IPV4];
 	p.enabled[IPV6] = net && net->enabled[IPV6];
 	p.direct_routing =

@@ -153,6 +153,10 @@ void planner_say(char *field, size_t size_bytes, const char *problem, const char
 /* uplink_follow.c: handles the choice in EVENT_UPLINK; moves once that choice is stable. */
 void uplink_follow_choice(struct planner *pl, const struct event *ev);
 void uplink_follow_timer(struct planner *pl);
+/* Called after each round of probes. */
+void uplink_follow_probes(struct planner *pl, struct update *ret);
+/* The value for uplink_flags.stay. */
+const struct uplink *uplink_follow_stay(const struct planner *pl);
 
 /* want/bridge_choose.c: gives our bridge the name in the CNI configuration once it has no ports,
  * and decides whether it yields to another link. */

@@ -326,6 +326,7 @@ static void on_measured(struct planner *pl, const struct event *ev, struct updat
 	struct learnt *l = &pl->learnt;
 
 	status_losses(pl, ev->measured.peers, ev->measured.n, &l->losses);
+	uplink_follow_probes(pl, ret);
 	/* Answers by a plain route do not come to the overlay's port. */
 	doubt_probed(&pl->input_doubt,
 		     l->losses.all_answer && !backend_transport(&l->net).by_routes);

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides when a running agent moves to another interface or address. */
+/* Decides when a running agent moves to another interface or address.
+ *
+ * It follows the routes to another interface only if its own has lost its carrier or address, or if
+ * all peers are silent. If they are silent after the move, it moves back, and does not try that
+ * interface again. */
 #include <string.h>
 
 #include "core/planner/planner.h"
 
-#define UPLINK_STABLE_MS 3000 /* a link that is restarted is back by then */
+#define UPLINK_STABLE_MS 3000  /* a link that is restarted is back by then */
+#define MOVE_JUDGED_MS	 45000 /* peers learn the address, and two rounds of probes pass */
 
 static void adopt_uplink(struct planner *pl, const struct uplink *u)
 {
@@ -12,6 +17,8 @@ static void adopt_uplink(struct planner *pl, const struct uplink *u)
 
 	l->have_uplink = true;
 	l->uplink = *u;
+	if (strcmp(l->move.failed, u->routed) != 0)
+		l->move.failed[0] = '\0';
 	l->uplink_problem[0] = l->uplink_lacks[0] = '\0';
 	l->next_ms = RESYNC_NEVER;
 	planner_change_now(pl, OBJECT_ALL);
@@ -134,12 +141,53 @@ void uplink_follow_choice(struct planner *pl, const struct event *ev)
 		SAY(l->uplink_lacks, ev->uplink.problem, "");
 }
 
+static bool are_peers_silent(const struct planner *pl)
+{
+	return pl->learnt.losses.all_silent && pl->now_ms >= pl->learnt.move.judged_ms;
+}
+
+const struct uplink *uplink_follow_stay(const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+
+	if (is_unpublished(pl))
+		return NULL;
+	if (!are_peers_silent(pl) || l->move.failed[0])
+		return &l->uplink;
+	return l->move.from.ifindex ? &l->move.from : NULL;
+}
+
+void uplink_follow_probes(struct planner *pl, struct update *ret)
+{
+	struct learnt *l = &pl->learnt;
+	const bool has_alternative = l->move.from.ifindex || l->uplink.routed[0];
+
+	if (l->losses.n_answering && pl->now_ms >= l->move.judged_ms)
+		l->move.from.ifindex = 0;
+	if (has_alternative && are_peers_silent(pl))
+		ret->flags |= UPDATE_UPLINK;
+}
+
+static void note_move(struct planner *pl)
+{
+	struct learnt *l = &pl->learnt;
+	const bool is_back = l->move.from.ifindex && strcmp(l->move.from.name, l->next.name) == 0;
+
+	l->move = (struct uplink_move){.judged_ms = pl->now_ms + MOVE_JUDGED_MS};
+	if (is_back)
+		memcpy(l->move.failed, l->uplink.name, LINK_NAME_SIZE);
+	else
+		l->move.from = l->uplink;
+}
+
 void uplink_follow_timer(struct planner *pl)
 {
 	struct learnt *l = &pl->learnt;
 
 	if (l->next_ms > pl->now_ms)
 		return;
+	if (strcmp(l->uplink.name, l->next.name) != 0)
+		note_move(pl);
 	adopt_uplink(pl, &l->next);
 	pl->n_uplinks++;
 }

@@ -356,6 +356,26 @@ static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 	condition_advise(c, "Drain or reboot the node");
 }
 
+static void add_kept_uplink(const struct learnt *l, struct conditions *ret)
+{
+	const char *kept = TEXT_VALUE(l->uplink.name), *routed = TEXT_VALUE(l->uplink.routed);
+	struct condition *c;
+
+	if (!l->have_uplink || !l->uplink.routed[0])
+		return;
+	if (l->move.failed[0])
+		c = conditions_add(
+			ret, CONDITION_UPLINK_KEPT,
+			"pod traffic moved to %s and back to %s, because no node answered", routed,
+			kept);
+	else
+		c = conditions_add(ret, CONDITION_UPLINK_KEPT,
+				   "pod traffic stays on %s, although the routes now prefer %s",
+				   kept, routed);
+	condition_advise(c, "After a restart, the agent uses %s. To prevent that, set --iface=%s",
+			 routed, TEXT_SHELL(l->uplink.name));
+}
+
 static void add_flags(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
@@ -391,6 +411,7 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 	add_kernel(pl, ret);
 	add_stranded_pods(pl, ret);
 	add_mixed_mtus(pl, ret);
+	add_kept_uplink(&pl->learnt, ret);
 	add_flags(pl, ret);
 	add_leases(pl, now_ms, ret);
 	netpol_lag_condition(&pl->learnt.netpol, now_ms, ret);

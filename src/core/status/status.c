@@ -185,12 +185,13 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	char node[IP_STRLEN];
 	bool v6;
 
-	*ret = (struct losses){.all_answer = true};
+	*ret = (struct losses){.all_answer = true, .all_silent = true};
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		if (p->not_linux)
 			continue;
 		v6 = !ip_is_v4(&p->node);
 		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
+		ret->all_silent &= p->n_lost >= REACH_LOST;
 		ret->n_unanswering += p->n_lost > 0;
 		of[v6].n++;
 		of[v6].n_answering += p->state == REACH_ANSWERS || p->state == REACH_SMALL;
@@ -198,6 +199,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 			of[v6].first = p;
 	}
 	ret->all_answer &= of[IPV4].n + of[IPV6].n > 0;
+	ret->all_silent &= ret->n_unanswering > 0;
 	ret->n = of[IPV4].n_lossy + of[IPV6].n_lossy;
 	ret->n_answering = of[IPV4].n_answering + of[IPV6].n_answering;
 	ret->only_ipv6 = of[IPV4].n_lossy && !of[IPV4].n_answering && of[IPV6].n_answering;

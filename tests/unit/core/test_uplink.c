@@ -664,6 +664,39 @@ static void test_mtu(void **state)
 	assert_true(u.wider_path);
 }
 
+static void test_a_running_agent_stays(void **state)
+{
+	struct uplink_flags flags = {.enabled = {true}};
+	struct uplink first, u;
+	struct err err;
+	struct host h;
+
+	(void)state;
+	host_init(&h);
+	h.ifaces[ETH0].running = true;
+	assert_int_equal(uplink_choose(&flags, &h.facts, &first, &err), 0);
+	flags.last = flags.stay = &first;
+	h.defaults[0].ifindex = h.ifaces[ETH1].ifindex;
+	assert_int_equal(uplink_choose(&flags, &h.facts, &u, &err), 0);
+	assert_string_equal(u.name, "eth0");
+	assert_string_equal(u.routed, "eth1");
+
+	h.ifaces[ETH0].running = false;
+	assert_int_equal(uplink_choose(&flags, &h.facts, &u, &err), 0);
+	assert_string_equal(u.name, "eth1");
+
+	h.ifaces[ETH0].running = true;
+	flags.stay = NULL; /* all peers are silent */
+	assert_int_equal(uplink_choose(&flags, &h.facts, &u, &err), 0);
+	assert_string_equal(u.name, "eth1");
+
+	h.facts.n_routes = 0;
+	assert_int_equal(uplink_choose(&flags, &h.facts, &u, &err), 0);
+	assert_string_equal(u.name, "eth0");
+	first.ip[IPV4] = ip("192.168.0.99");
+	assert_int_equal(uplink_choose(&flags, &h.facts, &u, &err), UPLINK_NONE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -681,6 +714,7 @@ int main(void)
 		cmocka_unit_test(test_what_speaks_for_an_address),
 		cmocka_unit_test(test_never_the_uplink),
 		cmocka_unit_test(test_mtu),
+		cmocka_unit_test(test_a_running_agent_stays),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
