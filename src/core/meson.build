@@ -97,6 +97,7 @@ core_sources = files(
 	'status/facts.c',
 	'status/health.c',
 	'status/history.c',
+	'status/local_cause.c',
 	'status/overview.c',
 	'status/status.c',
 	'want/bridge.c',

@@ -56,6 +56,12 @@ struct reach_handshake {
 	uint32_t age_s;
 };
 
+/* The route that a routing rule has chosen outside the main table. */
+struct reach_detour {
+	uint32_t table; /* 0 = there is none */
+	char link[LINK_NAME_SIZE];
+};
+
 struct reach_peer {
 	struct cidr subnet;
 	struct ip node; /* its public address */
@@ -72,6 +78,7 @@ struct reach_peer {
 	char version[REACH_VERSION_SIZE];
 	char name[REACH_NAME_SIZE]; /* of its Node, to be escaped; "" = unknown, as with etcd */
 	struct reach_handshake handshake;
+	struct reach_detour detour; /* to `node`; only while probes get lost */
 	/* The largest packet that arrives, if links between the nodes carry less than their
 	 * interfaces say; else 0. */
 	uint32_t mtu_bytes;

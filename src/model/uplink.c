@@ -30,7 +30,7 @@ bool uplink_eq(const struct uplink *a, const struct uplink *b)
 		    a->has_public[v6] != b->has_public[v6])
 			return false;
 	}
-	if (strcmp(a->routed, b->routed) != 0)
+	if (a->no_carrier != b->no_carrier || strcmp(a->routed, b->routed) != 0)
 		return false;
 	return a->ifindex == b->ifindex && strcmp(a->name, b->name) == 0 &&
 	       a->mtu_bytes == b->mtu_bytes && a->wider_path == b->wider_path && a->up == b->up &&

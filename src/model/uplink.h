@@ -112,6 +112,7 @@ struct uplink {
 	uint32_t mtu_bytes; /* of packets to other nodes, core/choose/mtu.h */
 	bool wider_path;    /* they leave by another link with a larger MTU */
 	bool up;
+	bool no_carrier;
 	struct ip ip[IPV__COUNT];	 /* on the interface; unset = none of that family */
 	uint8_t len[IPV__COUNT];	 /* prefix lengths of these addresses */
 	struct ip public_ip[IPV__COUNT]; /* published: peers send to it */

@@ -141,8 +141,13 @@ static void on_time(void *arg)
 	udp_probe_read(&p->udp_probe, on_refusal, p);
 	memcpy(was, p->reach.peers, sizeof(was));
 	reach_end(&p->reach, now_ms);
-	for (size_t i = 0; i < p->reach.n; i++)
-		log_change(&was[i], &p->reach.peers[i], now_ms);
+	for (size_t i = 0; i < p->reach.n; i++) {
+		struct reach_peer *peer = &p->reach.peers[i];
+
+		log_change(&was[i], peer, now_ms);
+		peer->detour =
+			peer->n_lost ? probe_veth_detour_to(&peer->node) : (struct reach_detour){0};
+	}
 	choose(p);
 	send_all(p);
 	p->n_hurried -= p->n_hurried > 0;

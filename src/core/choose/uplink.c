@@ -332,6 +332,7 @@ static void fill(const struct lookup *l, struct uplink *ret)
 		.ifindex = l->found->ifindex,
 		.mtu_bytes = UINT32_MAX,
 		.up = l->found->up,
+		.no_carrier = !l->found->running,
 	};
 
 	text_copy(u.name, sizeof(u.name), l->found->name);

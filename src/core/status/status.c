@@ -6,6 +6,7 @@
 #include "backend/backend.h"
 #include "core/change/derived.h"
 #include "core/status/health.h"
+#include "core/status/local_cause.h"
 
 /* With a single peer, nothing says which of the two nodes is wrong. */
 #define LEFT_OUT_MIN 2
@@ -151,6 +152,8 @@ static void say_fault6(const struct planner *pl, struct text *t)
 static void add_degraded(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
+	/* Stale peers outrank lost probes, which they may cause. */
+	const char *loss = l->losses.n ? "pod traffic to other nodes fails, and " : "";
 	char command[CONDITION_TEXT_SIZE] = "", ipv6[CONDITION_TEXT_SIZE] = "";
 
 	if (pl->commands)
@@ -162,12 +165,12 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 		conditions_add(ret, CONDITION_IPV6_DOWN, "IPv6 does not work: %s", ipv6);
 	if (l->saved.leases)
 		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE,
-			       "peers are from the saved state of %s: %s", l->saved.when,
+			       "%speers are from the saved state of %s: %s", loss, l->saved.when,
 			       l->source_problem[0] ? l->source_problem
 						    : "the source has not answered yet");
 	else if (!l->source_up && l->source_problem[0])
-		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "peers may be out of date: %s",
-			       l->source_problem);
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "%speers may be out of date: %s",
+			       loss, l->source_problem);
 	change_problem(pl, ret);
 }
 
@@ -238,22 +241,25 @@ static void advise_lost(const struct planner *pl, const struct reach_peer *p, st
 		text_add(&TEXT(c->diagnose), "loden why %s", ip_format(&p->to, to));
 }
 
-static struct condition *add_lost(const struct planner *pl, struct conditions *ret)
+static struct condition *add_lost(const struct planner *pl, bool is_explained,
+				  struct conditions *ret)
 {
 	const struct losses *losses = &pl->learnt.losses;
 	const bool some_answer = losses->n_answering && !losses->only_ipv6;
 	struct reach_peer first = losses->first;
-	char cause[CONDITION_TEXT_SIZE];
+	char cause[CONDITION_TEXT_SIZE] = "probes get no answer";
 	struct condition *c;
 
 	/* Probes show a loss first. A missing handshake shows only in a later dump. */
 	if (wg_health_has_no_path(&pl->wg_health, &pl->wanted.state, &first.subnet))
 		first.handshake.state = REACH_HANDSHAKE_NEVER;
-	reach_explain(&first, pl->now_ms, &TEXT(cause));
+	if (!is_explained)
+		reach_explain(&first, pl->now_ms, &TEXT(cause));
 	c = conditions_add(ret, some_answer ? CONDITION_SOME_NODES_LOST : CONDITION_ALL_NODES_LOST,
 			   "%s%s", losses->how_many, cause);
 	c->peer = first.node;
-	advise_lost(pl, &first, c);
+	if (!is_explained)
+		advise_lost(pl, &first, c);
 	return c;
 }
 
@@ -287,12 +293,14 @@ static struct condition *add_cut_off(const struct planner *pl, struct conditions
 static void add_probed(const struct planner *pl, struct conditions *ret)
 {
 	const struct losses *losses = &pl->learnt.losses;
-	struct condition *c = NULL;
+	struct condition *cause = local_cause_add(pl, ret), *c = NULL;
 
 	if (!losses->n || losses->n_answering)
 		c = add_cut_off(pl, ret);
 	if (!c && losses->n)
-		c = add_lost(pl, ret);
+		c = add_lost(pl, cause, ret);
+	if (cause)
+		c = cause;
 	if (c && cut_off_is_proven(&pl->learnt.cut_off)) {
 		c->unready = true;
 		c->severity = SEVERITY_BROKEN;

@@ -113,19 +113,40 @@ bool probe_veth_detach(struct probe_veth *s)
 	return nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && delete (&sock, s->name);
 }
 
-uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE])
+static bool find_route(const struct ip *to, uint32_t *ret_table, struct nl_link *ret_link)
 {
 	uint8_t rx[NLSOCK_RX_BYTES];
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
 	struct nl_route route;
-	struct nl_link link;
 
 	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0 ||
-	    nlsock_route(&sock, &(struct nl_lookup_packet){*to}, &route) != 0 ||
-	    !find(&sock, route.oif, "", &link) || !link.running)
+	    nlsock_route(&sock, &(struct nl_lookup_packet){*to}, &route) != 0)
+		return false;
+	*ret_table = route.table;
+	return find(&sock, route.oif, "", ret_link);
+}
+
+uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE])
+{
+	struct nl_link link;
+	uint32_t table;
+
+	if (!find_route(to, &table, &link) || !link.running)
 		return 0;
 	memcpy(ret_name, link.name, LINK_NAME_SIZE);
-	return route.oif;
+	return link.ifindex;
+}
+
+struct reach_detour probe_veth_detour_to(const struct ip *to)
+{
+	struct reach_detour detour;
+	struct nl_link link;
+
+	if (!find_route(to, &detour.table, &link) || detour.table == RT_TABLE_MAIN ||
+	    detour.table == RT_TABLE_LOCAL)
+		return (struct reach_detour){0};
+	memcpy(detour.link, link.name, LINK_NAME_SIZE);
+	return detour;
 }
 
 /* ---- the socket ---- */

@@ -107,7 +107,8 @@ static const struct check checks[] = {
 	{
 		.id = "agent-partly-ready",
 		.severity = SEVERITY_FAULT,
-		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
+		.after = "flanneld-runs-too source-silent other-way-back no-handshake "
+			 "uplink-no-carrier",
 		.fact = "agent/flaw",
 		.cause = "The pod network is degraded: {text}",
 		.effect = "Some pods may not reach each other, or only after a delay",
