@@ -10,6 +10,7 @@ core_sources = files(
 	'change/say.c',
 	'choose/address.c',
 	'choose/mtu.c',
+	'choose/rival.c',
 	'choose/segment.c',
 	'choose/self.c',
 	'choose/subnets.c',

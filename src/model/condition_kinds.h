@@ -10,6 +10,7 @@
 	/* This node's setup, and what probes show. */ \
 	X(CONFIGURATION_REFUSED, "configuration-refused", SEVERITY_FAULT, \
 	  .unready = true, .primary = true, .remedy = FIX_CONFIGURATION) \
+	X(NODE_NAME_SHARED, "node-name-shared", SEVERITY_FAULT) \
 	X(AGENT_WAITING, "agent-waiting", SEVERITY_BROKEN, .unready = true, .primary = true) \
 	X(SETUP_INCOMPLETE, "setup-incomplete", SEVERITY_BROKEN, \
 	  .unready = true, .primary = true) \

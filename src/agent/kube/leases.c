@@ -42,7 +42,7 @@ struct kube_leases {
 	struct asked asked[REACH_PEERS]; /* see kube_leases_ask_ready(); id 0 = none */
 
 	struct kube_remarks wrong; /* Nodes that cannot be read, at least in part */
-	struct kube_remarks twins; /* Nodes with our address or our VTEP MAC */
+	struct kube_remarks twins; /* Nodes with our address, VTEP MAC or subnet */
 	struct kube_agentless agentless;
 	struct kube_names names;
 };
@@ -53,7 +53,7 @@ static void bad(struct kube_leases *t, uint64_t id, const char *problem)
 	t->conf.bad(t->conf.arg, problem);
 }
 
-/* ---- Nodes with our address or our VTEP MAC ---- */
+/* ---- Nodes with our address, VTEP MAC or subnet ---- */
 
 static const struct ip *first_ip(const struct lease *l)
 {
@@ -64,6 +64,11 @@ static const struct ip *first_ip(const struct lease *l)
 static const struct mac *first_mac(const struct lease *l)
 {
 	return mac_is_set(&l->half[IPV4].mac) ? &l->half[IPV4].mac : &l->half[IPV6].mac;
+}
+
+static const struct cidr *first_subnet(const struct lease *l)
+{
+	return &l->half[!cidr_is_set(&l->half[IPV4].subnet)].subnet;
 }
 
 static void sum(struct kube_known *k, const struct lease *l)
@@ -77,6 +82,7 @@ static void compare(struct kube_leases *t, const struct lease *l, const char *no
 	const struct ip *ip = first_ip(l);
 	const struct mac *mac = first_mac(l);
 	char words[sizeof(((struct err *)0)->text)] = "", shown[IP_STRLEN], shown_mac[MAC_STRLEN];
+	char subnet[CIDR_STRLEN];
 	struct text t_ = TEXT(words);
 
 	if (l->node == t->self.node || t->self.node == 0)
@@ -98,6 +104,11 @@ static void compare(struct kube_leases *t, const struct lease *l, const char *no
 			 "machine id. On the copy: rm -f /etc/machine-id /var/lib/dbus/machine-id; "
 			 "systemd-machine-id-setup; reboot",
 			 node, mac_format(mac, shown_mac));
+	else if (cidr_eq(first_subnet(l), first_subnet(&t->self)))
+		text_add(&t_,
+			 "Node %s has this node's podCIDR %s, too, so pods of both get the same "
+			 "addresses. Drain and delete the newer Node, and restart its kubelet",
+			 node, cidr_format(first_subnet(l), subnet));
 	kube_remarks_put(&t->twins, l->node, words[0] ? words : NULL);
 }
 
@@ -114,9 +125,10 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l)
 	sum(&self, l);
 	for (size_t i = 0; i < t->nodes.n && !found; i++) {
 		const struct kube_known *k = &t->nodes.known[i];
+		const bool is_alike = k->ip_sum == self.ip_sum || k->mac_sum == self.mac_sum ||
+				      cidr_eq(k->told ? &k->subnet : &k->subnet6, first_subnet(l));
 
-		found = k->id != l->node && (k->told || k->told6) &&
-			(k->ip_sum == self.ip_sum || k->mac_sum == self.mac_sum);
+		found = k->id != l->node && (k->told || k->told6) && is_alike;
 	}
 	if (found) /* a list has its name */
 		kube_watch_relist(t->watch, KUBE_WATCH_META, 0);
@@ -125,7 +137,7 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l)
 void kube_leases_conditions(const struct kube_leases *t, struct conditions *ret)
 {
 	kube_remarks_report(&t->twins, CONDITION_NODE_IDENTITY_SHARED,
-			    "more Nodes have this node's address or VTEP MAC", ret);
+			    "more Nodes have this node's address, VTEP MAC or podCIDR", ret);
 	kube_remarks_report(&t->wrong, CONDITION_LEASES_MALFORMED,
 			    "more Nodes cannot be read; the log names them", ret);
 	kube_agentless_report(&t->agentless, ret);

@@ -10,6 +10,7 @@
 #include "base/commit.h"
 #include "base/hash.h"
 #include "base/log.h"
+#include "core/choose/rival.h"
 #include "wire/kube/lease.h"
 #include "wire/kube/patch.h"
 
@@ -26,6 +27,7 @@ struct own_node {
 	struct kube_node node;
 	char unreadable[sizeof(((struct err *)0)->text)]; /* why it cannot be read; "" = it can */
 
+	struct rival rival;
 	bool held;
 	struct lease lease; /* as last reported */
 	char problem[500];  /* as last reported; "" = none */
@@ -174,6 +176,23 @@ static bool keeps_derived(const struct own_node *o, const struct lease *l)
 	       cidr_eq(&published, &derived) && o->publish.lease.ipv6_key != LEASE_KEY_USED;
 }
 
+static struct ip public_ip(const struct own_node *o, const struct kube_anns *anns)
+{
+	const bool v6 = netconf_leads6(&o->net);
+	struct ip ip;
+
+	if (kube_lease_address(anns, v6 ? KUBE_ANN_PUBLIC_IPV6 : KUBE_ANN_PUBLIC_IP, v6, &ip) < 0)
+		return (struct ip){0};
+	return ip;
+}
+
+static void look_for_rival(struct own_node *o)
+{
+	const struct ip published = public_ip(o, &o->node.anns);
+
+	rival_see(&o->rival, &published, now_ms(o));
+}
+
 /* True: a patch was sent, or has to wait. */
 static bool patch_annotations(struct own_node *o, const struct lease *l)
 {
@@ -185,6 +204,13 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 	unsigned bits;
 
 	kube_lease_annotations(&o->publish, &o->node.anns, &want);
+	o->rival.ours = public_ip(o, &want);
+	look_for_rival(o);
+	if (now_ms(o) < rival_yields_until_ms(&o->rival)) {
+		o->taken = 0;
+		loop_timer_at(o->timer, rival_yields_until_ms(&o->rival));
+		return true;
+	}
 	kube_lease_claim(&o->node, &want);
 	snprintf(version, sizeof(version), "%s, commit %s", LODEN_VERSION, commit_id);
 	kube_anns_set(&want, KUBE_ANN_VERSION, version);
@@ -435,8 +461,10 @@ void own_node_saw(struct own_node *o, const struct kube_node *n)
 		return;
 	o->have_node = n;
 	o->unreadable[0] = '\0';
-	if (n)
+	if (n) {
 		o->node = *n;
+		look_for_rival(o);
+	}
 	work(o);
 }
 
@@ -482,6 +510,7 @@ void own_node_conditions(const struct own_node *o, struct conditions *ret)
 		{KUBE_ANN_NODE_PUBLIC_IPV6, KUBE_ANN_PUBLIC_IPV6, true},
 	};
 
+	rival_conditions(&o->rival, o->conf.node, now_ms(o), ret);
 	note_unserved(o, ret);
 	for (size_t i = 0; i < ARRAY_SIZE(rows) && o->have_node; i++) {
 		const char *value = o->node.anns.value[rows[i].ann];

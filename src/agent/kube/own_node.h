@@ -9,7 +9,7 @@
  *		yes: PATCH the annotations that differ ─▶ OWN_HELD
  *
  * Only what differs is patched. The watch shows when somebody else changes it, and it is patched
- * again.
+ * again, unless that is another machine (core/choose/rival.h).
  *
  * The condition becomes "True" when the node has not been ready for OWN_NODE_UNREADY_S, with the
  * cause. Earlier, each restart of an agent would taint its node. It becomes "False" when the node

@@ -35,6 +35,7 @@ unit_core = [
 	'repairs',
 	'resync',
 	'retry',
+	'rival',
 	'segment',
 	'step',
 	'subnets',

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_CHOOSE_RIVAL_H
+#define CORE_CHOOSE_RIVAL_H
+/* Detects a second machine that writes its address to our Node, because it has the same node name.
+ *
+ * Each agent counts how often it finds the other's address there. The newcomer finds it first, so
+ * it reaches the limit first and yields, and the pods of the other machine keep their network. It
+ * writes once more after each RIVAL_RETRY_MS, which shows both whether the conflict persists. */
+
+#include "model/condition.h"
+
+#define RIVAL_RETRY_MS 300000
+
+/* Zero is ready to use. */
+struct rival {
+	struct ip ours, theirs;
+	bool is_published; /* the Node has `theirs` now */
+	bool is_proven;
+	unsigned n_found;  /* in quick succession */
+	uint64_t found_ms; /* the last time */
+};
+
+/* Called with the address in each version of the Node, and when `ours` changes. */
+void rival_see(struct rival *r, const struct ip *published, uint64_t now_ms);
+/* Until then this agent must not write to the Node; 0 = it may. */
+uint64_t rival_yields_until_ms(const struct rival *r);
+void rival_conditions(const struct rival *r, const char *node, uint64_t now_ms,
+		      struct conditions *ret);
+
+#endif
