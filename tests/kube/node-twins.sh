@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A second machine with the name of a Node leaves that Node to the first one, and both report the two addresses. Two
-# Nodes with one podCIDR report each other.
+# Nodes with one podCIDR report each other. A recreated Node gets its new podCIDR when its last pod is gone.
 . "$(dirname "$0")/kube.sh"
 
 kube_up
@@ -33,10 +33,24 @@ agent_stop c
 echo '--- one podCIDR'
 node_add d 4
 kube_node_add d 10.244.1.0/24
-kube_agent_start d
+mkdir "$T/net.d"
+cp "$ROOT/deploy/cni-conf.json" "$T/net.d/10-flannel.conflist"
+kube_agent_start d --cni-conf-dir="$T/net.d"
 reports() { fact "$1" '.conditions[] | select(.id == "node-identity-shared") | .text' | grep "$2"; }
 wait_for 30 'the older Node reports it' reports a "Node d has this node's podCIDR 10.244.1.0/24"
 wait_for 30 'and the newer one' reports d "Node a has this node's podCIDR 10.244.1.0/24"
+wait_for 30 'd is set up' settled d
+pod_add d d1
+wait_for 10 'and knows its pod' on d grep -q veth /run/loden/ports
 kube_node_del d
 is_alone() { ! has_condition a node-identity-shared; }
 wait_for 10 'until that is deleted' is_alone
+
+echo '--- it rejoins'
+kube_node_add d 10.244.4.0/24
+wait_for 30 'its pod keeps the old subnet' problem_is d 'the lease is for 10.244.4.0/24 now, but pods use 10.244.1.0/24'
+pod_del d d1
+wait_for 30 'without the pod, it is ready' settled d
+want_eq 'the bridge has only the new subnet' 10.244.4.1/24 "$(on d ip -4 -o address show cni0 | awk '{ print $4 }')"
+pod_add d d2
+all_ping 'with the new subnet' a1 d2

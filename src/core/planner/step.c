@@ -237,6 +237,13 @@ static void keep_ipv6(struct learnt *l, struct lease *own)
 	own->ipv6_key = l->own.ipv6_key;
 }
 
+/* Containers on another bridge, such as Docker's, are not seen. So this needs a CNI configuration
+ * that names our bridge. */
+static bool is_drained(const struct planner *pl)
+{
+	return pl->learnt.bridge.used && pl->learnt.bridge.looked && !planner_has_pods(pl);
+}
+
 static void on_held(struct planner *pl, const struct event *ev, struct update *ret)
 {
 	struct lease own = *ev->own.lease;
@@ -249,11 +256,16 @@ static void on_held(struct planner *pl, const struct event *ev, struct update *r
 	bool other;
 
 	l->saved.own = false;
+	if (own.node && own.node != l->own.node && is_drained(pl))
+		pods_use = false;
 	if (pods_use && is_moved(&held, &held_now)) {
+		l->next_own = own;
 		text_add(&t,
 			 "the lease is for %s now, but pods use %s, which stays in use. To change "
-			 "it, drain the node and restart the agent",
-			 cidr_format(&held_now, theirs), cidr_format(&held, ours));
+			 "it, drain the node%s",
+			 cidr_format(&held_now, theirs), cidr_format(&held, ours),
+			 own.node && l->bridge.used ? ", and delete the pods of DaemonSets there"
+						    : " and restart the agent");
 		return;
 	}
 	if (derived_see_own(pl, &own))
@@ -269,6 +281,15 @@ static void on_held(struct planner *pl, const struct event *ev, struct update *r
 		ev->own.expires_s < 0 ? -1 : (int64_t)pl->now_ms + ev->own.expires_s * 1000;
 	if (other)
 		planner_change_now(pl, OBJECT_ALL);
+}
+
+static void on_own(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	pl->learnt.next_own.node = 0;
+	if (ev->own.state == OWN_HELD)
+		on_held(pl, ev, ret);
+	else
+		SAY(pl->learnt.own_problem, ev->own.problem, "this node has lost its lease");
 }
 
 static void on_notice(struct planner *pl, const struct event *ev)
@@ -412,10 +433,7 @@ static void learn(struct planner *pl, const struct event *ev, struct update *ret
 			on_gone(pl, ev);
 		break;
 	case EVENT_OWN:
-		if (ev->own.state == OWN_HELD)
-			on_held(pl, ev, ret);
-		else
-			SAY(l->own_problem, ev->own.problem, "this node has lost its lease");
+		on_own(pl, ev, ret);
 		break;
 	case EVENT_SOURCE:
 		on_source(pl, ev);
@@ -517,6 +535,16 @@ static void run_timers(struct planner *pl, struct update *ret)
 		ret->flags |= UPDATE_UPLINK;
 		l->facts_ms = l->host_ms = RESYNC_NEVER;
 	}
+}
+
+static void run_next_own(struct planner *pl, struct update *ret)
+{
+	const struct lease next = pl->learnt.next_own;
+
+	if (next.node && is_drained(pl))
+		on_own(pl,
+		       &(struct event){.own = {.state = OWN_HELD, .lease = &next, .expires_s = -1}},
+		       ret);
 }
 
 static void run_default_backend(struct planner *pl, struct update *ret)
@@ -634,6 +662,7 @@ void step(struct planner *pl, const struct event *ev, struct update *ret)
 		return;
 	}
 	run_timers(pl, ret);
+	run_next_own(pl, ret);
 	run_default_backend(pl, ret);
 	run_change(pl, ret);
 	wanted_netpol(pl);
