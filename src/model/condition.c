@@ -7,6 +7,8 @@
 
 #include "base/hash.h"
 
+#define FAILS(outcome) .fails = OUTCOME_BIT(OUTCOME_##outcome)
+
 #define FIX_CONFIGURATION "# Correct it. loden plan FILE checks a configuration beforehand\n"
 #define FIX_FLANNELD                                                      \
 	"# to stay with Loden, stop flanneld, or delete its DaemonSet:\n" \

@@ -15,6 +15,7 @@
 #include "model/condition_kinds.h"
 #include "model/finding.h"
 #include "model/ip.h"
+#include "model/outcome.h"
 
 #define CONDITION_TEXT_SIZE   400
 #define CONDITION_REMEDY_SIZE 900
@@ -38,6 +39,7 @@ struct condition_kind {
 	 * condition only as "problem", and not among the "notes". */
 	bool primary;
 	const char *remedy; /* if it is always the same; else NULL */
+	unsigned fails;	    /* OUTCOME_BIT()s: as a fault, it proves that these are failing */
 };
 
 extern const struct condition_kind condition_kinds[CONDITION__COUNT];

@@ -3,52 +3,55 @@
 #define MODEL_CONDITION_KINDS_H
 /* All kinds of conditions (model/condition.h): the symbol, then the fields of struct
  * condition_kind. docs/conditions.md says what each means. Among equally severe conditions, the
- * earlier row is shown first. model/condition.c has the remedies. */
+ * earlier row is shown first. model/condition.c has the remedies and FAILS(). */
 
 /* clang-format off */
 #define CONDITION_KINDS(X) \
 	/* This node's setup, and what probes show. */ \
 	X(CONFIGURATION_REFUSED, "configuration-refused", SEVERITY_FAULT, \
 	  .unready = true, .primary = true, .remedy = FIX_CONFIGURATION) \
-	X(NODE_NAME_SHARED, "node-name-shared", SEVERITY_FAULT) \
+	X(NODE_NAME_SHARED, "node-name-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
 	X(AGENT_WAITING, "agent-waiting", SEVERITY_BROKEN, .unready = true, .primary = true) \
 	X(SETUP_INCOMPLETE, "setup-incomplete", SEVERITY_BROKEN, \
 	  .unready = true, .primary = true) \
 	X(UPLINK_NO_CARRIER, "uplink-no-carrier", SEVERITY_FAULT, .primary = true) \
 	X(PEERS_DIVERTED, "peers-diverted", SEVERITY_FAULT, .primary = true) \
 	X(PUBLIC_IP_STALE, "public-ip-stale", SEVERITY_FAULT, .primary = true) \
-	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, .primary = true) \
+	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
 	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, .primary = true) \
-	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, .primary = true) \
-	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, .primary = true) \
+	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
+	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
 	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, .primary = true) \
 	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, .primary = true) \
 	X(IPV6_DOWN, "ipv6-down", SEVERITY_FAULT, .primary = true) \
 	X(FLANNELD_RUNS_TOO, "flanneld-runs-too", SEVERITY_FAULT, .remedy = FIX_FLANNELD) \
 	X(CHANGE_STUCK, "change-stuck", SEVERITY_FAULT, .primary = true) \
 	/* Pod start and Services. */ \
-	X(CNI_UNUSABLE, "cni-unusable", SEVERITY_BROKEN, .unready = true) \
+	X(CNI_UNUSABLE, "cni-unusable", SEVERITY_BROKEN, .unready = true, FAILS(NEW_PODS)) \
 	X(CNI_MISCONFIGURED, "cni-misconfigured", SEVERITY_FAULT) \
-	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE) \
+	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE, \
+	  FAILS(SERVICES)) \
 	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
-	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT) \
-	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT) \
+	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
+	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
-	  .remedy = FIX_BRIDGE_NETFILTER) \
+	  .remedy = FIX_BRIDGE_NETFILTER, FAILS(SERVICES)) \
 	X(BRIDGE_PORTS_ISOLATED, "bridge-ports-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_ISOLATED_PORTS) \
 	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
 	X(IPV6_WAITS, "ipv6-waits", SEVERITY_RISK) \
 	X(PODS_WITHOUT_IPV6, "pods-without-ipv6", SEVERITY_RISK) \
 	/* NetworkPolicies. */ \
-	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true) \
-	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true) \
+	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true, \
+	  FAILS(NEW_PODS)) \
+	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true, \
+	  FAILS(NEW_PODS)) \
 	X(POLICY_RULES_REFUSED, "policy-rules-refused", SEVERITY_FAULT) \
 	X(POLICY_INCOMPLETE, "policy-incomplete", SEVERITY_FAULT) \
 	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT) \
 	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT) \
-	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT) \
+	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT) \
 	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT) \
 	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT) \
@@ -62,9 +65,9 @@
 	X(FLOW_HISTORY_FAILED, "flow-history-failed", SEVERITY_RISK) \
 	/* Leases and other nodes. */ \
 	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", SEVERITY_FAULT) \
-	X(NODE_IDENTITY_SHARED, "node-identity-shared", SEVERITY_FAULT) \
-	X(PEER_LEFT_OUT, "peer-left-out", SEVERITY_FAULT) \
-	X(PEER_BACKEND_DIFFERS, "peer-backend-differs", SEVERITY_FAULT) \
+	X(NODE_IDENTITY_SHARED, "node-identity-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
+	X(PEER_LEFT_OUT, "peer-left-out", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
+	X(PEER_BACKEND_DIFFERS, "peer-backend-differs", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
 	X(ADDRESS_CONFLICT, "address-conflict", SEVERITY_FAULT) \
 	X(LEASE_EXPIRED, "lease-expired", SEVERITY_FAULT, .remedy = FIX_LEASE_EXPIRED) \
 	X(LEASES_MALFORMED, "leases-malformed", SEVERITY_FAULT) \

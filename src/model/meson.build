@@ -39,6 +39,7 @@ model_sources = files(
 	'object/sysctl.c',
 	'object/wg_peer.c',
 	'offer.c',
+	'outcome.c',
 	'plan.c',
 	'port.c',
 	'reach.c',

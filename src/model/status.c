@@ -15,10 +15,28 @@ const struct condition *status_problem(const struct status *s)
 	return worst && condition_is_fault(worst) ? worst : NULL;
 }
 
+static void mark_failing(struct status *s)
+{
+	unsigned failing = 0;
+
+	for (const struct condition *c = s->conditions.first; c; c = c->next) {
+		if (condition_is_fault(c))
+			failing |= condition_kinds[c->id].fails;
+	}
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		struct outcome *o = &s->outcomes[id];
+
+		if (failing & OUTCOME_BIT(id))
+			*o = (struct outcome){.state = OUTCOME_FAILING,
+					      .observed_ms = o->observed_ms ?: s->now_ms};
+	}
+}
+
 void status_conclude(struct status *s)
 {
 	const struct condition *worst;
 
+	mark_failing(s);
 	conditions_sort(&s->conditions);
 	worst = status_problem(s);
 	s->ready = worst && worst->unready ? READY_NO : READY_YES;

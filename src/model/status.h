@@ -101,6 +101,7 @@ struct status {
 	enum ready ready;
 	char problem[CONDITION_TEXT_SIZE]; /* the worst fault, in one line; "" = there is none */
 	enum condition_id problem_id;
+	struct outcome outcomes[OUTCOME__COUNT];
 
 	bool have_config;
 	struct netconf config;
@@ -148,7 +149,8 @@ struct status {
 	uint64_t rss_bytes; /* memory of the agent; 0 = not known */
 };
 
-/* Sorts the conditions, and sets `ready`, `problem` and `problem_id` from the worst one. */
+/* Sorts the conditions, and sets `ready`, `problem` and `problem_id` from the worst one. Marks
+ * the outcomes that they prove to be failing. */
 void status_conclude(struct status *s);
 /* The worst fault; NULL = there is none. */
 const struct condition *status_problem(const struct status *s);

@@ -18,12 +18,12 @@
 struct child {
 	struct child_conf conf;
 	pid_t pid;
-	int fd; /* a pipe, through which the child sends its struct outcome */
+	int fd; /* a pipe, through which the child sends its struct child_result */
 	struct loop_watch *watch;
 };
 
 /* Small enough for an atomic write into a pipe (4096 bytes). */
-struct outcome {
+struct child_result {
 	int code;
 	struct err err;
 };
@@ -40,7 +40,7 @@ void child_close_fds(unsigned from)
 
 _Noreturn static void run(const struct child_conf *conf, int fd)
 {
-	struct outcome o = {0};
+	struct child_result o = {0};
 	sigset_t none;
 
 	sigemptyset(&none);
@@ -69,7 +69,7 @@ static void on_end(void *arg, int fd)
 {
 	struct child *c = arg;
 	struct child_conf conf = c->conf;
-	struct outcome o;
+	struct child_result o;
 	int status = 0;
 
 	if (read(fd, &o, sizeof(o)) != sizeof(o)) {

@@ -91,6 +91,15 @@ static void conditions(struct text *t, const char *name, const struct status *s)
 	}
 }
 
+static void outcome_ok(struct text *t, const char *name, const struct status *s)
+{
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		if (s->outcomes[id].state != OUTCOME_UNKNOWN)
+			add_labelled(t, name, "outcome", outcome_kinds[id].name,
+				     s->outcomes[id].state == OUTCOME_OK);
+	}
+}
+
 static void family_works(struct text *t, const char *name, const struct status *s)
 {
 	static const char *const names[FAMILY__COUNT] = {
@@ -305,6 +314,10 @@ const struct metrics_row metrics_table[] = {
 	 "Conditions that loden status shows, by id and severity: risk, fault or broken. A "
 	 "condition that does not hold has no series",
 	 conditions},
+	{"loden_outcome_ok", "gauge", "outcome",
+	 "1 if the outcome is ok, 0 if it is failing: pod_to_pod, services, dns, new_pods or "
+	 "unique_addresses. An unknown outcome has no series",
+	 outcome_ok},
 	{"loden_family_works", "gauge", "family",
 	 "1 if the pod network works for this IP family, ipv4 or ipv6, else 0. A family that is "
 	 "not configured has no series",

@@ -267,6 +267,21 @@ static json_t *conditions_json(const struct status *s)
 	return all;
 }
 
+static json_t *outcomes_json(const struct status *s)
+{
+	json_t *all = json_object();
+
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		const struct outcome *o = &s->outcomes[id];
+
+		json_object_set_new(all, outcome_kinds[id].name,
+				    json_pack("{s:s, s:o, s:s?}", "state",
+					      outcome_state_names[o->state], "age_ms",
+					      age_json(s, o->observed_ms), "reason", o->reason));
+	}
+	return all;
+}
+
 static json_t *notes_json(const struct status *s)
 {
 	json_t *all = json_array();
@@ -296,6 +311,7 @@ char *status_encode(const struct status *s)
 	set(o, "problem_id", json_pack("s?", condition_kinds[s->problem_id].name));
 	set(o, "notes", notes_json(s));
 	set(o, "conditions", conditions_json(s));
+	set(o, "outcomes", outcomes_json(s));
 	set(o, "network",
 	    s->have_config && s->config.enabled[IPV4] ? cidr_json(&s->config.network[IPV4])
 						      : json_null());
@@ -410,6 +426,23 @@ static void add_readiness(struct text *t, const struct status *s)
 	}
 	if (c)
 		text_add_lines(t, INDENT, "", "and more, which --json lists");
+}
+
+/* Leaves out those that nothing observes, such as Services with etcd. */
+static void add_outcomes(struct text *t, const struct status *s)
+{
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		const struct outcome *o = &s->outcomes[id];
+
+		if (o->state == OUTCOME_UNKNOWN && !o->reason)
+			continue;
+		text_add(t, LABEL "%s (", outcome_state_names[o->state], outcome_kinds[id].text);
+		if (o->reason)
+			text_add(t, "%s", o->reason);
+		else
+			status_add_age(t, s, o->observed_ms);
+		text_add(t, ")\n");
+	}
 }
 
 /* NULL = this family is not used. */
@@ -700,6 +733,7 @@ void status_format(const struct status *s, struct text *t)
 	char *begin = t->buf + t->len;
 
 	add_readiness(t, s);
+	add_outcomes(t, s);
 	add_subnet(t, s);
 	add_uplink(t, s);
 	add_backend(t, s);

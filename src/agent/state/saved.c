@@ -27,8 +27,8 @@
 #define HURRY_MS   5000 /* a disk that hangs holds no lease back for longer */
 #define SOURCE_MAX 4096
 
-enum outcome {
-	OUTCOME_RUN_DIR = 1, /* written there; err says why not to the state directory */
+enum save_result {
+	SAVE_RUN_DIR = 1, /* written there; err says why not to the state directory */
 };
 
 struct saved {
@@ -394,7 +394,7 @@ static int write_out(void *arg, struct err *err)
 	r = write_to(s, s->opts->state_dir, &keep, err);
 	if (r == 0)
 		return file_remove(file_in_dir(s->opts->run_dir, SAVED_NAME, path), err);
-	return write_to(s, s->opts->run_dir, &keep, NULL) < 0 ? r : OUTCOME_RUN_DIR;
+	return write_to(s, s->opts->run_dir, &keep, NULL) < 0 ? r : SAVE_RUN_DIR;
 }
 
 static void wake_in(struct saved *s, uint64_t ms)
@@ -430,7 +430,7 @@ static void on_written(void *arg, int code, const struct err *err)
 	s->child = NULL;
 	if (code != 0)
 		text_add(&t, "the saved state cannot be written, so %s needs %s: %s",
-			 code == OUTCOME_RUN_DIR ? "a start after a reboot" : "the next start",
+			 code == SAVE_RUN_DIR ? "a start after a reboot" : "the next start",
 			 s->opts->kube_subnet_mgr ? "the API server" : "etcd", err->text);
 	if (line[0] && strcmp(line, s->problem))
 		log_warn("last_good.not_kept", "why=\"%s\"", line);

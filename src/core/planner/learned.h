@@ -40,6 +40,7 @@ struct bridge_use {
 
 /* What the last round of probes has shown. */
 struct losses {
+	uint64_t measured_ms; /* 0 = no peer is probed */
 	bool all_answer;      /* and there is at least one */
 	bool all_silent;      /* for REACH_LOST rounds, and there is at least one */
 	size_t n;	      /* paths that lose packets */

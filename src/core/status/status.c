@@ -194,6 +194,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 			continue;
 		v6 = !ip_is_v4(&p->node);
 		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
+		ret->measured_ms = pl->now_ms;
 		ret->all_silent &= p->n_lost >= REACH_LOST;
 		ret->n_unanswering += p->n_lost > 0;
 		of[v6].n++;
@@ -386,12 +387,34 @@ static enum status_leak_guard judge_leak_guard(const struct planner *pl)
 	return pl->conf.no_nf_tables ? STATUS_LEAK_GUARD_ROUTE : STATUS_LEAK_GUARD_WHOLE;
 }
 
+static struct outcome judge_pod_to_pod(const struct planner *pl)
+{
+	const struct losses *losses = &pl->learnt.losses;
+	const enum reach_forward_probe *forward = pl->learnt.pods.forward_probe;
+	struct outcome o = {.observed_ms = losses->measured_ms};
+
+	if (!pl->conf.probes)
+		o.reason = "probes are off";
+	else if (!losses->measured_ms)
+		o.reason = "no other node has been probed";
+	else if (losses->n || losses->n_unanswering || !losses->n_answering)
+		o.reason = "not all probed nodes have answered";
+	else if (!planner_has_pods(pl))
+		o.reason = "this node has no pods";
+	else if (forward[netconf_leads6(&pl->learnt.net)] != REACH_FORWARD_PROBE_PASSES)
+		o.reason = "nodes answer, but no probe has taken a pod's path";
+	else
+		o.state = OUTCOME_OK;
+	return o;
+}
+
 void planner_status(const struct planner *pl, uint64_t now_ms, struct status *ret)
 {
 	const struct learnt *l = &pl->learnt;
 	const struct wg_health_count handshakes = wg_health_count(&pl->wg_health);
 
 	*ret = (struct status){
+		.outcomes[OUTCOME_POD_TO_POD] = judge_pod_to_pod(pl),
 		.have_config = l->have_config,
 		.config = l->net,
 		.uplink = l->uplink,

@@ -109,6 +109,8 @@ static struct status running(void)
 {
 	return (struct status){
 		.ready = READY_YES,
+		.outcomes =
+			{[OUTCOME_POD_TO_POD] = {OUTCOME_OK}, [OUTCOME_DNS] = {OUTCOME_FAILING}},
 		.now_ms = NOW_MS,
 		.started_ms = NOW_MS - 300000,
 		.verified_at_ms = NOW_MS - 1250,
@@ -155,6 +157,11 @@ static const char golden[] =
 	"or broken. A condition that does not hold has "
 	"no series\n"
 	"# TYPE loden_conditions gauge\n"
+	"# HELP loden_outcome_ok 1 if the outcome is ok, 0 if it is failing: pod_to_pod, services, "
+	"dns, new_pods or unique_addresses. An unknown outcome has no series\n"
+	"# TYPE loden_outcome_ok gauge\n"
+	"loden_outcome_ok{outcome=\"pod_to_pod\"} 1\n"
+	"loden_outcome_ok{outcome=\"dns\"} 0\n"
 	"# HELP loden_family_works 1 if the pod "
 	"network works for this IP family, ipv4 or ipv6, "
 	"else 0. A family that is not configured has "
