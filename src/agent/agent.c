@@ -103,6 +103,7 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 		.kube_exec = a->kube_exec,
 		.requests = &a->requests,
 		.n_restarts = a->n_restarts,
+		.own_pods = o->probe ? &a->own_pods : NULL,
 		.renew_margin_min = (uint32_t)o->subnet_lease_renew_margin_min,
 		.lease_ttl_s = (uint32_t)o->etcd_lease_ttl_s,
 		.previous_etcd_lease_id = lease_record_etcd_id(o),

@@ -40,6 +40,13 @@ static void add_pod_failure(const struct agent *a, struct conditions *ret)
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
+static void add_outcomes(const struct agent *a, struct status *s)
+{
+	if (!a->opts->kube_subnet_mgr || !a->opts->probe)
+		return;
+	node_pods_status(&a->own_pods, planner_pod_interfaces(a->planner), s);
+}
+
 static void give_status(void *arg, struct status *ret)
 {
 	struct agent *a = arg;
@@ -64,6 +71,7 @@ static void give_status(void *arg, struct status *ret)
 		a->source_ops->conditions(a->source, all);
 	cni_installer_tell(a->cni, all);
 	add_pod_failure(a, all);
+	add_outcomes(a, ret);
 	if (a->reach)
 		earlier_loss_update(&a->earlier_loss, ret);
 	talos_rewrite_conditions(all, is_talos());

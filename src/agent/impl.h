@@ -53,6 +53,7 @@ struct agent {
 	char no_ping[200];	   /* why it is closed */
 	struct probe_veth probe_veth;
 	struct reach_agent *reach;
+	struct node_pods own_pods;
 	struct tunnel_entries *tunnel_entries;
 	struct earlier_loss earlier_loss;
 	struct private_key key;

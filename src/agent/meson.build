@@ -46,6 +46,7 @@ agent_sources = files(
 	'kube/names.c',
 	'kube/nodes.c',
 	'kube/own_node.c',
+	'kube/own_pods.c',
 	'kube/pods.c',
 	'kube/policies.c',
 	'kube/policy_settings.c',

@@ -18,6 +18,7 @@
  */
 
 #include "agent/options/opts.h"
+#include "core/outcome/node_pods.h"
 #include "core/planner/step.h"
 #include "model/condition.h"
 #include "model/flow_entry.h"
@@ -47,6 +48,7 @@ struct source_conf {
 	size_t n_known;
 	struct status_requests *requests; /* counts requests by their answer; may be NULL */
 	uint64_t *n_restarts; /* counts restarts of watches, by enum status_restart; may be NULL */
+	struct node_pods *own_pods; /* a source with Pods keeps them current; may be NULL */
 	uint32_t renew_margin_min;
 	uint32_t lease_ttl_s; /* 86,400; tests use less */
 };

@@ -66,6 +66,7 @@ core_sources = files(
 	'netpol/sync.c',
 	'netpol/tables.c',
 	'netpol/tiers.c',
+	'outcome/node_pods.c',
 	'planner/commands.c',
 	'planner/default_backend.c',
 	'planner/fw_takeover.c',

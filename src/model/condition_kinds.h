@@ -112,6 +112,10 @@
 	X(VXLAN_OF_PODS_DROPPED, "vxlan-of-pods-dropped", SEVERITY_RISK, \
 	  .remedy = FIX_POD_TUNNEL) \
 	X(VXLAN_ENTRIES_ALTERED, "vxlan-entries-altered", SEVERITY_RISK) \
+	/* Failing outcomes. They follow all faults that could explain them. */ \
+	X(POD_ADDRESS_SHARED, "pod-address-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
+	X(RUNTIME_WITHOUT_NETWORK, "runtime-without-network", SEVERITY_FAULT, FAILS(NEW_PODS)) \
+	X(PODS_WITHOUT_NETWORK, "pods-without-network", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	/* The agent itself. */ \
 	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK) \
 	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK) \

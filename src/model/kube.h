@@ -90,8 +90,9 @@ struct kube_node {
 	struct kube_anns anns;
 	char new_pods[NETPOL_EARLY_SIZE]; /* the annotation KUBE_NEW_PODS; "" = none, or too long */
 	struct kube_condition network_unavailable;
-	bool windows; /* by the label kubernetes.io/os */
-	bool ready;   /* the condition Ready is "True" */
+	bool windows;		    /* by the label kubernetes.io/os */
+	bool ready;		    /* the condition Ready is "True" */
+	bool runtime_lacks_network; /* that condition quotes the CRI status NetworkReady=false */
 	/* status.addresses: the first InternalIP of each family, IPv4 and IPv6; unset = none. */
 	struct ip internal_ip[2];
 };

@@ -67,7 +67,7 @@ struct port_mtu {
 /* What matters of all ports that are on the bridge, and of ptp pods. */
 struct port_summary {
 	struct port_mtu bridged, ptp;
-	uint32_t n_ptp;
+	uint32_t n_bridged, n_ptp; /* pods */
 	bool any_isolated;
 	uint32_t n_stranded;
 	uint32_t n_ipv4_only;	/* pods, as far as port.ip is filled in */

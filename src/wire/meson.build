@@ -40,6 +40,7 @@ wire_sources = files(
 	'kube/netpol_cluster.c',
 	'kube/netpol_yaml.c',
 	'kube/patch.c',
+	'kube/pod.c',
 	'kube/read.c',
 	'kube/read_json.c',
 	'kube/status.c',

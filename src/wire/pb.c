@@ -226,6 +226,19 @@ int pb_apply(const struct pb_want *wants, const struct pb_field *field, void *re
 	return 0;
 }
 
+bool pb_next_message(struct pb_bytes *in, uint32_t number, struct pb_bytes *ret)
+{
+	struct pb_field f;
+
+	while (pb_next(in, &f) > 0) {
+		if (f.number == number && f.type == PB_BYTES) {
+			*ret = f.bytes;
+			return true;
+		}
+	}
+	return false;
+}
+
 int pb_decode(const struct pb_want *wants, struct pb_bytes in, void *ret)
 {
 	struct pb_field f;

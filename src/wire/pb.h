@@ -44,6 +44,9 @@ struct pb_field {
 /* Takes the first field off `in`. 1 = a field, 0 = `in` is empty, -EBADMSG. */
 int pb_next(struct pb_bytes *in, struct pb_field *ret);
 
+/* Takes fields off `in`, up to the next value of a repeated message. False: there is none. */
+bool pb_next_message(struct pb_bytes *in, uint32_t number, struct pb_bytes *ret);
+
 #define PB_HEAD_MAX 20 /* bytes of a tag and a number, or a length: two varints */
 
 /* Decodes the first field of `in` without its bytes; their length is in ret->value. Returns the

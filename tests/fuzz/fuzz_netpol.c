@@ -6,6 +6,7 @@
 #include "core/netpol/engine.h"
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_yaml.h"
+#include "wire/kube/pod.h"
 #include "wire/kube/read.h"
 #include "wire/netpol_file.h"
 #include "wire/netpol_mode.h"
@@ -33,6 +34,7 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 	kube_netpol_flow_pod(object, a, &(struct flow_pod){0});
 	kube_netpol_replaced_by(object, &TEXT((char[300]){0}));
 	kube_netpol_makes_others(object);
+	kube_pod_decode(object);
 }
 
 static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, bool is_custom,

@@ -15,6 +15,7 @@
 #include "agent/kube/leases.h"
 #include "agent/kube/lookup.h"
 #include "agent/kube/own_node.h"
+#include "agent/kube/own_pods.h"
 #include "agent/kube/pods.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
@@ -45,6 +46,7 @@ struct source {
 	struct own_node *own;
 	struct kube_events *events;
 	struct kube_policies *policies;
+	struct kube_own_pods *own_pods;
 	struct source_pods pod_calls;
 	struct kube_pods *pods;	    /* NULL = flow history is off */
 	struct kube_lookup *lookup; /* NULL = not needed yet */
@@ -121,6 +123,7 @@ static void on_complete(void *arg)
 	struct source *s = arg;
 
 	report_up(s);
+	kube_own_pods_up(s->own_pods, s->node);
 	kube_pods_up(s->pods, kube_leases_cluster_size(s->leases));
 	if (s->learn)
 		kube_learn_ask(s->learn);
@@ -142,6 +145,8 @@ static void restart_watches(struct source *s)
 {
 	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
 	kube_policies_restart(s->policies);
+	kube_own_pods_free(s->own_pods);
+	s->own_pods = kube_own_pods_new(&s->conf, s->client);
 	if (s->pods)
 		kube_watch_pods(s, &s->pod_calls);
 }
@@ -287,6 +292,9 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		own.node = id;
 		kube_leases_self(s->leases, &own);
 	}
+	if (s->conf.own_pods)
+		node_pods_set_runtime(s->conf.own_pods, n->runtime_lacks_network,
+				      loop_now_ms(s->conf.loop));
 	take_hints(s, n);
 	own_node_saw(s->own, n);
 }
@@ -417,6 +425,7 @@ static void on_lost(void *arg)
 	kube_leases_lost(s->leases);
 	kube_policies_lost(s->policies);
 	kube_pods_lost(s->pods);
+	kube_own_pods_lost(s->own_pods);
 	kube_watch_check(s->own_watch, kube_leases_watch(s->leases));
 }
 
@@ -442,6 +451,7 @@ static void kube_close(struct source *s)
 	kube_learn_free(s->learn);
 	kube_leases_free(s->leases);
 	kube_policies_free(s->policies);
+	kube_own_pods_free(s->own_pods);
 	if (s->lookup)
 		kube_lookup_free(s->lookup);
 	kube_watch_free(s->own_watch);
@@ -596,6 +606,7 @@ static int kube_open(const struct source_conf *conf, struct source **ret, struct
 	start_client(s);
 	watch_nodes(s);
 	s->policies = kube_policies_new(&s->conf, s->client, s->node);
+	s->own_pods = kube_own_pods_new(&s->conf, s->client);
 	watch_net(s);
 	*ret = s;
 	return 0;

@@ -190,6 +190,11 @@ bool planner_has_pods(const struct planner *pl)
 	return pl->learnt.bridge.ports.bridged.n || planner_ptp_pods(pl);
 }
 
+size_t planner_pod_interfaces(const struct planner *pl)
+{
+	return (size_t)pl->learnt.bridge.ports.n_bridged + planner_ptp_pods(pl);
+}
+
 uint32_t planner_ptp_pods(const struct planner *pl)
 {
 	return pl->learnt.bridge.ports.n_ptp;

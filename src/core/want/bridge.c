@@ -34,6 +34,7 @@ void bridge_see_port(struct port_summary *all, const struct port *have)
 {
 	const bool is_attached = have->place == PORT_ON || have->place == PORT_PTP;
 
+	all->n_bridged += have->pod && have->place == PORT_ON;
 	all->n_ipv4_only +=
 		is_attached && ip_is_set(&have->ip[IPV4]) && !ip_is_set(&have->ip[IPV6]);
 	if (have->place == PORT_PTP) {

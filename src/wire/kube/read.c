@@ -335,8 +335,12 @@ static void condition_begin(struct kube_read *r)
 
 static void condition_end(struct kube_read *r)
 {
-	if (strcmp(r->raw.condition_type, "Ready") == 0)
+	if (strcmp(r->raw.condition_type, "Ready") == 0) {
 		r->node.ready = strcmp(r->raw.condition.status, "True") == 0;
+		/* The API has no field for it. */
+		r->node.runtime_lacks_network =
+			strstr(r->raw.condition.message, "NetworkReady=false");
+	}
 	if (strcmp(r->raw.condition_type, "NetworkUnavailable") != 0)
 		return;
 	r->node.network_unavailable = r->raw.condition;

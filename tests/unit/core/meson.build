@@ -27,6 +27,7 @@ unit_core = [
 	'leases',
 	'macs',
 	'mass_delete',
+	'node_pods',
 	'order',
 	'overview',
 	'preview',

@@ -49,6 +49,7 @@ unit_wire = [
 	'kube/kubeconfig',
 	'kube/lease',
 	'kube/patch',
+	'kube/pod',
 	'kube/read',
 	'nft/content',
 	'nft/missing',

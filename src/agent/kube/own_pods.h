@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_OWN_PODS_H
+#define AGENT_KUBE_OWN_PODS_H
+/* Watches the Pods of this node, and keeps source_conf.own_pods current. */
+
+#include "agent/kube/client.h"
+#include "agent/source.h"
+
+struct kube_own_pods;
+
+/* All borrowed. NULL if the agent needs no Pods; the other functions accept that. */
+struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client);
+/* To be called before the client is freed. */
+void kube_own_pods_free(struct kube_own_pods *p);
+
+void kube_own_pods_up(struct kube_own_pods *p, const char *node);
+void kube_own_pods_lost(struct kube_own_pods *p);
+
+#endif

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/outcome/node_pods.h"
+
+struct watched_pod {
+	struct node_pod pod;
+	uint64_t since_ms; /* of its state and address */
+};
+
+static const struct watched_pod *at(const struct node_pods *p, size_t i)
+{
+	return map_at(&p->all, i);
+}
+
+void node_pods_clear(struct node_pods *p)
+{
+	map_fini(&p->all);
+	*p = (struct node_pods){.unready_ms = p->unready_ms};
+}
+
+void node_pods_put(struct node_pods *p, const struct node_pod *pod, uint64_t now_ms)
+{
+	struct watched_pod *w;
+
+	if (pod->state == NODE_POD_OTHER && !ip_is_set(&pod->ip)) {
+		node_pods_remove(p, pod->id);
+		return;
+	}
+	if (p->all.n == LIMIT_NODE_PODS && !map_find(&p->all, &pod->id)) {
+		p->is_cut = true;
+		return;
+	}
+	w = MAP_GET(&p->all, struct watched_pod, &pod->id);
+	if (w->pod.state != pod->state || !ip_eq(&w->pod.ip, &pod->ip)) {
+		w->since_ms = now_ms;
+		if (pod->state == NODE_POD_STARTED && p->watched_ms)
+			p->started_ms = now_ms;
+	}
+	w->pod = *pod;
+}
+
+void node_pods_remove(struct node_pods *p, uint64_t id)
+{
+	struct watched_pod *w = map_find(&p->all, &id);
+
+	if (w)
+		map_remove(&p->all, w);
+}
+
+void node_pods_set_watched(struct node_pods *p, bool is_watched, uint64_t now_ms)
+{
+	p->watched_ms = is_watched ? p->watched_ms ?: now_ms : 0;
+}
+
+void node_pods_set_runtime(struct node_pods *p, bool lacks_network, uint64_t now_ms)
+{
+	p->unready_ms = lacks_network ? p->unready_ms ?: now_ms : 0;
+}
+
+bool node_pods_use(const struct node_pods *p, const struct ip *ip)
+{
+	for (size_t i = 0; i < p->all.n; i++) {
+		if (ip_eq(&at(p, i)->pod.ip, ip))
+			return true;
+	}
+	return false;
+}
+
+static size_t count(const struct node_pods *p, enum node_pod_state state)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < p->all.n; i++)
+		n += at(p, i)->pod.state == state;
+	return n;
+}
+
+bool node_pods_have_kube_proxy(const struct node_pods *p)
+{
+	return count(p, NODE_POD_KUBE_PROXY) > 0;
+}
+
+/* Time without the API server does not count, because kubelet could not report either. */
+static bool has_lasted(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
+{
+	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_PATIENCE_MS;
+}
+
+static void add_stuck(const struct node_pod *pod, size_t n, struct conditions *ret)
+{
+	struct condition *c =
+		conditions_add(ret, CONDITION_PODS_WITHOUT_NETWORK,
+			       "new pods get no network: %s%s had no sandbox for more than %d s",
+			       TEXT_ESCAPED(pod->name), n > 1 ? " and others have" : " has",
+			       NODE_PODS_PATIENCE_MS / 1000);
+
+	condition_advise(c, "The Events of that pod have the error of the container runtime");
+	text_add(&TEXT(c->diagnose), "loden doctor");
+}
+
+static struct outcome judge_new_pods(const struct node_pods *p, size_t n_interfaces,
+				     struct status *s)
+{
+	const size_t n_started = count(p, NODE_POD_STARTED);
+	/* A delegate such as ipvlan leaves no interface on the node. */
+	const bool has_interfaces = n_interfaces >= n_started;
+	const struct node_pod *suspect = NULL;
+	size_t n_overdue = 0, n_suspects = 0;
+
+	for (size_t i = 0; i < p->all.n; i++) {
+		const struct watched_pod *w = at(p, i);
+
+		if (w->pod.state != NODE_POD_WAITING || w->since_ms < p->started_ms ||
+		    !has_lasted(p, w->since_ms, s->now_ms))
+			continue;
+		n_overdue++;
+		if (!w->pod.has_prerequisites) {
+			suspect = &w->pod;
+			n_suspects++;
+		}
+	}
+	if (suspect && has_interfaces && n_suspects > n_interfaces - n_started)
+		add_stuck(suspect, n_suspects, &s->conditions);
+	if (n_overdue)
+		return (struct outcome){.reason = "a pod waits, perhaps for a volume or an image"};
+	if (p->unready_ms)
+		return (struct outcome){.reason = "the container runtime has no network yet"};
+	if (!n_started)
+		return (struct outcome){.reason = "this node has no pods"};
+	return (struct outcome){.state = OUTCOME_OK, .observed_ms = s->now_ms};
+}
+
+static bool share_address(const struct node_pod *a, const struct node_pod *b)
+{
+	return a->state == NODE_POD_STARTED && b->state == NODE_POD_STARTED &&
+	       ip_eq(&a->ip, &b->ip) && ip_is_set(&a->ip);
+}
+
+static void add_shared(const struct node_pod *a, const struct node_pod *b, struct conditions *ret)
+{
+	char ip[IP_STRLEN];
+	struct condition *c = conditions_add(
+		ret, CONDITION_POD_ADDRESS_SHARED, "the pods %s and %s both have the address %s",
+		TEXT_ESCAPED(a->name), TEXT_ESCAPED(b->name), ip_format(&a->ip, ip));
+
+	condition_advise(c, "Recreate both pods");
+}
+
+static struct outcome judge_addresses(const struct node_pods *p, struct status *s)
+{
+	for (size_t i = 0; i < p->all.n; i++) {
+		for (size_t j = 0; j < i; j++) {
+			const struct watched_pod *a = at(p, j), *b = at(p, i);
+
+			if (!share_address(&a->pod, &b->pod))
+				continue;
+			if (has_lasted(p, MAX(a->since_ms, b->since_ms), s->now_ms))
+				add_shared(&a->pod, &b->pod, &s->conditions);
+			return (struct outcome){.reason = "the status of a Pod may be stale"};
+		}
+	}
+	return (struct outcome){.state = OUTCOME_OK, .observed_ms = s->now_ms};
+}
+
+void node_pods_status(const struct node_pods *p, size_t n_interfaces, struct status *s)
+{
+	struct outcome *new_pods = &s->outcomes[OUTCOME_NEW_PODS];
+	struct outcome *addresses = &s->outcomes[OUTCOME_UNIQUE_ADDRESSES];
+	struct condition *c;
+
+	if (s->source_up && has_lasted(p, p->unready_ms, s->now_ms)) {
+		c = conditions_add(
+			&s->conditions, CONDITION_RUNTIME_WITHOUT_NETWORK,
+			"no pod can start: the container runtime reports that its network is "
+			"not ready");
+		text_add(&TEXT(c->diagnose), "loden doctor");
+	}
+	if (!p->watched_ms || !s->source_up) {
+		new_pods->reason = addresses->reason = "the agent cannot watch this node's Pods";
+	} else if (p->is_cut) {
+		new_pods->reason = addresses->reason = "this node has too many Pods";
+	} else {
+		*new_pods = judge_new_pods(p, n_interfaces, s);
+		*addresses = judge_addresses(p, s);
+	}
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_NODE_POD_H
+#define MODEL_NODE_POD_H
+/* A Pod of this node, as far as it shows whether pods get a network. */
+
+#include "model/ip.h"
+
+enum node_pod_state {
+	NODE_POD_OTHER, /* it uses the host's network, is new to kubelet, or terminates */
+	NODE_POD_KUBE_PROXY,
+	NODE_POD_WAITING, /* its status shows no sandbox */
+	NODE_POD_STARTED, /* it has a sandbox */
+};
+
+struct node_pod {
+	uint64_t id; /* kube_uid_id() */
+	enum node_pod_state state;
+	/* Its sandbox also needs a volume, a device or a RuntimeClass, which may be missing. */
+	bool has_prerequisites;
+	struct ip ip;
+	char name[100]; /* "shop/web", perhaps cut; to be escaped */
+};
+
+#endif

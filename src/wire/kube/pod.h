@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_KUBE_POD_H
+#define WIRE_KUBE_POD_H
+/* A Pod in protobuf → model/node_pod.h. Field numbers are those of k8s.io/api, core/v1. */
+
+#include "model/node_pod.h"
+#include "wire/pb.h"
+
+/* An invalid object becomes NODE_POD_OTHER. */
+struct node_pod kube_pod_decode(struct pb_bytes object);
+
+#endif

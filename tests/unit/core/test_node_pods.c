@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/outcome/node_pods.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define LATE_MS (2000 + NODE_PODS_PATIENCE_MS)
+
+static void put(struct node_pods *p, uint64_t id, enum node_pod_state state, uint32_t address,
+		uint64_t now_ms)
+{
+	const struct node_pod pod = {.id = id, .state = state, .ip = ip_from_v4(address)};
+
+	node_pods_put(p, &pod, now_ms);
+}
+
+/* One pod runs. */
+static struct node_pods watched(void)
+{
+	struct node_pods p = {0};
+
+	put(&p, 1, NODE_POD_STARTED, 1, 1000);
+	node_pods_set_watched(&p, true, 1000);
+	return p;
+}
+
+/* "NEW_PODS ADDRESSES PROBLEM" */
+static const char *judge(const struct node_pods *p, size_t n_interfaces, uint64_t now_ms)
+{
+	_cleanup_(status_fini) struct status s = {.source_up = true, .now_ms = now_ms};
+	static char line[100];
+
+	node_pods_status(p, n_interfaces, &s);
+	status_conclude(&s);
+	text_add(&TEXT(line), "%s %s %s", outcome_state_names[s.outcomes[OUTCOME_NEW_PODS].state],
+		 outcome_state_names[s.outcomes[OUTCOME_UNIQUE_ADDRESSES].state],
+		 condition_kinds[s.problem_id].name ?: "-");
+	return line;
+}
+
+static void test_a_pod_waits(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	(void)state;
+	put(&p, 2, NODE_POD_WAITING, 0, 2000);
+	put(&p, 2, NODE_POD_WAITING, 0, 30000);
+	assert_string_equal(judge(&p, 1, LATE_MS - 1), "ok ok -");
+	assert_string_equal(judge(&p, 1, LATE_MS), "failing ok pods-without-network");
+	assert_string_equal(judge(&p, 2, LATE_MS), "unknown ok -"); /* it pulls its image */
+	assert_string_equal(judge(&p, 0, LATE_MS), "unknown ok -"); /* ipvlan */
+	put(&p, 3, NODE_POD_STARTED, 3, LATE_MS);
+	assert_string_equal(judge(&p, 2, 9ull * LATE_MS), "ok ok -");
+}
+
+static void test_a_volume_may_be_missing(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+	const struct node_pod pod = {.id = 2, .state = NODE_POD_WAITING, .has_prerequisites = true};
+
+	(void)state;
+	node_pods_put(&p, &pod, 2000);
+	assert_string_equal(judge(&p, 1, LATE_MS), "unknown ok -");
+	node_pods_put(&p, &(struct node_pod){.id = 2, .state = NODE_POD_OTHER}, LATE_MS);
+	assert_string_equal(judge(&p, 1, LATE_MS), "ok ok -");
+	node_pods_remove(&p, 1);
+	assert_string_equal(judge(&p, 0, LATE_MS), "unknown ok -");
+}
+
+static void test_time_without_the_api_server(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	(void)state;
+	put(&p, 2, NODE_POD_WAITING, 0, 2000);
+	node_pods_set_watched(&p, false, 3000);
+	assert_string_equal(judge(&p, 1, LATE_MS), "unknown unknown -");
+	node_pods_set_watched(&p, true, LATE_MS);
+	assert_string_equal(judge(&p, 1, LATE_MS), "ok ok -");
+}
+
+static void test_the_runtime_has_no_network(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	(void)state;
+	node_pods_set_runtime(&p, true, 2000);
+	node_pods_set_runtime(&p, true, 30000);
+	assert_string_equal(judge(&p, 1, LATE_MS - 1), "unknown ok -");
+	assert_string_equal(judge(&p, 1, LATE_MS), "failing ok runtime-without-network");
+	node_pods_set_runtime(&p, false, LATE_MS);
+	assert_string_equal(judge(&p, 1, LATE_MS), "ok ok -");
+}
+
+static void test_one_address_twice(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	(void)state;
+	put(&p, 2, NODE_POD_STARTED, 1, 2000);
+	assert_string_equal(judge(&p, 2, LATE_MS - 1), "ok unknown -");
+	assert_string_equal(judge(&p, 2, LATE_MS), "ok failing pod-address-shared");
+	put(&p, 1, NODE_POD_OTHER, 1, LATE_MS); /* it terminates */
+	assert_string_equal(judge(&p, 1, LATE_MS), "ok ok -");
+}
+
+static void test_the_limit(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	(void)state;
+	for (uint32_t id = 2; id < 2 * LIMIT_NODE_PODS; id++)
+		put(&p, id, NODE_POD_WAITING, 0, 2000);
+	assert_int_equal(p.all.n, LIMIT_NODE_PODS);
+	assert_string_equal(judge(&p, 1, LATE_MS), "unknown unknown -");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_pod_waits),
+		cmocka_unit_test(test_a_volume_may_be_missing),
+		cmocka_unit_test(test_time_without_the_api_server),
+		cmocka_unit_test(test_the_runtime_has_no_network),
+		cmocka_unit_test(test_one_address_twice),
+		cmocka_unit_test(test_the_limit),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
