@@ -124,6 +124,23 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 	return a->source_ops->open(&conf, &a->source, err);
 }
 
+static void probe_services(struct agent *a)
+{
+	for (enum service_id id = 0; id < SERVICE__COUNT; id++) {
+		a->services[id] = (struct service_prober){
+			.loop = a->loop,
+			.planner = a->planner,
+			.control = a->control,
+			.source_ops = a->source_ops,
+			.source = a->source,
+			.pods = &a->own_pods,
+			.veth = &a->probe_veth,
+			.check.id = id,
+		};
+		service_prober_open(&a->services[id]);
+	}
+}
+
 /* Starts from the saved state, before the source answers. */
 static int start(struct agent *a, struct err *err)
 {
@@ -142,6 +159,8 @@ static int start(struct agent *a, struct err *err)
 	}
 	r = open_source(a, &found, err);
 	saved_state_free(&found);
+	if (r == 0 && a->opts->probe && a->source_ops->find_service)
+		probe_services(a);
 	return r;
 }
 
@@ -212,6 +231,8 @@ static void agent_close(struct agent *a)
 	flows_agent_free(TAKE_PTR(a->flows));
 	if (a->source)
 		a->source_ops->close(a->source);
+	for (size_t i = 0; i < SERVICE__COUNT; i++)
+		service_prober_close(&a->services[i]);
 	kube_exec_free(a->kube_exec);
 	extension_free(a->extension);
 	tun_close();

@@ -45,6 +45,8 @@ static void add_outcomes(const struct agent *a, struct status *s)
 	if (!a->opts->kube_subnet_mgr || !a->opts->probe)
 		return;
 	node_pods_status(&a->own_pods, planner_pod_interfaces(a->planner), s);
+	for (size_t i = 0; i < SERVICE__COUNT; i++)
+		service_check_status(&a->services[i].check, s);
 }
 
 static void give_status(void *arg, struct status *ret)

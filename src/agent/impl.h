@@ -16,6 +16,7 @@
 #include "agent/process.h"
 #include "agent/reach/earlier_loss.h"
 #include "agent/reach/reach.h"
+#include "agent/reach/service_prober.h"
 #include "agent/source.h"
 #include "agent/state/private_key.h"
 #include "agent/state/saved.h"
@@ -54,6 +55,7 @@ struct agent {
 	struct probe_veth probe_veth;
 	struct reach_agent *reach;
 	struct node_pods own_pods;
+	struct service_prober services[SERVICE__COUNT];
 	struct tunnel_entries *tunnel_entries;
 	struct earlier_loss earlier_loss;
 	struct private_key key;

@@ -67,6 +67,7 @@ core_sources = files(
 	'netpol/tables.c',
 	'netpol/tiers.c',
 	'outcome/node_pods.c',
+	'outcome/service_check.c',
 	'planner/commands.c',
 	'planner/default_backend.c',
 	'planner/fw_takeover.c',

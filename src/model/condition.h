@@ -24,6 +24,11 @@
 #define LIMIT_CONDITIONS_OF_KIND 8  /* in one list, so that one kind cannot hide the others */
 #define LIMIT_CONDITIONS	 32 /* in a sorted list */
 
+/* Makes kube-proxy write its rules again. Doctor gives the same fix. */
+#define CONDITION_FIX_KUBE_PROXY                                            \
+	"# Restart kube-proxy. With k3s, restart its service; otherwise:\n" \
+	"crictl stop \"$(crictl ps -q --name kube-proxy)\""
+
 #define CONDITION_ENUM(symbol, ...) CONDITION_##symbol,
 
 enum condition_id {

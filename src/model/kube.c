@@ -126,3 +126,9 @@ bool kube_version_is_older(const char *version, const char *than)
 		return false;
 	return n != m ? n < m : strcmp(version, than) < 0;
 }
+
+bool kube_is_name(const char *text)
+{
+	return text && text[0] && strlen(text) < KUBE_NAME_SIZE &&
+	       strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-.") == strlen(text);
+}

@@ -101,6 +101,9 @@ struct kube_node {
  * False if one is not a number. */
 bool kube_version_is_older(const char *version, const char *than);
 
+/* Has it only the characters of an object's name? Then it may be part of a request's path. */
+bool kube_is_name(const char *text);
+
 /* A stable number for a UID, never 0. */
 uint64_t kube_uid_id(const char *uid);
 

@@ -50,6 +50,7 @@ os_sources = files(
 	'net/ping.c',
 	'net/probe_veth.c',
 	'net/serve.c',
+	'net/service_probe.c',
 	'net/tls.c',
 	'net/udp_probe.c',
 	'net/veth.c',

@@ -14,14 +14,16 @@
 #define AT_FLAGS  13
 #define AT_SUM	  16
 #define SYN	  0x02
+#define RST	  0x04
 #define ACK	  0x10
 
 size_t syn_write(const struct syn *s, uint8_t buf[SYN_BYTES])
 {
 	const uint32_t words[TCP_BYTES / 4] = {
-		htonl((uint32_t)s->from_port << 16 | s->to_port), htonl(s->sequence),
-		[3] = htonl(TCP_BYTES / 4 << 28 | SYN << 16 | 64240), /* and a window */
-		[5] = htonl(0x0204 << 16 | 1220),		      /* MSS */
+		htonl((uint32_t)s->from_port << 16 | s->to_port), htonl(s->sequence + s->is_reset),
+		[3] = htonl(TCP_BYTES / 4 << 28 | (s->is_reset ? RST : SYN) << 16 |
+			    64240),		  /* and a window */
+		[5] = htonl(0x0204 << 16 | 1220), /* MSS */
 	};
 
 	memcpy(buf + DATAGRAM_HEADER_BYTES(!ip_is_v4(&s->to)), words, sizeof(words));

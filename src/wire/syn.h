@@ -12,6 +12,7 @@ struct syn {
 	uint16_t from_port, to_port;
 	uint32_t sequence;
 	uint8_t hops;
+	bool is_reset; /* instead of the SYN, the RST that ends its half-open connection */
 };
 
 /* Returns its length. */

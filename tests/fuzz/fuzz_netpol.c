@@ -8,6 +8,7 @@
 #include "wire/kube/netpol_yaml.h"
 #include "wire/kube/pod.h"
 #include "wire/kube/read.h"
+#include "wire/kube/service.h"
 #include "wire/netpol_file.h"
 #include "wire/netpol_mode.h"
 #include "wire/nl/nflog.h"
@@ -35,6 +36,8 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 	kube_netpol_replaced_by(object, &TEXT((char[300]){0}));
 	kube_netpol_makes_others(object);
 	kube_pod_decode(object);
+	kube_service_decode(object, SERVICE_DNS, &(struct probed_service){0});
+	kube_service_decode_slice(object, &(struct probed_service){0});
 }
 
 static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, bool is_custom,

@@ -74,6 +74,8 @@ for plugin in /usr/lib/cni/*; do
 	[ "${plugin##*/}" = flannel ] || on a cmp "$plugin" "/opt/cni/bin/${plugin##*/}" || fail "$plugin was replaced"
 done
 wait_for 30 'kubectl loden status finds no fault' kubectl loden status
+all_ok() { on "$1" loden status --json | jq -e '.outcomes | ., all(.state == "ok")'; }
+for n in a b; do wait_for 30 "all outcomes of $n are ok" all_ok $n; done
 
 echo '--- the memory limit'
 want_eq 'no agent was restarted' '0 0' \

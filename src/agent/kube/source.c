@@ -19,6 +19,7 @@
 #include "agent/kube/pods.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
+#include "agent/kube/service_lookup.h"
 #include "agent/kube/successor.h"
 #include "base/log.h"
 #include "os/file.h"
@@ -51,6 +52,7 @@ struct source {
 	struct kube_pods *pods;	    /* NULL = flow history is off */
 	struct kube_lookup *lookup; /* NULL = not needed yet */
 	struct kube_successor successor;
+	struct kube_service_lookup services[SERVICE__COUNT];
 	struct kube_learn *learn; /* NULL = not in a pod */
 
 	bool own_seen; /* the list under way has our Node */
@@ -445,6 +447,8 @@ static void kube_close(struct source *s)
 	filewatch_close(&s->net_watch);
 	kube_client_cancel(s->asking);
 	kube_successor_cancel(&s->successor);
+	for (size_t i = 0; i < SERVICE__COUNT; i++)
+		kube_service_lookup_cancel(&s->services[i]);
 	loop_watch_free(s->ask_again);
 	kube_events_free(s->events);
 	own_node_free(s->own);
@@ -460,19 +464,12 @@ static void kube_close(struct source *s)
 	free(s);
 }
 
-/* Names become part of a request's path, so other characters must not be in them. */
-static bool is_name(const char *text)
-{
-	return text && text[0] && strlen(text) < KUBE_NAME_SIZE &&
-	       strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-.") == strlen(text);
-}
-
 static int find_name(struct source *s, struct err *err)
 {
 	const char *node = getenv("NODE_NAME"), *pod = getenv("POD_NAME");
 	const char *namespace = getenv("POD_NAMESPACE");
 
-	if (is_name(node)) {
+	if (kube_is_name(node)) {
 		text_copy(s->node, sizeof(s->node), node);
 		return 0;
 	}
@@ -481,7 +478,7 @@ static int find_name(struct source *s, struct err *err)
 			err, -EINVAL,
 			"NODE_NAME: not a valid name of a Node (lower-case letters, digits, - and "
 			".)");
-	if (!is_name(pod) || !is_name(namespace))
+	if (!kube_is_name(pod) || !kube_is_name(namespace))
 		return err_set(
 			err, -EINVAL,
 			"--kube-subnet-mgr: Loden must know its Node: set NODE_NAME, or POD_NAME "
@@ -654,11 +651,23 @@ static bool kube_ask_successor(struct source *s, source_successor_fn *fn, void *
 {
 	const char *pod = getenv("POD_NAME"), *namespace = getenv("POD_NAMESPACE");
 
-	if (!is_name(pod) || !is_name(namespace) || !kube_client_is_up(s->client))
+	if (!kube_is_name(pod) || !kube_is_name(namespace) || !kube_client_is_up(s->client))
 		return false;
 	s->successor = (struct kube_successor){s->client, namespace, fn, arg};
 	kube_successor_ask(&s->successor, pod);
 	return true;
+}
+
+static void kube_find_service(struct source *s, enum service_id id, source_service_fn *fn,
+			      void *arg)
+{
+	struct kube_service_lookup *l = &s->services[id];
+
+	if (!l->client)
+		*l = (struct kube_service_lookup){
+			.client = s->client, .id = id, .fn = fn, .arg = arg};
+	kube_service_lookup_start(l, kube_leases_cluster_size(s->leases),
+				  loop_now_ms(s->conf.loop));
 }
 
 static const char *kube_version(const struct source *s, uint64_t node)
@@ -677,7 +686,7 @@ static const char *kube_pod_name(struct source *s, uint64_t node, const struct i
 
 	if (!s->lookup)
 		s->lookup = kube_lookup_new(s->conf.loop, s->client);
-	return kube_lookup_pod(s->lookup, ip, is_name(name) ? name : "",
+	return kube_lookup_pod(s->lookup, ip, kube_is_name(name) ? name : "",
 			       kube_leases_cluster_size(s->leases));
 }
 
@@ -721,6 +730,7 @@ const struct source_ops source_kube = {
 	.watch_pods = kube_watch_pods,
 	.new_pods = kube_new_pods,
 	.ask_successor = kube_ask_successor,
+	.find_service = kube_find_service,
 	.version = kube_version,
 	.node_name = kube_node_name,
 	.pod_name = kube_pod_name,

@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "core/netpol/packets.h"
+#include "model/service.h"
 #include "os/clock.h"
 #include "os/kernel/flows.h"
 
@@ -208,6 +209,8 @@ int traffic_read(struct traffic *t, struct err *err)
 	       (!t->deadline_ms || clock_ms() < t->deadline_ms)) {
 		const struct review_flow f = flow_of(t, &c, matched);
 
+		if (c.like_probe && service_is_probe_port(c.from_port))
+			continue;
 		if (!c.open && t->is_past && t->is_past(t->arg, &f))
 			continue;
 		if (!c.like_probe || packets_is_multicast(t->review->subnet, &c.flow.to) ||

@@ -291,7 +291,8 @@ const struct opts_row opts_table[] = {
 	 .fallback = "true",
 	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path "
 		 "MTU and broken checksum offload. While the node has pods, all on the bridge, "
-		 "two more probes test forwarding, through the interface vethloden"},
+		 "two more probes test forwarding, through the interface vethloden. With "
+		 "Kubernetes, also probe a Service and cluster DNS, and watch this node's Pods"},
 	{.name = "v",
 	 INT(verbosity, INT32_MIN, INT32_MAX),
 	 .fallback = "0",

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/flows/tracks.h"
 
+#include <netinet/in.h>
 #include <string.h>
 
 #include "backend/node_of.h"
 #include "core/want/flows.h"
+#include "model/service.h"
 
 #define SLACK_S	    2  /* times are rounded, and a list takes a while */
 #define SETTLE_S    3  /* the status of a new pod can be newer than its first connection */
@@ -61,6 +63,16 @@ static bool is_probe(const struct tracks_round *r, const struct ip *to)
 	return kind_of(r, to) == FLOW_END_POD && ip_eq(to, &last);
 }
 
+/* Their DNS queries come from the bridge's address. Other programs on a node send from its own. */
+static bool is_dns_probe(const struct tracks_round *r, const struct netpol_flow *f)
+{
+	const struct cidr subnet =
+		cidr_masked(&(struct cidr){f->from, r->subnet[!ip_is_v4(&f->from)].len});
+
+	return f->protocol == IPPROTO_UDP && f->port == SERVICE_DNS_PORT &&
+	       kind_of(r, &f->from) == FLOW_END_NODE && !ip_eq(&f->from, &subnet.ip);
+}
+
 static enum flow_side side_of(const struct tracks_round *r, const struct track_key *k)
 {
 	if (kind_of(r, &k->from) == FLOW_END_POD && !is_local_pod(r, &k->from))
@@ -91,7 +103,7 @@ static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_
 
 	if (!is_local_pod(&t->round, &f->from) && !is_local_pod(&t->round, &f->to))
 		return NULL;
-	if (is_probe(&t->round, &f->to))
+	if (is_probe(&t->round, &f->to) || is_dns_probe(&t->round, f))
 		return NULL;
 	if (t->all.n == LIMIT_TRACKS && !map_find(&t->all, &key)) {
 		t->has_missed = true;

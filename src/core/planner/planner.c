@@ -190,6 +190,16 @@ bool planner_has_pods(const struct planner *pl)
 	return pl->learnt.bridge.ports.bridged.n || planner_ptp_pods(pl);
 }
 
+bool planner_may_isolate(const struct planner *pl, const char *namespace)
+{
+	const struct netpol *np = &pl->learnt.netpol;
+	const struct store_usage *usage = store_usage(&np->store, namespace);
+
+	if (np->store.n_of[NETPOL_CLUSTER_POLICY] || (usage && usage->n_of[NETPOL_POLICY]))
+		return true;
+	return !(np->listed & NETPOL_BIT(NETPOL_POLICY)) && (pl->enforcers || np->tables_seen);
+}
+
 size_t planner_pod_interfaces(const struct planner *pl)
 {
 	return (size_t)pl->learnt.bridge.ports.n_bridged + planner_ptp_pods(pl);

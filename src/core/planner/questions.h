@@ -86,6 +86,8 @@ void planner_networks(const struct planner *pl, struct cidr ret_networks[2]);
 /* How packets of peers come to this node; port 0 = not known yet. */
 void planner_arrival(const struct planner *pl, struct fw_arrival *ret);
 
+/* May a policy select pods of this namespace, for Loden or for another enforcer? */
+bool planner_may_isolate(const struct planner *pl, const char *namespace);
 bool planner_has_flow_history(const struct planner *pl);
 struct flows_conf planner_flows(const struct planner *pl);
 /* For the questions of core/netpol/netpol.h. It lives as long as the planner. */

@@ -15,7 +15,6 @@
 #include "os/file.h"
 #include "os/net/veth.h"
 #include "wire/nl/shaper.h"
-#include "wire/syn.h"
 
 /* syscalls: socket setsockopt bind sendto recvfrom close */
 
@@ -241,18 +240,23 @@ void probe_veth_rest(struct probe_veth *s)
 		;
 }
 
-bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *syn, bool inward)
+bool probe_veth_send_tcp(const struct probe_veth *s, const struct syn *syn, bool inward)
 {
 	const bool v6 = !ip_is_v4(&syn->to);
 	struct sockaddr_ll to = {AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
 				 (int)(inward ? s->port : s->ifindex), .sll_halen = ETH_ALEN};
 	uint8_t bytes[SYN_BYTES];
-	const size_t n =
-		syn_write(&(struct syn){syn->from, syn->to, REACH_PORT, syn->port, 0, HOPS}, bytes);
+	const size_t n = syn_write(syn, bytes);
 
 	memcpy(to.sll_addr, inward ? end_mac.b : s->bridge_mac.b, ETH_ALEN);
 	return (!inward || s->hands_over[v6]) &&
 	       sendto(s->fd, bytes, n, 0, (const struct sockaddr *)&to, sizeof(to)) >= 0;
+}
+
+bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *syn, bool inward)
+{
+	return probe_veth_send_tcp(
+		s, &(struct syn){syn->from, syn->to, REACH_PORT, syn->port, 0, HOPS}, inward);
 }
 
 bool probe_veth_read(const struct probe_veth *s, struct reach_seen *ret)

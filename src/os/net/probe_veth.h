@@ -11,6 +11,7 @@
  */
 
 #include "model/reach.h"
+#include "wire/syn.h"
 
 struct probe_veth {
 	int fd;			   /* -1 = closed */
@@ -41,6 +42,8 @@ struct reach_detour probe_veth_detour_to(const struct ip *to);
 /* Each of the two waits for a grace period of RCU, some 10 ms. */
 bool probe_veth_watch(struct probe_veth *s);
 void probe_veth_rest(struct probe_veth *s);
+bool probe_veth_send_tcp(const struct probe_veth *s, const struct syn *syn, bool inward);
+/* The same for a forwarding probe, which passes only one router. */
 bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *syn, bool inward);
 /* The next packet that wire/syn.h reads; of those that come in, only probes. False = none. */
 bool probe_veth_read(const struct probe_veth *s, struct reach_seen *ret);

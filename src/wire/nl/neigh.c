@@ -64,6 +64,14 @@ void nl_neigh_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 		nl_put(b, NDA_LLADDR, &n->mac, sizeof(n->mac));
 }
 
+bool nl_neigh_delete(struct nl_buf *b, uint32_t ifindex, const struct ip *ip, uint32_t seq)
+{
+	const struct op op = {.verb = OP_DEL, .object.neigh = &(struct neigh){.ip = *ip}};
+
+	nl_neigh_encode(b, &op, ifindex, seq);
+	return nl_end(b);
+}
+
 /* One MAC can have several destinations, so a deletion names the destination. An entry with its own
  * port or VNI (not `permanent` in struct fdb) would also need these: for such an entry, all
  * destinations of the MAC are deleted. */

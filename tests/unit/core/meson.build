@@ -38,6 +38,7 @@ unit_core = [
 	'retry',
 	'rival',
 	'segment',
+	'service_check',
 	'step',
 	'subnets',
 	'survey',

@@ -16,6 +16,7 @@ unit_wire = [
 	'pb_walk',
 	'peers_file',
 	'proxy',
+	'ptr_query',
 	'server_url',
 	'status',
 	'status_summary',

@@ -4,6 +4,7 @@
 
 #include "diag/core/doctor/check.h"
 #include "diag/core/doctor/cluster.h"
+#include "model/condition.h"
 
 #define PROXY_START_S 30
 
@@ -100,8 +101,7 @@ static const struct check checks[] = {
 		.found = service_is_dead,
 		.cause = "The API server answers, but not at the Service address that pods use",
 		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
-		.remedy = "# kubelet restarts kube-proxy. With k3s, restart its service instead\n"
-			  "crictl stop \"$(crictl ps -q --name kube-proxy)\"",
+		.remedy = CONDITION_FIX_KUBE_PROXY,
 	},
 	{
 		.id = "cluster-dns-without-pods",

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_SERVICE_LOOKUP_H
+#define AGENT_KUBE_SERVICE_LOOKUP_H
+/* Lists one of the Services of model/service.h, and then its EndpointSlices. */
+
+#include "agent/kube/client.h"
+#include "agent/source.h"
+
+/* The caller sets the first members. */
+struct kube_service_lookup {
+	struct kube_client *client;
+	enum service_id id;
+	source_service_fn *fn;
+	void *arg;
+	/* Private. */
+	struct kube_request *request;
+	struct probed_service service;
+	char name[KUBE_NAME_SIZE];
+	uint64_t expires_ms; /* of `service` */
+};
+
+/* Calls `fn` once, perhaps at once; but not if a lookup is under way. Large clusters reuse an
+ * answer for a while, because one outage makes all agents ask. */
+void kube_service_lookup_start(struct kube_service_lookup *l, size_t n_nodes, uint64_t now_ms);
+void kube_service_lookup_cancel(struct kube_service_lookup *l);
+
+#endif

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/reach/service_prober.h"
+
+#include "os/file.h"
+#include "os/net/service_probe.h"
+
+#define CONNECT_MS 900 /* the server repeats its SYN-ACK after 1 s */
+#define QUERY_MS   2000
+#define SOON_MS	   1500 /* a new veth pair works by then */
+
+static void send_after(struct service_prober *p, uint64_t ms)
+{
+	loop_timer_at(p->send, loop_now_ms(p->loop) + ms);
+}
+
+static void on_found(void *arg, const struct probed_service *service)
+{
+	struct service_prober *p = arg;
+
+	if (service->state == SERVICE_ABSENT || service->state == SERVICE_FORBIDDEN)
+		send_after(p, SERVICE_CHECK_ABSENT_MS);
+	else if (service->state == SERVICE_FOUND && p->check.service.state != SERVICE_FOUND)
+		send_after(p, 0);
+	service_check_found(&p->check, service);
+	control_poll(p->control);
+}
+
+static void find_service(struct service_prober *p)
+{
+	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_RETRY_MS);
+	p->source_ops->find_service(p->source, p->check.id, on_found, p);
+}
+
+static void take_reply(struct service_prober *p, enum service_reply reply)
+{
+	const bool has_proxy = reply == SERVICE_REPLY_ARRIVED ||
+			       node_pods_have_kube_proxy(p->pods) ||
+			       service_probe_finds_kube_proxy();
+
+	p->has_retried = false;
+	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_EVERY_MS);
+	if (service_check_replied(&p->check, reply, has_proxy, loop_now_ms(p->loop)))
+		find_service(p);
+	control_poll(p->control);
+}
+
+static void on_collect(void *arg)
+{
+	struct service_prober *p = arg;
+
+	if (p->check.id == SERVICE_DNS)
+		take_reply(p, service_probe_end_query(&p->query, &p->probe));
+	else
+		take_reply(p, service_probe_end_connect(p->veth, &p->probe));
+}
+
+static bool send_probe(struct service_prober *p)
+{
+	static const uint32_t any_links[IPV__COUNT];
+	const bool v6 = !ip_is_v4(&p->check.service.cluster_ip);
+	const char *bridge = planner_pods_bridge(p->planner, v6);
+
+	p->probe = service_check_probe(&p->check, &planner_own(p->planner)->half[v6].subnet,
+				       p->pods, p->probe.number + 1);
+	if (!ip_is_set(&p->probe.from))
+		return false;
+	if (p->check.id == SERVICE_DNS) {
+		p->query = service_probe_query(&p->probe);
+		return p->query >= 0;
+	}
+	return bridge && probe_veth_attach(p->veth, bridge, any_links) &&
+	       service_probe_connect(p->veth, &p->probe);
+}
+
+/* Returns why no probe is sent now; NULL = one is. */
+static const char *find_obstacle(const struct service_prober *p)
+{
+	if (planner_phase(p->planner) != PHASE_RUN)
+		return "this node is not set up";
+	if (!planner_has_pods(p->planner))
+		return "this node has no pods";
+	/* A query that a policy denies would fill the drop log of the DNS pod's node. */
+	if (p->check.id == SERVICE_DNS)
+		return planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)
+			       ? "a policy may deny queries from nodes"
+			       : NULL;
+	if (planner_ptp_pods(p->planner))
+		return "no probe can take the path of ptp pods";
+	return p->veth->fd < 0 ? "the probe needs the capability NET_RAW" : NULL;
+}
+
+static void on_send(void *arg)
+{
+	struct service_prober *p = arg;
+	const char *obstacle = find_obstacle(p);
+
+	p->sent_ms = loop_now_ms(p->loop);
+	if (obstacle) {
+		service_check_skip(&p->check, obstacle);
+		loop_timer_about(p->send, p->sent_ms + SOON_MS, SERVICE_CHECK_EVERY_MS);
+	} else if (p->check.service.state != SERVICE_FOUND) {
+		find_service(p);
+	} else if (send_probe(p)) {
+		loop_timer_at(p->collect,
+			      p->sent_ms + (p->check.id == SERVICE_DNS ? QUERY_MS : CONNECT_MS));
+	} else if (!p->has_retried) {
+		p->has_retried = true;
+		send_after(p, SOON_MS);
+	} else {
+		take_reply(p, SERVICE_REPLY_UNKNOWN);
+	}
+}
+
+void service_prober_open(struct service_prober *p)
+{
+	p->query = -1;
+	p->probe.number = (uint32_t)loop_now_ms(p->loop); /* avoids the ports of the last agent */
+	p->send = loop_timer(p->loop, on_send, p);
+	p->collect = loop_timer(p->loop, on_collect, p);
+	service_check_skip(&p->check, "not probed yet");
+	send_after(p, SOON_MS);
+}
+
+void service_prober_close(struct service_prober *p)
+{
+	if (!p->loop)
+		return;
+	loop_watch_free(p->send);
+	loop_watch_free(p->collect);
+	file_close(&p->query);
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_REACH_SERVICE_PROBER_H
+#define AGENT_REACH_SERVICE_PROBER_H
+/* Sends the probes of core/outcome/service_check.h for one Service, while this node has pods. */
+
+#include "agent/control/control.h"
+#include "agent/source.h"
+#include "core/outcome/service_check.h"
+#include "os/net/probe_veth.h"
+
+/* The caller sets the first members, which are borrowed, and `check.id`. */
+struct service_prober {
+	struct loop *loop;
+	struct planner *planner;
+	struct control *control;
+	const struct source_ops *source_ops;
+	struct source *source;
+	const struct node_pods *pods;
+	struct probe_veth *veth;
+	struct service_check check;
+	/* Private. */
+	struct loop_watch *send, *collect;
+	struct service_probe probe;
+	uint64_t sent_ms;
+	bool has_retried; /* after a probe that could not be sent */
+	int query;	  /* a socket; -1 = none */
+};
+
+void service_prober_open(struct service_prober *p);
+/* Also accepts one that is all zero. */
+void service_prober_close(struct service_prober *p);
+
+#endif

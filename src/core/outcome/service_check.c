@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/outcome/service_check.h"
+
+#include "backend/node_of.h"
+
+/* Leaves out the node's addresses at the start of a small subnet, and those of the forwarding
+ * probes at the end. */
+#define FIRST_SOURCE 2
+#define LAST_SOURCE  10
+
+static struct ip free_address(const struct cidr *subnet, const struct node_pods *pods)
+{
+	const struct cidr sources = service_probe_sources(subnet);
+	const struct ip broadcast = cidr_last(subnet);
+
+	for (unsigned i = LAST_SOURCE; i >= FIRST_SOURCE; i--) {
+		const struct ip ip = ip_add(&sources.ip, i);
+
+		if (ip_cmp(&ip, &broadcast) < 0 && !node_pods_use(pods, &ip))
+			return ip;
+	}
+	return (struct ip){0};
+}
+
+/* The query comes from the bridge's address, so that kube-proxy and routes treat it as a pod's. */
+struct service_probe service_check_probe(const struct service_check *c, const struct cidr *subnet,
+					 const struct node_pods *pods, uint32_t number)
+{
+	struct service_probe p = {
+		.to = c->service.cluster_ip,
+		.from_port = SERVICE_PROBE_PORT + number % SERVICE_PROBE_PORTS,
+		.to_port = c->service.port,
+		.number = number,
+	};
+
+	if (cidr_is_set(subnet))
+		p.from = c->id == SERVICE_DNS ? node_of_gateway(subnet, false)
+					      : free_address(subnet, pods);
+	return p;
+}
+
+void service_check_skip(struct service_check *c, const char *reason)
+{
+	c->outcome.state = OUTCOME_UNKNOWN;
+	c->outcome.reason = reason;
+	c->reply = SERVICE_REPLY_UNKNOWN;
+	c->n_lost = 0;
+}
+
+static bool is_lost(enum service_reply reply)
+{
+	return reply != SERVICE_REPLY_UNKNOWN && reply != SERVICE_REPLY_ARRIVED;
+}
+
+bool service_check_replied(struct service_check *c, enum service_reply reply, bool has_proxy,
+			   uint64_t now_ms)
+{
+	c->reply = reply;
+	if (reply == SERVICE_REPLY_ARRIVED) {
+		c->outcome = (struct outcome){.state = OUTCOME_OK, .observed_ms = now_ms};
+		c->has_worked = true;
+		c->n_lost = 0;
+	} else if (reply == SERVICE_REPLY_UNKNOWN) {
+		service_check_skip(c, "the probe could not be sent");
+	} else if (!has_proxy && !c->has_worked) {
+		service_check_skip(c, "no kube-proxy is known on this node");
+	} else {
+		c->outcome = (struct outcome){.observed_ms = now_ms,
+					      .reason = "the last probe got no answer"};
+	}
+	return is_lost(c->reply);
+}
+
+/* Returns why the Service need not answer; NULL = it should. */
+static const char *find_excuse(const struct service_check *c, const struct probed_service *s)
+{
+	switch (s->state) {
+	case SERVICE_UNANSWERED:
+		return "the API server does not answer";
+	case SERVICE_FORBIDDEN:
+		return "the agent may not list Services";
+	case SERVICE_ABSENT:
+		return "the cluster has no such Service";
+	case SERVICE_FOUND:
+		break;
+	}
+	if (!s->knows_endpoints) /* the API server itself has just answered */
+		return c->id == SERVICE_API ? NULL : "the agent may not list EndpointSlices";
+	/* DNS pods that were ready and are no longer may be the victims of a network fault. */
+	if (s->n_ready || (s->n_endpoints && c->has_worked))
+		return NULL;
+	return "the Service has no ready endpoint";
+}
+
+void service_check_found(struct service_check *c, const struct probed_service *service)
+{
+	const char *excuse = find_excuse(c, service);
+
+	if (service->state != SERVICE_UNANSWERED)
+		c->service = *service;
+	if (excuse)
+		service_check_skip(c, excuse);
+	else if (is_lost(c->reply))
+		c->n_lost++;
+}
+
+static void add_unreachable(const struct service_check *check, const char *ip,
+			    struct conditions *ret)
+{
+	struct condition *c =
+		conditions_add(ret, CONDITION_SERVICES_UNREACHABLE,
+			       "pods here cannot connect to the Service kubernetes at %s", ip);
+	struct text cause = TEXT_MORE(c->text);
+
+	if (check->reply == SERVICE_REPLY_NO_DNAT) {
+		text_add(&cause, ": no rule of kube-proxy translates it");
+		text_add(&TEXT(c->remedy), CONDITION_FIX_KUBE_PROXY "\n");
+		return;
+	}
+	if (check->reply == SERVICE_REPLY_LOST)
+		text_add(&cause, ": this node drops or misroutes the replies");
+	text_add(&TEXT(c->diagnose), "loden doctor");
+}
+
+static void add_unanswered(const struct service_check *check, const char *ip,
+			   struct conditions *ret)
+{
+	struct condition *c = conditions_add(
+		ret, CONDITION_DNS_UNANSWERED, "cluster DNS at %s does not answer this node%s", ip,
+		check->service.n_ready ? "" : ": none of its pods is ready");
+
+	text_add(&TEXT(c->diagnose), "loden doctor");
+}
+
+void service_check_status(const struct service_check *c, struct status *s)
+{
+	struct outcome *o = &s->outcomes[c->id == SERVICE_DNS ? OUTCOME_DNS : OUTCOME_SERVICES];
+	char ip[IP_STRLEN];
+
+	*o = c->outcome;
+	if (c->n_lost < SERVICE_CHECK_LOSSES)
+		return;
+	ip_format(&c->service.cluster_ip, ip);
+	if (c->id == SERVICE_DNS)
+		add_unanswered(c, ip, &s->conditions);
+	else
+		add_unreachable(c, ip, &s->conditions);
+}

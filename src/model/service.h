@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_SERVICE_H
+#define MODEL_SERVICE_H
+/* The two Services that the agent probes, and its probes (core/outcome/service_check.h). */
+
+#include "model/ip.h"
+
+#define SERVICE_DNS_NAMESPACE "kube-system"
+#define SERVICE_DNS_PORT      53
+
+/* The source ports, which take turns. The kernel chooses lower ones (PROBE_PORT_MIN). */
+#define SERVICE_PROBE_PORT  0xfed0
+#define SERVICE_PROBE_PORTS 16
+
+enum service_id {
+	SERVICE_API, /* default/kubernetes */
+	SERVICE_DNS,
+	SERVICE__COUNT,
+};
+
+/* What the API server says about one of them. */
+struct probed_service {
+	enum {
+		SERVICE_UNANSWERED,
+		SERVICE_FORBIDDEN,
+		SERVICE_ABSENT,
+		SERVICE_FOUND,
+	} state;
+
+	struct ip cluster_ip;
+	uint16_t port;
+	bool knows_endpoints;
+	size_t n_endpoints, n_ready;
+};
+
+struct service_probe {
+	struct ip from, to;
+	uint16_t from_port, to_port;
+	uint32_t number; /* the TCP sequence number, or the id of the query */
+};
+
+enum service_reply {
+	SERVICE_REPLY_UNKNOWN, /* the probe could not be sent or followed */
+	SERVICE_REPLY_ARRIVED,
+	SERVICE_REPLY_NONE,
+	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
+	SERVICE_REPLY_LOST,    /* it has reached this node, but not the pod bridge */
+};
+
+static inline bool service_is_probe_port(uint16_t port)
+{
+	return port - port % SERVICE_PROBE_PORTS == SERVICE_PROBE_PORT;
+}
+
+/* The part of a node's subnet from which TCP probes take their source: its last 16 addresses. */
+static inline struct cidr service_probe_sources(const struct cidr *subnet)
+{
+	const uint8_t len = cidr_max_len(subnet) - 4;
+
+	return cidr_masked(&(struct cidr){cidr_last(subnet), MAX(subnet->len, len)});
+}
+
+#endif

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/net/service_probe.h"
+
+#include <errno.h>
+#include <linux/netlink.h>
+#include <sys/socket.h>
+
+#include "os/file.h"
+#include "os/kernel/conntrack.h"
+#include "os/sockaddr.h"
+#include "wire/nl/rt.h"
+#include "wire/ptr_query.h"
+
+/* syscalls: socket setsockopt bind connect sendto recvfrom close */
+
+#define HOPS			64
+#define KUBE_PROXY_HEALTHZ_PORT 10256
+
+/* ---- TCP ---- */
+
+/* Deletes the neighbour entry of the probe's source. -ENOENT: there was none. */
+static int take_neighbour(const struct probe_veth *veth, const struct service_probe *p)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_buf b = NL_REQUEST;
+	const int r = nlsock_open(&sock, NETLINK_ROUTE, rx, NULL);
+
+	if (r < 0)
+		return r;
+	nl_neigh_delete(&b, veth->bridge, &p->from, nlsock_seq(&sock));
+	return nlsock_link(&sock, &b, NULL);
+}
+
+static int find_connection(const struct service_probe *p, struct nl_ct *ret)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	const int r = nlsock_open(&sock, NETLINK_NETFILTER, rx, NULL);
+
+	*ret = (struct nl_ct){
+		.connection = {.proto = IPPROTO_TCP, .to = p->to, .to_port = p->to_port},
+		.from = p->from,
+		.from_port = p->from_port,
+	};
+	return r < 0 ? r : conntrack_complete(&sock, ret);
+}
+
+static bool send_tcp(const struct probe_veth *veth, const struct service_probe *p, bool is_reset)
+{
+	const struct syn syn = {
+		.from = p->from,
+		.to = p->to,
+		.from_port = p->from_port,
+		.to_port = p->to_port,
+		.sequence = p->number,
+		.hops = HOPS,
+		.is_reset = is_reset,
+	};
+
+	return probe_veth_send_tcp(veth, &syn, false);
+}
+
+bool service_probe_connect(const struct probe_veth *veth, const struct service_probe *p)
+{
+	struct nl_ct earlier;
+
+	if (find_connection(p, &earlier) != -ENOENT)
+		return false;
+	take_neighbour(veth, p);
+	return send_tcp(veth, p, false);
+}
+
+enum service_reply service_probe_end_connect(const struct probe_veth *veth,
+					     const struct service_probe *p)
+{
+	struct nl_ct ct;
+	const int r = find_connection(p, &ct);
+	const bool has_neighbour = take_neighbour(veth, p) == 0;
+
+	if (r < 0) /* a dropped or refused connection leaves no entry */
+		return r == -ENOENT ? SERVICE_REPLY_NONE : SERVICE_REPLY_UNKNOWN;
+	if (ct.answered)
+		send_tcp(veth, p, true);
+	if (ip_eq(&ct.connection.answers, &p->to))
+		return SERVICE_REPLY_NO_DNAT;
+	if (!ct.answered)
+		return SERVICE_REPLY_NONE;
+	return has_neighbour ? SERVICE_REPLY_ARRIVED : SERVICE_REPLY_LOST;
+}
+
+/* ---- DNS ---- */
+
+int service_probe_query(const struct service_probe *p)
+{
+	union sockaddr_ip from, to;
+	const socklen_t size = sockaddr_fill(&p->from, p->from_port, &from);
+	int fd = socket(from.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	uint8_t query[PTR_QUERY_BYTES];
+
+	if (fd < 0)
+		return -1;
+	sockaddr_fill(&p->to, p->to_port, &to);
+	if (bind(fd, &from.any, size) < 0 || connect(fd, &to.any, size) < 0) {
+		file_close(&fd);
+		return -1;
+	}
+	/* If a firewall makes this fail, the query counts as unanswered. */
+	sendto(fd, query, ptr_query_write(&p->to, (uint16_t)p->number, query), 0, NULL, 0);
+	return fd;
+}
+
+enum service_reply service_probe_end_query(int *fd, const struct service_probe *p)
+{
+	uint8_t answer[PTR_QUERY_BYTES];
+	const ssize_t n = recvfrom(*fd, answer, sizeof(answer), 0, NULL, NULL);
+
+	file_close(fd);
+	if (n < 0 || !ptr_query_is_answer(answer, (size_t)n, (uint16_t)p->number))
+		return SERVICE_REPLY_NONE;
+	return SERVICE_REPLY_ARRIVED;
+}
+
+/* With SO_REUSEADDR, only a listener makes bind() fail, and a kube-proxy that starts at this moment
+ * still gets its port. */
+bool service_probe_finds_kube_proxy(void)
+{
+	const struct sockaddr_in any = {.sin_family = AF_INET,
+					.sin_port = htons(KUBE_PROXY_HEALTHZ_PORT)};
+	_cleanup_(file_close) int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const int on = 1;
+
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0)
+		return false;
+	return bind(fd, (const struct sockaddr *)&any, sizeof(any)) < 0 && errno == EADDRINUSE;
+}

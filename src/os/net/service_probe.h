@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NET_SERVICE_PROBE_H
+#define OS_NET_SERVICE_PROBE_H
+/* Sends a probe to a Service, and later collects its result. Nothing blocks.
+ *
+ * The SYN enters the pod bridge with an address that no pod has. Conntrack shows its DNAT and its
+ * reply. That reply has passed this node if the bridge has a neighbour entry for the address. The
+ * handshake never completes, so the server's process does not see it. */
+
+#include "model/service.h"
+#include "os/net/probe_veth.h"
+
+bool service_probe_connect(const struct probe_veth *veth, const struct service_probe *p);
+/* Also resets the connection. */
+enum service_reply service_probe_end_connect(const struct probe_veth *veth,
+					     const struct service_probe *p);
+
+/* Asks DNS for the name of its own ClusterIP, which needs neither the cluster domain nor an
+ * upstream server. Returns a socket; -1 = this node lacks the source address or a route. */
+int service_probe_query(const struct service_probe *p);
+/* Closes the socket. */
+enum service_reply service_probe_end_query(int *fd, const struct service_probe *p);
+
+/* Does a program listen on kube-proxy's health port? */
+bool service_probe_finds_kube_proxy(void);
+
+#endif

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/kube/service.h"
+
+#include <string.h>
+
+#define SERVICE_SPEC	2
+#define SPEC_PORTS	1
+#define SLICE_ENDPOINTS 2
+
+struct raw_service {
+	char cluster_ip[IP_STRLEN], protocol[8];
+	int64_t port, ready;
+};
+
+static const struct pb_want spec_fields[] = {
+	PB_WANT_TEXT(3, struct raw_service, cluster_ip),
+	PB_WANT_END,
+};
+static const struct pb_want port_fields[] = {
+	PB_WANT_TEXT(2, struct raw_service, protocol),
+	PB_WANT_INT(3, struct raw_service, port),
+	PB_WANT_END,
+};
+static const struct pb_want conditions_fields[] = {
+	PB_WANT_INT(1, struct raw_service, ready),
+	PB_WANT_END,
+};
+static const struct pb_want endpoint_fields[] = {
+	PB_WANT_MESSAGE(2, conditions_fields),
+	PB_WANT_END,
+};
+
+static bool is_port_of(const struct raw_service *raw, enum service_id id)
+{
+	if (id == SERVICE_DNS)
+		return strcmp(raw->protocol, "UDP") == 0 && raw->port == SERVICE_DNS_PORT;
+	return strcmp(raw->protocol, "TCP") == 0;
+}
+
+bool kube_service_decode(struct pb_bytes object, enum service_id id, struct probed_service *ret)
+{
+	struct raw_service raw = {0};
+	struct pb_bytes spec, port;
+
+	if (!pb_next_message(&object, SERVICE_SPEC, &spec) ||
+	    pb_decode(spec_fields, spec, &raw) < 0)
+		return false;
+	while (pb_next_message(&spec, SPEC_PORTS, &port)) {
+		if (pb_decode(port_fields, port, &raw) == 0 && is_port_of(&raw, id) &&
+		    ip_parse(raw.cluster_ip, &ret->cluster_ip)) {
+			ret->port = (uint16_t)raw.port;
+			return true;
+		}
+	}
+	return false;
+}
+
+void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
+{
+	struct pb_bytes endpoint;
+
+	while (pb_next_message(&object, SLICE_ENDPOINTS, &endpoint)) {
+		struct raw_service raw = {.ready = true}; /* the API's default */
+
+		s->n_endpoints++;
+		s->n_ready += pb_decode(endpoint_fields, endpoint, &raw) == 0 && raw.ready;
+	}
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_KUBE_SERVICE_H
+#define WIRE_KUBE_SERVICE_H
+/* Services and EndpointSlices in protobuf → model/service.h. Field numbers are those of k8s.io/api,
+ * core/v1 and discovery/v1. */
+
+#include "model/service.h"
+#include "wire/pb.h"
+
+/* Sets `cluster_ip` and `port`. False: it lacks a ClusterIP, or the port that `id` needs. */
+bool kube_service_decode(struct pb_bytes object, enum service_id id, struct probed_service *ret);
+/* Adds its endpoints to the two counts. */
+void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s);
+
+#endif
