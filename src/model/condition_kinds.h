@@ -18,12 +18,13 @@
 	X(PEERS_DIVERTED, "peers-diverted", SEVERITY_FAULT, .primary = true) \
 	X(PUBLIC_IP_STALE, "public-ip-stale", SEVERITY_FAULT, .primary = true) \
 	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
-	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, .primary = true) \
+	X(PEERS_STALE, "peers-stale", SEVERITY_FAULT, .primary = true) \
 	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
 	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
 	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, .primary = true) \
 	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, .primary = true) \
 	X(IPV6_DOWN, "ipv6-down", SEVERITY_FAULT, .primary = true) \
+	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, .primary = true) \
 	X(FLANNELD_RUNS_TOO, "flanneld-runs-too", SEVERITY_FAULT, .remedy = FIX_FLANNELD) \
 	X(CHANGE_STUCK, "change-stuck", SEVERITY_FAULT, .primary = true) \
 	/* Pod start and Services. */ \

@@ -30,7 +30,7 @@ done
 want_exit 'the rule is named' 0 problem_is c 'table 52 sends packets for it to vpn0 instead of eth0'
 want_exit 'and so are both addresses' 0 problem_is d 'to 192.168.77.99, but .* 192.168.77.4'
 wait_for 30 'e has lost its peers' has_condition e all-nodes-lost
-wait_for 30 'but says first that its data may be stale' worst_is e source-unavailable
+wait_for 30 'but says first that its data may be stale' worst_is e peers-stale
 
 ip link set sw-b up
 wait_for 10 'the fault ends with its cause' is_gone b uplink-no-carrier

@@ -67,11 +67,25 @@ static struct condition *add_stale_address(const struct planner *pl, struct cond
 	return c;
 }
 
+/* The node may have a new address, MAC address or key, which this agent has missed. */
+static struct condition *add_stale_peers(const struct learnt *l, struct conditions *ret)
+{
+	char node[IP_STRLEN];
+
+	if (l->losses.first.state != REACH_SILENT || !l->source_problem[0])
+		return NULL;
+	return conditions_add(ret, CONDITION_PEERS_STALE,
+			      "pod traffic to node %s fails, and peers may be out of date: %s",
+			      ip_format(&l->losses.first.node, node), l->source_problem);
+}
+
 struct condition *local_cause_add(const struct planner *pl, struct conditions *ret)
 {
 	struct condition *c = add_no_carrier(&pl->learnt, ret);
 
 	if (!c)
 		c = add_diverted(&pl->learnt, ret);
-	return c ? c : add_stale_address(pl, ret);
+	if (!c)
+		c = add_stale_address(pl, ret);
+	return c ? c : add_stale_peers(&pl->learnt, ret);
 }

@@ -152,8 +152,6 @@ static void say_fault6(const struct planner *pl, struct text *t)
 static void add_degraded(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
-	/* Stale peers outrank lost probes, which they may cause. */
-	const char *loss = l->losses.n ? "pod traffic to other nodes fails, and " : "";
 	char command[CONDITION_TEXT_SIZE] = "", ipv6[CONDITION_TEXT_SIZE] = "";
 
 	if (pl->commands)
@@ -165,12 +163,12 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 		conditions_add(ret, CONDITION_IPV6_DOWN, "IPv6 does not work: %s", ipv6);
 	if (l->saved.leases)
 		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE,
-			       "%speers are from the saved state of %s: %s", loss, l->saved.when,
+			       "peers are from the saved state of %s: %s", l->saved.when,
 			       l->source_problem[0] ? l->source_problem
 						    : "the source has not answered yet");
 	else if (!l->source_up && l->source_problem[0])
-		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "%speers may be out of date: %s",
-			       loss, l->source_problem);
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "peers may be out of date: %s",
+			       l->source_problem);
 	change_problem(pl, ret);
 }
 
