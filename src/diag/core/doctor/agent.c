@@ -238,6 +238,26 @@ static const struct check checks[] = {
 		.effect = "Such packets are accepted, and a stray route lets them out",
 	},
 	{
+		.id = "services-unreachable",
+		.severity = SEVERITY_FAULT,
+		.after = "kube-proxy-missing service-address-dead dnat-dropped forwarding-off "
+			 "pods-not-forwarded",
+		.fact = "agent/condition/",
+		.cause = "Pods on this node cannot connect to the Service kubernetes",
+		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
+		.remedy = "",
+	},
+	{
+		.id = "dns-unanswered",
+		.severity = SEVERITY_FAULT,
+		.after = "services-unreachable cluster-dns-silent cluster-dns-without-pods "
+			 "agent-partly-ready",
+		.fact = "agent/condition/",
+		.cause = "Cluster DNS does not answer the agent's queries",
+		.effect = "Pods on this node may not resolve any name",
+		.remedy = "",
+	},
+	{
 		.id = "agent-fault",
 		.severity = SEVERITY_FAULT,
 		.fact = "agent/condition/",

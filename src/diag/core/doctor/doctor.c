@@ -101,7 +101,7 @@ static void add_finding(struct visit *v, struct finding f)
 static void add_condition(struct visit *v, const struct check *c, const struct condition *reported)
 {
 	const char *id = condition_kinds[reported->id].name;
-	const bool is_own_check = id && strcmp(id, c->id) == 0;
+	const bool has_own_fact = id && strcmp(id, c->id) == 0 && !text_ends(c->fact, "/");
 	char proof[LINES_SIZE] = "";
 	struct ask ask = {.facts = v->facts, .proof = TEXT(proof)};
 	struct finding f = {.id = c->id,
@@ -112,7 +112,7 @@ static void add_condition(struct visit *v, const struct check *c, const struct c
 			    .peer = reported->peer};
 	struct fact fact;
 
-	if (is_own_check && facts_find(v->facts, c->fact, &fact) && agent_fact_holds(&fact))
+	if (has_own_fact && facts_find(v->facts, c->fact, &fact) && agent_fact_holds(&fact))
 		ask_prove(&ask, &fact);
 	else
 		text_add(&ask.proof, "the agent reports the condition %s\n",

@@ -119,7 +119,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.after = CAUSES_OF_NO_RULES " dnat-dropped " CAUSES_OF_CUT_PODS
 					    " agent-not-ready kube-proxy-missing "
-					    "service-address-dead agent-partly-ready",
+					    "service-address-dead services-unreachable "
+					    "agent-partly-ready",
 		.found = dns_is_silent,
 		.cause = "Cluster DNS does not answer this node",
 		.effect = "Pods on this node cannot resolve any name",
