@@ -176,7 +176,7 @@ removes() {
 	done
 }
 
-# uninstalls NODE: `loden uninstall` removes the network, and twice is as good as once
+# uninstalls NODE: `loden uninstall` removes the network, and twice is as good as once. Then the CNI files go.
 uninstalls() {
 	on "$1" systemctl disable --now loden
 	want_exit "$1: loden uninstall" 0 on "$1" loden uninstall
@@ -184,6 +184,7 @@ uninstalls() {
 	want_no_match "$1: the network is gone" 'flannel|cni0' "$(on "$1" ip -br link)"
 	want_exit "$1: once more" 0 on "$1" loden uninstall
 	want_no_match "$1: there is nothing left to remove" '^removed' "$out"
+	documented "$1" 'loden uninstall --cni'
 }
 
 # documented NODE FIRST [DIRECTORY]: runs commands of docs/install/systemd.md, from the line that begins with FIRST
