@@ -24,6 +24,7 @@ cni_sources = files(
 	'chain/vrf.c',
 	'ipam/host_local.c',
 	'ipam/static.c',
+	'ipam/unreserved.c',
 	'link/attach.c',
 	'link/bridge.c',
 	'link/bridge_check.c',

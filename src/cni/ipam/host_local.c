@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cni/ipam/unreserved.h"
 #include "cni/plugins.h"
 #include "core/cni/ipam.h"
 #include "os/file.h"
@@ -128,13 +129,11 @@ static void strike_off(const struct ipam_conf *conf, struct ip given)
 static int choose(struct adding *x, size_t i, const struct ip *wanted, struct cni_ip *ret,
 		  struct err *err)
 {
-	const struct ipam_facts facts = {
-		.last = reserve_last(&x->store, i),
-		.taken = x->view.taken,
-		.n_taken = x->view.n_taken,
-		.wanted = wanted,
-	};
+	struct ipam_facts facts = {.last = reserve_last(&x->store, i), .wanted = wanted};
 
+	unreserved_add(x->c, &x->conf->sets[i], &x->view);
+	facts.taken = x->view.taken;
+	facts.n_taken = x->view.n_taken;
 	return ipam_choose(&x->conf->sets[i], &facts, x->c->arena, ret, err);
 }
 

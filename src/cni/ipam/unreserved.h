@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CNI_IPAM_UNRESERVED_H
+#define CNI_IPAM_UNRESERVED_H
+/* Finds addresses that running pods have without a reservation. Deleting the reservations is common
+ * advice for a full range.
+ *
+ * A reservation tells the name of its pod's veth (core/cni/plan.h). The kernel is asked only about
+ * the other veths, so a normal ADD pays for no more than a list of names. */
+
+#include "cni/call.h"
+#include "os/reserve.h"
+
+/* Adds those of the set to view->taken. Best effort: what cannot be read stops no pod. */
+void unreserved_add(const struct call *c, const struct ipam_set *set, struct reserve_view *view);
+
+#endif
