@@ -177,6 +177,16 @@ static int admit(struct call *d, const struct cni_result *result)
 	return r;
 }
 
+/* Without subnet.env no agent has set up the node yet, as after each boot. The one that does so
+ * must not report these failures afterwards. */
+static void tell_agent(const struct call *c, const char *subnet_file, int result)
+{
+	if (result == 0)
+		add_failure_clear(subnet_file);
+	else if (subnet_file && access(subnet_file, F_OK) == 0)
+		add_failure_write(subnet_file, c->error->msg);
+}
+
 static int flannel_add(struct call *c, struct cni_result *ret)
 {
 	struct cni_flannel conf = {0};
@@ -198,15 +208,12 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 		d.subnet_file = conf.subnet_file;
 		d.admit = env.policy_socket[0] ? &asking : NULL;
 		r = delegate_add(&d, type_of(&d), ret);
-		if (r == 0) {
-			add_failure_clear(conf.subnet_file);
+		if (r == 0)
 			r = admit(&d, ret);
-		} else {
-			add_failure_write(conf.subnet_file, c->error->msg);
-		}
 		if (r < 0)
 			unlinkat(dir_fd, c->env.container_id, 0);
 	}
+	tell_agent(c, conf.subnet_file, r);
 	file_close(&asking.fd);
 	file_close(&dir_fd);
 	if (r == 0 && env.route_mtu_bytes)

@@ -16,9 +16,18 @@ start() { # NETWORK
 
 etcd_start
 node_add a
-start 10.244.0.0/16
-pod_add a a1
 on a ip netns add a2
+on a mkdir -p /run/flannel /var/lib/cni
+for _ in 1 2; do want_exit 'a pod comes before the agent' 1 plugin ADD a a2; done
+start 10.244.0.0/16
+want_exit 'that is no fault afterwards' 0 problem_is null
+
+on a mount -t tmpfs -o ro tmpfs /var/lib/cni
+for _ in 1 2; do want_exit 'ADD fails before it calls the delegate' 1 plugin ADD a a2; done
+want_match 'the status has that error' '^READY, BUT .*Read-only file system' "$(on a loden status)"
+on a umount /var/lib/cni
+
+pod_add a a1
 want_exit 'the subnet is full' 1 plugin ADD a a2
 want_exit 'one failure is no fault' 0 problem_is null
 want_exit 'the runtime tries again' 1 plugin ADD a a2
