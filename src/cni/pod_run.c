@@ -258,7 +258,7 @@ static bool encode_port(struct run *r, struct nl_buf *b, const struct cni_op *op
 	char alias[PORT_ALIAS_SIZE] = "";
 	struct text t = TEXT(alias);
 
-	text_add(&t, "%s", r->names->alias);
+	text_add(&t, "%s%s", r->names->alias, op->routed ? PORT_ROUTED : "");
 	if (r->names->bridge)
 		port_mark(&port, r->names->bridge, &t);
 	if (op->has_vlans)

@@ -27,7 +27,8 @@
 #define FIX_HAIRPIN                                                          \
 	"# in cni-conf.json, set \"hairpinMode\": true under \"delegate\". " \
 	"Then recreate these pods\n"
-#define FIX_ISOLATED_PORTS  "# recreate the pods of this node, for example by draining it\n"
+#define FIX_ISOLATED_PORTS \
+	"# remove portIsolation from cni-conf.json if it is set, and recreate these pods\n"
 #define FIX_LEASES_VANISHED "# nothing is removed until a second list confirms it\n"
 #define FIX_BACKEND_WAITS                                                               \
 	"# restart the agents of all nodes. Pods may not reach each other meanwhile.\n" \

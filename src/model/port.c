@@ -30,6 +30,11 @@ bool port_read_mark(const char *text, const char *bridge, struct port *ret)
 	return false;
 }
 
+bool port_is_routed(const char *alias)
+{
+	return text_begins(alias, "loden:") && strstr(alias, PORT_ROUTED " on ");
+}
+
 uint64_t port_hash_id(const char *id, size_t n)
 {
 	return hash_bytes(HASH_SEED, id, MIN(n, (size_t)PORT_ID_CHARS));

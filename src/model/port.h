@@ -7,6 +7,10 @@
  * a link with its index and name on the bridge, or if our bridge plugin has marked it. The mark is
  * the end of the link's alias: "loden:cbr0/<container>/eth0 on cni0 hairpin isolated".
  *
+ * Before the mark comes PORT_ROUTED if the plugin has isolated the port only to route local traffic
+ * (core/cni/plan_bridge.h), and not for portIsolation. The agent keeps such a port isolated exactly
+ * while br_netfilter is off.
+ *
  * After the mark of a port with VLANs comes PORT_VLANS. If such a link falls off the bridge, it
  * stays off: as a new port it would be in the default VLAN, where the pod may not be.
  *
@@ -22,6 +26,7 @@
 #define PORT_ALIAS_SIZE 256 /* IFALIASZ */
 /* Begins the name of the agent's own port (os/net/probe_veth.h), which does not count. */
 #define PORT_PROBE_VETH "vethloden"
+#define PORT_ROUTED	" routed"
 #define PORT_VLANS	" vlan"
 
 #define PORT_VLAN_MAX 4094 /* IEEE 802.1Q: 0 means none, and 4095 is reserved */
@@ -46,6 +51,8 @@ struct port {
 	enum port_place place;
 	bool pod;		/* a veth whose other end is in another namespace */
 	bool hairpin, isolated; /* if it is off the bridge: as they were there */
+	bool routed;		/* its alias has PORT_ROUTED */
+	bool filtered;		/* br_netfilter is on for an IP family of the pods */
 	bool stranded;		/* its pod has an address in the foreign subnet of the bridge */
 	/* Only while policies exist; `ip` also of ptp pods, and with LodenIPv6FromIPv4: */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
@@ -81,6 +88,7 @@ struct port_mtu port_pods_mtu(const struct port_summary *all);
 void port_mark(const struct port *p, const char *bridge, struct text *t);
 /* Does the text end in a mark for this bridge? If so, fills in place, hairpin and isolated. */
 bool port_read_mark(const char *text, const char *bridge, struct port *ret);
+bool port_is_routed(const char *alias);
 
 /* A hash of a container's id of n characters. Only the first ones count, because a comment in
  * nf_tables may lack the last ones. */

@@ -31,6 +31,7 @@ struct iface {
 	uint32_t master; /* the bridge, bond or VRF that it belongs to; 0 = none */
 	bool port;	 /* of a bridge or bond, which has the addresses */
 	bool isolated;	 /* as a port */
+	bool routed;	 /* the agent sets `isolated` (model/port.h) */
 	bool overlay;	 /* a link of our overlay or flannel's, so it cannot be the uplink */
 	bool inward;	 /* loopback or dummy: it has addresses, but no packet leaves by it */
 	bool by_address; /* WireGuard or tun: the destination decides who gets a packet */

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Without br_netfilter, pods on one bridge can answer each other past the firewall. The status
 # counts the ports of cni0 that are not isolated. With br_netfilter, it counts those that are.
+# Ports that the plugin has isolated only for lack of br_netfilter are updated instead.
 . "$(dirname "$0")/../netns/lib.sh"
 NF=/proc/sys/net/bridge/bridge-nf-call-iptables
 
@@ -19,6 +20,11 @@ notes() {
 }
 no_notes() {
 	! notes "$1"
+}
+
+# is_isolated POD true|false
+is_isolated() {
+	on a bridge -d -j link show dev "$(jq -r '.interfaces[1].name' "$T/$1.json")" | jq -e ".[0].isolated == $2"
 }
 
 etcd_start
@@ -39,11 +45,17 @@ want_exit 'the node is ready all the same' 0 on a loden status
 on a bridge link set dev old isolated on
 wait_for 5 'one is isolated' notes '1 port.s. of cni0 are not'
 if on a [ -e $NF ]; then
+	plugin apart ',"portIsolation":true'
 	on a sh -c "echo 1 >$NF"
 	wait_for 5 'br_netfilter on: there is no short cut' no_notes 'not isolated'
-	wait_for 5 'but the pod from before loses its Services' has_condition a bridge-ports-isolated
-	want_match 'the port of another plugin is not counted' '^READY, BUT 1 pod' "$(on a loden status)"
-	on a ip netns del one
+	wait_for 5 'the pod from before is repaired' is_isolated one false
+	wait_for 5 'one with portIsolation loses its Services' has_condition a bridge-ports-isolated
+	want_exit 'and stays isolated' 0 is_isolated apart true
+	want_match 'so does the port of another plugin' 'isolated on' "$(on a bridge -d link show dev old)"
+	wait_for 5 'which is not counted' on a sh -c 'loden status | grep "^READY, BUT 1 pod"'
+	on a ip netns del apart
 	plugin three ''
 	wait_for 10 'a recreated pod has no fault' no_notes 'are isolated'
+	on a sh -c "echo 0 >$NF"
+	wait_for 5 'br_netfilter off again: the first pod is isolated again' is_isolated one true
 fi

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # NetworkPolicies with the backends host-gw, udp, alloc and extension, with the reference plugins, and with ptp.
+# They also hold when br_netfilter is enabled under running pods.
 # seldom: policy.sh has the same rules, with vxlan
 # timeout: 600
 . "$(dirname "$0")/policies.sh"
@@ -23,6 +24,21 @@ for backend in alloc extension; do
 	cases_end
 done
 unset FLANNELD_ALLOW_EXTENSION
+
+if [ -e /proc/sys/net/bridge ]; then
+	cases_begin 'br_netfilter comes late' vxlan
+	want_match 'the ports of b are isolated' 'isolated on' "$(on b bridge -d link)"
+	for case in ip6:1 ip:1 ip6:0; do
+		on b sysctl -qw "net.bridge.bridge-nf-call-${case%:*}tables=${case#*:}"
+		wait_for 45 "$case: no longer" on b sh -c '! grep isolated /run/loden/ports'
+		cases_verdicts
+	done
+	cases_change
+	agent_stop b # the next one has counted no repairs
+	kube_agent_start b --ip-masq
+	wait_for 20 'b has the policies again' in_force b 2
+	cases_end
+fi
 
 CNI_BIN=$(reference_plugins)
 cases_begin 'the reference plugins' vxlan

@@ -57,7 +57,7 @@ enum cni_op_type {
 	CNI_OP_ADDR_ADD,   /* cidr, no_prefix_route, dad, on `link` */
 	CNI_OP_SYSCTL,	   /* path, value, must; in the namespace of `link` */
 	CNI_OP_VETH,	   /* mac, peer_mac, mtu_bytes */
-	CNI_OP_PORT,	   /* hairpin, isolated, has_vlans; and the alias */
+	CNI_OP_PORT,	   /* hairpin, isolated, routed, has_vlans; and the alias */
 	CNI_OP_GATEWAY,	   /* mac, peer_mac, mtu_bytes: makes it, or puts it on the bridge again */
 	CNI_OP_VLAN_DEL,   /* vlans, of the port `link` */
 	CNI_OP_VLAN_ADD,   /* vlans, of the port `link` */
@@ -80,7 +80,7 @@ enum cni_op_must {
 struct cni_op {
 	enum cni_op_type type;
 	enum cni_plan_link link;
-	bool promisc, hairpin, isolated;
+	bool promisc, hairpin, isolated, routed;
 	bool filter_vlans, has_vlans;
 	struct port_vlans vlans;
 	bool no_prefix_route; /* of an address: the kernel adds no route to its subnet */

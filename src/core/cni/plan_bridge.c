@@ -238,6 +238,7 @@ static void plan_port(struct planning *p)
 
 	op->hairpin = conf->hairpin;
 	op->isolated = conf->isolated || (p->routed && !is_partly_filtered(p));
+	op->routed = op->isolated && !conf->isolated;
 	op->has_vlans = conf->vlan || conf->n_trunk;
 }
 

@@ -182,17 +182,23 @@ static void note_stale(struct diff *d, const struct object *have)
 		macs_add(&d->stale, have->neigh->dev, &have->neigh->mac, d->arena);
 }
 
-/* A port that fell off the bridge is put back, if a bridge is wanted. */
+/* If a bridge is wanted, a port that fell off it is put back. A routed port must not be isolated
+ * while br_netfilter is on, which bridges packets to Services after DNAT. */
 static void feed_port(struct diff *d, const struct object *have)
 {
 	const struct link bridge = {.dev = DEV_BRIDGE};
+	const struct port *p = have->port;
+	const bool isolated = p->routed ? !p->filtered : p->isolated;
+	const bool differs =
+		p->place == PORT_OFF || (p->place == PORT_ON && p->isolated != isolated);
 	struct port *want;
 
-	if (have->port->place != PORT_OFF ||
+	if (!differs ||
 	    netstate_find(d->want, &(struct object){.kind = OBJECT_LINK, .link = &bridge}) < 0)
 		return;
 	want = arena_new(d->arena, struct port);
-	*want = *have->port;
+	*want = *p;
+	want->isolated = isolated;
 	want->place = PORT_ON;
 	add_extra(d, OBJECT_PORT, keep(d, have), false)->want = want;
 }

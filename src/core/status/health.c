@@ -314,8 +314,7 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 		conditions_add(
 			ret, CONDITION_BRIDGE_PORTS_ISOLATED,
 			"%u pod(s) here cannot reach each other through Services, including DNS. "
-			"br_netfilter is on, and their ports of %s are isolated, as they are "
-			"if a pod starts while it is off",
+			"br_netfilter is on, and their ports of %s are isolated",
 			pl->learnt.n_blocked_ports, pl->conf.bridge_name);
 	if (np->has_tables &&
 	    support_conditions(&support, &np->rules, &pl->tolerated, np->mode, ret))

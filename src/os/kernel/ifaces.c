@@ -217,6 +217,12 @@ static bool is_filtered(const char *family)
 	return file_is_on("/proc/sys/net/bridge/bridge-nf-call-%s", family);
 }
 
+bool kernel_ifaces_filtered(const struct os *os)
+{
+	return (cidr_is_set(&os->names.networks[IPV4]) && is_filtered("iptables")) ||
+	       (cidr_is_set(&os->names.networks[IPV6]) && is_filtered("ip6tables"));
+}
+
 static uint32_t count_shortcuts(const struct os *os, const struct found *f)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
@@ -226,21 +232,20 @@ static uint32_t count_shortcuts(const struct os *os, const struct found *f)
 			(!cidr_is_set(&os->names.networks[1]) || is_filtered("ip6tables"))))
 		return 0;
 	for (size_t i = 0; i < f->n; i++)
-		n += f->ifaces[i].master == bridge && !f->ifaces[i].isolated;
+		n += f->ifaces[i].master == bridge && !f->ifaces[i].isolated &&
+		     !f->ifaces[i].routed;
 	return n;
 }
 
 static uint32_t count_blocked_ports(const struct os *os, const struct found *f)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
-	const bool filtered = (cidr_is_set(&os->names.networks[IPV4]) && is_filtered("iptables")) ||
-			      (cidr_is_set(&os->names.networks[IPV6]) && is_filtered("ip6tables"));
 	uint32_t n = 0;
 
-	if (!bridge || !filtered)
+	if (!bridge || !kernel_ifaces_filtered(os))
 		return 0;
 	for (const struct iface *i = f->ifaces; i < f->ifaces + f->n; i++)
-		n += i->master == bridge && i->isolated && i->container;
+		n += i->master == bridge && i->isolated && i->container && !i->routed;
 	return n;
 }
 

@@ -54,6 +54,9 @@ static inline struct nl_ours kernel_ours(const struct os *os)
 /* "net/ipv4/ip_forward" → "/proc/sys/net/ipv4/ip_forward", or below os_names.proc_sys. */
 void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FILE_PATH_SIZE]);
 
+/* ifaces.c: is br_netfilter on for an IP family of the pods? */
+bool kernel_ifaces_filtered(const struct os *os);
+
 /* port.c: the ports of the bridge (OBJECT_PORT). */
 /* Does this bridge have any port? */
 int kernel_port_any(struct os *os, uint32_t ifindex, bool *ret, struct err *err);

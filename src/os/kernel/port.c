@@ -70,6 +70,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 int kinds_port_dump(struct kernel_dump *d, struct err *err)
 {
 	struct os *os = d->os;
+	const bool filtered = kernel_ifaces_filtered(os);
 	int r = NLSOCK_INTERRUPTED;
 
 	ports_open(&os->ports, os->names.run_dir, os->map.dev[DEV_BRIDGE].name);
@@ -85,8 +86,9 @@ int kinds_port_dump(struct kernel_dump *d, struct err *err)
 	if (r < 0)
 		return err_wrap(err, r, "cannot list links");
 	for (size_t i = 0; i < os->ports.next.n; i++) {
-		const struct port *p = &os->ports.next.v[i];
+		struct port *p = &os->ports.next.v[i];
 
+		p->filtered = filtered;
 		if (p->place != PORT_ELSEWHERE)
 			kinds_feed(d, p);
 	}
@@ -155,8 +157,8 @@ const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t o
 	return ports_put(&os->ports, &l.found.port, os->names.run_dir);
 }
 
-/* -EAGAIN if the link has changed since the dump. */
-static int put_back(struct os *os, const struct port *want, struct nl_ack *ret_ack)
+/* Puts the link on the bridge, and sets its flags. -EAGAIN if it has changed since the dump. */
+static int set_port(struct os *os, const struct port *want, struct nl_ack *ret_ack)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
 	struct looking l = {.os = os};
@@ -166,16 +168,16 @@ static int put_back(struct os *os, const struct port *want, struct nl_ack *ret_a
 	/* Since the dump, the link may have been put on another bridge, or deleted. */
 	nl_link_get(&b, want->ifindex, NULL, nlsock_seq(&os->request));
 	r = nlsock_request(&os->request, &b, on_one, &l, ret_ack);
-	if (r == 0 && (!bridge || l.found.port.place != PORT_OFF ||
+	if (r == 0 && (!bridge || l.found.port.place == PORT_ELSEWHERE ||
 		       strcmp(l.found.port.name, want->name) != 0))
 		return -EAGAIN;
 	b = kernel_tx(os);
 	nl_port_attach(&b, want->ifindex, bridge, nlsock_seq(&os->request));
-	if (r == 0)
+	if (r == 0 && l.found.port.place == PORT_OFF)
 		r = nlsock_request(&os->request, &b, NULL, NULL, ret_ack);
 	b = kernel_tx(os);
 	nl_port_set(&b, want->ifindex, want->hairpin, want->isolated, nlsock_seq(&os->request));
-	if (r == 0 && (want->hairpin || want->isolated))
+	if (r == 0)
 		r = nlsock_request(&os->request, &b, NULL, NULL, ret_ack);
 	return r;
 }
@@ -183,7 +185,7 @@ static int put_back(struct os *os, const struct port *want, struct nl_ack *ret_a
 int kinds_port_apply(struct kernel_apply *run, size_t first, size_t end, struct err *err)
 {
 	struct nl_ack ack = {0};
-	const int r = put_back(run->os, run->plan->ops[first].object.port, &ack);
+	const int r = set_port(run->os, run->plan->ops[first].object.port, &ack);
 
 	(void)end, (void)err;
 	if (r < 0)

@@ -35,6 +35,7 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 		/* A link in a VRF keeps its addresses. Only its routes move to another table. */
 		.port = l.master && l.master_kind != NL_LINK_VRF,
 		.isolated = l.isolated,
+		.routed = port_is_routed(l.alias),
 		.overlay = is_overlay(&l),
 		.inward = l.type == ARPHRD_LOOPBACK || l.kind == NL_LINK_DUMMY,
 		/* The link has no link-layer addresses, and so cannot use a gateway. */

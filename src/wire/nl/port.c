@@ -30,6 +30,7 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 				    : PORT_OFF,
 		.hairpin = on && l.hairpin,
 		.isolated = on && l.isolated,
+		.routed = port_is_routed(l.alias),
 	};
 	ret->port.netns = ret->port.pod ? l.peer_nsid + 1 : 0;
 	ret->peer = l.peer;

@@ -148,6 +148,29 @@ static void test_changed(void **state)
 		    "sysctl.set net/ipv4/ip_forward = 1 (was = 0)\n");
 }
 
+static void test_routed_ports_are_isolated_without_br_netfilter(void **state)
+{
+	struct link bridge = {.dev = DEV_BRIDGE, .kind = LINK_BRIDGE, .name = "br"};
+	const struct netstate want = {.of[OBJECT_LINK] = {.items = &bridge, .n = 1}};
+
+	(void)state;
+	for (unsigned i = 0; i < 8; i++) {
+		const struct port p = {
+			.place = PORT_ON, .routed = i & 1, .filtered = i & 2, .isolated = i & 4};
+		_cleanup_(arena_fini) struct arena a = {0};
+		struct op ops[4];
+		struct diff d;
+		size_t n;
+
+		diff_begin(&d, &want, OBJECT_BIT(OBJECT_PORT), &rule, &a);
+		diff_feed(&d, &(struct object){.kind = OBJECT_PORT, .port = &p});
+		n = diff_next(&d, ops, ARRAY_SIZE(ops));
+		assert_int_equal(n, p.routed && p.isolated == p.filtered);
+		if (n)
+			assert_int_equal(ops[0].object.port->isolated, !p.filtered);
+	}
+}
+
 static void test_what_fell_off_the_bridge_goes_back(void **state)
 {
 	static struct link links[2];
@@ -371,6 +394,7 @@ int main(void)
 		cmocka_unit_test(test_nothing_there),
 		cmocka_unit_test(test_all_right_and_what_is_not_ours_to_judge),
 		cmocka_unit_test(test_changed),
+		cmocka_unit_test(test_routed_ports_are_isolated_without_br_netfilter),
 		cmocka_unit_test(test_what_fell_off_the_bridge_goes_back),
 		cmocka_unit_test(test_too_much_goes_only_with_a_sweep),
 		cmocka_unit_test(test_fdb_entries_go_with_neighbours),
