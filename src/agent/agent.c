@@ -344,7 +344,10 @@ int agent_run(const struct opts *o, struct err *err)
 	r = agent_open(&a, err);
 	if (r == 0) {
 		loop_run(a.loop);
-		hand_over(&a);
+		if (cni_installer_removed_dir(a.cni))
+			process_remounting(&a.process, cni_installer_removed_dir(a.cni));
+		else
+			hand_over(&a);
 	}
 	agent_close(&a);
 	return r;

@@ -201,6 +201,18 @@ void process_stopping(struct process *p)
 	process_notify("STOPPING=1");
 }
 
+void process_remounting(struct process *p, const char *dir)
+{
+	char path[FILE_PATH_SIZE], record[LAST_EXIT_MAX];
+
+	log_warn("agent.dir_removed",
+		 "dir=%s why=\"it was removed, so the agent exits to get a new mount. "
+		 "The container runtime may need a restart, too\"",
+		 TEXT_VALUE(dir));
+	text_add(&TEXT(record), "removed_dir=%s\n", TEXT_VALUE(dir));
+	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path), record, NULL);
+}
+
 void process_notify(const char *state)
 {
 	struct sockaddr_un to = {.sun_family = AF_UNIX};

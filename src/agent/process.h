@@ -40,6 +40,8 @@ int process_signals(struct process *p, struct err *err);
 /* Call it when signal_fd is readable. Logs which process sent the signal, uptime and peak memory,
  * and writes last-exit. The next such signal kills the agent at once. */
 void process_stopping(struct process *p);
+/* Logs and records that the agent exits to get a new mount of this directory. */
+void process_remounting(struct process *p, const char *dir);
 
 /* Sends systemd a state such as "READY=1" or "STATUS=…" (sd_notify(3)), if asked to. */
 void process_notify(const char *state);

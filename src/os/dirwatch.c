@@ -2,11 +2,15 @@
 #include "os/dirwatch.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <sys/inotify.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
-/* syscalls: inotify_init1 inotify_add_watch read */
+#include "os/file.h"
+
+/* syscalls: inotify_init1 inotify_add_watch read openat getdents64 close */
 
 #define MASK                                                                                 \
 	(IN_CLOSE_WRITE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO | IN_ATTRIB | IN_ONLYDIR | \
@@ -30,4 +34,14 @@ void dirwatch_read(int fd)
 
 	while (read(fd, buf, sizeof(buf)) > 0)
 		;
+}
+
+bool dirwatch_is_removed(const char *dir)
+{
+	_cleanup_(file_close) int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char entries[512];
+
+	/* readdir() hides this error. */
+	return fd >= 0 && syscall(SYS_getdents64, fd, entries, sizeof(entries)) < 0 &&
+	       errno == ENOENT;
 }

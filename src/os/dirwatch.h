@@ -16,4 +16,8 @@ void dirwatch_add(int fd, const char *dir);
 /* Takes all notifications from the descriptor. */
 void dirwatch_read(int fd);
 
+/* Does the path lead to a directory that was removed? A mount keeps it in sight, but no file can be
+ * created in it. There is no notification of that. */
+bool dirwatch_is_removed(const char *dir);
+
 #endif

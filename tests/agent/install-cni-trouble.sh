@@ -118,3 +118,18 @@ reads_only() {
 wait_for 10 'a read-only directory is named' reads_only
 want_exit 'and the node is ready: plugins are there' 0 on a loden status
 agent_stop a
+
+echo '--- a mounted directory is removed'
+on a umount "$bin"
+mkdir "$T/of-node"
+on a mount --bind "$T/of-node" "$conf"
+# shellcheck disable=SC2086 # several words
+agent_start a --install-cni --audit-interval=1 $flags
+wait_for 10 'the conflist is on the node' test -s "$T/of-node/${list##*/}"
+wait_for 5 'its directory is removed' rm -r "$T/of-node"
+wait_for 10 'the agent exits, to be started with a new mount' on a flock -n /run/loden/lock true
+want_match 'and says why' "agent.dir_removed dir=$conf why=.it was removed" "$(agent_log a)"
+agent_stop a
+# shellcheck disable=SC2086 # several words
+agent_start a --install-cni --audit-interval=1 $flags
+wait_for 10 'with the same mount the next one stays, and reports it' has_condition a cni-unusable
