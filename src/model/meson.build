@@ -10,6 +10,7 @@ model_sources = files(
 	'flow_history.c',
 	'fw.c',
 	'fw_exempt.c',
+	'fw_fix.c',
 	'fw_verdict.c',
 	'fw_walk.c',
 	'hostport.c',

@@ -90,6 +90,10 @@ named() {
 			wait_for 5 "$set_: $n says: $regex_" said "$n" "$regex_"
 		done
 	done
+	on a loden doctor --json | jq -r '.findings[] | select(.fix == "firewall") | .remedy[]' >"$T/of-doctor"
+	want_eq "$set_: doctor has the same commands, but does not reload" '' \
+		"$(fact a '.conditions[] | select(.id == "firewall-may-drop") | .remedy[]' |
+			grep -vxFf "$T/of-doctor" | grep -v -e '^#' -e '^firewall-cmd --reload$' || :)"
 }
 
 said() {
@@ -163,19 +167,18 @@ passes 'nft flush ruleset'
 
 begin firewalld.nft
 named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
-	'UDP port 8472: open it in the uplink.s zone. Try: loden doctor' \
+	'UDP port 8472: open it in the uplink.s zone, .* Try: loden doctor' \
 	'nf_tables chain inet firewalld filter_FORWARD .* may drop ' \
-	'firewall-cmd --permanent --zone=trusted --change-source=10.244.0.0/16 && firewall-cmd --reload$'
+	'policy=loden-pods --add-rich-rule=.* source address=10.244.0.0/16 accept.*; firewall-cmd --reload$'
 same 'named' a b
 # The rules that these firewall-cmd commands make.
 for n in a b; do
-	on $n nft 'add chain inet firewalld filter_IN_trusted { accept; }
-		add chain inet firewalld filter_FWD_trusted { accept; }
-		insert rule inet firewalld filter_INPUT_ZONES ip saddr 10.244.0.0/16 goto filter_IN_trusted
-		insert rule inet firewalld filter_FORWARD_ZONES ip saddr 10.244.0.0/16 goto filter_FWD_trusted
+	on $n nft 'add chain inet firewalld filter_FWD_policy_loden-pods { ip saddr 10.244.0.0/16 accept; }
+		insert rule inet firewalld filter_FWD_public jump filter_FWD_policy_loden-pods
 		add rule inet firewalld filter_IN_public_allow udp dport 8472 accept'
 done
-wait_for 5 'firewalld.nft: packets of pods pass (trusted)' all_pass
+wait_for 5 'firewalld.nft: packets of pods pass (allowed)' all_pass
+wait_for 5 'firewalld.nft: forwarding is no trouble any more' not_said a filter_FORWARD
 wait_for 5 'firewalld.nft: the port is no trouble any more' not_said a filter_INPUT
 rules a >"$T/rules"
 on a nft flush ruleset

@@ -106,7 +106,7 @@ static void note_chain(struct planner *pl, const struct fw_chain *have)
 	struct doubt *doubt = have->hook == FW_HOOK_INPUT ? &pl->input_doubt : &pl->forward_doubt;
 
 	change_see_chain(pl, have);
-	fw_chain_explain(have, &pl->learnt.net, &pl->conf,
+	fw_chain_explain(have, &pl->learnt.net,
 			 have->drops_unprobed ? &pl->chain_conditions : &doubt->conditions);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/want/names.h"
+#include "model/fw_fix.h"
 
 /* srcnat (100) + 10: behind kube-proxy's chains, as flannel's rules are. */
 #define POSTROUTING_PRIORITY 110
@@ -184,85 +185,36 @@ static size_t list_networks(const struct fw_chain *have, const struct netconf *n
 	return n;
 }
 
-static void add_firewalld_command(const struct cidr *networks, size_t n, struct condition *c)
-{
-	char buf[CIDR_STRLEN], sources[2 * (CIDR_STRLEN + 20)] = "";
-	struct text t = TEXT(sources);
-
-	for (size_t i = 0; i < n; i++)
-		text_add(&t, " --change-source=%s", cidr_format(&networks[i], buf));
-	condition_advise(c, "this allows them, also to all ports of this node:");
-	condition_command(c, "firewall-cmd --permanent --zone=trusted%s && firewall-cmd --reload",
-			  sources);
-}
-
-/* Can a command have the chain's names? If not, the remedy is advice. */
-static bool can_name(const struct fw_chain *have, struct condition *c)
-{
-	if (fw_name_is_whole(have->table) && fw_name_is_whole(have->chain))
-		return true;
-	condition_advise(c, "accept them there; nft -a list ruleset shows the chain");
-	return false;
-}
-
-static void add_nft_commands(const struct fw_chain *have, const struct cidr *networks, size_t n,
-			     const char *comment, struct condition *c)
-{
-	static const char *const directions[] = {"saddr", "daddr"};
-	char buf[CIDR_STRLEN];
-
-	if (!can_name(have, c))
-		return;
-	for (size_t i = 0; i < 2 * n; i++) {
-		const struct cidr *net = &networks[i / 2];
-
-		condition_command(c, "nft insert rule %s %s %s %s %s %s accept comment '\"%s\"'",
-				  fw_family_names[have->family], TEXT_ESCAPED(have->table),
-				  TEXT_ESCAPED(have->chain), ip_is_v4(&net->ip) ? "ip" : "ip6",
-				  directions[i % 2], cidr_format(net, buf), comment);
-	}
-}
-
-static void add_table_owner(const struct fw_chain *have, const char *what, struct condition *c)
+/* Can a command change the chain? If not, the remedy is advice about accepting `what`. */
+static bool can_fix(const struct fw_chain *have, const char *what, struct condition *c)
 {
 	char owner[TEXT_SHOWN_SIZE] = "";
 
 	if (have->owner_name[0])
 		text_add(&TEXT(owner), ", %s,", TEXT_ESCAPED(have->owner_name));
-	condition_advise(
-		c,
-		"only the process that owns the table%s can write to it; configure that process "
-		"to accept %s",
-		owner, what);
+	if (have->table_owned && strcmp(have->table, "firewalld") != 0)
+		condition_advise(c,
+				 "only the process that owns the table%s can write to it; "
+				 "configure that process to accept %s",
+				 owner, what);
+	else if (!fw_name_is_whole(have->table) || !fw_name_is_whole(have->chain))
+		condition_advise(c, "accept them there; nft -a list ruleset shows the chain");
+	else
+		return true;
+	return false;
 }
 
-/* The overlay's packets, in the words of each program. */
-struct outer_words {
-	char people[32], ufw[24], iptables[48], nft[32];
-};
-
-static struct outer_words outer_words(const struct fw_chain *have, const struct netconf *net)
+static struct fw_fix fix_of(const struct fw_chain *have)
 {
-	const struct transport t = backend_transport(net);
-	const unsigned v4 = net->enabled[IPV4] && have->family != FW_IP6 ? t.port[IPV4] : 0,
-		       v6 = net->enabled[IPV6] && have->family != FW_IP ? t.port[IPV6] : 0,
-		       port = v4 ? v4 : v6;
-	struct outer_words w = {""};
+	struct fw_fix f = {.family = fw_family_names[have->family],
+			   .table = have->table,
+			   .chain = have->chain,
+			   .ufw = have->ufw};
 
-	if (t.protocol != TRANSPORT_UDP) {
-		text_add(&TEXT(w.people), "IP protocol %u", t.protocol);
-		text_add(&TEXT(w.iptables), "-p %u", t.protocol);
-		text_add(&TEXT(w.nft), "meta l4proto %u", t.protocol);
-	} else if (v6 && v6 != port) { /* only a table of inet sees both */
-		text_add(&TEXT(w.people), "UDP ports %u and %u", v4, v6);
-		text_add(&TEXT(w.nft), "udp dport '{ %u, %u }'", v4, v6);
-	} else {
-		text_add(&TEXT(w.people), "UDP port %u", port);
-		text_add(&TEXT(w.ufw), "%u/udp", port);
-		text_add(&TEXT(w.iptables), "-p udp --dport %u", port);
-		text_add(&TEXT(w.nft), "udp dport %u", port);
-	}
-	return w;
+	if (have->owner == FW_OWNER_LEGACY)
+		f.family = have->family == FW_IP6 ? "legacy6" : "legacy";
+	f.iptables = fw_fix_iptables(f.family, f.table, f.chain);
+	return f;
 }
 
 /* A chain at hook input that may drop the overlay's packets. If the administrator lets them in,
@@ -270,58 +222,68 @@ static struct outer_words outer_words(const struct fw_chain *have, const struct 
 static void explain_input(const struct fw_chain *have, const struct netconf *net,
 			  struct conditions *ret)
 {
-	const struct outer_words w = outer_words(have, net);
-	const bool of_iptables = have->family != FW_INET && strcmp(have->table, "filter") == 0 &&
-				 strcmp(have->chain, "INPUT") == 0;
-	const char *family = fw_family_names[have->family];
-	const char *table = TEXT_ESCAPED(have->table), *chain = TEXT_ESCAPED(have->chain);
+	const struct transport t = backend_transport(net);
+	const unsigned v4 = net->enabled[IPV4] && have->family != FW_IP6 ? t.port[IPV4] : 0,
+		       v6 = net->enabled[IPV6] && have->family != FW_IP ? t.port[IPV6] : 0;
+	const struct fw_fix fix = fix_of(have);
+	char packets[32], protocol[8] = "udp";
+	struct fw_fix_traffic x = {FW_HOOK_INPUT, .protocol = protocol, .port = v4 ?: v6};
 	struct condition *c;
+	struct text remedy;
 
+	if (t.protocol != TRANSPORT_UDP) {
+		text_add(&TEXT(protocol), "%u", t.protocol);
+		text_add(&TEXT(packets), "IP protocol %u", t.protocol);
+	} else if (v6 && v6 != x.port) { /* only a table of inet sees both */
+		text_add(&TEXT(packets), "UDP ports %u and %u", v4, v6);
+	} else {
+		text_add(&TEXT(packets), "UDP port %u", x.port);
+	}
 	c = conditions_add(
 		ret, CONDITION_FIREWALL_MAY_DROP,
 		"nf_tables chain %s %s %s (%spriority %d, policy %s) may drop overlay traffic, %s",
-		family, table, chain, have->ufw ? "of UFW, " : "", have->priority,
-		have->policy_drop ? "drop" : "accept", w.people);
-	if (strcmp(have->table, "firewalld") == 0) {
-		condition_advise(c, "open it in the uplink's zone");
+		fix.family, TEXT_ESCAPED(have->table), TEXT_ESCAPED(have->chain),
+		have->ufw ? "of UFW, " : "", have->priority, have->policy_drop ? "drop" : "accept",
+		packets);
+	if (strcmp(have->table, "firewalld") == 0) /* doctor finds the zone */
 		text_add(&TEXT(c->diagnose), "loden doctor");
-	} else if (have->table_owned) {
-		add_table_owner(have, w.ufw[0] ? "that port" : "them", c);
-	} else if (have->ufw && w.ufw[0]) {
-		condition_command(c, "ufw allow %s", w.ufw);
-	} else if (have->ufw) {
-		text_add(&TEXT(c->diagnose), "loden doctor");
-	} else if (of_iptables) {
-		condition_command(c, "%s -I INPUT %s -j ACCEPT",
-				  have->family == FW_IP6 ? "ip6tables" : "iptables", w.iptables);
-	} else if (can_name(have, c)) {
-		condition_command(c, "nft insert rule %s %s %s %s accept", family, table, chain,
-				  w.nft);
-	}
+	if (!can_fix(have, packets, c))
+		return;
+	remedy = TEXT(c->remedy);
+	fw_fix_allow(&fix, &x, &remedy);
+	x.port = v6;
+	if (v6)
+		fw_fix_allow(&fix, &x, &remedy);
 }
 
-static void explain_legacy(const struct fw_chain *have, const struct cidr *networks, size_t n,
-			   struct conditions *ret)
+static void explain_forward(const struct fw_chain *have, const struct cidr *networks, size_t n,
+			    struct conditions *ret)
 {
-	const char *tool = have->family == FW_IP6 ? "ip6tables-legacy" : "iptables-legacy";
-	char buf[CIDR_STRLEN];
+	const char *policy = have->policy_drop ? "drop" : "accept";
+	const struct fw_fix fix = fix_of(have);
+	char buf[CIDR_STRLEN], list[2 * CIDR_STRLEN] = "";
+	struct text t = TEXT(list);
 	struct condition *c;
 
-	c = conditions_add(ret, CONDITION_FIREWALL_MAY_DROP,
-			   "%s chain filter FORWARD (policy %s) may drop pod packets", tool,
-			   have->policy_drop ? "drop" : "accept");
-	for (size_t i = 0; i < n; i++) {
-		cidr_format(&networks[i], buf);
-		condition_command(c, "%s -I FORWARD -s %s -j ACCEPT", tool, buf);
-		condition_command(c, "%s -I FORWARD -d %s -j ACCEPT", tool, buf);
-	}
+	if (have->owner == FW_OWNER_LEGACY)
+		c = conditions_add(ret, CONDITION_FIREWALL_MAY_DROP,
+				   "%s chain filter FORWARD (policy %s) may drop pod packets",
+				   fix.iptables, policy);
+	else
+		c = conditions_add(
+			ret, CONDITION_FIREWALL_MAY_DROP,
+			"nf_tables chain %s %s %s (priority %d, policy %s) may drop pod packets",
+			fix.family, TEXT_ESCAPED(have->table), TEXT_ESCAPED(have->chain),
+			have->priority, policy);
+	for (size_t i = 0; i < n; i++)
+		text_add(&t, "%s%s", i ? " " : "", cidr_format(&networks[i], buf));
+	if (can_fix(have, list, c))
+		fw_fix_forward(&fix, networks, n, &TEXT(c->remedy));
 }
 
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      const struct planner_conf *conf, struct conditions *ret)
+		      struct conditions *ret)
 {
-	bool firewalld = strcmp(have->table, "firewalld") == 0;
-	char comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
 	size_t n = list_networks(have, net, networks);
 	bool passes = have->n_ours > 0 && !have->drops_before_ours;
@@ -345,30 +307,9 @@ bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 		explain_input(have, net, ret);
 		return true;
 	}
-	if (have->owner == FW_OWNER_LEGACY) {
-		explain_legacy(have, networks, n, ret);
-		return true;
-	}
 	if (have->owner == FW_OWNER_IPTABLES && !have->table_owned)
 		return false;
-	c = conditions_add(ret, CONDITION_FIREWALL_MAY_DROP,
-			   "nf_tables chain %s %s %s (priority %d, policy %s) may drop pod packets",
-			   fw_family_names[have->family], TEXT_ESCAPED(have->table),
-			   TEXT_ESCAPED(have->chain), have->priority,
-			   have->policy_drop ? "drop" : "accept");
-	names_comment(conf, comment);
-	if (firewalld) {
-		add_firewalld_command(networks, n, c);
-	} else if (have->table_owned) {
-		char buf[CIDR_STRLEN], list[2 * CIDR_STRLEN] = "";
-		struct text t = TEXT(list);
-
-		for (size_t i = 0; i < n; i++)
-			text_add(&t, "%s%s", i ? " " : "", cidr_format(&networks[i], buf));
-		add_table_owner(have, list, c);
-	} else {
-		add_nft_commands(have, networks, n, comment, c);
-	}
+	explain_forward(have, networks, n, ret);
 	return true;
 }
 

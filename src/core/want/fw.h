@@ -16,7 +16,7 @@ void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
  * port, and we do not write to it: the chain, and the command to run. False: there is nothing to
  * say. The command adds accept rules with our comment; once they exist, there is nothing to say. */
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      const struct planner_conf *conf, struct conditions *ret);
+		      struct conditions *ret);
 
 /* Adds a condition about rules that flanneld left (adopt_is_flannel_firewall) and that we
  * do not delete: what they are, why they stay, and the command to run. */

@@ -279,11 +279,11 @@ static const char *line_of(char *text)
 
 static void assert_explained(const struct setting *s, const struct fw_chain *have, const char *want)
 {
-	char buf[700] = "";
+	char buf[CONDITION_LINE_SIZE] = "";
 	struct text t = TEXT(buf);
 
-	CONDITIONS_AS_TEXT(&t, assert_int_equal(fw_chain_explain(have, &s->net, &s->conf, found),
-						want != NULL));
+	CONDITIONS_AS_TEXT(&t,
+			   assert_int_equal(fw_chain_explain(have, &s->net, found), want != NULL));
 	assert_string_equal(line_of(buf), want ? want : "");
 }
 
@@ -305,9 +305,16 @@ static void test_explain(void **state)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain inet firewalld filter_FORWARD (priority 10, policy accept) "
-		"may drop pod packets: this allows them, also to all ports of this node: "
-		"firewall-cmd --permanent "
-		"--zone=trusted --change-source=10.244.0.0/16 && firewall-cmd --reload");
+		"may drop pod packets: allow forwarding from pods; the reload "
+		"discards runtime-only rules: "
+		"firewall-cmd --permanent --get-policies | grep -qw loden-pods || "
+		"firewall-cmd --permanent --new-policy=loden-pods; "
+		"firewall-cmd --permanent --policy=loden-pods --add-ingress-zone=ANY; "
+		"firewall-cmd --permanent --policy=loden-pods --add-egress-zone=ANY; "
+		"firewall-cmd --permanent --policy=loden-pods "
+		"--add-rich-rule='rule family=ipv4 source address=10.244.0.0/16 accept'; "
+		"firewall-cmd --permanent --get-zone-of-source=10.244.0.0/16 || "
+		"firewall-cmd --permanent --add-source=10.244.0.0/16; firewall-cmd --reload");
 
 	text_copy(have.table, sizeof(have.table), "firewalld_policy_drop");
 	assert_explained(&s, &have,
@@ -323,9 +330,8 @@ static void test_explain(void **state)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain inet site fwd (priority 10, policy drop) may drop pod "
-		"packets: run: nft insert rule inet site fwd ip saddr 10.244.0.0/16 accept "
-		"comment '\"loden: flanneld forward\"'; nft insert rule inet site fwd ip daddr "
-		"10.244.0.0/16 accept comment '\"loden: flanneld forward\"'");
+		"packets: run: nft insert rule inet site fwd ip saddr 10.244.0.0/16 accept; "
+		"nft insert rule inet site fwd ip daddr 10.244.0.0/16 accept");
 
 	have.table_owned = true;
 	assert_explained(
@@ -371,16 +377,38 @@ static void test_explain_ends_when_the_command_was_run(void **state)
 	text_copy(have.ours[0].comment, sizeof(have.ours[0].comment), "loden: flanneld forward");
 	assert_explained(&s, &have, NULL);
 	have.drops_before_ours = true;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
 	have.drops_before_ours = false;
 	have.n_ours = 1;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
 	have.n_ours = 2;
 	s.net.enabled[IPV6] = true; /* it also drops packets */
 	t.len = 0;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
 	assert_non_null(
 		strstr(buf, "nft insert rule inet site fwd ip6 daddr fd00:10:244::/56 accept"));
+	arena_fini(&s.arena);
+}
+
+static void test_the_longest_fix_fits(void **state)
+{
+	const struct fw_chain have = {.family = FW_INET,
+				      .table = "firewalld",
+				      .chain = "filter_FORWARD",
+				      .owner = FW_OWNER_NATIVE,
+				      .table_owned = true,
+				      .drops = true};
+	char buf[CONDITION_LINE_SIZE] = "";
+	struct text t = TEXT(buf);
+	struct setting s;
+
+	(void)state;
+	setting_init(&s);
+	s.net.enabled[IPV6] = true;
+	assert_true(cidr_parse("192.168.128.0/17", &s.net.network[IPV4]));
+	assert_true(cidr_parse("fd00:1111:2222:3333:4444:5555::/96", &s.net.network[IPV6]));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
+	assert_non_null(strstr(buf, "5555::/96; firewall-cmd --reload"));
 	arena_fini(&s.arena);
 }
 
@@ -453,7 +481,8 @@ static void test_explain_input(void **state)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain inet firewalld filter_INPUT (priority 0, policy accept) may drop "
-		"overlay traffic, UDP port 4789: open it in the uplink's zone. Try: loden doctor");
+		"overlay traffic, UDP port 4789: open it in the uplink's zone, "
+		"which firewall-cmd --get-active-zones names. Try: loden doctor");
 	text_copy(have.table, sizeof(have.table), "a;b");
 	assert_explained(
 		&s, &have,
@@ -471,7 +500,7 @@ static void test_explain_input(void **state)
 		&s, &have,
 		"nf_tables chain inet site filter_INPUT (priority 0, policy accept) may drop "
 		"overlay traffic, UDP port 4789: only the process that owns the table can write to "
-		"it; configure that process to accept that port");
+		"it; configure that process to accept UDP port 4789");
 	arena_fini(&s.arena);
 }
 
@@ -548,7 +577,8 @@ static void advice_has_the_backend_s_packets(void **state _unused_)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy accept) may drop "
-		"overlay traffic, IP protocol 4. Try: loden doctor");
+		"overlay traffic, IP protocol 4: run: loden edit /etc/ufw/before.rules "
+		"iptables-rule ip filter ufw-before-input -p 4 -j ACCEPT; ufw reload");
 	backend_choose(&s.net, BACKEND_WIREGUARD);
 	s.net.enabled[IPV6] = true;
 	have.family = FW_IP6;
@@ -562,7 +592,7 @@ static void advice_has_the_backend_s_packets(void **state _unused_)
 		&s, &have,
 		"nf_tables chain inet filter INPUT (priority 0, policy accept) may drop overlay "
 		"traffic, UDP ports 51820 and 51821: run: nft insert rule inet filter INPUT udp "
-		"dport '{ 51820, 51821 }' accept");
+		"dport 51820 accept; nft insert rule inet filter INPUT udp dport 51821 accept");
 }
 
 int main(void)
@@ -577,6 +607,7 @@ int main(void)
 		cmocka_unit_test(test_satisfied),
 		cmocka_unit_test(test_explain),
 		cmocka_unit_test(test_explain_input),
+		cmocka_unit_test(test_the_longest_fix_fits),
 		cmocka_unit_test(test_explain_legacy),
 		cmocka_unit_test(test_explain_ends_when_the_command_was_run),
 		cmocka_unit_test(test_what_is_left_is_explained),

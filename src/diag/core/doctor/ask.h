@@ -12,11 +12,13 @@
 
 #define ASK_WORDS     10
 #define ASK_WORD_SIZE 480
+#define ASK_COMMANDS  "{commands}\n"
 
 struct ask {
 	const char *facts;
-	struct text missing; /* names of the facts that are not known */
-	struct text proof;   /* a line each */
+	struct text missing;  /* names of the facts that are not known */
+	struct text proof;    /* a line each */
+	struct text commands; /* lines for the remedy, in place of ASK_COMMANDS */
 	size_t n_words;
 
 	struct {

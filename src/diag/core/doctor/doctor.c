@@ -141,8 +141,11 @@ static void take_conditions(struct visit *v, const struct check *c)
 
 static void make_check(struct visit *v, const struct check *c)
 {
-	char proof[LINES_SIZE] = "", missing[LINES_SIZE] = "";
-	struct ask ask = {.facts = v->facts, .proof = TEXT(proof), .missing = TEXT(missing)};
+	char proof[LINES_SIZE] = "", missing[LINES_SIZE] = "", commands[LINES_SIZE] = "";
+	struct ask ask = {.facts = v->facts,
+			  .proof = TEXT(proof),
+			  .missing = TEXT(missing),
+			  .commands = TEXT(commands)};
 	struct findings *r = v->ret;
 	struct fact change;
 	const bool spare = c->overlay && facts_find(v->facts, "agent/change/from", &change);

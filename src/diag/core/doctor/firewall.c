@@ -6,6 +6,7 @@
 #include "diag/core/doctor/chain.h"
 #include "diag/core/doctor/check.h"
 #include "diag/core/doctor/cluster.h"
+#include "model/fw_fix.h"
 
 /* ---- who drops, and how that program is told to accept ---- */
 
@@ -45,89 +46,123 @@ static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool
 	return strstr(all, table);
 }
 
-/* Gives values to {owner}, to {kind} and {saved}, which choose the lines of the remedy, and to
- * their words. */
-static void set_kind(struct ask *a, const struct fact *f, const char *owner, const char *hook)
-{
-	char word[FACT_VALUE_SIZE];
-	const bool v6 = strchr(fact_after(f, "to", word), ':') != NULL;
-	struct chain_place c = chain_of(f);
-	const char *file;
+/* What one firewall drops. Each IP family may have a network and a port of its own. */
+struct dropped {
+	struct fact first;
+	struct cidr networks[IPV__COUNT];
+	unsigned ports[IPV__COUNT];
+	size_t n_networks, n_ports;
+};
 
-	if (strcmp(owner, "iptables") == 0 && is_in_nftables_conf(a, &c, v6, hook)) {
-		owner = "nftables";
-		c.iptables = NULL;
+static void add_dropped(struct ask *a, const struct fact *f, struct dropped *d)
+{
+	const unsigned port = (unsigned)fact_number(f, "port");
+	char word[FACT_VALUE_SIZE];
+	struct cidr network;
+
+	if (cidr_parse(fact_after(f, "network", word), &network)) {
+		if (d->n_networks < IPV__COUNT && !cidr_eq(&d->networks[0], &network))
+			d->networks[d->n_networks++] = network;
+	} else if (d->n_ports < IPV__COUNT && d->ports[0] != port) {
+		d->ports[d->n_ports++] = port;
+		ask_word(a, "port", fact_after(f, "port", word));
+	}
+}
+
+/* Traffic without a protocol or a state is that of the pod networks. */
+static void add_commands(const struct fw_fix *fix, struct fw_fix_traffic x, const struct dropped *d,
+			 struct text *t)
+{
+	char network[CIDR_STRLEN];
+
+	if (x.state) {
+		fw_fix_allow(fix, &x, t);
+	} else if (x.protocol) {
+		for (size_t i = 0; i == 0 || i < d->n_ports; i++) {
+			x.port = d->ports[i];
+			fw_fix_allow(fix, &x, t);
+		}
+	} else if (x.hook == FW_HOOK_FORWARD) {
+		fw_fix_forward(fix, d->networks, d->n_networks, t);
+	} else {
+		*(x.hook == FW_HOOK_INPUT ? &x.from : &x.to) = network;
+		for (size_t i = 0; i < d->n_networks; i++) {
+			cidr_format(&d->networks[i], network);
+			x.v6 = !ip_is_v4(&d->networks[i].ip);
+			fw_fix_allow(fix, &x, t);
+		}
+	}
+}
+
+/* Gives values to {owner}, to {kind} and {saved}, which choose lines of the remedy, and to its
+ * commands. */
+static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_traffic x)
+{
+	static const char *const hooks[] = {[FW_HOOK_INPUT] = "input",
+					    [FW_HOOK_FORWARD] = "forward",
+					    [FW_HOOK_OUTPUT] = "output"};
+	char owner[FACT_VALUE_SIZE], hook[FACT_VALUE_SIZE], zone[FACT_VALUE_SIZE],
+		word[FACT_VALUE_SIZE];
+	const struct fact *f = &d->first;
+	const struct chain_place c = chain_of(f);
+	struct fw_fix fix = {.family = c.family,
+			     .table = c.table,
+			     .chain = c.chain,
+			     .iptables = c.iptables,
+			     .ufw = fact_says(f, "of", "UFW"),
+			     .no_reload = true /* --fix runs it */};
+
+	x.v6 = strchr(fact_after(f, "to", word), ':');
+	if (!fact_after(f, "hook", hook)[0])
+		text_copy(hook, sizeof(hook), hooks[x.hook]);
+	if (fact_after(f, "zone", word)[0])
+		fix.zone = fact_unescape(word, strlen(word), zone);
+	if (strcmp(fact_after(f, "of", owner), "iptables") == 0 &&
+	    is_in_nftables_conf(a, &c, x.v6, hook)) {
+		text_copy(owner, sizeof(owner), "nftables");
+		fix.iptables = NULL;
 	}
 	ask_word(a, "owner", owner);
-	if (strcmp(owner, "firewalld") == 0) {
+	if (fix.ufw || strcmp(owner, "firewalld") == 0) {
 		ask_word(a, "kind", owner);
-		ask_word(a, "zoned", fact_after(f, "zone", word)[0] ? "firewalld" : "no zone");
-		ask_word(a, "zone", word);
-		return;
-	}
-	if (strcmp(owner, "nftables") != 0 && !(c.iptables && text_begins(owner, "iptables"))) {
-		ask_word(a, "kind", strcmp(owner, "UFW") == 0 ? owner : "other");
-		return;
-	}
-	if (!c.plain) {
+		fix.table = fix.ufw ? c.table : owner; /* also with its iptables backend */
+		if (!x.state)			       /* their commands cannot match one */
+			add_commands(&fix, x, d, &a->commands);
+	} else if (strcmp(owner, "nftables") != 0 &&
+		   !(c.iptables && text_begins(owner, "iptables"))) {
+		ask_word(a, "kind", "other");
+	} else if (!c.plain) {
 		ask_word(a, "kind", "unusual name");
-		return;
+	} else {
+		fix.file = file_of(a, !fix.iptables, x.v6, hook);
+		ask_word(a, "kind", "plain rules");
+		ask_word(a, "saved", fix.file ?: "elsewhere");
+		add_commands(&fix, x, d, &a->commands);
 	}
-	file = file_of(a, !c.iptables, v6, hook);
-	ask_word(a, "kind",
-		 !c.iptables			  ? "nftables"
-		 : strcmp(c.table, "filter") == 0 ? "iptables"
-						  : "iptables -t");
-	ask_word(a, "saved", !file ? "elsewhere" : c.iptables ? "iptables-save" : "nftables.conf");
-	ask_word(a, "tool", c.iptables ? c.iptables : c.family);
-	ask_word(a, "ip", v6 ? "ip6" : "ip");
-	ask_word(a, "table", c.table);
-	ask_word(a, "chain", c.chain);
-	if (file)
-		ask_word(a, "file", file);
 }
 
-static void add_network(struct ask *a, const struct fact *f, const char *network)
+/* Does a firewall drop these packets? All chains that do are proofs. The remedy makes the first one
+ * accept the traffic `x`, with the ports or networks of the facts. */
+static bool drops(struct ask *a, const char *packets, struct fw_fix_traffic x)
 {
-	char rule[2 * FACT_VALUE_SIZE];
-
-	ask_word(a, "net", network);
-	text_add(&TEXT(rule), FIREWALLD_RULE, strchr(network, ':') ? 6 : 4, network);
-	if (fact_says(f, "of", "firewalld"))
-		ask_word(a, "rule", rule);
-}
-
-/* Does a firewall drop these packets? All chains that do are proofs, the first one gets the words.
- */
-static bool drops(struct ask *a, const char *packets, const char *hook)
-{
-	char first[FACT_VALUE_SIZE] = "", port[FACT_VALUE_SIZE] = "", net[FACT_VALUE_SIZE] = "";
+	struct dropped d = {0};
 	const char *at = NULL;
 	struct fact f;
 
 	while (ask_next(a, &at, packets, &f)) {
-		char owner[FACT_VALUE_SIZE], value[FACT_VALUE_SIZE];
-		const bool same = strcmp(f.name, first) == 0 || fact_says(&f, "of", first);
-		const bool managed = fact_says(&f, "of", "UFW") || fact_says(&f, "of", "firewalld");
-
 		ask_prove(a, &f);
-		if (same && managed && net[0] && !fact_says(&f, "network", net))
-			add_network(a, &f, fact_after(&f, "network", net));
-		/* Each family may have a port of its own. One program or chain opens both. */
-		if (port[0] && !fact_says(&f, "port", port) && same)
-			ask_word(a, "port", fact_after(&f, "port", port));
-		if (first[0])
-			continue;
-		set_kind(a, &f, fact_after(&f, "of", owner),
-			 fact_after(&f, "hook", value)[0] ? value : hook);
-		text_copy(first, sizeof(first), strcmp(owner, "UFW") == 0 ? owner : f.name);
-		if (fact_after(&f, "network", net)[0])
-			add_network(a, &f, net);
-		else
-			ask_word(a, "port", fact_after(&f, "port", port));
+		if (!d.first.name[0])
+			d.first = f;
+		if (strcmp(f.name, d.first.name) == 0 ||
+		    (fact_says(&f, "of", "UFW") && fact_says(&d.first, "of", "UFW")))
+			add_dropped(a, &f, &d);
 	}
-	return first[0];
+	if (d.first.name[0])
+		set_remedy(a, &d, x);
+	return d.first.name[0];
 }
+
+#define AT(name, ...) ((struct fw_fix_traffic){.hook = FW_HOOK_##name, __VA_ARGS__})
 
 /* Has the overlay a protocol of its own, in place of a UDP port? */
 static bool is_portless(const struct ask *a)
@@ -142,27 +177,27 @@ static bool is_portless(const struct ask *a)
 
 static bool open_connections_are_dropped(struct ask *a)
 {
-	return drops(a, "firewall/open/", "input");
+	return drops(a, "firewall/open/", AT(INPUT, .state = FW_FIX_RELATED));
 }
 
 static bool port_is_closed(struct ask *a)
 {
-	return !is_portless(a) && drops(a, "firewall/vxlan-in/", "input");
+	return !is_portless(a) && drops(a, "firewall/vxlan-in/", AT(INPUT, .protocol = "udp"));
 }
 
 static bool sending_is_closed(struct ask *a)
 {
-	return !is_portless(a) && drops(a, "firewall/vxlan-out/", "output");
+	return !is_portless(a) && drops(a, "firewall/vxlan-out/", AT(OUTPUT, .protocol = "udp"));
 }
 
 static bool protocol_is_closed(struct ask *a)
 {
-	return is_portless(a) && drops(a, "firewall/vxlan-in/", "input");
+	return is_portless(a) && drops(a, "firewall/vxlan-in/", AT(INPUT, .protocol = "4"));
 }
 
 static bool protocol_is_not_sent(struct ask *a)
 {
-	return is_portless(a) && drops(a, "firewall/vxlan-out/", "output");
+	return is_portless(a) && drops(a, "firewall/vxlan-out/", AT(OUTPUT, .protocol = "4"));
 }
 
 static bool is_dropped(const struct ask *a, const char *packets)
@@ -203,13 +238,13 @@ static bool handshake_is_missing(struct ask *a)
 
 static bool pods_are_not_forwarded(struct ask *a)
 {
-	return drops(a, "firewall/pods-out/", "forward") ||
-	       drops(a, "firewall/pods-in/", "forward");
+	return drops(a, "firewall/pods-out/", AT(FORWARD)) ||
+	       drops(a, "firewall/pods-in/", AT(FORWARD));
 }
 
 static bool node_cannot_reach_pods(struct ask *a)
 {
-	return drops(a, "firewall/node-to-pods/", "output");
+	return drops(a, "firewall/node-to-pods/", AT(OUTPUT));
 }
 
 static bool pods_cannot_reach_node(struct ask *a)
@@ -217,8 +252,8 @@ static bool pods_cannot_reach_node(struct ask *a)
 	/* Talos' firewall opens single ports, and is meant to keep pods from all others. */
 	const bool is_intended = is_dropped(a, "firewall/pods-to-node/inet/talos/");
 
-	return drops(a, "firewall/pods-to-api/", "input") ||
-	       (!is_intended && drops(a, "firewall/pods-to-node/", "input"));
+	return drops(a, "firewall/pods-to-api/", AT(INPUT)) ||
+	       (!is_intended && drops(a, "firewall/pods-to-node/", AT(INPUT)));
 }
 
 /* Blames DNAT only where packets without it pass. Other checks report the rest. */
@@ -229,20 +264,20 @@ static bool dnat_is_dropped(struct ask *a)
 
 	if (!cluster_is_expected(a))
 		return false;
-	if (node_sends && drops(a, "firewall/node-dnat/", "output"))
+	if (node_sends && drops(a, "firewall/node-dnat/", AT(OUTPUT, .state = FW_FIX_DNAT)))
 		return true;
 	return cluster_has_pod_network(a) && !is_dropped(a, "firewall/pods-out/") &&
-	       drops(a, "firewall/pods-dnat/", "forward");
+	       drops(a, "firewall/pods-dnat/", AT(FORWARD, .state = FW_FIX_DNAT));
 }
 
 static bool kubelet_is_closed(struct ask *a)
 {
-	return drops(a, "firewall/kubelet/", "input");
+	return drops(a, "firewall/kubelet/", AT(INPUT, .protocol = "tcp"));
 }
 
 static bool api_is_closed(struct ask *a)
 {
-	return drops(a, "firewall/api/", "input");
+	return drops(a, "firewall/api/", AT(INPUT, .protocol = "tcp"));
 }
 
 /* One chain of these drops for `reason`. */
@@ -355,57 +390,15 @@ static bool boot_restores_old_rules(struct ask *a)
 	"creates it:\n"                                                                            \
 	"{kind=unusual name}nft -a list ruleset\n"
 
-/* Puts a rule in front of all others, now and in the file that is loaded at boot. */
-#define ACCEPT(iptables, nft)                                                                 \
-	"{kind=iptables}{tool} -I {chain} " iptables " -j ACCEPT\n"                           \
-	"{kind=iptables -t}{tool} -t {table} -I {chain} " iptables " -j ACCEPT\n"             \
-	"{kind=nftables}nft insert rule {tool} {table} {chain} " nft " accept\n"              \
-	"{saved=iptables-save}loden edit {file} iptables-rule {ip} {table} {chain} " iptables \
-	" -j ACCEPT\n"                                                                        \
-	"{saved=nftables.conf}loden edit {file} nft-rule {tool} {table} {chain} " nft " accept\n"
-
 #define ELSE                                                                                     \
 	"{saved=elsewhere}# also add this rule to the firewall configuration that is loaded at " \
 	"boot\n" UNUSUAL OTHER
 
-#define ACCEPT_PORT(protocol) ACCEPT("-p " protocol " --dport {port}", protocol " dport {port}")
+#define ACCEPT ASK_COMMANDS ELSE
+#define OPEN   ACCEPT DENY_FIRST KEEP_SSH
 
-/* `side` is "s" or "d", for source and destination. */
-#define ACCEPT_PODS(side) ACCEPT("-" side " {net}", "{ip} " side "addr {net}")
-
-#define OPEN_PORT(protocol)                                                                     \
-	"{kind=UFW}ufw allow {port}/" protocol "\n"                                             \
-	"{zoned=firewalld}firewall-cmd --zone={zone} --add-port={port}/" protocol "\n"          \
-	"{zoned=firewalld}firewall-cmd --permanent --zone={zone} "                              \
-	"--add-port={port}/" protocol "\n"                                                      \
-	"{zoned=no zone}# open the port in the uplink's zone. firewall-cmd --get-active-zones " \
-	"names it\n" ACCEPT_PORT(protocol) ELSE DENY_FIRST KEEP_SSH
-
-/* The command ufw takes only a few protocols, by name. */
-#define ACCEPT_IPIP(hook)                                                                     \
-	"{kind=UFW}loden edit /etc/ufw/before.rules iptables-rule ip filter ufw-before-" hook \
-	" -p 4 -j ACCEPT\n"                                                                   \
-	"{kind=UFW}ufw reload\n" ACCEPT("-p 4", "meta l4proto 4") ELSE
-
-#define BY_POLICY \
-	"{kind=firewalld}# a firewalld policy drops them: firewall-cmd --list-all-policies\n"
-
-#define TRUST_PODS                                                            \
-	"{kind=firewalld}firewall-cmd --zone=trusted --change-source={net}\n" \
-	"{kind=firewalld}firewall-cmd --permanent --zone=trusted --change-source={net}\n"
-/* --fix runs this, so it must not reload: that would discard the runtime rules of others. */
-// clang-format off
-#define FORWARD_PODS \
-	"{kind=firewalld}# allow forwarding from pods:\n" \
-	FIREWALLD_FORWARD("{kind=firewalld}", "{net}", "{rule}") \
-	"{kind=firewalld}# that needs firewall-cmd --reload. Until then, trust pods entirely:\n" \
-	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n"
-// clang-format on
-
-/* NodePorts, host ports and, without an overlay, other nodes need a rule for the destination. */
 #define ROUTED(kind) \
 	"{kind=" kind "}# as with flannel, any host with a route to the pods reaches them\n"
-#define ANY_ROUTED_HOST ROUTED("UFW") ROUTED("iptables") ROUTED("iptables -t") ROUTED("nftables")
 
 #define CAUSES "kube-firewall-damaged ufw-off-but-drops"
 
@@ -443,9 +436,7 @@ static const struct check checks[] = {
 			  "timeout",
 		.remedy = "# flushing the rules leaves the DROP policy in place\n"
 			  "{kind=UFW}ufw reload\n"
-			  "{kind=firewalld}firewall-cmd --reload\n" ACCEPT(
-				  "-m conntrack --ctstate RELATED,ESTABLISHED",
-				  "ct state established,related") ELSE,
+			  "{kind=firewalld}firewall-cmd --reload\n" ACCEPT,
 	},
 	{
 		.id = "vxlan-port-closed",
@@ -457,7 +448,7 @@ static const struct check checks[] = {
 		.found = port_is_closed,
 		.cause = "{owner} drops overlay traffic from other nodes to UDP port {port}",
 		.effect = "Pods on this node receive no traffic from pods on other nodes",
-		.remedy = OPEN_PORT("udp"),
+		.remedy = OPEN,
 	},
 	{
 		.id = "vxlan-sending-closed",
@@ -469,7 +460,7 @@ static const struct check checks[] = {
 		.found = sending_is_closed,
 		.cause = "{owner} drops outgoing overlay traffic to UDP port {port}",
 		.effect = "Pods on this node reach no pod on another node",
-		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" BY_POLICY ACCEPT_PORT("udp") ELSE,
+		.remedy = ACCEPT,
 	},
 	{
 		.id = "no-handshake",
@@ -493,11 +484,7 @@ static const struct check checks[] = {
 		.found = protocol_is_closed,
 		.cause = "{owner} drops the ipip packets of other nodes, IP protocol 4",
 		.effect = "Pods on this node receive no traffic from pods on other nodes",
-		.remedy =
-			"{zoned=firewalld}firewall-cmd --zone={zone} --add-protocol=4\n"
-			"{zoned=firewalld}firewall-cmd --permanent --zone={zone} --add-protocol=4\n"
-			"{zoned=no zone}# allow the protocol in the uplink's zone. firewall-cmd "
-			"--get-active-zones names it\n" ACCEPT_IPIP("input") KEEP_SSH,
+		.remedy = ACCEPT KEEP_SSH,
 	},
 	{
 		.id = "ipip-sending-closed",
@@ -509,7 +496,7 @@ static const struct check checks[] = {
 		.found = protocol_is_not_sent,
 		.cause = "{owner} drops the ipip packets that this node sends, IP protocol 4",
 		.effect = "Pods on this node reach no pod on another node",
-		.remedy = BY_POLICY ACCEPT_IPIP("output"),
+		.remedy = ACCEPT,
 	},
 	{
 		.id = "pods-not-forwarded",
@@ -519,9 +506,7 @@ static const struct check checks[] = {
 		.found = pods_are_not_forwarded,
 		.cause = "{owner} drops forwarded pod traffic",
 		.effect = "Pods on this node and on other nodes do not reach each other",
-		.remedy = "{kind=UFW}ufw route allow from {net}\n"
-			  "{kind=UFW}ufw route allow to {net}\n" FORWARD_PODS ACCEPT_PODS("s")
-				  ACCEPT_PODS("d") ANY_ROUTED_HOST ELSE,
+		.remedy = ASK_COMMANDS ROUTED("UFW") ROUTED("plain rules") ELSE,
 	},
 	{
 		.id = "node-to-pods-closed",
@@ -531,7 +516,7 @@ static const struct check checks[] = {
 		.found = node_cannot_reach_pods,
 		.cause = "{owner} drops traffic from this node to its pods",
 		.effect = "Liveness probes fail, so kubelet keeps restarting healthy pods",
-		.remedy = "{kind=UFW}ufw allow out to {net}\n" BY_POLICY ACCEPT_PODS("d") ELSE,
+		.remedy = ACCEPT,
 	},
 	{
 		.id = "pods-to-node-closed",
@@ -542,9 +527,7 @@ static const struct check checks[] = {
 		.cause = "{owner} drops traffic from pods to their own node",
 		.effect = "Pods on this node do not reach the services of the node itself, such as "
 			  "the API server",
-		.remedy = "# this opens all ports of the node to pods:\n"
-			  "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
-				  ELSE DENY_FIRST KEEP_SSH,
+		.remedy = "# this opens all ports of the node to pods:\n" OPEN,
 	},
 	{
 		.id = "dnat-dropped",
@@ -563,8 +546,7 @@ static const struct check checks[] = {
 			"{kind=firewalld}firewall-cmd --reload\n"
 			"{kind=UFW}# remove the rule with --ctstate DNAT from the files in "
 			"/etc/ufw, then:\n"
-			"{kind=UFW}ufw reload\n" ACCEPT("-m conntrack --ctstate DNAT",
-							"ct status dnat") ELSE,
+			"{kind=UFW}ufw reload\n" ACCEPT,
 	},
 	{
 		.id = "api-port-closed",
@@ -574,7 +556,7 @@ static const struct check checks[] = {
 		.found = api_is_closed,
 		.cause = "{owner} blocks TCP port {port}, where the API server listens",
 		.effect = "Other nodes cannot join the cluster or report to it",
-		.remedy = OPEN_PORT("tcp") ANY_SOURCE,
+		.remedy = OPEN ANY_SOURCE,
 	},
 	{
 		.id = "kubelet-port-closed",
@@ -584,7 +566,7 @@ static const struct check checks[] = {
 		.found = kubelet_is_closed,
 		.cause = "{owner} blocks TCP port {port}, where kubelet listens",
 		.effect = "kubectl logs, exec and top can time out for pods on this node",
-		.remedy = OPEN_PORT("tcp") ANY_SOURCE,
+		.remedy = OPEN ANY_SOURCE,
 	},
 	{
 		.id = "bridge-rules-drop",

@@ -96,6 +96,12 @@ void words_fill_remedy(const char *lines, const struct ask *a, struct text *t)
 		const char *end = lines + strcspn(lines, "\n"), *line = pass_condition(lines, a, t);
 
 		end += *end == '\n';
+		if (line && text_begins(line, ASK_COMMANDS)) {
+			text_add(t, "%s",
+				 a ? a->commands.buf
+				   : "# allow it; on a node, the finding has the commands\n");
+			line = NULL;
+		}
 		for (int i = 0; line && add_filled(t, line, (size_t)(end - line), a, i); i++)
 			text_add(t, "%s", end[-1] == '\n' ? "" : "\n");
 		lines = end;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "diag/core/why/obstacle.h"
+#include "model/fw_fix.h"
 
 /* ---- whose rule it is ---- */
 
@@ -136,14 +137,6 @@ const char *netfilter_show(struct walk *w, const struct rule_hit *r)
 
 /* ---- fixes ---- */
 
-/* What an exception to a rule allows. */
-struct exception {
-	const char *from, *to;
-	const char *protocol; /* NULL = any */
-	unsigned port;
-	bool v6, reply, established;
-};
-
 /* Pod addresses change, and other pods have the same problem. So do the other nodes of a subnet. */
 static const char *scope_of(struct walk *w, const struct rule_hit *r, const struct ip *ip)
 {
@@ -156,10 +149,22 @@ static const char *scope_of(struct walk *w, const struct rule_hit *r, const stru
 	return pods->known ? pods->name : ADDR(w, *ip);
 }
 
-static struct exception exception_for(struct walk *w, const struct rule_hit *r)
+static enum fw_hook hook_of(const struct rule_hit *r)
 {
-	struct exception x = {scope_of(w, r, &r->from), scope_of(w, r, &r->to),
-			      .v6 = !ip_is_v4(&r->to)};
+	if (r->hook == AT_INPUT)
+		return FW_HOOK_INPUT;
+	if (r->hook == AT_OUTPUT)
+		return FW_HOOK_OUTPUT;
+	return r->hook == AT_FORWARD ? FW_HOOK_FORWARD : FW_HOOK_OTHER;
+}
+
+/* What an exception to a rule allows. */
+static struct fw_fix_traffic exception_for(struct walk *w, const struct rule_hit *r)
+{
+	struct fw_fix_traffic x = {.hook = hook_of(r),
+				   .from = scope_of(w, r, &r->from),
+				   .to = scope_of(w, r, &r->to),
+				   .v6 = !ip_is_v4(&r->to)};
 	const bool pod_to_pod = evidence_network(&w->e, &r->to)->known && SAME(x.from, x.to);
 	const bool transit = r->netns == NETNS_NODE && !(r->hook & (AT_INPUT | AT_OUTPUT));
 	const bool has_port = r->port && (w->q.port || w->e.reverse_port);
@@ -174,7 +179,8 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 	if (transit && (pod_to_pod || r->action == RULE_NOTRACK) && !(r->selective && has_port))
 		return x;
 	x.reply = r->reply;
-	x.established = r->reply && r->hook & (AT_INPUT | AT_FORWARD);
+	if (r->reply && r->hook & (AT_INPUT | AT_FORWARD))
+		x.state = FW_FIX_ESTABLISHED;
 	x.protocol = x.v6 ? "ipv6-icmp" : "icmp";
 	if (has_port) {
 		x.port = r->port;
@@ -185,58 +191,19 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 
 /* firewalld's input chains are called filter_IN_ZONE or filter_IN_policy_POLICY. Their rich rules
  * are in chains with a suffix (src/firewall/core/nftables.py). */
-struct firewalld_chain {
-	const char *option;  /* " --zone=public"; "" = the chain does not tell */
-	bool before_accepts; /* accept rules of the default priority come too late */
-};
-
-static struct firewalld_chain firewalld_chain_of(struct walk *w, const struct rule_hit *r)
+static void read_firewalld_chain(struct walk *w, const char *chain, struct fw_fix *fix)
 {
-	static const char *const suffixes[] = {"_pre", "_deny", "_post"};
-	const char *name = r->in.chain + strlen("filter_IN_"), *kind = "zone";
-	struct firewalld_chain c = {""};
-	size_t len;
+	const char *name = chain + strlen("filter_IN_");
+	size_t len = strlen(name);
 
-	if (!text_begins(r->in.chain, "filter_IN_")) {
-		if (r->zone[0])
-			c.option = FMT(w, " --zone=%s", phrase_shell(w, r->zone));
-		return c;
-	}
-	if (text_begins(name, "policy_")) {
-		name += strlen("policy_");
-		kind = "policy";
-	}
-	len = strlen(name);
-	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
-		if (text_ends(name, suffixes[i]))
-			len -= strlen(suffixes[i]);
-	c.option = FMT(w, " --%s=%.*s", kind, (int)len, name);
-	c.before_accepts = text_ends(name, "_pre") || text_ends(name, "_deny");
-	return c;
-}
-
-static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
-				      const struct exception *x)
-{
-	const struct firewalld_chain chain = firewalld_chain_of(w, r);
-	const char *traffic, *options;
-
-	if (r->hook == AT_FORWARD && evidence_network(&w->e, &r->from)->known)
-		return FMT(w,
-			   "# allow forwarding from pods; the reload discards runtime-only rules:\n"
-			   "%sfirewall-cmd --reload",
-			   FMT(w, FIREWALLD_FORWARD("", "%s", "'" FIREWALLD_RULE "'"),
-			       x->v6 ? 6 : 4, x->from, x->from, x->from));
-	if (r->hook != AT_INPUT || x->reply)
-		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
-	traffic = x->port ? FMT(w, "port port=%u protocol=%s", x->port, x->protocol)
-			  : FMT(w, "protocol value=%s", x->protocol);
-	options = FMT(w, "%s --add-rich-rule='rule %sfamily=ipv%d source address=%s %s accept'",
-		      chain.option, chain.before_accepts ? "priority=-32768 " : "", x->v6 ? 6 : 4,
-		      x->from, traffic);
-	return FMT(w, "firewall-cmd%s\nfirewall-cmd --permanent%s%s", options, options,
-		   chain.option[0] ? ""
-				   : "\n# add --zone if the interface is not in the default zone");
+	fix->before_denies = text_ends(name, "_pre") || text_ends(name, "_deny");
+	if (fix->before_denies || text_ends(name, "_post"))
+		len -= strlen(strrchr(name, '_'));
+	name = FMT(w, "%.*s", (int)len, name);
+	if (text_begins(name, "policy_"))
+		fix->policy = name + strlen("policy_");
+	else
+		fix->zone = name;
 }
 
 bool netfilter_is_ufw_user_rule(const struct rule_hit *r)
@@ -244,27 +211,52 @@ bool netfilter_is_ufw_user_rule(const struct rule_hit *r)
 	return text_begins(r->chain, "ufw-user-") || text_begins(r->chain, "ufw6-user-");
 }
 
-static const char *allow_in_ufw(struct walk *w, const struct rule_hit *r, const struct exception *x)
+/* A rule without a condition may still be deliberate, if the jump to its chain has one. */
+static bool is_blanket_drop(const struct rule_hit *r)
 {
-	const char *ufw = r->hook == AT_FORWARD ? "ufw route" : "ufw", *rule;
+	if (r->action != RULE_DROP || r->selective || r->netns != NETNS_NODE ||
+	    hook_of(r) == FW_HOOK_OTHER)
+		return false;
+	return SAME(r->in.chain, r->base.chain) || r->ufw || SAME(r->in.table, "firewalld");
+}
 
-	if (x->reply || (x->protocol && !x->port)) /* the command cannot express these */
-		return FMT(w, "# do that in /etc/ufw/before%s.rules", x->v6 ? "6" : "");
-	rule = FMT(w, "allow %sfrom %s to %s%s", r->hook == AT_OUTPUT ? "out " : "", x->from, x->to,
-		   x->port ? FMT(w, " port %u proto %s", x->port, x->protocol) : "");
-	if (!netfilter_is_ufw_user_rule(r))
-		return FMT(w, "%s prepend %s", ufw, rule);
-	/* ufw prepends nothing if a rule differs only in its action. Adding replaces that rule. */
-	return FMT(w, "%s prepend %s\n# if ufw skips that, replace the deny rule:\n%s %s", ufw,
-		   rule, ufw, rule);
+/* A blanket drop gets the fix of status and doctor. A deliberate one gets a narrow exception. */
+static void add_commands(struct walk *w, const struct rule_hit *r, struct text *t)
+{
+	const struct chain_place *c = &r->in;
+	const bool firewalld = SAME(c->table, "firewalld");
+	struct fw_fix_traffic x = exception_for(w, r);
+	char zone[FACT_VALUE_SIZE];
+	struct fw_fix fix = {.family = c->family,
+			     .table = c->table,
+			     .chain = c->chain,
+			     .iptables = c->iptables,
+			     .ufw = r->ufw,
+			     .zone = r->zone[0] ? fact_unescape(r->zone, strlen(r->zone), zone)
+						: NULL,
+			     .before_denies = netfilter_is_ufw_user_rule(r)};
+	struct cidr pods;
+	bool blanket;
+
+	if (firewalld && text_begins(c->chain, "filter_IN_"))
+		read_firewalld_chain(w, c->chain, &fix);
+	blanket = is_blanket_drop(r) && !fix.before_denies;
+	if (x.hook == FW_HOOK_FORWARD && evidence_network(&w->e, &r->from)->known) {
+		if ((firewalld || (blanket && !x.protocol)) && cidr_parse(x.from, &pods)) {
+			fw_fix_forward(&fix, &pods, 1, t);
+			return;
+		}
+	}
+	if (blanket && r->encapsulated && (!firewalld || fix.zone))
+		x.from = x.to = NULL;
+	fw_fix_allow(&fix, &x, t);
 }
 
 /* The rule may be needed, so the fix adds an exception before it. "" = there is no safe one. */
 static const char *allow(struct walk *w, const struct rule_hit *r)
 {
 	const struct chain_place *c = &r->in;
-	const struct exception x = exception_for(w, r);
-	const char *ip = x.v6 ? "ip6" : "ip", *port = x.reply ? "sport" : "dport", *match = "";
+	char commands[FW_FIX_SIZE] = "";
 
 	if (!c->plain || !ip_is_set(&r->from) || !ip_is_set(&r->to))
 		return "";
@@ -274,25 +266,10 @@ static const char *allow(struct walk *w, const struct rule_hit *r)
 	/* Never bypass a sidecar, or a proxy that works. */
 	if (r->action != RULE_DROP && (r->netns != NETNS_NODE || !w->r.lossy))
 		return "";
-	if (SAME(c->table, "firewalld"))
-		return allow_in_firewalld(w, r, &x);
-	if (r->ufw)
-		return allow_in_ufw(w, r, &x);
-	if (c->iptables) {
-		if (x.protocol)
-			match = FMT(w, " -p %s%s", x.protocol,
-				    x.port ? FMT(w, " --%s %u", port, x.port) : "");
-		return FMT(w, "%s -t %s -I %s -s %s -d %s%s%s -j ACCEPT", c->iptables, c->table,
-			   c->chain, x.from, x.to, match,
-			   x.established ? " -m conntrack --ctstate ESTABLISHED" : "");
-	}
-	if (is_legacy(r))
+	if (is_legacy(r) && !c->iptables)
 		return "";
-	if (x.protocol)
-		match = x.port ? FMT(w, " %s %s %u", x.protocol, port, x.port)
-			       : FMT(w, " meta l4proto %s", x.protocol);
-	return FMT(w, "nft insert rule %s %s saddr %s %s daddr %s%s%s accept", nft_chain(w, c), ip,
-		   x.from, ip, x.to, match, x.established ? " ct state established" : "");
+	add_commands(w, r, &TEXT(commands));
+	return FMT(w, "%s", commands);
 }
 
 const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
@@ -308,7 +285,7 @@ const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
 		return purpose_of(r)->fix;
 	if (!exception[0])
 		return netfilter_show(w, r);
-	return FMT(w, "# unless the rule is intended, allow this traffic:\n%s\n%s", exception,
+	return FMT(w, "# unless the rule is intended, allow this traffic:\n%s%s", exception,
 		   netfilter_show(w, r));
 }
 
