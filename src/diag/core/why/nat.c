@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* NAT that is unexpected, missing, or not reversed. */
+#include <string.h>
+
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/routing.h"
+#include "model/condition.h"
 #include "model/hostport.h"
 
 /* ---- DNAT ---- */
@@ -310,15 +313,13 @@ static enum hop_flow report_wrong_reply_source(struct walk *w, const struct why_
 	const char *seen =
 		FMT(w, "replies come from %s instead of %s", ADDR(w, w->r.last.from), w->to);
 	const char *six = w->q.v6 ? "6" : "", *fix = "";
+	const char *enable = condition_kinds[CONDITION_PODS_NOT_ISOLATED].remedy;
 	const bool skips_hooks = w->e.traced[NETNS_NODE].known &&
 				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_PREROUTING, NULL)->known;
 
 	if (skips_hooks && !WALK_SYSCTL(w, "net/bridge/bridge-nf-call-ip%stables", six))
 		return hop_loss(w, CAUSE_BRIDGE_NETFILTER_OFF,
-				FMT(w,
-				    "modprobe br_netfilter\n"
-				    "sysctl -w net.bridge.bridge-nf-call-ip%stables=1",
-				    six),
+				FMT(w, "%.*s", (int)strcspn(enable, "\n"), enable),
 				"%s: bridge-nf-call-iptables is off", seen);
 	if (notrack->name)
 		return hop_loss(w, CAUSE_NAT_NOT_REVERSED, notrack->remedy,

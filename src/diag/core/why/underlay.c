@@ -100,8 +100,8 @@ enum hop_flow step_compare_nodes(struct walk *w)
 		return CONTINUE;
 	if (w->r.lossy && w->r.left && overlays_differ(&w->q, &w->far->q))
 		return hop_loss(w, CAUSE_BACKEND_MISMATCH,
-				"# agents read the configuration at startup:\n"
-				"kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds",
+				"# give both nodes the same configuration. Agents follow it live,\n"
+				"# so restart one only if its status asks for that",
 				"this node uses %s, and node %s uses %s", describe_overlay(w),
 				w->peer, describe_overlay(w->far));
 	here = underlay_link(w);
