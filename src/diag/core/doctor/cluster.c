@@ -195,6 +195,9 @@ static bool source_is_silent(struct ask *a)
 		return false;
 	ask_prove(a, &source);
 	ask_word(a, "problem", source.value);
+	ask_word(a, "server",
+		 facts_find(a->facts, "agent/source/unreached", &source) ? "unreachable"
+									 : "other errors");
 	return true;
 }
 
@@ -221,7 +224,11 @@ static const struct check checks[] = {
 		.found = source_is_silent,
 		.cause = "This node receives no cluster updates: {problem}",
 		.effect = "Pods here do not reach nodes that are new, or have another subnet now",
-		.remedy = "# start that server, or make it reachable from this node",
+		.remedy = "{server=unreachable}# start that server, or make it reachable "
+			  "from this node\n"
+			  "{server=other errors}# if the token is refused (401), delete this "
+			  "node's agent pod, or renew its kubeconfig.\n"
+			  "{server=other errors}# For other errors, check that server and its log",
 	},
 	{
 		.id = "swap-stops-kubelet",
