@@ -65,6 +65,10 @@ on_bg api dnsmasq dnsmasq --keep-in-foreground --conf-file=/dev/null --no-resolv
 	--address=/cluster.local/10.96.0.1
 dns_at 192.168.77.253
 wait_for 20 'the DNS answers' is_well cluster-dns-silent
+sick cluster-dns-refused 'firewall/dns/inet/vpn/out' \
+	on a nft 'table inet vpn { chain out { type filter hook output priority 0; udp dport 53 reject; }; }'
+well cluster-dns-without-pods 'a rule that rejects DNS says nothing about endpoints'
+on a nft delete table inet vpn
 on a loden doctor --json >"$T/doctor.json" || :
 want_eq 'a healthy node lacks only the agent' 'agent-away cni-conf-missing' \
 	"$(jq -r '[.findings[].id] | join(" ")' "$T/doctor.json")"

@@ -43,7 +43,6 @@ static bool proxy_is_missing(struct ask *a)
 	       cluster_lacks(a, "kube-proxy");
 }
 
-/* kube-proxy refuses connections to a Service without pods. */
 static bool dns_is_dead(struct ask *a, bool refused)
 {
 	struct fact dns, f;
@@ -58,9 +57,31 @@ static bool dns_is_dead(struct ask *a, bool refused)
 	return true;
 }
 
+/* kube-proxy rejects packets to a Service without endpoints, in these chains. All rules that drop
+ * the query are proofs. */
+static bool proxy_rejects_dns(struct ask *a)
+{
+	bool found = false;
+	struct fact f;
+
+	for (const char *at = a->facts; facts_next(&at, "firewall/dns/", &f);) {
+		if (!text_begins(f.value, "drops"))
+			continue;
+		ask_prove(a, &f);
+		found |= fact_says(&f, "chain", "KUBE-SERVICES") ||
+			 (strstr(f.name, "/kube-proxy/") && fact_says(&f, "chain", "reject-chain"));
+	}
+	return found;
+}
+
 static bool dns_has_no_pods(struct ask *a)
 {
-	return dns_is_dead(a, true);
+	return dns_is_dead(a, true) && proxy_rejects_dns(a);
+}
+
+static bool dns_is_refused(struct ask *a)
+{
+	return dns_is_dead(a, true) && !proxy_rejects_dns(a);
 }
 
 static bool dns_is_silent(struct ask *a)
@@ -113,6 +134,18 @@ static const struct check checks[] = {
 		.remedy = "# on a machine with kubectl:\n"
 			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"
 			  "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20",
+	},
+	{
+		.id = "cluster-dns-refused",
+		.severity = SEVERITY_BROKEN,
+		.after = "kubelet-not-running kube-proxy-missing dns-asks-itself dnat-dropped",
+		.found = dns_is_refused,
+		.cause = "This node's queries to cluster DNS are refused",
+		.effect = "Pods on this node may not resolve any name",
+		.remedy = "# if a firewall or VPN client rejects port 53, allow it for the "
+			  "Service and pod networks.\n"
+			  "# Otherwise check that a DNS pod is ready:\n"
+			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide",
 	},
 	{
 		.id = "cluster-dns-silent",

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Services, as this node reaches them: that of the API server, and the cluster's DNS. */
 #include <errno.h>
+#include <net/if.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,8 +12,10 @@
 
 #include "diag/os/doctor/client.h"
 #include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/firewall.h"
 #include "diag/os/doctor/kubelet.h"
 #include "diag/os/doctor/process.h"
+#include "diag/os/doctor/route.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "wire/proxy.h"
@@ -135,6 +139,23 @@ static int ask_dns(const struct ip *to, const uint8_t *question, size_t n)
 	return -ETIMEDOUT;
 }
 
+/* Finds the rules of this node that refuse the query. */
+static void add_dns_rules(struct text *facts, const struct ip *to)
+{
+	static struct firewall fw;
+	struct firewall_list l = {facts, "dns", .skips_leak_guard = true};
+	struct fw_packet p = {.hook = FW_HOOK_OUTPUT,
+			      .v6 = !ip_is_v4(to),
+			      .daddr = *to,
+			      .protocol = IPPROTO_UDP,
+			      .port = DNS_PORT};
+
+	if_indextoname(route_to(to).oif, p.oif);
+	firewall_open(&fw);
+	firewall_follow(&fw, &p, &l);
+	facts_end(facts, "firewall/dns/", l.n, fw.unknown);
+}
+
 static void add_dns(struct text *facts, struct kubelet *k)
 {
 	const char *server = k->settings.of[KUBELET_CONFIG_DNS].text;
@@ -162,6 +183,8 @@ static void add_dns(struct text *facts, struct kubelet *k)
 		client_failed(facts, "service/dns/answer", r, DNS_TRIES * DNS_TRY_MS);
 	else
 		facts_add(facts, "service/dns/answer", "answered");
+	if (r == -ECONNREFUSED)
+		add_dns_rules(facts, &to);
 }
 
 void collect_service(struct text *facts)
