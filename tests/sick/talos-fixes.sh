@@ -67,7 +67,8 @@ accept "$fix"
 want_exit 'with the patch it connects' 0 in_pod a1 "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 9100
 
 echo '--- the overlay port is closed, but a tunnel carries the overlay'
-echo 'udp 51820 192.168.77.0/24' | talos_firewall a
+# That pods may reach kubelet says nothing about the other node.
+printf '%s\n' 'udp 51820 192.168.77.0/24' 'tcp 10250 10.244.0.0/16' | talos_firewall a
 on_bg a kubelet "$BUILD/tests/netns/tcp_probe" serve 10250
 tunnel_add a 192.168.77.2
 tunnel_add b 192.168.77.1

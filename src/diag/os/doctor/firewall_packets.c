@@ -202,11 +202,14 @@ static bool depends_on_tunnel(struct firewall *fw, const struct fw_packet *p, co
 			      struct firewall_list *l)
 {
 	const char *name = FACT_NAME("firewall/%s/tunnel", l->name);
-	struct fw_packet inside = *p;
+	struct fw_packet outside = *p, inside = *p;
 	char *tunnel = p->hook == FW_HOOK_INPUT ? inside.iif : inside.oif;
 	struct fact earlier;
 
-	if (!route_find_tunnel(peer, tunnel) || !is_dropped(fw, p) || is_dropped(fw, &inside))
+	if (p->hook == FW_HOOK_INPUT)
+		outside.saddr = inside.saddr = *peer;
+	if (!route_find_tunnel(peer, tunnel) || !is_dropped(fw, &outside) ||
+	    is_dropped(fw, &inside))
 		return false;
 	if (!facts_find(l->facts->buf, name, &earlier)) {
 		facts_add(l->facts, name, "? it is dropped unless it uses %s", FACT_WORD(tunnel));
