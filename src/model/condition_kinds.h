@@ -34,12 +34,11 @@
 	  FAILS(SERVICES)) \
 	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
 	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
-	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER, FAILS(SERVICES)) \
 	X(BRIDGE_PORTS_ISOLATED, "bridge-ports-isolated", SEVERITY_FAULT, \
-	  .remedy = FIX_ISOLATED_PORTS) \
+	  .remedy = FIX_ISOLATED_PORTS, FAILS(SERVICES)) \
 	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
 	X(IPV6_WAITS, "ipv6-waits", SEVERITY_RISK) \
 	X(PODS_WITHOUT_IPV6, "pods-without-ipv6", SEVERITY_RISK) \
@@ -56,6 +55,8 @@
 	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT) \
 	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT) \
 	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT) \
+	/* The faults above may explain it. */ \
+	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	X(POLICY_INVALID, "policy-invalid", SEVERITY_FAULT) \
 	X(POLICY_RECHECK_FAILED, "policy-recheck-failed", SEVERITY_FAULT) \
 	X(POLICY_MEMORY_LOW, "policy-memory-low", SEVERITY_RISK) \
