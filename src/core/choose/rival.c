@@ -3,8 +3,8 @@
 
 #define QUICK_MS     15000 /* an agent writes its address back within that time */
 #define FORGOTTEN_MS (RIVAL_RETRY_MS + 2 * QUICK_MS)
-#define PROVEN_AT    2 /* a single change may be an operator's */
-#define YIELD_AT     3
+#define PROVEN_AT    4 /* fewer changes may be an operator's, or a restored backup */
+#define YIELD_AT     5
 
 void rival_see(struct rival *r, const struct ip *published, uint64_t now_ms)
 {

@@ -53,7 +53,7 @@ static void test_the_newcomer_yields(void **state)
 	(void)state;
 	rival_see(&m.second, &m.first.ours, m.now_ms);
 	for (int round = 0; round < 5; round++) {
-		assert_int_equal(fight(&m), round ? 2 : 4);
+		assert_int_equal(fight(&m), round ? 2 : 8);
 		m.now_ms = rival_yields_until_ms(&m.second);
 		assert_string_equal(verdict(&m.first, m.now_ms), "fault");
 		assert_string_equal(verdict(&m.second, m.now_ms), "unready");
