@@ -233,6 +233,10 @@ kube_forget() {
 # shellcheck disable=SC2034 # for tests
 KUBE_NO_CRD='/apis/policy.networking.k8s.io.* 404$'
 
+# Those in which it lists and watches the Pods of its own node, for the outcomes.
+# shellcheck disable=SC2034 # for the tests
+KUBE_OWN_PODS='/api/v1/pods?.*fieldSelector=spec.nodeName%3D'
+
 # kube_asked USER: the user's requests since kube_forget, one a line: verb, path with query, HTTP
 # status. A watch is listed as soon as it has started.
 kube_asked() {

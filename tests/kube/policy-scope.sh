@@ -72,7 +72,8 @@ in_pod b3 "$TALK" send - "$(cat "$T/a1.ip6")" 7001u
 wait_for 5 'the first packet is logged with a name' logged 'policy.dropped from=ops/b2 to=shop/a1 port=7000'
 wait_for 5 "also in the pod's second address family" logged 'policy.dropped from=jobs/b3 to=shop/a1 port=7001'
 wait_for 5 'the page has the name' on_page '<td>ops/b2</td><td>shop/a1</td>'
-want_eq "three indexed lists have found them, beside b's own" 4 "$(kube_asked "$KUBE_ACCOUNT" | grep -c '^list.*nodeName%3Db')"
+want_eq "three indexed lists have found them, beside b's own" 4 \
+	"$(kube_asked "$KUBE_ACCOUNT" | grep -v "$KUBE_OWN_PODS" | grep -c '^list.*nodeName%3Db')"
 pod_object jobs b4 ''
 pod_sandbox b4
 in_pod b4 "$TALK" send - "$(cat "$T/a1.ip")" 7000u

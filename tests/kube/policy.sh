@@ -27,7 +27,8 @@ DB='a1:80 a1:81 a1:53u b1:80 b1:81 b1:53u'
 
 reaches 'without policies all is open' a2 "$DB"
 want_exit 'there is no table' 0 no_tables a
-want_eq 'only policies are watched' '' "$(kube_asked "$KUBE_ACCOUNT" | grep -E '/pods|/namespaces\?' || :)"
+want_eq 'only policies and local Pods are watched' '' \
+	"$(kube_asked "$KUBE_ACCOUNT" | grep -v "$KUBE_OWN_PODS" | grep -E '/pods|/namespaces\?' || :)"
 want_no_match 'no pod waits' LODEN "$(on a cat /run/flannel/subnet.env)"
 
 # --- ingress --------------------------------------------------------------------------------------
