@@ -37,12 +37,14 @@ struct service_probe {
 	struct ip from, to;
 	uint16_t from_port, to_port;
 	uint32_t number; /* the TCP sequence number, or the id of the query */
+	bool is_reverse; /* DNS is asked for the name of `to` (wire/dns_query.h) */
 };
 
 enum service_reply {
 	SERVICE_REPLY_UNKNOWN, /* the probe could not be sent or followed */
 	SERVICE_REPLY_ARRIVED,
 	SERVICE_REPLY_NONE,
+	SERVICE_REPLY_BLOCKED, /* this node's firewall has dropped the query */
 	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
 	SERVICE_REPLY_LOST,    /* it has reached this node, but not the pod bridge */
 };

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/reach/service_prober.h"
 
+#include <errno.h>
+
 #include "os/file.h"
 #include "os/net/service_probe.h"
 
@@ -48,10 +50,12 @@ static void on_collect(void *arg)
 {
 	struct service_prober *p = arg;
 
-	if (p->check.id == SERVICE_DNS)
-		take_reply(p, service_probe_end_query(&p->query, &p->probe));
-	else
+	if (p->check.id == SERVICE_API)
 		take_reply(p, service_probe_end_connect(p->veth, &p->probe));
+	else if (p->query < 0)
+		take_reply(p, SERVICE_REPLY_BLOCKED);
+	else
+		take_reply(p, service_probe_end_query(&p->query, &p->probe));
 }
 
 static bool send_probe(struct service_prober *p)
@@ -66,7 +70,7 @@ static bool send_probe(struct service_prober *p)
 		return false;
 	if (p->check.id == SERVICE_DNS) {
 		p->query = service_probe_query(&p->probe);
-		return p->query >= 0;
+		return p->query >= 0 || p->query == -EPERM;
 	}
 	return bridge && probe_veth_attach(p->veth, bridge, any_links) &&
 	       service_probe_connect(p->veth, &p->probe);

@@ -23,7 +23,7 @@ struct service_prober {
 	struct service_probe probe;
 	uint64_t sent_ms;
 	bool has_retried; /* after a probe that could not be sent */
-	int query;	  /* a socket; -1 = none */
+	int query;	  /* a socket; negative = none */
 };
 
 void service_prober_open(struct service_prober *p);

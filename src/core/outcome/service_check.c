@@ -31,6 +31,7 @@ struct service_probe service_check_probe(const struct service_check *c, const st
 		.from_port = SERVICE_PROBE_PORT + number % SERVICE_PROBE_PORTS,
 		.to_port = c->service.port,
 		.number = number,
+		.is_reverse = c->is_reverse,
 	};
 
 	if (cidr_is_set(subnet))
@@ -56,12 +57,16 @@ bool service_check_replied(struct service_check *c, enum service_reply reply, bo
 			   uint64_t now_ms)
 {
 	c->reply = reply;
+	if (is_lost(reply))
+		c->is_reverse = !c->is_reverse;
 	if (reply == SERVICE_REPLY_ARRIVED) {
 		c->outcome = (struct outcome){.state = OUTCOME_OK, .observed_ms = now_ms};
 		c->has_worked = true;
 		c->n_lost = 0;
 	} else if (reply == SERVICE_REPLY_UNKNOWN) {
 		service_check_skip(c, "the probe could not be sent");
+	} else if (reply == SERVICE_REPLY_BLOCKED && !c->has_worked) {
+		service_check_skip(c, "the firewall allows no queries from the node itself");
 	} else if (!has_proxy && !c->has_worked) {
 		service_check_skip(c, "no kube-proxy is known on this node");
 	} else {

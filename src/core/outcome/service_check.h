@@ -22,6 +22,7 @@ struct service_check {
 	enum service_reply reply;      /* to the last probe */
 	struct outcome outcome;
 	bool has_worked;
+	bool is_reverse; /* changes with each loss: a cluster may answer only one kind of query */
 	unsigned n_lost;
 };
 

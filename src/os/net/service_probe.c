@@ -8,8 +8,8 @@
 #include "os/file.h"
 #include "os/kernel/conntrack.h"
 #include "os/sockaddr.h"
+#include "wire/dns_query.h"
 #include "wire/nl/rt.h"
-#include "wire/ptr_query.h"
 
 /* syscalls: socket setsockopt bind connect sendto recvfrom close */
 
@@ -93,30 +93,32 @@ enum service_reply service_probe_end_connect(const struct probe_veth *veth,
 
 int service_probe_query(const struct service_probe *p)
 {
+	uint8_t query[DNS_QUERY_BYTES];
+	const size_t n = dns_query_write(p->is_reverse ? &p->to : NULL, (uint16_t)p->number, query);
 	union sockaddr_ip from, to;
 	const socklen_t size = sockaddr_fill(&p->from, p->from_port, &from);
 	int fd = socket(from.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	uint8_t query[PTR_QUERY_BYTES];
 
 	if (fd < 0)
-		return -1;
+		return -errno;
 	sockaddr_fill(&p->to, p->to_port, &to);
-	if (bind(fd, &from.any, size) < 0 || connect(fd, &to.any, size) < 0) {
+	if (bind(fd, &from.any, size) < 0 || connect(fd, &to.any, size) < 0 ||
+	    sendto(fd, query, n, 0, NULL, 0) < 0) {
+		const int r = -errno;
+
 		file_close(&fd);
-		return -1;
+		return r;
 	}
-	/* If a firewall makes this fail, the query counts as unanswered. */
-	sendto(fd, query, ptr_query_write(&p->to, (uint16_t)p->number, query), 0, NULL, 0);
 	return fd;
 }
 
 enum service_reply service_probe_end_query(int *fd, const struct service_probe *p)
 {
-	uint8_t answer[PTR_QUERY_BYTES];
+	uint8_t answer[DNS_QUERY_BYTES];
 	const ssize_t n = recvfrom(*fd, answer, sizeof(answer), 0, NULL, NULL);
 
 	file_close(fd);
-	if (n < 0 || !ptr_query_is_answer(answer, (size_t)n, (uint16_t)p->number))
+	if (n < 0 || !dns_query_is_answer(answer, (size_t)n, (uint16_t)p->number))
 		return SERVICE_REPLY_NONE;
 	return SERVICE_REPLY_ARRIVED;
 }

@@ -15,8 +15,7 @@ bool service_probe_connect(const struct probe_veth *veth, const struct service_p
 enum service_reply service_probe_end_connect(const struct probe_veth *veth,
 					     const struct service_probe *p);
 
-/* Asks DNS for the name of its own ClusterIP, which needs neither the cluster domain nor an
- * upstream server. Returns a socket; -1 = this node lacks the source address or a route. */
+/* Returns a socket, or -errno. -EPERM: a firewall of this node has dropped the query. */
 int service_probe_query(const struct service_probe *p);
 /* Closes the socket. */
 enum service_reply service_probe_end_query(int *fd, const struct service_probe *p);

@@ -65,6 +65,18 @@ static void test_without_kube_proxy(void **state)
 	assert_true(service_check_replied(&c, SERVICE_REPLY_NO_DNAT, false, 1000));
 }
 
+static void test_queries(void **state)
+{
+	struct service_check c = {.id = SERVICE_DNS};
+
+	(void)state;
+	assert_false(service_check_replied(&c, SERVICE_REPLY_BLOCKED, true, 1000));
+	service_check_replied(&c, SERVICE_REPLY_ARRIVED, true, 1000);
+	assert_true(c.is_reverse);
+	assert_true(service_check_replied(&c, SERVICE_REPLY_BLOCKED, true, 1000));
+	assert_false(c.is_reverse);
+}
+
 static void test_a_service_that_need_not_answer(void **state)
 {
 	static const struct probed_service excused[] = {
@@ -120,6 +132,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_three_losses),
 		cmocka_unit_test(test_without_kube_proxy),
+		cmocka_unit_test(test_queries),
 		cmocka_unit_test(test_a_service_that_need_not_answer),
 		cmocka_unit_test(test_no_pod_has_the_source),
 	};

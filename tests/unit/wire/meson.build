@@ -2,6 +2,7 @@
 unit_wire = [
 	'command',
 	'dbus_msg',
+	'dns_query',
 	'envfile',
 	'flow_lines',
 	'gojson',
@@ -16,7 +17,6 @@ unit_wire = [
 	'pb_walk',
 	'peers_file',
 	'proxy',
-	'ptr_query',
 	'server_url',
 	'status',
 	'status_summary',

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/dns_query.h"
+
+#include <string.h>
+
+#include "base/text.h"
+
+#define HEADER_BYTES	  12
+#define RESPONSE	  0x80
+#define RECURSION_DESIRED 0x01
+#define RCODE_MASK	  0x0f
+#define NXDOMAIN	  3
+#define TYPE_A		  1
+#define TYPE_PTR	  12
+#define CLASS_IN	  1
+
+static void add_label(struct text *name, const char *label)
+{
+	text_add(name, "%c%s", (int)strlen(label), label);
+}
+
+static void add_reverse_name(struct text *name, const struct ip *ip)
+{
+	size_t n;
+	const uint8_t *bytes = ip_bytes(ip, &n);
+	char decimal[4];
+
+	while (n--) {
+		if (ip_is_v4(ip)) {
+			text_add(&TEXT(decimal), "%u", bytes[n]);
+			add_label(name, decimal);
+		} else {
+			text_add(name, "\1%x\1%x", bytes[n] % 16u, bytes[n] / 16u);
+		}
+	}
+	add_label(name, ip_is_v4(ip) ? "in-addr" : "ip6");
+	add_label(name, "arpa");
+}
+
+size_t dns_query_write(const struct ip *ip, uint16_t id, uint8_t buf[DNS_QUERY_BYTES])
+{
+	const uint8_t header[HEADER_BYTES] = {id >> 8, id & 0xff, RECURSION_DESIRED, [5] = 1};
+	const uint8_t end[] = {0 /* the root label */, 0, ip ? TYPE_PTR : TYPE_A, 0, CLASS_IN};
+	struct text name = {.buf = (char *)buf + HEADER_BYTES,
+			    .size_bytes = DNS_QUERY_BYTES - HEADER_BYTES};
+
+	memcpy(buf, header, sizeof(header));
+	if (ip)
+		add_reverse_name(&name, ip);
+	else
+		text_add(&name, "\12kubernetes\7default\3svc\7cluster\5local");
+	memcpy(name.buf + name.len, end, sizeof(end));
+	return HEADER_BYTES + name.len + sizeof(end);
+}
+
+bool dns_query_is_answer(const uint8_t *message, size_t n, uint16_t id)
+{
+	if (n < HEADER_BYTES || (message[0] << 8 | message[1]) != id || !(message[2] & RESPONSE))
+		return false;
+	return (message[3] & RCODE_MASK) == 0 || (message[3] & RCODE_MASK) == NXDOMAIN;
+}
