@@ -144,9 +144,9 @@ def status(node):
     return whole_status(node).get('fast_path') or {}
 
 
-def heard(node):
-    """The agent has handled what has happened so far. It takes a notification of one kind every 100 ms."""
-    time.sleep(.11)
+def heard(node, pause_s=.11):
+    """Waits until the agent has read all notifications. It pauses between two reads: 100 ms, or 5 ms for interfaces."""
+    time.sleep(pause_s)
     status(node)
     status(node)
 

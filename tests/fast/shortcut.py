@@ -7,8 +7,9 @@ import struct
 import subprocess
 import time
 
-from lab import (MASQUERADED, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, enter, forwarded, on, read,
-                 serve, start_agent, start_flanneld, stop_agent, tap, through_bridge, through_overlay, until, whole_status)
+from lab import (MASQUERADED, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, enter, forwarded, heard,
+                 on, read, serve, sock, start_agent, start_flanneld, stop_agent, tap, through_bridge, through_overlay,
+                 until, whole_status)
 
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
@@ -155,6 +156,22 @@ def tcpdump():
                 dump.kill()
         assert sum(f'{address("a1")}.' in line.split('>')[0] for line in lines) == 100 * copies
     flow.short()
+
+
+@case
+def capture_after_change():
+    """a promiscuous capture makes it pause at once, also right after an interface has changed"""
+    sol_packet, add_membership, promiscuous = 263, 1, 1  # packet(7)
+    index = int(on('a', 'ip -o link show flannel.1').split(':')[0])
+    flow = Flow(UDP, to=None)
+    for attempt in range(5):
+        flow.short()
+        with sock('a', False, socket.SOCK_RAW, family=socket.AF_PACKET) as capture:
+            on('a', f'ip link set lo alias {attempt}; loden status || :')
+            capture.bind(('flannel.1', 3))
+            capture.setsockopt(sol_packet, add_membership, struct.pack('iHH8x', index, promiscuous, 0))
+            heard('a', pause_s=.01)
+            assert flow.passes(through_overlay, 'a') >= [200]
 
 
 @case

@@ -9,11 +9,13 @@
 #include "base/log.h"
 #include "os/clock.h"
 
-#define PAUSE_MS     100 /* between two notifications of one kind; and until a plugin is done */
+#define PAUSE_MS       100 /* between two notifications of one kind; and until a plugin is done */
+/* Notifications of links are read more often: tcpdump captures about 10 ms after it causes one. */
+#define LINKS_PAUSE_MS 5
 /* The interfaces are also polled, because attaching a tcx program causes no notification. */
-#define LOOK_BUSY_MS 5000
-#define LOOK_IDLE_MS 30000
-#define BUSY_MS	     1000
+#define LOOK_BUSY_MS   5000
+#define LOOK_IDLE_MS   30000
+#define BUSY_MS	       1000
 
 /* ---- programs ---- */
 
@@ -175,7 +177,7 @@ static void on_news(void *arg, int fd _unused_)
 		fast_check_captures(f, FAST_CHECK_STARTING);
 	if (l->news != INVENTORY_ROUTES)
 		attach_check_in(f, PAUSE_MS);
-	loop_readable_pause(l->watch, PAUSE_MS);
+	loop_readable_pause(l->watch, l->news == INVENTORY_LINKS ? LINKS_PAUSE_MS : PAUSE_MS);
 }
 
 /* Opens or closes a socket for notifications. Without one, changes apply when the permits
