@@ -160,6 +160,20 @@ static void tell(struct reach_agent *p)
 	p->fn(p->arg, &ev);
 }
 
+/* Looks up the routes to the peers that lose probes, and clears those of the others. */
+static void find_routes(struct reach *reach)
+{
+	struct reach_peer *losing[REACH_PEERS] = {0};
+	size_t n = 0;
+
+	for (struct reach_peer *peer = reach->peers; peer < reach->peers + reach->n; peer++) {
+		peer->node_route = peer->pod_route = (struct reach_route){0};
+		if (peer->n_lost)
+			losing[n++] = peer;
+	}
+	probe_veth_find_routes(losing, n);
+}
+
 static void on_time(void *arg)
 {
 	struct reach_agent *p = arg;
@@ -172,7 +186,7 @@ static void on_time(void *arg)
 	reach_end(&p->reach, now_ms);
 	for (size_t i = 0; i < p->reach.n; i++)
 		log_change(&was[i], &p->reach.peers[i], now_ms);
-	probe_veth_find_routes(p->reach.peers, p->reach.n);
+	find_routes(&p->reach);
 	choose(p);
 	send_all(p);
 	seek_duplicate(p, now_ms);

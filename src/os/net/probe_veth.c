@@ -163,18 +163,17 @@ static struct reach_route route_to(struct nlsock *sock, const struct ip *to, str
 	return found;
 }
 
-void probe_veth_find_routes(struct reach_peer *peers, size_t n)
+void probe_veth_find_routes(struct reach_peer *const *peers, size_t n)
 {
 	uint8_t rx[NLSOCK_RX_BYTES];
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
 	struct nl_link node_link = {0}, pod_link = {0};
 
-	for (struct reach_peer *p = peers; p < peers + n; p++) {
-		p->node_route = p->pod_route = (struct reach_route){0};
-		if (!p->n_lost || (sock.fd < 0 && nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0))
-			continue;
-		p->node_route = route_to(&sock, &p->node, &node_link);
-		p->pod_route = route_to(&sock, &p->to, &pod_link);
+	if (!n || nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0)
+		return;
+	for (size_t i = 0; i < n; i++) {
+		peers[i]->node_route = route_to(&sock, &peers[i]->node, &node_link);
+		peers[i]->pod_route = route_to(&sock, &peers[i]->to, &pod_link);
 	}
 }
 

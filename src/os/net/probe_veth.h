@@ -36,9 +36,8 @@ bool probe_veth_detach(struct probe_veth *s);
 
 /* Returns the interface by which this node's packets to `to` leave; 0 = none that is running. */
 uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE]);
-/* Looks up node_route and pod_route for each peer that did not answer its last probe. For all other
- * peers, it clears both fields. */
-void probe_veth_find_routes(struct reach_peer *peers, size_t n);
+/* Looks up node_route and pod_route of each peer. They stay unchanged if no socket opens. */
+void probe_veth_find_routes(struct reach_peer *const *peers, size_t n);
 
 /* Start and stop the capture. Each waits for an RCU grace period, some 10 ms. */
 bool probe_veth_watch(struct probe_veth *s);
