@@ -7,7 +7,7 @@
 #	conformance.sh TALLY cluster-policy [REGEX]	the tests of sigs.k8s.io/network-policy-api
 #
 # REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
-# and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
+# and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=4 or 6: a single-stack cluster.
 # KUBE_ADD_IPV6=1: a cluster that begins with IPv4, and gets IPv6 as docs/add-ipv6.md says.
 # KUBE_PASS_ALL=1: under a ClusterNetworkPolicy of the tier Admin that passes everything, and so must change no verdict.
 #
@@ -30,7 +30,8 @@ E2E=$LODEN_PEERS/e2e.test
 tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'}
 # SCTP needs a kernel module, and the others the Internet.
 overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
-[ "$KUBE_FAMILY" != 6 ] || overlay=ipv6-only skip="$skip|IPv6DualStack"
+[ "$KUBE_FAMILY" != 6 ] || overlay=ipv6-only
+[ "$KUBE_FAMILY" = 46 ] || [ -n "${KUBE_ADD_IPV6:-}" ] || skip="$skip|IPv6DualStack"
 
 has_sctp() {
 	python3 -c 'import socket; socket.socket(proto=socket.IPPROTO_SCTP)' 2>/dev/null
