@@ -2,5 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # policy-memory.sh with the manifests' limit of 128Mi.
 # timeout: 3600
+# large: the API server needs gigabytes
 # seldom: it writes over 600 MB to the API server
 LIMIT_MIB=128 exec "$(dirname "$0")/policy-memory.sh"

@@ -5,6 +5,7 @@
 # while another namespace fills the kernel's sets, which are charged to the same cgroup.
 # SEED=N repeats a run.
 # timeout: 1800
+# large: the API server needs gigabytes
 # seldom: it writes hundreds of megabytes to the API server; model/policy-memory has the same decisions
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }

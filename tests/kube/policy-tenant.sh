@@ -3,6 +3,7 @@
 # Under an enforced limit of 128Mi, a tenant writes up to ten times each limit. Only its own pods are isolated.
 # With ./dev test --all it also fills the budget with elements, and exceeds the limits on the number of objects.
 # timeout: 1800
+# large: the API server needs gigabytes
 # seldom: it writes hundreds of megabytes to the API server
 . "$(dirname "$0")/policies.sh"
 
