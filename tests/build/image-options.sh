@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # ./dev image refuses nonsense before it builds. Its manifests have the network that was asked for, or that of
 # their distribution, and it builds no tests. The kubectl plugin beside them knows the image's architectures.
+# timeout: 1800
 set -eu
 
 fail() {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # tests/lint/released.sh notices changes that keep all names, but break the programs of users.
+# timeout: 1800
 set -eu
 
 # lint_after FILE SED-SCRIPT: makes that edit in a copy, and leaves the lint's findings in $TMPDIR/said

@@ -3,6 +3,7 @@
 # ./dev installs packages without letting their services start at boot, and changes no service that
 # was there before. This runs on a copy of this system, with packages made here in the way of
 # Debian's own.
+# timeout: 1800
 set -eu
 
 skip() {
