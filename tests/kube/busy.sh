@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# timeout: 600
+# timeout: 900
 #
 # An API server that ends connections at random (--goaway-chance) and refuses requests when it is
 # busy (429). The agent misses no Node.
@@ -18,6 +18,9 @@ routes_are() {
 more_than() { # N REGEX
 	[ "$(asked "$2")" -gt "$1" ]
 }
+has_lost_more_than() { # N
+	[ "$(fact a .watch_restarts.lost)" -gt "$1" ]
+}
 
 kube_up
 kube_conf '{"Network":"10.0.0.0/8","Backend":{"Type":"vxlan"}}'
@@ -34,9 +37,13 @@ wait_for 60 'a: has a route to each' routes_are 300
 [ "$(asked '^watch ')" -gt "$watches" ] || fail 'the server never said goodbye: this showed nothing'
 pass "$(($(asked '^watch ') - watches)) watches went on over another connection"
 wait_for 10 'a: settled' settled a
-lost=$(fact a .watch_restarts.lost)
 
 echo '--- others keep the server busy while 10 more join'
+stop kube-apiserver KILL
+watches=$(asked '^watch /api/v1/nodes.* 200$')
+kube_api_start --goaway-chance=0
+wait_for 60 'a: watches its Node and all Nodes again' more_than $((watches + 1)) '^watch /api/v1/nodes.* 200$'
+wait_for 60 'a: settled' settled a
 for i in 1 2; do
 	on_bg api "crowd$i" sh -c 'while :; do "$@" >/dev/null 2>&1; done' crowd \
 		"$LODEN_PEERS/kube-probe" -server "$KUBE_URL" -ca "$C/ca.pem" -token "$KUBE_CONF/flannel.token" \
@@ -47,6 +54,16 @@ wait_for 45 'a: has a route to each' routes_are 310
 more_than 0 '^get /api/v1/nodes/worker.* 429$' || fail 'no request of the agent was refused: this showed nothing'
 pass "$(asked '^get /api/v1/nodes/worker.* 429$') requests were refused and asked again"
 want_eq 'the source is up' true "$(fact a .source.up)"
+
+echo '--- the connection also ends while 10 more join'
+lost=$(fact a .watch_restarts.lost)
+on a nft 'table ip cut { chain output { type filter hook output priority 0; tcp dport 6443 reject with tcp reset; }; }'
+kube -cidr 10.100.0.0/14 nodes 10 310
+wait_for 30 'a: has lost the connection' has_lost_more_than "$lost"
+watches=$(asked '^watch /api/v1/nodes.* 200$')
+on a nft delete table ip cut
+wait_for 45 'a: gets its turn, and watches again' more_than "$watches" '^watch /api/v1/nodes.* 200$'
+# Nodes that were still to be fetched need a list of all Nodes. Its backoff grows to 30 s, to spare a busy server.
 for i in 1 2; do stop "crowd$i"; done
-pass "$(($(fact a .watch_restarts.lost) - lost)) connections ended meanwhile"
+wait_for 45 'a: has a route to each' routes_are 320
 wait_for 30 'a: settled' settled a

@@ -106,6 +106,19 @@ static inline uint64_t kube_busy_wait_ms(const struct kube_status *s, struct bac
 	return s->retry_after_s * 1000ull + backoff_next_ms(b, backoff_random(random));
 }
 
+#define KUBE_BUSY_SHORT_MS 4000
+
+/* The same for a request of one Node, but at most KUBE_BUSY_SHORT_MS longer than the server asks
+ * for. Such a request is cheap, and a client that waits much longer than others gets no turn. */
+static inline uint64_t kube_busy_short_wait_ms(const struct kube_status *s, struct backoff *b,
+					       uint64_t *random)
+{
+	const uint64_t ms = kube_busy_wait_ms(s, b, random);
+	const uint64_t most_ms = s->retry_after_s * 1000ull + KUBE_BUSY_SHORT_MS;
+
+	return ms < most_ms ? ms : most_ms - backoff_random(random) % KUBE_BUSY_SHORT_MS;
+}
+
 /* Returns the time of the last 429, by loop_now_ms(); 0 = never. */
 uint64_t kube_client_busy_ms(const struct kube_client *c);
 

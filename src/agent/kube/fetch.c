@@ -38,18 +38,6 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 
 static void next(struct kube_fetch *f);
 
-/* The longest wait for a busy server, beyond what it asks for. One Node costs it next to nothing;
- * and who waits much longer than other clients never gets a turn. */
-#define BUSY_MAX_MS 4000
-
-static void wait_for_turn(struct kube_fetch *f, const struct kube_status *status)
-{
-	uint64_t ms = kube_busy_wait_ms(status, &f->backoff, &f->random);
-	uint64_t most_ms = status->retry_after_s * 1000ull + BUSY_MAX_MS;
-
-	wait_ms(f, ms < most_ms ? ms : most_ms - backoff_random(&f->random) % BUSY_MAX_MS);
-}
-
 static void on_done(void *arg, const struct kube_answer *answer)
 {
 	struct kube_fetch *f = arg;
@@ -58,7 +46,7 @@ static void on_done(void *arg, const struct kube_answer *answer)
 	if (!kube_client_is_up(f->conf.client))
 		return;
 	if (answer->status.code == KUBE_BUSY) {
-		wait_for_turn(f, &answer->status);
+		wait_ms(f, kube_busy_short_wait_ms(&answer->status, &f->backoff, &f->random));
 		return;
 	}
 	if (!answer->ok && answer->status.code != 404) { /* 404: it was deleted */

@@ -170,7 +170,10 @@ static void wait_while_busy(struct kube_watch *w, const struct kube_status *s, c
 		w->conf.resource->refused(w->conf.arg, s, problem);
 		w->list_wanted = true; /* only a list ends the refusal */
 	}
-	wait_ms(w, STATUS_RESTART_BUSY, kube_busy_wait_ms(s, &w->busy, &w->random));
+	if (w->conf.name)
+		wait_ms(w, STATUS_RESTART_BUSY, kube_busy_short_wait_ms(s, &w->busy, &w->random));
+	else
+		wait_ms(w, STATUS_RESTART_BUSY, kube_busy_wait_ms(s, &w->busy, &w->random));
 }
 
 /* Handles a list or a watch that the server refuses, by its status or by an event in the watch. */

@@ -329,6 +329,20 @@ static void test_busy(void **state)
 	end();
 }
 
+/* All other watches wait for the list of the own Node, so its backoff stays short. */
+static void test_busy_one_node(void **state)
+{
+	(void)state;
+	begin("a", false, KUBE_WATCH_FULL);
+	for (unsigned i = 0; i < 12; i++) {
+		answer(asked("metadata.name%3Da"), 429, "429");
+		assert_int_equal(n_calls(), 0);
+		fake_loop_pass(&scene.loop, 4000);
+		assert_int_equal(n_calls(), 1);
+	}
+	end();
+}
+
 /* Whatever else: another server may serve. */
 static void test_of_no_use(void **state)
 {
@@ -428,6 +442,7 @@ int main(void)
 		cmocka_unit_test(test_lags_behind),
 		cmocka_unit_test(test_restored_while_away),
 		cmocka_unit_test(test_busy),
+		cmocka_unit_test(test_busy_one_node),
 		cmocka_unit_test(test_of_no_use),
 		cmocka_unit_test(test_list_in_parts),
 		cmocka_unit_test(test_lost),
