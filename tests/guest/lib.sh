@@ -51,7 +51,7 @@ job_() {
 		date -s @$(($(date +%s) + 1)) >/dev/null
 		cd $(quoted_ "$PWD")
 		env $(quoted_ "PATH=$PATH" "BUILD=$BUILD" "LODEN_PEERS=$LODEN_PEERS" "KUBERNETES=${KUBERNETES:-}") \\
-			LODEN_GUEST=inside sh $(quoted_ "$0" "$@") &
+			$(quoted_ "LODEN_BENCH=${LODEN_BENCH:-}") LODEN_GUEST=inside sh $(quoted_ "$0" "$@") &
 		echo \$! >/run/test
 		wait \$!
 		code=\$?
