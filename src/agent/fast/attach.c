@@ -10,7 +10,8 @@
 #include "os/clock.h"
 
 #define PAUSE_MS       100 /* between two notifications of one kind; and until a plugin is done */
-/* Notifications of links are read more often: tcpdump captures about 10 ms after it causes one. */
+/* The pause between two reads of link notifications. It is short, because tcpdump starts to capture
+ * about 10 ms after it turns promiscuous mode on. */
 #define LINKS_PAUSE_MS 5
 /* The interfaces are also polled, because attaching a tcx program causes no notification. */
 #define LOOK_BUSY_MS   5000

@@ -160,7 +160,8 @@ static void tell(struct reach_agent *p)
 	p->fn(p->arg, &ev);
 }
 
-/* Looks up the routes to the peers that lose probes, and clears those of the others. */
+/* Records the routes to each peer that did not answer its last probe. For all other peers, it
+ * clears the recorded routes. */
 static void find_routes(struct reach *reach)
 {
 	struct reach_peer *losing[REACH_PEERS] = {0};

@@ -36,7 +36,7 @@ bool probe_veth_detach(struct probe_veth *s);
 
 /* Returns the interface by which this node's packets to `to` leave; 0 = none that is running. */
 uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE]);
-/* Looks up node_route and pod_route of each peer. They stay unchanged if no socket opens. */
+/* Sets each peer's node_route and pod_route. Does nothing if it cannot open a netlink socket. */
 void probe_veth_find_routes(struct reach_peer *const *peers, size_t n);
 
 /* Start and stop the capture. Each waits for an RCU grace period, some 10 ms. */
