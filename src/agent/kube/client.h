@@ -108,7 +108,7 @@ static inline uint64_t kube_busy_wait_ms(const struct kube_status *s, struct bac
 
 #define KUBE_BUSY_SHORT_MS 4000
 
-/* The same for a request of one Node, but at most KUBE_BUSY_SHORT_MS longer than the server asks
+/* The same for a request of one object, but at most KUBE_BUSY_SHORT_MS longer than the server asks
  * for. Such a request is cheap, and a client that waits much longer than others gets no turn. */
 static inline uint64_t kube_busy_short_wait_ms(const struct kube_status *s, struct backoff *b,
 					       uint64_t *random)

@@ -380,9 +380,10 @@ static void on_pod_asked(void *arg, const struct kube_answer *answer)
 	if (!kube_client_is_up(s->client))
 		return;
 	if (answer->status.code == KUBE_BUSY) {
-		loop_timer_at(s->ask_again, loop_now_ms(s->conf.loop) +
-						    kube_busy_wait_ms(&answer->status,
-								      &s->ask_backoff, &s->random));
+		const uint64_t wait_ms =
+			kube_busy_short_wait_ms(&answer->status, &s->ask_backoff, &s->random);
+
+		loop_timer_at(s->ask_again, loop_now_ms(s->conf.loop) + wait_ms);
 		return;
 	}
 	if (s->node[0]) {
