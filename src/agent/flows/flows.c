@@ -53,6 +53,7 @@ struct flows_agent {
 	struct err problem;
 
 	uint64_t began_ms;
+	uint32_t turned_on_wall_s; /* 0 = not known, or the first round has begun */
 	bool has_pods;
 	char refusal[300];
 	uint64_t listed_ms, relist_wait_ms;
@@ -188,7 +189,9 @@ static void begin(struct flows_agent *f)
 	round.retention_s = f->wanted.retention_s;
 	round.has_names = !lacks_pods(f);
 	round.is_bridged = is_bridged(&f->wanted);
+	round.turned_on_wall_s = f->turned_on_wall_s;
 	tracks_begin(&f->tracks, &round);
+	f->turned_on_wall_s = 0;
 	f->family = 0;
 	f->n_missed = 0;
 }
@@ -369,6 +372,8 @@ struct flows_agent *flows_agent_new(const struct flows_agent_conf *conf)
 	f->conf = *conf;
 	f->list = (struct list_elements){NLSOCK_CLOSED, .counted = on_element, .arg = f};
 	f->began_ms = loop_now_ms(conf->loop);
+	if (planner_phase(conf->planner) == PHASE_RUN) /* the table has just been added */
+		f->turned_on_wall_s = (uint32_t)time(NULL);
 	f->save_ms = f->began_ms + SAVE_MS;
 	f->timer = loop_timer(conf->loop, on_timer, f);
 	loop_timer_at(f->timer, f->began_ms + FIRST_MS);

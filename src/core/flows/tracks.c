@@ -356,6 +356,7 @@ void tracks_commit(struct tracks *t, struct ledger *l)
 		else
 			i++;
 	}
+	l->from_s = l->from_s ?: r->turned_on_wall_s;
 	l->from_s = l->from_s ? MIN(l->from_s, r->wall_s) : r->wall_s;
 	l->to_s = r->wall_s;
 	add_gaps(t, l);

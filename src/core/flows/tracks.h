@@ -20,6 +20,7 @@
 struct tracks_round {
 	struct cidr subnet[IPV__COUNT], network[IPV__COUNT];
 	uint32_t now_s, wall_s;
+	uint32_t turned_on_wall_s; /* when the kernel began to count, for the first round; or 0 */
 	uint32_t retention_s;
 	bool has_names;	 /* Pods are listed */
 	bool is_bridged; /* pods of this node can talk without passing netfilter */

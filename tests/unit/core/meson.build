@@ -17,6 +17,7 @@ unit_core = [
 	'fast_grants',
 	'fast_links',
 	'fast_proofs',
+	'flow_workloads',
 	'flows',
 	'forward_probe',
 	'fw',

@@ -167,38 +167,6 @@ static bool has_gap(const struct node *n, enum flow_gap_reason reason)
 
 /* ---- workloads ---- */
 
-static const char *derived(const char *kind, const char *owner, const char *labels)
-{
-	const struct flow_pod pod = {1,	     "shop", "p-x", kind[0] ? "" : owner,
-				     labels, kind,   owner, .created_s = T0};
-	const struct workload w = workloads_derive(&pod, &arena);
-
-	return arena_printf(&arena, "%s/%s %s", w.kind, w.name, w.labels);
-}
-
-static void pods_belong_to_what_outlives_them(void **state _unused_)
-{
-	const char *job = arena_printf(&arena, "backup-%u", T0 / 60);
-
-	assert_string_equal(derived("ReplicaSet", "my-web-5d", "pod-template-hash 5d\napp web\n"),
-			    "Deployment/my-web app web\n");
-	assert_string_equal(derived("ReplicaSet", "web-5d", "rollouts-pod-template-hash 5d\n"),
-			    "Rollout/web ");
-	assert_string_equal(derived("ReplicaSet", "web-v2", "b 1\na 2\n"),
-			    "ReplicaSet/web-v2 a 2\nb 1\n");
-	assert_string_equal(derived("Job", job, "job-name x\ncontroller-uid 1\n"),
-			    "CronJob/backup job-name ...\n");
-	assert_string_equal(derived("Job", "backup-20261229", "job-name x\n"),
-			    "Job/backup-20261229 job-name x\n");
-	assert_string_equal(derived("Job", "backup-99999999", ""), "Job/backup-99999999 ");
-	assert_string_equal(derived("Job", "backup-now", ""), "Job/backup-now ");
-	assert_string_equal(derived("StatefulSet", "db-1", "apps.kubernetes.io/pod-index 0\n"),
-			    "StatefulSet/db-1 ");
-	assert_string_equal(derived("Node", "a", NETPOL_LABELS_UNKNOWN), "Pod/p-x ");
-	assert_string_equal(derived("Pod", "driver", ""), "Pod/p-x ");
-	assert_string_equal(derived("", "runner-", ""), "Pod/runner- ");
-}
-
 static void labels_that_differ_are_marked(void **state _unused_)
 {
 	static const char *const steps[][2] = {
@@ -330,6 +298,23 @@ static void a_restart_loses_nothing_and_a_long_one_is_a_gap(void **state _unused
 	h = combined(0);
 	assert_string_equal(table(), "shop/sts/web 192.0.2.1 443/tcp 8 allowed\n");
 	assert_string_equal(gaps_of(&h), "a not-running 25-630\nb not-running 0-630\n");
+}
+
+static void the_period_begins_when_the_history_is_turned_on(void **state _unused_)
+{
+	a.round.turned_on_wall_s = T0 + 5;
+	empty_round(&a, 6);
+	assert_int_equal(a.ledger.from_s, T0); /* a saved period stays */
+
+	a.ledger.from_s = 0;
+	empty_round(&a, 0);
+	assert_int_equal(a.ledger.from_s, T0 + 5);
+	assert_int_equal(a.ledger.to_s, T0 + 6);
+
+	a.ledger.from_s = 0;
+	a.round.turned_on_wall_s = T0 + DAY_S; /* the clock was set back since */
+	empty_round(&a, 0);
+	assert_int_equal(a.ledger.from_s, a.ledger.to_s);
 }
 
 static void what_the_kernel_misses_is_a_gap(void **state _unused_)
@@ -758,7 +743,6 @@ static void the_rules_change_no_packet(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(pods_belong_to_what_outlives_them),
 		TEST(labels_that_differ_are_marked),
 		TEST(an_ended_pod_yields_its_address),
 		TEST(counters_become_counts),
@@ -766,6 +750,7 @@ int main(void)
 		TEST(a_pod_without_a_pod_object_keeps_its_address),
 		TEST(open_connections_count_once_and_stay_recent),
 		TEST(a_restart_loses_nothing_and_a_long_one_is_a_gap),
+		TEST(the_period_begins_when_the_history_is_turned_on),
 		TEST(what_the_kernel_misses_is_a_gap),
 		TEST(a_scan_takes_only_its_quota),
 		TEST(many_addresses_share_an_entry),

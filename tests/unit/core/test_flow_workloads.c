@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which workload a pod belongs to in the flow history. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "core/flows/workloads.h"
+#include "model/netpol_limits.h"
+#include "with_arena.h"
+
+#define T0 1797766200u /* when the pod was created */
+
+static const char *derived(const char *kind, const char *owner, const char *labels)
+{
+	const struct flow_pod pod = {1,	     "shop", "p-x", kind[0] ? "" : owner,
+				     labels, kind,   owner, .created_s = T0};
+	const struct workload w = workloads_derive(&pod, &arena);
+
+	return arena_printf(&arena, "%s/%s %s", w.kind, w.name, w.labels);
+}
+
+static void pods_belong_to_what_outlives_them(void **state _unused_)
+{
+	const char *job = arena_printf(&arena, "backup-%u", T0 / 60);
+
+	assert_string_equal(derived("ReplicaSet", "my-web-5d", "pod-template-hash 5d\napp web\n"),
+			    "Deployment/my-web app web\n");
+	assert_string_equal(derived("ReplicaSet", "web-5d", "rollouts-pod-template-hash 5d\n"),
+			    "Rollout/web ");
+	assert_string_equal(derived("ReplicaSet", "web-v2", "b 1\na 2\n"),
+			    "ReplicaSet/web-v2 a 2\nb 1\n");
+	assert_string_equal(derived("Job", job, "job-name x\ncontroller-uid 1\n"),
+			    "CronJob/backup job-name ...\n");
+	assert_string_equal(derived("Job", "backup-20261229", "job-name x\n"),
+			    "Job/backup-20261229 job-name x\n");
+	assert_string_equal(derived("Job", "backup-99999999", ""), "Job/backup-99999999 ");
+	assert_string_equal(derived("Job", "backup-now", ""), "Job/backup-now ");
+	assert_string_equal(derived("StatefulSet", "db-1", "apps.kubernetes.io/pod-index 0\n"),
+			    "StatefulSet/db-1 ");
+	assert_string_equal(derived("Node", "a", NETPOL_LABELS_UNKNOWN), "Pod/p-x ");
+	assert_string_equal(derived("Pod", "driver", ""), "Pod/p-x ");
+	assert_string_equal(derived("", "runner-", ""), "Pod/runner- ");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(pods_belong_to_what_outlives_them),
+	};
+
+	return cmocka_run_group_tests(tests, setup, teardown);
+}
