@@ -127,6 +127,7 @@
 	X(ROUTE_SOURCE_FILTERED, "route-source-filtered", "source")        \
 	X(CONNECT_FAILS, "connect-fails", "arrives")                       \
 	X(LARGE_PINGS_LOST, "large-pings-lost", "later")                   \
+	X(LARGE_PINGS_UNTESTED, "large-pings-untested", "later")           \
 	X(CGROUP_PROGRAM, "cgroup-program", "pod")                         \
 	X(TRAFFIC_SHAPED, "traffic-shaped", "speed")                       \
 	X(NOT_PROBED, "not-probed", "arrives")                             \

@@ -132,6 +132,7 @@ static const char *const templates[] = {
 	[CAUSE_ROUTE_SOURCE_FILTERED] = "{to} does not reply to the default source IP of {here}",
 	[CAUSE_CONNECT_FAILS] = "probes reach {to}, but real connections fail",
 	[CAUSE_LARGE_PINGS_LOST] = "{to} is reachable, but full-size pings are lost",
+	[CAUSE_LARGE_PINGS_UNTESTED] = "the full-size ping test did not finish",
 	[CAUSE_CGROUP_PROGRAM] = "probes bypass a cgroup BPF program of {from}",
 	[CAUSE_TRAFFIC_SHAPED] = "traffic control on {here} applies to this path",
 	[CAUSE_NOT_PROBED] = "the path from {from} to {to} could not be probed",

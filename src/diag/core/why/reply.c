@@ -191,8 +191,6 @@ static enum hop_flow check_socket(struct walk *w)
 
 static enum hop_flow check_follow_ups(struct walk *w)
 {
-	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);
-
 	/* The server may have learned the MTU from these pings, and lowered its MSS. */
 	if (w->q.tcp && w->e.pairs.fragmented)
 		return hop_doubt(
@@ -201,7 +199,7 @@ static enum hop_flow check_follow_ups(struct walk *w)
 			"Not known: whether other pods work",
 			w->to);
 	if (!w->q.tcp) {
-		if (large_pings == PAIR_PASSES)
+		if (walk_pair(w, PROBE_PING_FULL) == PAIR_PASSES)
 			hop_ok(w, "later", "pings of %u bytes work, too", w->e.pairs.ping_bytes);
 	} else if (walk_pair(w, PROBE_LATER) != PAIR_PASSES) {
 		hop_note(w, CAUSE_ESTABLISHED_UNTESTED, "",
@@ -213,7 +211,20 @@ static enum hop_flow check_follow_ups(struct walk *w)
 		hop_note(w, CAUSE_ESTABLISHED_UNTESTED, "",
 			 "Not known: whether full-size packets pass");
 	}
-	if (large_pings != PAIR_LOST || walk_pair(w, PROBE_PING_SMALL) != PAIR_PASSES)
+	return CONTINUE;
+}
+
+/* Checks whether large replies reach the client. Only the full-size pings cause such replies. */
+static enum hop_flow check_large_replies(struct walk *w)
+{
+	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);
+
+	if (walk_pair(w, PROBE_PING_SMALL) != PAIR_PASSES)
+		return CONTINUE;
+	if (large_pings == PAIR_UNKNOWN)
+		return hop_note(w, CAUSE_LARGE_PINGS_UNTESTED, "",
+				"Not known: whether large replies reach the client");
+	if (large_pings != PAIR_LOST)
 		return CONTINUE;
 	if (w->far || w->q.to_place != PLACE_PEER_POD || walk_rule_dropped(w, PROBE_PING_FULL))
 		return CONTINUE;
@@ -246,5 +257,6 @@ enum hop_flow step_reply(struct walk *w)
 				"%s replies to this node. Not known: whether it does to %s", w->to,
 				w->from);
 	return STEPS(w, check_conntrack, check_external_client, check_client_reacts, check_socket,
-		     check_follow_ups, check_traffic_control, step_application);
+		     check_follow_ups, check_large_replies, check_traffic_control,
+		     step_application);
 }
