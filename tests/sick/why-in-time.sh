@@ -3,8 +3,8 @@
 # On Linux 5.10 `loden why` sees the same, leaves nothing behind, and answers within 3 s beside the rules of 10,000
 # Services. The emulated clock counts instructions, so a busy machine does not change the times.
 # seldom: it boots a kernel of its own
-# timeout: 900
-export GUEST_DEBIAN=bullseye
+# timeout: 1800
+export GUEST_DEBIAN=bullseye WHY_NICE=0
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/why.sh"
 

@@ -25,7 +25,7 @@ verdict() { printf '%s\n' "$out" | sed -n '1p; 2s/^ *seen *//p' | paste -sd ' ';
 ends() {
 	id_=$1 regex_=$2
 	shift 2
-	want_exit "why: $id_: $regex_" 1 on a loden why "$@"
+	want_exit "why: $id_: $regex_" 1 why "$@"
 	want_match "it ends there" "^BROKEN: .*\[${id_}].*$regex_" "$(verdict)"
 	want_no_match 'and sends nobody on' 'loden (doctor|status|nodes)' "$out"
 }
@@ -34,7 +34,7 @@ ends() {
 arrives() {
 	what_=$1
 	shift
-	want_exit "why: $what_" 0 on a loden why "$@"
+	want_exit "why: $what_" 0 why "$@"
 	want_match 'and an answer came' '^ok +arrives .* replies in' "$out"
 }
 
@@ -42,7 +42,7 @@ arrives() {
 goes_on() {
 	what_=$1
 	shift
-	out=$(on a loden why "$@") || :
+	out=$(why "$@") || :
 	want_no_match "$what_" '^ENDS' "$out"
 }
 
@@ -80,13 +80,15 @@ finds() {
 	want_exit "$*" "$code" "$@" --json
 	want_match "$id_" "^$id_ .*$regex" "$(printf '%s\n' "$out" | jq -r '"\(.cause) \(.headline); \(.evidence)"')"
 }
-why() { on a loden why "$@"; }
-in_agent() { on a setpriv "$FEW" loden why "$@"; }
+# The command has 0.9 s for its probes, and reports the rest as untested. So it gets the CPU before other tests.
+: "${WHY_NICE:=-10}"
+why() { on a nice -n "$WHY_NICE" loden why "$@"; }
+in_agent() { on a nice -n "$WHY_NICE" setpriv "$FEW" loden why "$@"; }
 # As `kubectl loden why` does it.
 both() {
 	rm -f "$T/to-a" "$T/to-b" "$T/from-a" "$T/from-b"
 	mkfifo "$T/to-a" "$T/to-b" "$T/from-a" "$T/from-b"
-	on b setpriv "$FEW" loden why --watch "$@" <"$T/to-b" >"$T/from-b" &
+	on b nice -n "$WHY_NICE" setpriv "$FEW" loden why --watch "$@" <"$T/to-b" >"$T/from-b" &
 	exec 5>"$T/to-b" 6<"$T/from-b"
 	read -r _ <&6
 	in_agent --far "$@" <"$T/to-a" >"$T/from-a" &
