@@ -11,7 +11,7 @@ start_agent() {
 	if [ "$1" = "$EMULATED" ]; then install_=--install-cni; else on "$1" ln -sfn "$BUILD/cni" /run/plugins; fi
 	start_on "$1" "agent-$1" env "NODE_NAME=$1" "${2:-loden}" agent --kube-subnet-mgr --ip-masq --healthz-port=8081 \
 		--net-config-path="$T/net-conf.json" --kubeconfig-file="$KUBE_CONF/flannel.conf" \
-		--fast-path --fast-path-packets=4 $install_
+		--shortcut --fast-path="${FLOW_CACHE:-true}" --fast-path-packets=4 $install_
 }
 
 # add_pod POD LABELS: with servers on the ports 80 and 81
@@ -73,10 +73,11 @@ want_files_read() {
 	start_agent b
 	wait_for 30 'b reads the peers' shows b '.ready and .from_disk_of != null and .peers == 1'
 	want_exit 'and has the route' 0 has_route b 10.244.1.0/24
-	wait_for 10 'b reads the policies' in_force b 1
+	wait_for 10 'b reads the policies' as_last_known b 1
 	wait_for 10 'b reads the flow history' has_flow b "$1"
 	on api ip route del blackhole 192.168.77.2
 	wait_for 60 'b reaches the API server' settled b
+	wait_for 30 'its policies are current again' in_force b 1
 }
 
 # Those that QEMU's user mode cannot run (check.sh).
@@ -147,6 +148,13 @@ cases_fast_path() {
 	start_on b flows ip netns exec b1 flow_probe serve 5000
 	wait_for 30 'it carries a stream without a wrong byte' streams_fast
 	on b loden status | grep 'fast path'
+
+	echo '--- only the shortcut, as in a new cluster'
+	emulated_stop agent-b
+	FLOW_CACHE=false start_agent b
+	wait_for 30 'b is ready' settled b
+	wait_for 30 'it carries a stream without a wrong byte' skips_overlay stream
+	wait_for 30 'and IPv6 connections' skips_overlay connect_often
 }
 
 # A kernel without fast unaligned access refuses the programs.
@@ -157,10 +165,28 @@ cases_no_fast_path() {
 	wait_for 10 'a stream passes without it' in_pod a1 flow_probe tcp "$(cat "$T/b1.ip")" 5000 2
 }
 
-streams_fast() {
+connect_often() {
+	for _ in $(seq 60); do in_pod a1 tcp_probe ask "$(cat "$T/b1.ip6")" 80 || return; done
+}
+
+stream() {
 	in_pod a1 flow_probe tcp "$(cat "$T/b1.ip")" 5000 10 2>"$T/stream.out" ||
 		grep -q 'refused' "$T/stream.out" || fail "the stream is damaged: $(cat "$T/stream.out")"
+}
+
+streams_fast() {
+	stream
 	shows b '.fast_path.packets > 1000'
+}
+
+# skips_overlay COMMAND: whether b's NIC sends many more packets than its VXLAN interfaces while the command runs
+skips_overlay() {
+	before_=$(sent_past_overlay)
+	"$1" && [ $(($(sent_past_overlay) - before_)) -gt 100 ]
+}
+
+sent_past_overlay() {
+	on b cat /proc/net/dev | awk '$1 == "eth0:" { n += $11 } $1 ~ /^flannel/ { n -= $11 } END { print n }'
 }
 
 cases_commands() {
@@ -196,7 +222,7 @@ cases_etcd_and_udp() {
 	wait_for 10 'a stream passes' in_pod c1 flow_probe tcp "$(cat "$T/b3.ip")" 5000 2
 	# shellcheck disable=SC2016 # expanded there
 	want_match 'the forwarder has a second filter' '^Seccomp_filters:.2$' \
-		"$(on b sh -c 'cat /proc/$(pidof loden | tr " " "\n" | grep -vx "$(cat /run/agent-b.pid)")/status')"
+		"$(on b sh -c 'cat "$(grep -ls "^Name:.loden-forwarder" /proc/[0-9]*/status)"')"
 	emulated_stop agent-b
 	on b cp /var/lib/loden/lease.env "$T"
 }
