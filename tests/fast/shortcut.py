@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Packets take the shortcut, and nothing else changes for them."""
+import contextlib
 import itertools
 import signal
 import socket
@@ -8,8 +9,8 @@ import subprocess
 import time
 
 from lab import (MASQUERADED, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, enter, forwarded, heard,
-                 on, read, serve, sock, start_agent, start_flanneld, stop_agent, tap, through_bridge, through_overlay,
-                 until, whole_status)
+                 link_of, on, read, serve, sock, start_agent, start_flanneld, stop_agent, tap, through_bridge,
+                 through_overlay, until, whole_status)
 
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
@@ -107,6 +108,7 @@ def same_on_the_wire():
         assert [headers(flow) for flow in flows] == normal and all(len(h) == 1 for h in normal)
         Flow(TCP, v6).ends_well()
     on('a', 'ethtool -K eth0 tx on')
+    assert not checksum_errors('b')
 
 
 @case
@@ -121,7 +123,6 @@ def own_dscp():
                 flow.server.recv(100)
             seen = {(frame[-5:], frame[15]) for frame in outer_packets(wire) if frame[-5:] in (b'plain', b'voice')}
         assert seen == {(b'plain', 0), (b'voice', 0xb8)}, seen
-    assert not checksum_errors('b')
 
 
 @case
@@ -137,25 +138,48 @@ def in_order():
     assert out_of_order() == before
 
 
+@contextlib.contextmanager
+def capturing(options, n_packets):
+    """Runs tcpdump on node a until it has that many of the marked datagrams. Yields a list that then gets its lines."""
+    command = ['tcpdump', '-Z', 'root', '-ln', '--immediate-mode', '-s', '128', '-c', str(n_packets), *options.split(),
+               '(udp port 5000 and udp[4:2] = 85) or (udp port 8472 and udp[4:2] = 135)']
+    lines = []
+    with subprocess.Popen(enter('a') + command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as dump:
+        try:
+            until('tcpdump listens', lambda: 'listening' in dump.stderr.readline())
+            yield lines
+            lines += dump.communicate(timeout=30)[0].splitlines()
+        finally:
+            dump.kill()
+
+
+def count_from_a1(lines):
+    return sum(f'{address("a1")}.' in line.split('>')[0] for line in lines)
+
+
 @case
 def tcpdump():
     """a capture on the bridge, on the VXLAN interface or on all interfaces makes it pause, and sees all packets"""
     flow = Flow(UDP, to=None)
-    for link, copies in ('flannel.1', 1), ('cni0', 1), ('any', 3):
+    for options, copies in ('-i flannel.1', 1), ('-i cni0', 1), ('-p -i flannel.1', 1), ('-i any', 4):
         flow.short()
-        command = ['tcpdump', '-Z', 'root', '-lni', link, '--immediate-mode', '-s', '128', '-c', str(200 * copies),
-                   'udp port 5000 and udp[4:2] = 85']
-        with subprocess.Popen(enter('a') + command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as dump:
-            try:
-                until('tcpdump listens', lambda: 'listening' in dump.stderr.readline())
-                until('it pauses', lambda: flow.passes(through_overlay, 'a') >= [200])
-                assert 'paused while a packet capture runs' in on('a', 'loden status')
-                flow.talk(100, 77)
-                lines = dump.communicate(timeout=30)[0].splitlines()
-            finally:
-                dump.kill()
-        assert sum(f'{address("a1")}.' in line.split('>')[0] for line in lines) == 100 * copies
+        with capturing(options, 200 * copies) as lines:
+            until('it pauses', lambda: flow.passes(through_overlay, 'a') >= [200])
+            assert 'paused while a packet capture runs' in on('a', 'loden status')
+            flow.talk(100, 77)
+        assert count_from_a1(lines) == 100 * copies, lines
     flow.short()
+
+
+@case
+def tcpdump_without_pause():
+    """a capture on the pod's veth or on the NIC sees all packets while they take it"""
+    flow = Flow(UDP, to=None)
+    for link in link_of('a1'), 'eth0':
+        with capturing(f'-p -i {link}', 200) as lines:
+            flow.short()
+            flow.talk(100, 77)
+        assert count_from_a1(lines) == 100, lines
 
 
 @case
