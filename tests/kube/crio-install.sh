@@ -61,7 +61,7 @@ cluster_passes
 
 echo '--- SELinux'
 # shellcheck disable=SC2016 # expanded on b
-want_match 'the agent has the type spc_t' ':spc_t:' "$(guest sh -c 'cat "/proc/$(pgrep -f "^/loden agent")/attr/current"')"
+want_match 'the agent has the type spc_t' ':spc_t:' "$(guest sh -c 'cat "/proc/$(pgrep -o -x loden)/attr/current"')"
 want_exit 'a confined container cannot write where the agent does' 1 writes b1
 want_match 'ausearch shows why' 'denied +\{ (write|search) \}.*container_config_t' "$(guest_denials container_t)"
 web_pod b2 '{"securityContext": {"seLinuxOptions": {"type": "spc_t"}}}'
