@@ -35,6 +35,18 @@ PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 # shellcheck disable=SC2034 # for the tests
 LODEN_IMAGE=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml" | head -n 1)
 debian_ssh_config >"$T/ssh"
+trap 'guest_ended_ $?' EXIT
+
+# Prints the state of b and its pods after a failure. Its logs are not in $T.
+guest_ended_() {
+	if [ "$1" = 1 ]; then
+		echo '--- the state of b'
+		kubectl get pods --all-namespaces -o wide || :
+		kubectl get events --all-namespaces --field-selector type=Warning | tail -n 30
+		guest sh -c 'uptime; systemctl --failed; loden status; tail -n 15 /var/log/pods/*/kube-flannel/*.log' || :
+	fi
+	cluster_ended_ "$1"
+}
 
 # guest COMMAND…: runs the command on b
 guest() {
