@@ -54,6 +54,13 @@ def on(node, command, stdin=None):
     return done.stdout
 
 
+def holds_bpf(node):
+    """Whether the node's agent has an eBPF object open. It can close other files while they are listed."""
+    files = on(node, f'readlink /proc/{read(f"agent-{node}.pid")}/fd/* || :')
+    assert 'eventpoll' in files, f'the agent of {node} does not run'
+    return 'bpf' in files
+
+
 def until(what, test):
     end = time.monotonic() + PATIENCE_S
     while not (result := test()):

@@ -9,8 +9,8 @@ import socket
 import struct
 import time
 
-from lab import (PORT, SERVICE, TCP, UDP, Flow, TooSlow, case, changed, forwarded, on, read, serve, sock, start_agent,
-                 status, stop_agent, until)
+from lab import (PORT, SERVICE, TCP, UDP, Flow, TooSlow, case, changed, forwarded, holds_bpf, on, read, serve, sock,
+                 start_agent, status, stop_agent, until)
 
 
 def objects_of(node):
@@ -162,7 +162,7 @@ def flag_off():
     """without the flag there is no program, no map, and no word of it"""
     stop_agent('a')
     start_agent('a', flags=())
-    assert 'bpf' not in on('a', f'ls -l /proc/{read("agent-a.pid")}/fd') and not status('a')
+    assert not holds_bpf('a') and not status('a')
     assert 'fast' not in on('a', 'loden status')
 
 

@@ -5,7 +5,7 @@ import socket
 import struct
 import time
 
-from lab import (PORT, TCP, UDP, Flow, address, case, chain, changed, heard, link_of, on, plugin, read, sock,
+from lab import (PORT, TCP, UDP, Flow, address, case, chain, changed, heard, holds_bpf, link_of, on, plugin, read, sock,
                  start_agent, stop_agent, through_bridge, through_overlay, until, whole_status)
 
 PARTS = {'bridge': through_bridge, 'vxlan': through_overlay}
@@ -199,4 +199,4 @@ def impossible():
     assert flow.passes(through_overlay, 'a') >= [200]
     restart(flags=[])
     assert status('a') is None and 'fast path' not in on('a', 'loden status')
-    assert 'bpf' not in on('a', f'ls -l /proc/{read("agent-a.pid")}/fd')
+    assert not holds_bpf('a')
