@@ -214,7 +214,7 @@ static enum hop_flow check_follow_ups(struct walk *w)
 	return CONTINUE;
 }
 
-/* Checks whether large replies reach the client. Only the full-size pings cause such replies. */
+/* Checks whether MTU-sized replies reach the client. Only the full-size ping tests this. */
 static enum hop_flow check_large_replies(struct walk *w)
 {
 	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);
