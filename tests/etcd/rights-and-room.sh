@@ -49,8 +49,12 @@ want_eq 'without a second list' 1 "$(grep -c ' etcd.listed ' "$T/agent-a.log")"
 
 echo '--- no room left'
 head -c 400000 /dev/urandom | base64 -w 0 >"$T/big"
-for i in 1 2 3 4; do etcdctl_ put "/big$i" <"$T/big" >/dev/null 2>&1 || :; done
-want_match 'etcd says so' NOSPACE "$(etcdctl_ alarm list)"
+# etcd compares its quota with the size at its last commit, which can be 100 ms old.
+put_raises_alarm() {
+	quiet etcdctl_ put /big <"$T/big" || :
+	etcdctl_ alarm list | grep NOSPACE
+}
+wait_for 20 'etcd says so' put_raises_alarm
 on a ip link set flannel.1 down
 on a ip link del flannel.1
 sleep 1
@@ -63,8 +67,8 @@ on a ip addr add 192.168.77.51/24 dev eth0
 on a ip route add default via 192.168.77.254
 agent_start a
 wait_for 10 'a new node cannot have a lease: it says why' says "etcd's database is full.* Make room: etcdctl compact REVISION, etcdctl defrag, etcdctl alarm disarm"
-etcdctl_ del --prefix /big >/dev/null
-etcdctl_ compact "$(etcdctl_ get /big1 -w json | jq .header.revision)" >/dev/null
+etcdctl_ del /big >/dev/null
+etcdctl_ compact --physical "$(etcdctl_ get /big -w json | jq .header.revision)" >/dev/null
 etcdctl_ defrag >/dev/null
 etcdctl_ alarm disarm >/dev/null
 wait_for 40 'that helps' settled a
