@@ -99,7 +99,17 @@ ended_() {
 	exit "$1"
 }
 
+# print_drops_ NODE: prints its ping counters, and the kernel's drop counters that are not zero
+print_drops_() {
+	echo "--- packet counters of node $1"
+	on "$1" nstat --ignore --noupdate |
+		awk '/Echo|Discard|Drop|Error|NoRoute|Filter|RateLimit/ { printf "%s=%s ", $1, $2 } END { print "" }'
+}
+
 failed_() {
+	for node_ in "$T"/*.node; do
+		[ ! -s "$node_" ] || print_drops_ "$(basename "$node_" .node)"
+	done
 	for log_ in "$T"/*.log; do
 		[ -s "$log_" ] || continue
 		echo "--- last lines of ${log_##*/}"
