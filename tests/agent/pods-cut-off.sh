@@ -17,7 +17,7 @@ listen() { on "$1" nft "table inet filter { chain input { type filter hook input
 
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
-nodes='a b c d e f g h i j k l m r'
+nodes='a b c d e f g h i j k l m r s'
 n=0
 for i in $nodes; do
 	node_add "$i" $((n += 1))
@@ -39,6 +39,7 @@ on j nft 'table inet nat { chain post { type nat hook postrouting priority 90; i
 forward l inet 'iifname cni0 accept; ct state established,related accept;'
 on m iptables-legacy -A FORWARD -i flannel.1 -o cni0 -j REJECT
 forward r ip 'ct state established,related accept; ct status dnat accept;' # as firewalld does
+forward s inet 'reject;'
 # Two more networks, with host-gw. Between n and o a cloud checks sources. p and q ignore all for their pods' gateway.
 for i in n o p q; do
 	node_add "$i" $((n += 1))
@@ -88,6 +89,13 @@ want_exit 'the page' 0 page_has b 'Pods on this node are cut off'
 want_match 'the log' 'pods.cut_off family=ipv4 link=flannel.1' "$(agent_log b)"
 want_exit 'the chain is named' 0 may_drop b
 for i in $nodes; do want_eq "$i stays ready" true "$(fact "$i" .ready)"; done
+
+wait_for 60 'everything is rejected' is s 'true true'
+want_match "the errors about the probes have not filled the kernel's ICMP buffer" 'IcmpOutErrors +0 ' \
+	"$(on s nstat -asz IcmpOutErrors)"
+for family in -4 -6; do
+	want_exit "$family: few neighbour entries remain" 0 test "$(on s ip $family neigh show dev cni0 | wc -l)" -lt 10
+done
 
 wait_for 60 'a firewall that accepts by links' is g 'false false'
 wait_for 60 'is no longer doubted' trusts g

@@ -21,6 +21,8 @@ static void send_all(struct forward_probe_agent *a, struct forward_probe_family 
 		if (!probe_veth_send(a->probe_veth, &syn, f->inward))
 			forward_probe_not_sent(f);
 		look(a);
+		if (forward_probe_left_neighbour(f))
+			probe_veth_delete_neighbour(a->probe_veth, &syn.from);
 	}
 }
 

@@ -156,6 +156,7 @@ bool forward_probe_next(struct forward_probe_family *f, struct reach_syn *ret)
 	if (f->n_sent == (f->n_lost == 1 && !d->swept ? FORWARD_PROBE_ADDRESSES : 1))
 		return lose_try(f);
 	*ret = f->sent = packet(f, (d->next + f->n_sent++) % FORWARD_PROBE_ADDRESSES);
+	f->resolves_source = false;
 	return true;
 }
 
@@ -198,4 +199,11 @@ void forward_probe_saw(struct forward_probe_family *f, const struct reach_seen *
 		saw_in(f, s);
 	else if (!f->inward && s->link == f->route.link)
 		saw_out(f, s);
+	else if (s->on_bridge && s->kind == REACH_SEEN_QUESTION)
+		f->resolves_source |= ip_eq(&s->syn.to, &f->sent.from);
+}
+
+bool forward_probe_left_neighbour(const struct forward_probe_family *f)
+{
+	return f->resolves_source && !f->passed;
 }

@@ -49,6 +49,7 @@ struct forward_probe_family {
 	uint8_t n_lost;	 /* tries in this direction */
 	uint16_t n_sent; /* in this try */
 	struct reach_syn sent;
+	bool resolves_source; /* since then, the bridge has asked who has its source address */
 };
 
 /* Zero is ready to use. */
@@ -76,6 +77,11 @@ bool forward_probe_next(struct forward_probe_family *f, struct reach_syn *ret);
 /* That packet could not be sent. */
 void forward_probe_not_sent(struct forward_probe_family *f);
 void forward_probe_saw(struct forward_probe_family *f, const struct reach_seen *seen);
+/* Returns whether the node has rejected the outbound packet that was just sent, and has created a
+ * neighbour entry for its source to deliver the error. The caller deletes that entry. If no pod has
+ * the address, the error would wait for 3 s in a send buffer that all ICMP packets of a CPU share.
+ * Some 160 errors fill it, and then neither the node nor its pods answer pings. */
+bool forward_probe_left_neighbour(const struct forward_probe_family *f);
 /* 0 = no try is under way. */
 uint64_t forward_probe_wait_ms(const struct forward_probe *w);
 

@@ -15,6 +15,7 @@
 #include "model/port.h"
 #include "os/file.h"
 #include "os/net/veth.h"
+#include "wire/nl/rt.h"
 #include "wire/nl/shaper.h"
 
 /* syscalls: socket setsockopt bind sendto recvfrom close */
@@ -118,6 +119,17 @@ bool probe_veth_detach(struct probe_veth *s)
 
 	s->ifindex = 0;
 	return nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && delete (&sock, s->name);
+}
+
+void probe_veth_delete_neighbour(const struct probe_veth *s, const struct ip *ip)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_buf b = NL_REQUEST;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 &&
+	    nl_neigh_delete(&b, s->bridge, ip, nlsock_seq(&sock)))
+		nlsock_link(&sock, &b, NULL);
 }
 
 /* Looks up a route and its link. Returns 0, -errno as nlsock_route(), or 1 if the link is unknown.

@@ -139,6 +139,31 @@ static void all_addresses_of_pods_are_tried(void **state _unused_)
 	}
 }
 
+static void only_a_rejected_packet_leaves_a_neighbour(void **state _unused_)
+{
+	const struct forward_probe_route route = {cidr("10.244.0.0/16"), cidr("10.244.1.0/24"),
+						  cidr("10.244.2.0/24"), LINK};
+	struct reach_seen request = {REACH_SEEN_QUESTION, .leaves = true, .on_bridge = true};
+	struct forward_probe_family f = {0};
+	struct reach_syn syn;
+
+	forward_probe_begin(&f, &route);
+	assert_true(forward_probe_next(&f, &syn));
+	request.syn.to = ip("10.244.1.7"); /* for someone else's packet */
+	forward_probe_saw(&f, &request);
+	assert_false(forward_probe_left_neighbour(&f));
+	request.syn.to = syn.from;
+	forward_probe_saw(&f, &request);
+	assert_true(forward_probe_left_neighbour(&f));
+
+	assert_false(forward_probe_next(&f, &syn));
+	assert_true(forward_probe_next(&f, &syn));
+	assert_false(forward_probe_left_neighbour(&f));
+	carry(&(struct node){0}, &f, &syn);
+	forward_probe_saw(&f, &request); /* for an error from the other node */
+	assert_false(forward_probe_left_neighbour(&f));
+}
+
 static void a_pod_that_gets_through_ends_the_alarm(void **state _unused_)
 {
 	static const struct {
@@ -258,6 +283,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_nodes_show),
 		cmocka_unit_test(all_addresses_of_pods_are_tried),
+		cmocka_unit_test(only_a_rejected_packet_leaves_a_neighbour),
 		cmocka_unit_test(a_pod_that_gets_through_ends_the_alarm),
 		cmocka_unit_test(a_pod_that_gets_out_does_not_hide_a_closed_way_in),
 		cmocka_unit_test(each_second_round_has_a_probe),
