@@ -121,15 +121,17 @@ bool probe_veth_detach(struct probe_veth *s)
 	return nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && delete (&sock, s->name);
 }
 
-void probe_veth_delete_neighbour(const struct probe_veth *s, const struct ip *ip)
+int probe_veth_delete_neighbour(const struct probe_veth *s, const struct ip *ip)
 {
 	uint8_t rx[NLSOCK_RX_BYTES];
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
 	struct nl_buf b = NL_REQUEST;
+	const int r = nlsock_open(&sock, NETLINK_ROUTE, rx, NULL);
 
-	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 &&
-	    nl_neigh_delete(&b, s->bridge, ip, nlsock_seq(&sock)))
-		nlsock_link(&sock, &b, NULL);
+	if (r < 0)
+		return r;
+	nl_neigh_delete(&b, s->bridge, ip, nlsock_seq(&sock));
+	return nlsock_link(&sock, &b, NULL);
 }
 
 /* Looks up a route and its link. Returns 0, -errno as nlsock_route(), or 1 if the link is unknown.

@@ -9,7 +9,6 @@
 #include "os/kernel/conntrack.h"
 #include "os/sockaddr.h"
 #include "wire/dns_query.h"
-#include "wire/nl/rt.h"
 
 /* syscalls: socket setsockopt bind connect sendto recvfrom close */
 
@@ -17,20 +16,6 @@
 #define LIMIT_LISTED_CONNECTIONS 4096
 
 /* ---- TCP ---- */
-
-/* Deletes the neighbour entry of the probe's source. -ENOENT: there was none. */
-static int take_neighbour(const struct probe_veth *veth, const struct service_probe *p)
-{
-	uint8_t rx[NLSOCK_RX_BYTES];
-	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
-	struct nl_buf b = NL_REQUEST;
-	const int r = nlsock_open(&sock, NETLINK_ROUTE, rx, NULL);
-
-	if (r < 0)
-		return r;
-	nl_neigh_delete(&b, veth->bridge, &p->from, nlsock_seq(&sock));
-	return nlsock_link(&sock, &b, NULL);
-}
 
 static int find_connection(const struct service_probe *p, uint8_t proto, struct nl_ct *ret)
 {
@@ -67,7 +52,7 @@ bool service_probe_connect(const struct probe_veth *veth, const struct service_p
 
 	if (find_connection(p, IPPROTO_TCP, &earlier) != -ENOENT)
 		return false;
-	take_neighbour(veth, p);
+	probe_veth_delete_neighbour(veth, &p->from);
 	return send_tcp(veth, p, false);
 }
 
@@ -76,7 +61,7 @@ enum service_reply service_probe_end_connect(const struct probe_veth *veth,
 {
 	struct nl_ct ct;
 	const int r = find_connection(p, IPPROTO_TCP, &ct);
-	const bool has_neighbour = take_neighbour(veth, p) == 0;
+	const bool has_neighbour = probe_veth_delete_neighbour(veth, &p->from) == 0;
 
 	if (r < 0) /* a dropped or refused connection leaves no entry */
 		return r == -ENOENT ? SERVICE_REPLY_NONE : SERVICE_REPLY_UNKNOWN;
