@@ -49,7 +49,7 @@ struct forward_probe_family {
 	uint8_t n_lost;	 /* tries in this direction */
 	uint16_t n_sent; /* in this try */
 	struct reach_syn sent;
-	bool resolves_source; /* since then, the bridge has asked who has its source address */
+	bool resolves_source; /* the bridge has sent an ARP or NDP request for sent.from */
 };
 
 /* Zero is ready to use. */
