@@ -92,9 +92,9 @@ int pod_wait_addresses(struct pod *p, const struct cni_result *result, struct er
  * of the pod's link. Errors do not matter: without it, neighbours ask by ARP. */
 void pod_announce(struct pod *p, const struct mac *mac);
 
-/* Deletes a link; for a veth, both ends. `s` must belong to the current namespace. Afterwards
- * nobody who asks the kernel finds them, and their names can be used again. Returns 0 also if there
- * was no such link. */
+/* Deletes a link; for a veth, both ends. Afterwards nobody who asks the kernel finds them, and
+ * their names can be used again. Returns 0 also if there was no such link.
+ * `s` must belong to the current namespace, and is replaced with a new socket. */
 int pod_delete(struct nlsock *s, uint32_t ifindex, struct err *err);
 
 #endif

@@ -10,6 +10,9 @@
  * Whoever then asks for a link or makes one, such as the next ADD or GC, waits for the rtnl lock,
  * and finds both ends gone (tests/assume/deleted_link_is_gone_early.c).
  *
+ * The child keeps the caller's socket, and the parent gets a new one. On a shared socket, each
+ * could read the other's replies.
+ *
  * If the kernel refuses the deletion, the child reports the error. If there is no news, because the
  * link was down already, the parent waits until the kernel tells the deletion.
  */
@@ -116,6 +119,7 @@ int pod_delete(struct nlsock *s, uint32_t ifindex, struct err *err)
 		.ifindex = ifindex,
 		.answer = {-1, -1},
 	};
+	struct nlsock replacement = NLSOCK_CLOSED;
 	pid_t child;
 	int r;
 
@@ -124,14 +128,21 @@ int pod_delete(struct nlsock *s, uint32_t ifindex, struct err *err)
 	r = nlsock_open(&d.watch, NETLINK_ROUTE, s->rx, err);
 	if (r == 0)
 		r = nlsock_join(&d.watch, RTNLGRP_LINK, err);
+	if (r == 0)
+		r = nlsock_open(&replacement, NETLINK_ROUTE, s->rx, err);
 	child = r == 0 ? fork() : -1;
 	if (child == 0)
 		make_request(&d);
 	close(d.answer[1]);
 	if (r == 0 && child < 0)
 		r = err_set(err, -errno, "fork: %s", strerror(errno));
-	if (r == 0)
+	if (r == 0) {
+		nlsock_close(s);
+		*s = replacement;
 		r = wait_for_end(&d, err);
+	} else {
+		nlsock_close(&replacement);
+	}
 	close(d.answer[0]);
 	nlsock_close(&d.watch);
 	return r;
