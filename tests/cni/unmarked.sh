@@ -5,21 +5,12 @@
 . "$(dirname "$0")/lib.sh"
 command -v strace >/dev/null || skip 'no strace'
 
-# traced_add PLUGIN OPTION…: runs ADD under strace with these options
-traced_add() {
-	program=$CNI_BIN/$1
-	shift
-	env -i CNI_COMMAND=ADD CNI_CONTAINERID="$cid" CNI_NETNS="$netns" CNI_IFNAME=eth0 CNI_PATH="$CNI_BIN" \
-		strace -o /dev/null "$@" "$program" <"$T/conf"
-}
-
 # killed PLUGIN POD: kills ADD at its first request after the link exists. $made is the link.
 killed() {
 	pod "$2"
 	before=$(ports)
-	printf '%s' "$CONF" >"$T/conf"
 	for nth in $(seq 20); do
-		(traced_add "$1" -e "inject=sendto,sendmsg:signal=KILL:when=$nth" || :) >/dev/null 2>&1
+		call ADD "$1" "$CONF" strace -o /dev/null -e "inject=sendto,sendmsg:signal=KILL:when=$nth"
 		made=$(ports | tr ' ' '\n' | grep -vxF "$(echo "$before" | tr ' ' '\n')") && break
 		call DEL "$1" "$CONF"
 	done
@@ -50,7 +41,7 @@ for plugin in bridge ptp; do
 	pod slow
 	cid=listed
 	rm -r /var/lib/cni
-	out=$(traced_add $plugin -e inject=sendto:delay_exit=100ms) || :
+	call ADD $plugin "$CONF" strace -o /dev/null -e inject=sendto:delay_exit=100ms
 	is "$plugin: a slow ADD has no error" null "$(printf '%s' "$out" | jq .msg)"
 	is "$plugin: and its pod has the link" eth0 "$(nsenter --net="$netns" ip -j link show type veth | jq -r '.[].ifname')"
 done
