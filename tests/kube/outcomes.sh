@@ -25,6 +25,8 @@ kubectl apply -f - <<'END'
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny},
  spec: {podSelector: {}, policyTypes: [Ingress, Egress]}}
 END
+# Keeps CoreDNS on a. On b or c, their faults below would also break DNS for the other nodes.
+quiet kubectl cordon b c
 want_exit 'CoreDNS restarts' 0 kubectl -n kube-system rollout restart deployment/coredns
 no_fault 'a default deny, and a restart of CoreDNS' 20
 run b2 '"volumes":[{"name":"v","secret":{"secretName":"none"}}],
