@@ -25,7 +25,7 @@ kubectl apply -f - <<'END'
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny},
  spec: {podSelector: {}, policyTypes: [Ingress, Egress]}}
 END
-# Keeps CoreDNS on a. On b or c, their faults below would also break DNS for the other nodes.
+# Keeps CoreDNS on node a, so that the faults injected into b and c do not break DNS for the whole cluster.
 quiet kubectl cordon b c
 want_exit 'CoreDNS restarts' 0 kubectl -n kube-system rollout restart deployment/coredns
 no_fault 'a default deny, and a restart of CoreDNS' 20

@@ -86,9 +86,9 @@ class Report:
         benches = self.run.benches.values()
         dates, commits = (" and ".join(sorted({getattr(bench, key) for bench in benches})) for key in ("date", "commit"))
         absent = [f"`{name}`" for name in self.table.benches() if name not in self.run.benches]
-        lines = [f"The run is from {dates}, with commit {commits}, on {self.run.machine}."]
+        lines = [f"Commit {commits} was measured on {dates}. Test machine: {self.run.machine}."]
         if absent:
-            lines.append(f"It does not include {', '.join(absent)}.")
+            lines.append(f"This run does not include {', '.join(absent)}.")
         spans = sorted((bench.ended - bench.seconds, bench.ended) for bench in benches if bench.ended)
         if any(second[0] < first[1] - ROUNDING_S for first, second in zip(spans, spans[1:])):
             lines.append("Some benchmarks ran at the same time.")
