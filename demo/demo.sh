@@ -49,6 +49,7 @@ if [ -z "${LODEN_SANDBOX:-}" ] && [ "${1:-}" = --keep ]; then
 fi
 
 ROOT=$(cd "$(dirname "$0")/.." && pwd)
+export LODEN_DEMO=yes
 # shellcheck source=tests/netns/lib.sh
 . "$ROOT/tests/netns/lib.sh"
 

@@ -15,7 +15,7 @@ jobs:
       matrix:
         # A job may take six hours. tests/build/workflows.sh checks that these name all suites.
         tests:
-        - --all unit trace doctor kubectl model fuzz lint assume agent firewall fast cni sick etcd cluster
+        - --all unit trace doctor kubectl model fuzz lint harness assume agent firewall fast cni sick etcd cluster
         - --all kube
         - --all guest
         - --all build arch

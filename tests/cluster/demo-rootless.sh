@@ -7,7 +7,7 @@
 mount -t tmpfs -o mode=1777 tmpfs /srv
 mkdir -p /srv/tests/netns /srv/build
 cp -R "$ROOT/demo" /srv
-cp "$ROOT/tests/netns/lib.sh" /srv/tests/netns
+cp "$ROOT/tests/netns/lib.sh" "$ROOT/tests/netns/crashes.sh" /srv/tests/netns
 cp -a "$BUILD/loden" "$BUILD/loden-cni" "$BUILD/cni" /srv/build
 chmod -R a+rX /srv
 cd /srv || exit

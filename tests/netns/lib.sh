@@ -68,6 +68,9 @@ if [ -z "${LODEN_SANDBOX:-}" ]; then
 		sh "$0" "$@"
 fi
 
+# shellcheck source=tests/netns/crashes.sh
+. "$ROOT/tests/netns/crashes.sh"
+
 # Process 1 ignores signals that it does not handle.
 trap 'exit 130' INT TERM HUP
 trap 'ended_ $?' EXIT
@@ -83,6 +86,8 @@ ip link set lo up
 ip link add sw address 02:fe:00:00:00:fe type bridge forward_delay 0
 ip link set sw up
 ip addr add 192.168.77.254/24 dev sw
+# The demo is no test, and also runs in a user namespace, which has no process accounting.
+[ -n "${LODEN_DEMO:-}" ] || record_crashes_
 
 # --- saying what happened -------------------------------------------------------------------------
 
@@ -94,6 +99,8 @@ ended_() {
 		grep -h '[ "]sandbox\.[a-z]' "$T"/*.log
 		set -- 1
 	fi
+	[ "$1" != 0 ] || stop_agents_
+	check_crashes_ || set -- 1
 	# 130: somebody interrupted the test.
 	[ "$1" = 0 ] || [ "$1" = 77 ] || [ "$1" = 130 ] || failed_
 	exit "$1"

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Programs that the scripts here use; the scripts themselves are run by tests/run.
+executable('crashes', 'crashes.c')
 executable('tcp_probe', 'tcp_probe.c')
 executable('udp_probe', 'udp_probe.c')
 executable('flow_probe', 'flow_probe.c')

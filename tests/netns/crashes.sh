@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# Fails a test in whose sandbox a process has crashed. tests/netns/lib.sh includes this file.
+#
+# Every program counts, because Loden's have many names. A sanitizer report and a seccomp kill are crashes, too.
+
+# $BUILD has no test programs if it is a release or a package.
+CRASHES_=$BUILD/tests/netns/crashes
+[ -x "$CRASHES_" ] || CRASHES_=$ROOT/build/tests/netns/crashes
+
+# allow_crash NAME SIGNAL: the test crashes programs of this name on purpose: `allow_crash loden SIGSEGV`
+allow_crash() {
+	echo "^$1 $2 " >>"$T/allowed-crashes"
+}
+
+record_crashes_() {
+	touch "$T/accounting" "$T/allowed-crashes"
+	"$CRASHES_" record "$T/accounting"
+}
+
+# stop_agents_: sends SIGTERM to the agents that still run, also in pods, so that a crash at the stop is seen.
+# It waits five seconds at most. Only a sandbox with its own PID namespace has started all agents that it sees.
+stop_agents_() {
+	[ $$ = 1 ] || return 0
+	agents_=$(pgrep -x 'loden|flanneld' --runstates R,S,D) || return 0
+	# shellcheck disable=SC2086 # a list
+	kill -TERM $agents_ 2>/dev/null || :
+	tries_=$((100 * ${SLOW:-1}))
+	for pid_ in $agents_; do
+		while grep -qs '^State:.[^Z]' "/proc/$pid_/status" && [ $((tries_ -= 1)) -gt 0 ]; do sleep 0.05; done
+	done
+}
+
+# list_crashes_: those of the sandbox, and those on the consoles of its virtual machines
+list_crashes_() {
+	"$CRASHES_" list "$T/accounting" 2>&1 | grep -vf "$T/allowed-crashes" || :
+	grep -asH -A 1 'unexpected fatal signal' "$T"/console*.log || :
+}
+
+# check_crashes_: fails after a crash, and prints the sanitizer reports that logs have
+check_crashes_() {
+	[ -e "$T/accounting" ] || return 0
+	crashed_=$(list_crashes_)
+	[ -n "$crashed_" ] || return 0
+	grep -ahsE -m 1 -A 45 'ERROR: AddressSanitizer|: runtime error: ' "$T"/*.log || :
+	echo "FAIL: a process has crashed: $crashed_"
+	return 1
+}
