@@ -150,7 +150,7 @@ machine_add a 1
 wait_for 60 'the Node exists' kubectl get node a
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
-machine_add b 2
+KUBE_BR_NETFILTER=0 machine_add b 2 # for fault_br_netfilter, on whichever node the client runs
 wait_for 120 'b joins' settled b
 quiet kubectl wait node b --for=condition=Ready --timeout=2m
 quiet kubectl cordon b # CoreDNS stays on a

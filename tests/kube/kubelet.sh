@@ -13,10 +13,10 @@
 # machine_kill finds them. Machines need no registry: they get the images $T/images/*.tar.
 #
 # By default the cluster is what kubeadm gives: kube-proxy in its default mode and without --masquerade-all, the
-# reference CNI plugins in /opt/cni/bin, kubeadm's CoreDNS, enforced memory limits, and no br_netfilter. A test that
-# sets one of these variables says why:
+# reference CNI plugins in /opt/cni/bin, kubeadm's CoreDNS, and enforced memory limits. Machine b has br_netfilter, like
+# a node that comes from flannel, and the others do not. A test that sets one of these variables says why:
 #
-#	KUBE_BR_NETFILTER=1	br_netfilter is on, on the machines that are added next
+#	KUBE_BR_NETFILTER=0|1	whether br_netfilter is on, on the machines that are added next
 #	KUBE_PROXY_MODE		the mode of kube-proxy on these machines
 #	KUBE_DNS		no CoreDNS: pods get this name server, or none if it is empty
 #	KUBE_CONTAINERD=new	containerd of tests/peers/versions instead of Debian's
@@ -294,9 +294,10 @@ machine_boot() {
 	6) addresses_=fd77::$2 && six_only "$1" "$2" ;;
 	46) addresses_=192.168.77.$2,fd77::$2 && dual_stack "$1" "$2" ;;
 	esac
+	case $1 in b) filters_=${KUBE_BR_NETFILTER:-1} ;; *) filters_=${KUBE_BR_NETFILTER:-0} ;; esac
 	# The module belongs to the whole kernel. With these settings at 0 it does nothing on this machine.
-	on "$1" sysctl -eqw "net.bridge.bridge-nf-call-iptables=${KUBE_BR_NETFILTER:-0}" \
-		"net.bridge.bridge-nf-call-ip6tables=${KUBE_BR_NETFILTER:-0}"
+	on "$1" sysctl -eqw "net.bridge.bridge-nf-call-iptables=$filters_" \
+		"net.bridge.bridge-nf-call-ip6tables=$filters_"
 	disk_=$T/disk-$1
 	mkdir -p "$disk_/etc" "$disk_/etc.work" "$disk_/lib" "$disk_/log" "$disk_/opt/cni/bin" "$disk_/cni" "$disk_/cni.work"
 	# shellcheck disable=SC2016 # expanded by the inner shell

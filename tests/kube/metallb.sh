@@ -92,7 +92,7 @@ for part in controller speaker; do
 	image_make $part "$T/$part" /$part
 done
 machine_add a 1
-KUBE_BR_NETFILTER=1 machine_add b 2 # one node of each kind
+machine_add b 2
 node_add client 9
 node_add stranger 10
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"

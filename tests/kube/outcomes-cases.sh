@@ -43,7 +43,7 @@ outcomes_up() {
 	sed -i 's/^  network-policy: .*/&\n  flow-history: 1d/' "$T/manifests/kubeadm.yml"
 	want_exit 'Loden is installed' 0 kubectl apply -f "$T/manifests/kubeadm.yml"
 	want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
-	KUBE_BR_NETFILTER=1 machine_add b 2
+	machine_add b 2
 	KUBE_PROXY_MODE=nftables machine_add c 3
 	for n in a b c; do
 		wait_for 120 "$n is ready" settled $n

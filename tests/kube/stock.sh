@@ -58,7 +58,7 @@ machine_add a 1
 wait_for 60 'the Node exists' kubectl get node a
 roll_out "$T/manifests/kubeadm.yml"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
-KUBE_BR_NETFILTER=1 machine_add b 2
+machine_add b 2
 wait_for 120 'b joins' settled b
 start a1 a2 b1 b2
 quiet kubectl expose pod a1 --port=80 --cluster-ip=$SERVICE_A

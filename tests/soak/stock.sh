@@ -18,7 +18,7 @@ stock_up() {
 	want_exit 'the manifest is applied' 0 kubectl apply -f "$manifest_"
 	machine_add a 1
 	want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
-	KUBE_BR_NETFILTER=1 machine_add b 2
+	machine_add b 2
 	wait_for 120 'b joins' settled b
 	want_exit 'pods work, and no status has a fault' 0 stock_python stock.py start b
 }
