@@ -53,7 +53,7 @@ emulated_add() {
 	# shellcheck disable=SC2086 # several words
 	qemu-system-$qemu_ -machine virt -m 512 -nodefaults -no-user-config -no-reboot -display none -serial stdio \
 		-icount shift=0 -kernel "$machine_/kernel" -initrd "$machine_/initrd" \
-		-append "console=$console_ quiet panic=-1 cryptomgr.notests" \
+		-append "console=$console_ quiet panic=-1 cryptomgr.notests $CRASH_KERNEL_WORDS" \
 		-netdev tap,id=wire,ifname=tap,script=no,downscript=no -device virtio-net-device,netdev=wire \
 		-fsdev "local,id=root,path=$machine_/root,security_model=none,readonly=on" \
 		-device virtio-9p-device,fsdev=root,mount_tag=root \

@@ -79,7 +79,8 @@ machine_() {
 # switch_on_ NODE: each boot has a QEMU of its own. After a reset, the disk of QEMU 7.2 may not answer.
 switch_on_() {
 	case $1 in a) arch_=amd64 ;; b) arch_=$INSTALL_ARCH ;; esac
-	debian_boot "$T/$1" "$arch_" -m 512 -no-reboot -serial "file:$T/console-$1.log" \
+	debian_boot "$T/$1" "$arch_" -m 512 -no-reboot -serial chardev:console \
+		-chardev "file,id=console,append=on,path=$T/console-$1.log" \
 		-netdev "tap,id=wire,ifname=sw-$1,script=no,downscript=no" \
 		-device "virtio-net-pci,netdev=wire,romfile=,mac=52:54:00:00:00:0$1" >"$T/qemu-$1.log" 2>&1 &
 	echo $! >"$T/qemu-$1.pid"

@@ -67,7 +67,8 @@ guest_boot() {
 	fi
 	# Emulated vector instructions are slow. So are two CPUs on a busy host, where each waits for the other.
 	DEBIAN_KERNEL_WORDS='security=selinux quiet' DEBIAN_NICE=0 debian_boot "$T/b" amd64 -cpu Westmere -smp 1 -m 2048 \
-		-no-reboot -serial "file:$T/console-b.log" -netdev tap,id=wire,ifname=sw-b,script=no,downscript=no \
+		-no-reboot -serial chardev:console -chardev "file,id=console,append=on,path=$T/console-b.log" \
+		-netdev tap,id=wire,ifname=sw-b,script=no,downscript=no \
 		-device virtio-net-pci,netdev=wire,romfile=,mac=52:54:00:00:00:02 >"$T/qemu-b.log" 2>&1 &
 	echo $! >"$T/qemu-b.pid"
 }

@@ -63,7 +63,7 @@ debian_boot() {
 		-kernel "$disk_.kernel" -initrd "$disk_.initrd" \
 		-append "root=/dev/vda rw console=$console_ panic=1 no_timer_check net.ifnames=0\
 			mitigations=off random.trust_cpu=1 systemd.default_timeout_start_sec=$((90 * slow_))\
-			${DEBIAN_KERNEL_WORDS:-}" "$@"
+			${CRASH_KERNEL_WORDS:-} ${DEBIAN_KERNEL_WORDS:-}" "$@"
 }
 
 # debian_key: makes $LODEN_MACHINES/key and key.pub, with which tests log in to their machines

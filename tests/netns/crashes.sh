@@ -8,6 +8,10 @@
 CRASHES_=$BUILD/tests/netns/crashes
 [ -x "$CRASHES_" ] || CRASHES_=$ROOT/build/tests/netns/crashes
 
+# These make the kernel of a virtual machine report crashes on its console, which belongs in $T/console*.log.
+# shellcheck disable=SC2034 # for those who boot one
+CRASH_KERNEL_WORDS='print-fatal-signals=1 ignore_loglevel'
+
 # allow_crash NAME SIGNAL: the test crashes programs of this name on purpose: `allow_crash loden SIGSEGV`
 allow_crash() {
 	echo "^$1 $2 " >>"$T/allowed-crashes"
