@@ -1,18 +1,18 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Tests take Kubernetes from the PATH if it fits, else from micromamba, and else from its Go module.
+# Tests take Kubernetes and Helm from the PATH if they fit, else from micromamba, and else from their Go modules.
 . "$(dirname "$0")/lib.sh"
 unset KUBERNETES
 PROGRAMS='kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubectl kubeadm'
 PACKAGED=$(awk '$1 == "conda-forge/kubernetes" && NF == 2 { print $2 }' tests/peers/versions)
-system=$(path_without 'kube*') bin=$TMPDIR/bin
+system=$(path_without 'kube*') bin=$TMPDIR/bin peer=kubernetes
 rm -f "$system/micromamba" "$system/go"
 
 # This makes programs that only print their version.
 cat >"$TMPDIR/make-kubernetes" <<END
 #!/bin/sh
 mkdir -p "\$1"
-for program in $PROGRAMS; do
+for program in $PROGRAMS helm; do
 	printf '#!/bin/sh\necho Kubernetes %s\n' "\$2" >"\$1/\$program"
 	chmod +x "\$1/\$program"
 done
@@ -34,7 +34,7 @@ add_micromamba() {
 	cat >"$bin/micromamba" <<-END
 		#!/bin/sh
 		for word; do
-			case \$word in /*) prefix=\$word ;; kubernetes-server=*) version=v\${word#*=} ;; esac
+			case \$word in /*) prefix=\$word ;; kubernetes-*=*) version=v\${word#*=} ;; esac
 		done
 		"$TMPDIR/make-kubernetes" "\$prefix/bin" "\$version"
 		exit $1
@@ -43,7 +43,7 @@ add_micromamba() {
 }
 
 provide() {
-	env PATH="$bin:$system" LODEN_PEERS="$TMPDIR/peers" "$@" tests/peers/build.sh kubernetes
+	env PATH="$bin:$system" LODEN_PEERS="$TMPDIR/peers" "$@" tests/peers/build.sh "$peer"
 }
 
 # takes WHAT VERSION [SERIES]
@@ -81,3 +81,18 @@ new_machine
 add_micromamba 1
 builds
 [ ! -e "$TMPDIR/peers/kubelet" ] || fail 'programs of a failed download are in use'
+
+echo '--- Helm'
+peer=helm PROGRAMS=helm
+# add_helm VERSION
+add_helm() {
+	printf '#!/bin/sh\n[ $# = 0 ] || exec echo %s\necho Kubernetes %s\n' "$1" "$1" >"$bin/helm"
+	chmod +x "$bin/helm"
+}
+new_machine
+add_helm v3.19.0
+builds
+add_micromamba 0
+takes 'the installed one has another major version' "$(sed -n 's|^conda-forge/kubernetes-helm ||p' tests/peers/versions)"
+add_helm v4.99.0
+takes 'an installed Helm comes first' v4.99.0

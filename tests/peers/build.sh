@@ -29,7 +29,8 @@
 #	netpol-crd	the experimental CRD of AdminNetworkPolicy, in the version that netpol is built with
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
 #	policy-suite	the conformance tests of that API
-#	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
+#	helm		a packaged one (packaged-helm.sh), if there is one
+#	etcd containerd containerd-shim-runc-v2 coredns actionlint
 #
 # With LODEN_BENCH=yes, flanneld is compiled with all optimizations.
 #
@@ -200,11 +201,13 @@ build() { # PROGRAM
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
 
-# has_packaged_kubernetes: whether $dir has one, or gets one now. A Kubernetes that was built for $dir stays.
-has_packaged_kubernetes() {
-	[ "${KUBERNETES:-}" != newest ] || return 1
-	[ "$(cat "$dir/.kubernetes" 2>/dev/null)" != "$stamp" ] || return 1
-	"$here/packaged.sh" "$dir" "$series" && return
+# has_packaged PROGRAM: whether $dir has a packaged one, or gets one now. One that was built for $dir stays.
+has_packaged() {
+	[ "$(cat "$dir/.$1" 2>/dev/null)" != "$stamp" ] || return 1
+	case $1 in
+	kubernetes) [ "${KUBERNETES:-}" != newest ] && "$here/packaged.sh" "$dir" "$series" && return ;;
+	helm) "$here/packaged-helm.sh" && return ;;
+	esac
 	[ ! -e "${LODEN_MISSING:-}" ] || exit 1
 	return 1
 }
@@ -223,7 +226,7 @@ fi
 
 for program; do
 	describe "$program"
-	if [ "$program" = kubernetes ] && has_packaged_kubernetes; then continue; fi
+	if has_packaged "$program"; then continue; fi
 	provide "$program-$version-$(echo "$stamp $flags $compiler $packages $links" | cksum | cut -d ' ' -f 1)" \
 		"$dir" ".$program" "$stamp" build "$program"
 done

@@ -46,3 +46,14 @@ provide() {
 		echo "$text" >"$stamp_file"
 	) 9<"$into"
 }
+
+# from_conda 'PROGRAM…' PACKAGE=VERSION…: a COMMAND for provide, which takes these programs from conda-forge. Its own
+# prefix keeps micromamba out of the user's environments.
+from_conda() {
+	programs=$1
+	shift
+	MAMBA_ROOT_PREFIX=$new/.mamba micromamba create --quiet --yes --prefix "$new/.prefix" --no-deps \
+		--override-channels --channel conda-forge "$@" >&2
+	for program in $programs; do mv "$new/.prefix/bin/$program" "$new"; done
+	rm -rf "$new/.mamba" "$new/.prefix"
+}

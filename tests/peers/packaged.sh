@@ -48,19 +48,11 @@ copy_installed() {
 	for program in $PROGRAMS; do cp -L "$(command -v "$program")" "$new"; done
 }
 
-# download: its own prefix keeps micromamba out of the user's environments
-download() {
-	MAMBA_ROOT_PREFIX=$new/.mamba micromamba create --quiet --yes --prefix "$new/.prefix" --no-deps \
-		--override-channels --channel conda-forge \
-		"kubernetes-server=${packaged#v}" "kubernetes-node=${packaged#v}" "kubernetes-client=${packaged#v}" >&2
-	for program in $PROGRAMS; do mv "$new/.prefix/bin/$program" "$new"; done
-	rm -rf "$new/.mamba" "$new/.prefix"
-}
-
 if version=$(installed_version) && fits "$version"; then
 	provide "kubernetes-$version-installed" "$directory" .kubernetes "$version packaged" copy_installed
 elif [ -n "$packaged" ] && command -v micromamba >/dev/null; then
-	provide "kubernetes-$packaged-conda" "$directory" .kubernetes "$packaged packaged" download
+	provide "kubernetes-$packaged-conda" "$directory" .kubernetes "$packaged packaged" from_conda "$PROGRAMS" \
+		"kubernetes-server=${packaged#v}" "kubernetes-node=${packaged#v}" "kubernetes-client=${packaged#v}"
 else
 	exit 1
 fi

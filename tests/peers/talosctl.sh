@@ -6,13 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/cache.sh"
 VERSION=1.12.6
 
-download() {
-	micromamba create --yes --quiet --prefix "$new/.prefix" --channel conda-forge "talosctl=$VERSION" >&2
-	cp "$new/.prefix/bin/talosctl" "$new"
-	rm -rf "$new/.prefix"
-}
-
 ! command -v talosctl || exit 0
 command -v micromamba >/dev/null || { echo 'talosctl.sh: install talosctl or micromamba' >&2 && exit 1; }
-provide "talosctl-$VERSION" "$peers" .talosctl "$VERSION" download
+provide "talosctl-$VERSION" "$peers" .talosctl "$VERSION" from_conda talosctl "talosctl=$VERSION"
 echo "$peers/talosctl"
