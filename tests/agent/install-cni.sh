@@ -31,7 +31,8 @@ node_add a
 etcd_start
 # shellcheck disable=SC2086 # several words
 agent_start a $flags
-wait_for 10 'plugins come at once' has flannel host-local loopback
+# shellcheck disable=SC2046 # a list
+wait_for 10 'plugins come at once' has $(find "$BUILD/cni" -type l ! -name bridge -printf '%f ')
 want_eq 'the bridge of others stays' 'a distribution' "$(cat "$bin/bridge")"
 want_eq 'the replaced one has a backup' flannel "$(cat "$bin/.flannel.before-loden")"
 want_eq 'nothing else is left over' ".flannel.before-loden $(find "$BUILD/cni" -type l -printf '%f\n' | LC_ALL=C sort | xargs)" \
