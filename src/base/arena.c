@@ -6,6 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Hides the unallocated bytes of a chunk. AddressSanitizer would otherwise accept any access. */
+#ifdef __SANITIZE_ADDRESS__
+# include <sanitizer/asan_interface.h>
+#else
+# define ASAN_POISON_MEMORY_REGION(address, bytes)   ((void)0)
+# define ASAN_UNPOISON_MEMORY_REGION(address, bytes) ((void)0)
+#endif
+
 /* One page less the allocator's own header: most passes never need a second chunk. */
 #define CHUNK_BYTES 4064
 #define ROOM_MIN    16 /* items in a new array */
@@ -36,6 +44,7 @@ static struct arena_chunk *chunk_new(size_t need_bytes, struct arena_chunk *olde
 	if (!c)
 		abort();
 	*c = (struct arena_chunk){.older = older, .size_bytes = size};
+	ASAN_POISON_MEMORY_REGION(c->data, size);
 	return c;
 }
 
@@ -56,9 +65,10 @@ void *arena_calloc(struct arena *a, size_t n, size_t size)
 	p = a->chunk->data + a->chunk->used_bytes;
 	a->chunk->used_bytes += bytes;
 	a->used_bytes += bytes;
+	ASAN_UNPOISON_MEMORY_REGION(p, n * size);
 	/* calloc() has zeroed a new chunk. Writing to it here would make the kernel provide pages
 	 * that may never be used. */
-	return fresh ? p : memset(p, 0, bytes);
+	return fresh ? p : memset(p, 0, n * size);
 }
 
 /* Doubles an array that has a chunk of its own. For a large one realloc() moves pages, not
@@ -148,8 +158,10 @@ void arena_reset(struct arena *a)
 		free(a->chunk);
 		a->chunk = older;
 	}
-	if (a->chunk)
+	if (a->chunk) {
 		a->chunk->used_bytes = 0;
+		ASAN_POISON_MEMORY_REGION(a->chunk->data, a->chunk->size_bytes);
+	}
 	a->used_bytes = 0;
 }
 

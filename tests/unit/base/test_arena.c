@@ -9,6 +9,9 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+#ifdef __SANITIZE_ADDRESS__
+# include <sanitizer/asan_interface.h>
+#endif
 
 static void test_memory_is_zeroed_aligned_and_apart(void **state)
 {
@@ -129,6 +132,21 @@ static void test_limit_and_overflow_abort(void **state)
 	assert_true(aborts(0, SIZE_MAX, 1));
 }
 
+static void test_the_sanitizer_sees_each_allocation(void **state)
+{
+	(void)state;
+#ifdef __SANITIZE_ADDRESS__
+	_cleanup_(arena_fini) struct arena a = {0};
+	char *p = arena_calloc(&a, 5, 1);
+
+	assert_ptr_equal(__asan_region_is_poisoned(p, 6), p + 5);
+	arena_reset(&a);
+	assert_true(__asan_address_is_poisoned(p));
+#else
+	skip();
+#endif
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -137,6 +155,7 @@ int main(void)
 		cmocka_unit_test(test_an_array_grows),
 		cmocka_unit_test(test_a_large_array_grows_where_it_is),
 		cmocka_unit_test(test_limit_and_overflow_abort),
+		cmocka_unit_test(test_the_sanitizer_sees_each_allocation),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
