@@ -18,7 +18,7 @@ project(
 
 cc = meson.get_compiler('c')
 fs = import('fs')
-sanitized = get_option('b_sanitize') != 'none'
+sanitized = get_option('sanitized') or get_option('b_sanitize') != 'none'
 instrumented = sanitized or get_option('b_coverage')
 # Sanitizers cannot be linked statically.
 static_programs = get_option('static') and not instrumented
@@ -137,9 +137,16 @@ nghttp2 = found['libnghttp2']
 openssl = [found['libssl'], found['libcrypto']]
 pcre2 = found['libpcre2-8']
 
+instrumentation = []
+runtime_sources = []
+counted_layers = []
+if get_option('sanitized')
+	subdir('tests/sanitized')
+endif
+
 # In src/layers.txt's order; each src/<layer>/meson.build fills <layer>_sources.
 layers = {
-	'base': {'link': [], 'deps': []},
+	'base': {'link': [], 'deps': [instrumentation]},
 	'model': {'link': ['base'], 'deps': []},
 	'backend': {'link': ['model', 'base'], 'deps': []},
 	'core': {'link': ['backend', 'model', 'base'], 'deps': []},
@@ -175,6 +182,7 @@ foreach layer, needs : layers
 			layer.underscorify(), sources,
 			include_directories: include,
 			dependencies: below,
+			c_args: layer in counted_layers ? counter_args : [],
 		)
 		lib += {layer: declare_dependency(
 			link_with: archive, include_directories: include, dependencies: below,

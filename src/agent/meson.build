@@ -85,7 +85,7 @@ agent_sources = files(
 )
 agent_sources += custom_target(
 	'system calls of the agent',
-	input: os_sources + agent_sources,
+	input: os_sources + agent_sources + runtime_sources,
 	output: 'calls.h',
 	command: [find_program('awk'), '-f', files('calls.awk'), '@INPUT@'],
 	depend_files: files('calls.awk'),

@@ -79,6 +79,7 @@ wait_for 5 'all is well again, peers as they are now' back
 want_calm 'the agent is calm' agent-c 3 100
 agent_stop c
 
+! is_sanitized || exit 0 # the rest is about memory
 echo '--- 16 MiB of memory, 5,000 peers, a flap'
 group=/sys/fs/cgroup/memory/loden-memory-$$-$(date +%s)
 limit=memory.limit_in_bytes

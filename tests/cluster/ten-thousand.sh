@@ -24,10 +24,7 @@ want_eq 'an FDB entry each' 10000 "$(on a bridge fdb show dev flannel.1 | grep -
 etcd_peer 10.100.1.0/24 192.168.77.101 02:00:00:01:00:01
 wait_for 10 'one more is followed' has_route a 10.100.1.0/24
 peak_kb=$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(pid_of agent-a)/status")
-[ "$peak_kb" -le 20480 ] || fail "peak memory with 10,000 peers
-  wanted: at most 20480 kB
-  was:    $peak_kb kB"
-pass "peak memory: $peak_kb kB"
+want_memory 'peak memory with 10,000 peers' 20480 "$peak_kb"
 
 agent_kill a
 agent_start a --ip-masq

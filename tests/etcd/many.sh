@@ -23,7 +23,4 @@ grep -E '^(VmHWM|VmRSS|RssAnon)' "/proc/$(pid_of a)/status"
 # buffers, and 400 kB of the TLS library's tables, which are relocated when a static-pie program
 # starts.
 anon=$(sed -n 's/^RssAnon:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(pid_of a)/status")
-[ "$anon" -le 1300 ] || fail "anonymous memory of the source at rest
-  wanted: at most 1300 kB
-  was:    $anon kB"
-pass 'little memory stays'
+want_memory 'anonymous memory of the source at rest' 1300 "$anon"

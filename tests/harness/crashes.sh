@@ -1,8 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A test fails if a process crashes in its sandbox, although nobody reads the exit status.
+# unsanitized: a sanitizer turns most of these signals into SIGABRT
 # shellcheck disable=SC2016 # scripts
 . "$(dirname "$0")/../build/lib.sh"
+[ -z "${LODEN_PREPARE:-}" ] || exit 0
 export ROOT="$PWD"
 
 # inner CODE SCRIPT: a test with a running agent and these commands exits with CODE

@@ -159,8 +159,7 @@ bad() {
 	wait_for 60 "$1: the cause" problem_is d "$KUBE_HOST:$2.*($3)"
 	echo "      $(fact d .problem)"
 	rss_kib=$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(pid_of agent-d)/status")
-	[ "$rss_kib" -lt 16384 ] || fail "$1: the agent took $rss_kib KiB"
-	pass "$1: $rss_kib KiB at most"
+	want_memory "$1: peak memory" 16383 "$rss_kib"
 }
 proxy() { # NAME PORT SERVER_PORT SIGNAL
 	on_bg api "$1" "$BUILD/tests/cluster/proxy" "$2" "$3"

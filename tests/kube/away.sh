@@ -75,7 +75,7 @@ wait_for 60 'it is still away' away
 last_kb=$(memory_kb RssAnon)
 echo "after $(($(date +%s) - since_s)) s and $n_faults faults: $(fact a .problem)"
 echo "anonymous memory of a's agent: $first_kb kB, then $last_kb kB"
-[ "$((last_kb - first_kb))" -le 200 ] || fail "a's agent has grown by $((last_kb - first_kb)) kB; 200 are allowed"
+want_memory "the growth of a's agent" 200 $((last_kb - first_kb))
 
 kube_api_start
 for n in $nodes; do wait_for 60 "$n is back" settled "$n"; done

@@ -4,6 +4,7 @@
 # timeout: 7200
 # A new cluster of a Debian node and one that resembles RHEL 10: CRI-O, SELinux, firewalld, and no kernel-modules-extra.
 # Doctor names what keeps Services from working there. After its fixes all works, also after a reboot.
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/../machine/crio-node.sh"
 
 # writes POD: whether it can create a file in its node's /etc/cni/net.d

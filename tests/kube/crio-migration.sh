@@ -4,6 +4,7 @@
 # timeout: 7200
 # Migration from flannel and rollback, with a Debian node and one that resembles RHEL 10 with kernel-modules-extra.
 # Pods keep running and lose no ping. kube-proxy works in both modes there.
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/../machine/crio-node.sh"
 
 rolled_out() {

@@ -130,9 +130,23 @@ machines_prepare() {
 		    bin_dir = "/opt/cni/bin"
 		    conf_dir = "/etc/cni/net.d"
 	END
+	! is_sanitized || mount_sanitizer_paths_
 	cgroup_add "$KUBELET_CGROUP"
 	[ ! -e /sys/fs/cgroup/cgroup.procs ] || grep -qw memory "/sys/fs/cgroup/$KUBELET_CGROUP/cgroup.controllers" ||
 		skip 'kubelet needs the memory controller, which /sys/fs/cgroup does not hand on: version 1 has it, or processes are in the way'
+}
+
+# mount_sanitizer_paths_: makes containerd mount them in every container, so that images and manifests stay unchanged
+mount_sanitizer_paths_() {
+	# shellcheck disable=SC2046 # a list
+	ctr oci spec | jq 'del(.process.rlimits) | .mounts += [$ARGS.positional[] | {source: ., destination: .,
+		type: "bind", options: ["bind", if endswith("/profiles") then "rw" else "ro" end]}]' \
+		--args $(sanitizer_paths) >"$T/base-spec.json"
+	cat >>"$T/containerd.toml" <<-END
+		[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+		  runtime_type = "io.containerd.runc.v2"
+		  base_runtime_spec = "$T/base-spec.json"
+	END
 }
 
 # cluster_up: starts a control plane that gives podCIDRs to Nodes and assigns pods to them; there is

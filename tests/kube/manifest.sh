@@ -104,6 +104,7 @@ want_eq "neither the host's processes, nor SYS_ADMIN" 'null NET_ADMIN NET_RAW DA
 root=$T/root
 mkdir -p "$root/proc" "$root/sys" "$root/var/run/secrets/kubernetes.io/serviceaccount" "$T/config"
 cp "$BUILD/loden" "$BUILD/loden-cni" "$root"
+sanitizer_paths | xargs -r cp -RL --parents -t "$root"
 for key in cni-conf.json net-conf.json shortcut; do
 	object ConfigMap | jq -r --arg key "$key" '.data[$key]' >"$T/config/$key"
 done

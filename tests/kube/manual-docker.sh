@@ -4,6 +4,7 @@
 # that has a password. mmdebstrap makes the base image. build/container does the same with Podman.
 # seldom: it installs two systems, and builds everything twice
 # timeout: 7200
+# unsanitized: its nodes have a system of their own, and run only static programs
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../peers/debian.sh" base || { echo 'skip: no Debian mirror answers' && exit 77; }
 	mirror=$("$(dirname "$0")/../mirror.sh" | sed -n 's|^http://\([^/:]*\)\(/.*\)\{0,1\}$|\1|p')

@@ -3,6 +3,7 @@
 # A dual-stack cluster of kind, as docs/install/kind.md describes it.
 # seldom: it installs two systems, and creates a cluster
 # timeout: 3600
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/kind.sh"
 
 KEY='ipFamily: dual' OPTION='--network 10.244.0.0/16,fd00:10:244::/56'

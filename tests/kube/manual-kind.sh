@@ -4,6 +4,7 @@
 # killed for memory, and a node works after a restart. Then a cluster with flannel is migrated, and rolled back.
 # seldom: it installs two systems, and creates two clusters
 # timeout: 3600
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/kind.sh"
 
 agent_of() { # NODE

@@ -4,6 +4,7 @@
 # timeout: 1800
 # The migration from flannel and the rollback by docs/install/talos.md, on the stand-in. Pods lose no packet, and after
 # the rollback and a reboot flannel works with the plugin of the node's image.
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/talos-standin.sh"
 
 pings_start() {

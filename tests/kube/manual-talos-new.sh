@@ -4,6 +4,7 @@
 # timeout: 1800
 # A new cluster by docs/install/talos.md, on the stand-in: traffic passes the firewall and the tunnel, also after a
 # reboot, and the plugin's fix for a closed port is a patch that opens it.
+# unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/talos-standin.sh"
 
 standin_up

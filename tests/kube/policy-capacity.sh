@@ -5,6 +5,7 @@
 # one small change.
 # seldom: it loads millions of elements
 # timeout: 1800
+# unsanitized: it is about a memory limit
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 . "$(dirname "$0")/policies.sh"
 

@@ -43,7 +43,7 @@ wait_for 150 "an audit counts $count connections" all_counted
 policy_mode on
 wait_for 200 'on ends them, though the rules keep changing' churn_until_ended
 echo "# $(awk '{ print $1 / 1e9 }' "/proc/$pid/schedstat") s of CPU time; peak memory $before_kb kB before, $(memory_kb) kB after"
-want_exit 'the memory has grown by less than 4 MB' 0 test "$(memory_kb)" -lt $((before_kb + 4096))
+want_memory 'the growth of the peak memory' 4095 $(($(memory_kb) - before_kb))
 
 on a conntrack -F 2>/dev/null
 on a "$ROOT/tests/netns/crowd.py" fill 10.244.1.99 $count

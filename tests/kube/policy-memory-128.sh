@@ -4,4 +4,5 @@
 # timeout: 3600
 # large: the API server needs gigabytes
 # seldom: it writes over 600 MB to the API server
+# unsanitized: it is about a memory limit
 LIMIT_MIB=128 exec "$(dirname "$0")/policy-memory.sh"

@@ -7,6 +7,7 @@
 # timeout: 1800
 # large: the API server needs gigabytes
 # seldom: it writes hundreds of megabytes to the API server; model/policy-memory has the same decisions
+# unsanitized: it is about a memory limit
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
 fi

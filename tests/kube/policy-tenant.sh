@@ -5,6 +5,7 @@
 # timeout: 1800
 # large: the API server needs gigabytes
 # seldom: it writes hundreds of megabytes to the API server
+# unsanitized: it is about a memory limit
 . "$(dirname "$0")/policies.sh"
 
 memory_group 128

@@ -3,6 +3,7 @@
 # After an upgrade, ClusterNetworkPolicies are audited, and that watches all Pods. If these do not fit into the memory
 # limit of a patched DaemonSet of flannel, the audit stops, and NetworkPolicies allow what they allowed before.
 # seldom: it writes megabytes to the API server; model/policy-limits has the same decisions
+# unsanitized: it is about a memory limit
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
 fi

@@ -41,12 +41,25 @@ list_crashes_() {
 	grep -asH -A 1 'unexpected fatal signal' "$T"/console*.log || :
 }
 
-# check_crashes_: fails after a crash, and prints the sanitizer reports that logs have
+# print_reports_: the first sanitizer report of each log, with the function and the line of Loden's frames
+print_reports_() {
+	grep -ahsE -m 1 -A 45 'ERROR: AddressSanitizer|: runtime error: ' "$T"/*.log "$T"/*.out | while read -r line_; do
+		case $line_ in
+		*/loden+0x* | */flanneld+0x*) program_=loden ;;
+		*/loden-cni+0x* | */bin/*+0x*) program_=loden-cni ;;
+		*) printf '%s\n' "$line_" && continue ;;
+		esac
+		offset_=${line_#*+}
+		echo "${line_%% 0x*} $(llvm-addr2line -fipse "$BUILD/$program_.debug" "${offset_%%)*}")"
+	done
+}
+
+# check_crashes_: fails after a crash
 check_crashes_() {
 	[ -e "$T/accounting" ] || return 0
 	crashed_=$(list_crashes_)
 	[ -n "$crashed_" ] || return 0
-	grep -ahsE -m 1 -A 45 'ERROR: AddressSanitizer|: runtime error: ' "$T"/*.log || :
+	print_reports_
 	echo "FAIL: a process has crashed: $crashed_"
 	return 1
 }

@@ -47,6 +47,16 @@ skip() {
 	exit 77
 }
 
+# is_sanitized: whether the programs have sanitizers, which take memory and CPU time, and need shared libraries
+is_sanitized() {
+	[ "${BUILD##*/}" = sanitized ]
+}
+
+# sanitizer_paths: what such programs need of this machine in another root directory
+sanitizer_paths() {
+	! is_sanitized || { ldd "$BUILD/loden" | grep -o '/[^ ]*' && echo "$BUILD/profiles"; }
+}
+
 # tests/run calls each test once with this variable, so that peers are built outside of the test's
 # time limit. Whoever sources this file has built them by now.
 [ -z "${LODEN_PREPARE:-}" ] || exit 0
@@ -92,6 +102,7 @@ ip addr add 192.168.77.254/24 dev sw
 # --- saying what happened -------------------------------------------------------------------------
 
 ended_() {
+	[ "$1" != 0 ] || stop_agents_
 	# A system call that the agent's filter refused. The space or quote keeps out kubelet's log,
 	# which names a source file sandbox.go.
 	if [ "$1" = 0 ] && grep -q '[ "]sandbox\.[a-z]' "$T"/*.log 2>/dev/null && [ -z "${SANDBOX_FREE:-}" ]; then
@@ -99,7 +110,6 @@ ended_() {
 		grep -h '[ "]sandbox\.[a-z]' "$T"/*.log
 		set -- 1
 	fi
-	[ "$1" != 0 ] || stop_agents_
 	check_crashes_ || set -- 1
 	# 130: somebody interrupted the test.
 	[ "$1" = 0 ] || [ "$1" = 77 ] || [ "$1" = 130 ] || failed_
@@ -341,6 +351,15 @@ want_calm() {
   was:    $cpu_used_ ms"
 	pass "$1 ($cpu_used_ ms of processor time in $3 s)"
 }
+
+# want_memory WHAT MAX_KB WAS_KB: the limit holds only without sanitizers
+want_memory() {
+	is_sanitized || [ "$3" -le "$2" ] || fail "$1
+  wanted: at most $2 kB
+  was:    $3 kB"
+	pass "$1: $3 kB"
+}
+
 # --- agents ---------------------------------------------------------------------------------------
 
 # agent_start NODE [FLAG…]: starts an agent with leases from etcd; its log is in $T/agent-NODE.log

@@ -201,7 +201,5 @@ soak() {
 	all_is_well
 	last_kb=$(memory_kb RssAnon)
 	echo "anonymous memory of a's agent: $last_kb kB, RSS $(memory_kb VmRSS) kB, after $n_faults faults"
-	[ "$((last_kb - first_kb))" -le 200 ] ||
-		fail "a's agent has grown by $((last_kb - first_kb)) kB; 200 are allowed"
-	pass 'and it has not grown'
+	want_memory "the growth of a's agent" 200 $((last_kb - first_kb))
 }

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Configures the sanitizers and the coverage counters of build/sanitized. The settings are linked
+ * in, because plugins and pods do not get the test's environment.
+ *
+ * The agent keeps its seccomp filter, which also allows the system calls of the sanitizers:
+ * syscalls: sigaltstack open stat getrlimit pipe sched_yield
+ */
+#include <unistd.h>
+
+/* A report ends with SIGABRT, which tests/netns/crashes.sh sees. The filter forbids what the leak
+ * check and the symbolizer need: ptrace(2) and execve(2). */
+#define COMMON_OPTIONS "abort_on_error=1:detect_leaks=0:symbolize=0"
+
+const char *__asan_default_options(void);
+const char *__ubsan_default_options(void);
+void __llvm_profile_initialize_file(void);
+
+const char *__asan_default_options(void)
+{
+	/* The default quarantine of 256 MiB exceeds the memory limit of the manifest. */
+	return COMMON_OPTIONS ":quarantine_size_mb=8:malloc_context_size=10";
+}
+
+const char *__ubsan_default_options(void)
+{
+	return COMMON_OPTIONS ":print_stacktrace=1";
+}
+
+/* Replaces clang's own initialization, which prints an error where the directory is missing. */
+int __llvm_profile_runtime;
+
+/* Maps the counters from a file that all processes of a program share. So they survive SIGKILL,
+ * and Landlock cannot keep them from being written. */
+__attribute__((constructor)) static void map_counters(void)
+{
+	if (access(PROFILE_DIR, W_OK) == 0)
+		__llvm_profile_initialize_file();
+}
