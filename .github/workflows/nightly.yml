@@ -20,6 +20,7 @@ jobs:
         - --all guest
         - --all build arch
         - --all first
+        - --sanitized # all suites in one job, for the floors of their coverage
         - --kubernetes=1.29 kube/stock
     runs-on: ubuntu-24.04
     timeout-minutes: 360

@@ -47,11 +47,11 @@ jobs:
         key: peers-${{ hashFiles('tests/peers/**', 'tests/released/*.txt') }}
         restore-keys: peers-
     # The tests need Debian's packages and root. /tmp is a volume, because they mount overlay file systems there.
-    - name: ./dev test
+    - name: .ci/run
       run: |
         docker run --rm --init --privileged --cgroupns host --volume /tmp \
           --volume /lib/modules:/lib/modules:ro --volume "$PWD:/loden" --workdir /loden \
           --volume "$RUNNER_TEMP/peers:/root/.cache/loden" \
           --env GIT_CONFIG_COUNT=1 --env GIT_CONFIG_KEY_0=safe.directory --env GIT_CONFIG_VALUE_0=/loden \
-          debian:12 ./dev test
+          debian:12 .ci/run
         sudo chown -R "$USER" "$RUNNER_TEMP/peers"

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # The routes, neighbours and FDB entries of peers are repaired without any resync: a notification follows each damage,
 # also where the kernel does not announce the lost objects themselves.
+# smoke: repairs
+# sanitized: repairs, with leases from etcd
 # shellcheck disable=SC2119,SC2016
 . "$(dirname "$0")/../netns/lib.sh"
 . "$(dirname "$0")/../netns/damage.sh"

@@ -4,7 +4,7 @@
 # timeout: 3600
 . "$(dirname "$0")/lib.sh"
 
-suites=$(sed -n "s/^\(MESON\|ROOT\)_SUITES='\(.*\)'/\2/p" dev | xargs -n 1 | sort)
+suites=$(sed -n "s/^\(MESON\|BUILD\|KUBE\|NODE\)_SUITES='\(.*\)'/\2/p" dev | xargs -n 1 | sort)
 same 'the suites of nightly.yml' "$suites" \
 	"$(sed -n 's/^ *- --all //p' .github/workflows/nightly.yml | xargs -n 1 | sort)"
 

@@ -4,6 +4,7 @@
 # One network with two daemons: pods on nodes with the real flanneld and on nodes with Loden reach
 # each other, whichever node joined first. Both daemons forget nodes that leave and find nodes that
 # come back.
+# smoke: a node beside flanneld
 # shellcheck disable=SC2119
 . "$(dirname "$0")/../netns/flannel.sh"
 

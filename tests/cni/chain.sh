@@ -4,6 +4,7 @@
 # does, then DEL in reverse order, GC and STATUS. First by a few lines of shell here, with the oldest and
 # the newest cniVersion; then by cnitool, which has the runtimes' own library, with all that have CHECK.
 # DEL also removes what the reference's plugins have made, as after their replacement.
+# sanitized: chained plugins
 here=$(cd "$(dirname "$0")" && pwd)
 LODEN_PEERS=${LODEN_PEERS:-$here/../../build/peers}
 if [ -z "${LODEN_SANDBOX:-}" ]; then

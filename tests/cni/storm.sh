@@ -8,6 +8,7 @@
 #	storm.sh MINUTES [SEED]		for longer (./dev soak pods); with a SEED, the same choices
 #						again, though not at the same times
 # timeout: 900
+# sanitized: pod churn
 . "$(dirname "$0")/lib.sh"
 command -v nft >/dev/null || skip 'no nft'
 

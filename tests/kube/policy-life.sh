@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # NetworkPolicies while pods, the agent and the API server come and go: a new pod is closed from its
 # first packet, also at an old pod's address, and no verdict changes with a crash or a reboot.
+# sanitized: policies and pod churn, with a real API server
 . "$(dirname "$0")/policies.sh"
 
 kube_up

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # What NetworkPolicies mean, with a real API server and real packets in both families: on one node
 # and on two, with br_netfilter on (a) and off (b). A pod cannot get around them by other addresses.
+# smoke: a policy
 . "$(dirname "$0")/policies.sh"
 
 policy_cluster

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The ConfigMap turns the shortcut on and off without a restart, and NetworkPolicies hold on it.
+# sanitized: the default data path
 KUBE_FAMILY=46
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/policy-cases.sh"

@@ -4,6 +4,8 @@
 # The unchanged manifest gives a stock cluster working Services and DNS, without br_netfilter (node a) and with it
 # (node b). The packaged CNI plugins stay as they are, and the agent's memory limit is enforced. A cluster that is
 # upgraded from 0.3.0 keeps its plugins, also after a reboot. Its status reports the broken Services, and the fix works.
+# smoke: the manifest with kubelets
+# sanitized: the agent, plugins and commands in pods
 [ -n "${LODEN_SANDBOX:-}" ] || [ -z "${LODEN_SELDOM:-}" ] ||
 	"$(dirname "$0")/../peers/build-released.sh" 0fb26e20 || exit
 . "$(dirname "$0")/kubelet.sh"

@@ -1,6 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # `loden why` sends packets: they show that a way works, and what no table of this node knows.
+# smoke: why
+# sanitized: why
 . "$(dirname "$0")/why.sh"
 command -v nft >/dev/null || skip 'no nft'
 
