@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # NetworkPolicies in a large, busy cluster with a real API server. Node l has this build, o has release 0.3.0,
 # k has kube-network-policies, and p ignores policies. One program runs at a time. Prints lines "= WHAT NODE NUMBER".
-# The release takes part only in `bytes`, whose target refers to it.
+# The release takes part only in `bytes`, whose floor refers to it.
 #
 #	sh tests/bench/policy-scale.sh [networks|bytes|events|change|add|stall]…
 #

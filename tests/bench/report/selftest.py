@@ -112,6 +112,18 @@ class Targets(unittest.TestCase):
         self.assertEqual(self.weakened(TABLE.replace("2x", "2.5x").replace("1.5x", "1x")), [])
         self.assertEqual(self.weakened(TABLE.replace("2x", "1.8x") + "lowered a/time 2x a reason"), [])
 
+    def with_targets(self, count):
+        return targets.parse(TABLE + "".join(f"c/{n} us - <=1 - -\n" for n in range(count - 3)) + "d us - - - <=1")
+
+    def test_the_limit_counts_only_targets(self):
+        self.assertEqual([self.with_targets(count).excess_targets() for count in (59, 60, 61)], [0, 0, 1])
+
+    def test_only_a_table_above_the_limit_may_lose_targets(self):
+        self.assertEqual(len(targets.weakened(self.with_targets(60), self.with_targets(59))), 1)
+        self.assertEqual(targets.weakened(self.with_targets(61), self.with_targets(59)), [])
+        lowered = targets.parse(TABLE.replace("2x", "1.9x"))
+        self.assertEqual(targets.weakened(self.with_targets(61), lowered), [("a/time", targets.parse_bound("2x"))])
+
     def test_faults_of_the_table(self):
         for line in "a/{time,x} us - - - -", "c us - 1x - 2x", "c us - 2x 1x -", "c us - 5 - -", "c us", "lowered c 1x":
             self.assertRaisesRegex(ValueError, "targets.txt:5", targets.parse, TABLE + line)

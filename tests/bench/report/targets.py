@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Reads ../targets.txt. As a program, it checks that no target is weaker than in any earlier commit."""
+"""Reads ../targets.txt. As a program, it limits the targets, and checks that none is weaker than in an earlier commit."""
 import re
 import subprocess
 import sys
@@ -10,6 +10,7 @@ from pathlib import Path
 PATH = Path(__file__).resolve().parent.parent / "targets.txt"
 ESTABLISHED = ["packets", "round-trips", "tcp"]
 KINDS = [*ESTABLISHED, "connections"]
+MAX_TARGETS = 60  # so that the list of misses is short enough to be read
 
 
 @dataclass(frozen=True)
@@ -56,6 +57,9 @@ class Table:
 
     def ids_of(self, bench: str) -> list[str]:
         return [row_id for row_id in self.targets if bench_of(row_id) == bench]
+
+    def excess_targets(self) -> int:
+        return max(0, sum(target.must is not None for target in self.targets.values()) - MAX_TARGETS)
 
     def benches(self) -> list[str]:
         return list(dict.fromkeys(map(bench_of, self.targets)))
@@ -126,11 +130,17 @@ def load() -> Table:
 
 
 def weakened(earlier: Table, now: Table) -> list[tuple[str, Bound]]:
-    """The earlier targets that neither hold any more, nor are declared as lowered."""
+    """The earlier targets that neither hold any more, nor are declared as lowered.
+
+    A table from before MAX_TARGETS applies only to the rows that still have a target.
+    """
+    predates_limit = earlier.excess_targets() > 0
     found = []
     for row_id, old in earlier.targets.items():
         new = now.targets.get(row_id)
         kept = [new.must] if new and new.must else []
+        if predates_limit and not kept:
+            continue
         declared = [now.lowered[row_id][0]] if row_id in now.lowered else []
         if old.must and not any(bound.implies(old.must) for bound in kept + declared):
             found.append((row_id, old.must))
@@ -143,6 +153,10 @@ def git(*arguments: str) -> str:
 
 def main() -> int:
     now = load()
+    if excess := now.excess_targets():
+        print(f"tests/bench/{PATH.name}:1: {MAX_TARGETS + excess} rows have a target, and the limit is {MAX_TARGETS}: "
+              "give a new row only a floor")
+        return 1
     try:
         commits = git("log", "--format=%h", "--", PATH.name).split()
     except (OSError, subprocess.CalledProcessError):

@@ -91,7 +91,7 @@ bench_agent() {
 	row idle-cpu-loop "$(ours idle .cpu_us_per_s)" "$(jq -n "$look_ms * 1000 / 30")"
 }
 
-# The time includes one resync of the peers' objects, which comes every 25 minutes. The target names 0.4.0, also
+# The time includes one resync of the peers' objects, which comes every 25 minutes. The floor names 0.4.0, also
 # after later releases.
 bench_resync() {
 	local seconds=$((25 * idle + 30))
