@@ -86,9 +86,7 @@ def make_row(target: Target, method: str, ours: list[float], theirs: list[float]
     elif method == "paired":
         ratios = [ratio_of(*pair) for pair in zip(ours, theirs, strict=True)]
         row.ratio, row.spread = median(ratios), spread_of(ratios)
-    elif target.unit == "count" and not target.more_is_better and row.theirs and max(ours) == 0:
-        row.ratio, row.spread = row.theirs, None  # none at all is at least as good as one
-    elif row.theirs is not None and min(ours) > 0:  # another zero has no ratio, and so meets no target that is one
+    elif row.theirs is not None and min(ours) > 0:  # zero has no ratio, and so meets no target that is one
         row.ratio = ratio_of(row.ours, row.theirs)
         row.spread = row.spread and sorted(ratio_of(end, row.theirs) for end in row.spread)
     return row

@@ -12,7 +12,7 @@ from pathlib import Path
 import judge
 import page
 import targets
-from results import Bench, Row, Run, load_run, make_row
+from results import Bench, Row, Run, load_run
 
 TABLE = """
 a/time    us     flannel  2x     3x  1.5x   a time
@@ -63,11 +63,6 @@ class Judging(unittest.TestCase):
     def test_the_ratio_of_rounds_counts(self):
         self.want(True, r" 2.000x +0.333x..2.000x .* met$", time_row("1 10 9", "2 20 3", "paired"), MEMORY)
         self.want(True, r" 1.900x +1.800x..2.100x .* MISSED$", time_row("1", "9", "speed", ratios="1.9 1.8 2.1"), MEMORY)
-
-    def test_only_a_count_may_be_zero(self):
-        calls = targets.Target("count", "script", None, None, None, "")
-        self.assertEqual(make_row(calls, "medians", [0, 0], [3], []).ratio, 3)
-        self.want(False, r"^a/time .* MISSED, BELOW THE FLOOR$", time_row("0", "20"), MEMORY)
 
     def test_impossible_figures(self):
         for ours, theirs in ("-1", "20"), ("5 5 -1", "20"), ("5", "-1"), ("", "20"), ("5", ""), ("null", "20"):

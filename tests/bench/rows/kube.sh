@@ -37,16 +37,6 @@ bench_kubectl() {
 	for kind in healthy broken; do row $kind "$(marked ms $kind)" "$(marked ms get)"; done
 }
 
-# The plugin against its last shell script, on 20 Nodes.
-bench_plugin() {
-	local name
-	measure plugin.sh
-	for name in $(marked ms plugin | cut -d ' ' -f 1 | uniq); do
-		row "$name/time" "$(marked ms plugin "$name")" "$(marked ms script "$name")"
-		row "$name/calls" "$(marked calls plugin "$name")" "$(marked calls script "$name")"
-	done
-}
-
 bench_plugin_merge() {
 	local name
 	measure plugin-merge.sh
