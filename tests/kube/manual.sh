@@ -10,14 +10,14 @@ for program in skopeo docker-registry; do
 	command -v $program >/dev/null || { echo "skip: no $program" && exit 77; }
 done
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	"$(dirname "$0")/../peers/build-released.sh" b8396331 || exit
+	"$(dirname "$0")/../peers/build-released.sh" 21b3fc63 || exit
 	"$(dirname "$0")/../peers/build.sh" helm || { echo 'skip: Helm could not be built' && exit 77; }
 fi
 . "$(dirname "$0")/kubelet.sh"
 . "$(dirname "$0")/laptop.sh"
 [ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
 
-PREVIOUS=b8396331 PREVIOUS_VERSION=0.4.0
+PREVIOUS=21b3fc63 PREVIOUS_VERSION=0.5.0
 VERSION=$(loden version | sed -n '1s/loden //p')
 
 # --- the pods a1 and b1, and the traffic between them ---------------------------------------------

@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 600
 # Two dual-stack nodes are upgraded from the last release and rolled back, one after the other, with every feature on:
-# both kinds of policies, flow history, the fast path, host ports, masquerading and metrics. Each version starts without
-# the API server, from what the other has saved. No allowed connection ends, and no denied packet arrives.
-# guest/rollback does it with WireGuard, and kube/manual with the manifests.
-RELEASE=b8396331
+# both kinds of policies, flow history, the shortcut, the flow cache, host ports, masquerading, outcomes, metrics and
+# the admission policies. Each version starts without the API server, from what the other has saved. No allowed
+# connection ends, and no denied packet arrives. An argument names the commit of another release.
+# guest/rollback does it with WireGuard, and kube/manual with the manifests and their init container.
+RELEASE=${1:-21b3fc63}
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	"$(dirname "$0")/../peers/build-released.sh" $RELEASE || exit
+	"$(dirname "$0")/../peers/build-released.sh" "$RELEASE" || exit
 	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
 fi
 KUBE_FAMILY=46
@@ -19,6 +20,7 @@ CNI_BIN=/run/cni-bin
 # start NODE DIRECTORY IN_FORCE: the agent of that version, which installs its plugins
 start() {
 	PATH=$2:$PATH kube_agent_start "$1" --ip-masq --fast-path-external --fast-path-packets=4 --healthz-port=8081 \
+		--kubeconfig-file="$KUBE_CONF/agent-$1.conf" \
 		--install-cni --cni-bin-dir=$CNI_BIN --cni-conf-dir=/run/cni-conf --cni-conf-file="$ROOT/deploy/cni-conf.json"
 	wait_for 30 "$1 has the plugins of $("$2/loden" version | head -n 1)" on "$1" cmp "$2/loden-cni" $CNI_BIN/flannel
 	wait_for 30 'and enforces both kinds of policies' enforces "$1" "$3"
@@ -30,6 +32,47 @@ enforces() { # NODE IN_FORCE
 
 has_fast_flows() {
 	on "$1" loden status | grep 'no tcx' || [ "$(fact "$1" '.fast_path | .flows > 0 and .packets > 0')" = true ]
+}
+
+has_proven_shortcut() { # NODE
+	on "$1" loden status | grep 'no tcx' ||
+		fact "$1" .shortcut | tee /dev/stderr | jq -en 'input | .on and .pod_addresses > 0 and .peers.proven > 0'
+}
+
+# The cluster has neither kube-proxy nor DNS, so those outcomes stay unknown.
+has_outcomes() { # NODE
+	fact "$1" .outcomes | tee /dev/stderr |
+		jq -en 'input | .pod_to_pod.state == "ok" and .unique_addresses.state == "ok"'
+}
+
+is_0_4_0() { # DIRECTORY
+	[ "$1" = "$OLD" ] && [ "$RELEASE" = b8396331 ]
+}
+
+# want_features NODE DIRECTORY: the features of that version that need traffic or probes are working
+want_features() {
+	wait_for 30 "$1 has fast connections" has_fast_flows "$1"
+	! is_0_4_0 "$2" || return 0
+	wait_for 30 'and the shortcut to its peer' has_proven_shortcut "$1"
+	wait_for 30 'and measures outcomes' has_outcomes "$1"
+}
+
+# publishes_version NODE VERSION
+publishes_version() {
+	kube_node "$1" '.metadata.annotations["flannel.alpha.coreos.com/loden-version"]' | grep "^$2,"
+}
+
+# bind_token NODE: gives its agent the token of a pod on that Node, which the admission policies require
+bind_token() {
+	quiet kubectl -n kube-flannel run "agent-$1" --image=i \
+		--overrides="{\"spec\": {\"nodeName\": \"$1\", \"serviceAccountName\": \"flannel\", \"hostNetwork\": true}}"
+	token=$(kubectl -n kube-flannel create token flannel --bound-object-kind=Pod --bound-object-name="agent-$1")
+	kube_config "agent-$1" "{token: $token}"
+}
+
+refuses_unbound_token() {
+	kubectl --kubeconfig="$KUBE_CONF/flannel.conf" patch node a --subresource=status --dry-run=server \
+		-p '{"metadata": {"labels": {"zone": "a"}}}' 2>&1 | grep loden-own-node
 }
 
 # host_port VERB: the port 30009 of node b leads to b1
@@ -52,16 +95,18 @@ remembers() {
 replace() {
 	kube_cut "$1"
 	agent_stop "$1"
-	# Only the release calls policies in force while it cannot follow them.
-	if [ "$2" = "$OLD" ]; then start "$1" "$2" true; else start "$1" "$2" false; fi
+	# Only 0.4.0 calls policies in force while it cannot follow them.
+	if is_0_4_0 "$2"; then start "$1" "$2" true; else start "$1" "$2" false; fi
 	want_match "$1 works from the saved state" '^[^n]' "$(fact "$1" .from_disk_of)"
 	reaches 'the policies hold' a1 b1:80 b1:81
 	reaches 'also the ClusterNetworkPolicy' a2 '' b1:80
 	kube_mend "$1"
 	wait_for 60 "$1 has the API server again" settled "$1"
 	wait_for 30 'and follows the policies' enforces "$1" true
-	wait_for 30 'and fast connections' has_fast_flows "$1"
-	want_match 'and metrics' "^loden_build_info.version=\"$("$2/loden" version | sed -n '1s/loden //p')\"" \
+	version=$("$2/loden" version | sed -n '1s/loden //p')
+	wait_for 30 'and may write its Node' publishes_version "$1" "$version"
+	want_features "$1" "$2"
+	want_match 'and metrics' "^loden_build_info.version=\"$version\"" \
 		"$(on "$1" curl -fsS http://127.0.0.1:8081/metrics)"
 }
 
@@ -78,6 +123,7 @@ quiet kubectl create --validate=false -f "$LODEN_PEERS/policy-crds/standard.yml"
 quiet kubectl apply --validate=false -f "$ROOT/deploy/from-flannel/rights.yml"
 wait_for 30 'the CRD is served' kubectl wait --for=condition=Established crd --all
 echo on >"$T/cluster-network-policy"
+echo on >"$T/shortcut"
 echo 7d >"$T/flow-history"
 namespace shop ''
 namespace jail '"team":"jail"'
@@ -93,6 +139,11 @@ spec:
   ingress: [{action: Deny, from: [{namespaces: {matchLabels: {team: jail}}}]}]
 END
 wait_for 10 'the API server takes the ClusterNetworkPolicy' kubectl apply --validate=false -f "$T/jail.yml"
+for node in a b; do bind_token $node; done
+if ! kube_is_before 1.30; then
+	quiet kubectl apply --validate=false -f "$ROOT/deploy/helm/manifest/admission.yml"
+	wait_for 30 'the admission policies are in force' refuses_unbound_token
+fi
 node_add out 9
 dual_stack out 9
 
@@ -107,13 +158,15 @@ reaches 'the policies hold' a3 b1:80 b1:81
 wait_for 30 'the flow history has that connection' remembers "$OLD" a3
 for family in 4 6; do
 	flow pod$family a ip netns exec a1 "$STEADY" tcp "$(ip_of b1 $family)" 9
+	# New connections are not in the flow cache, so they take the shortcut.
+	flow short$family a ip netns exec a1 "$STEADY" short "$(ip_of b1 $family)" 9
 	on_bg a denied$family ip netns exec a2 ping -ni 0.02 "$(ip_of b1 $family)"
 done
 flow port4 out "$STEADY" tcp 192.168.77.2 30009
 flow port6 out "$STEADY" tcp fd77::2 30009
 flow short out "$STEADY" short 192.168.77.2 30009
 flow masqueraded a ip netns exec a1 ping -ni 0.02 192.168.77.9
-for node in a b; do wait_for 30 "$node has fast connections" has_fast_flows $node; done
+for node in a b; do want_features $node "$OLD"; done
 
 echo '--- upgraded'
 for node in a b; do replace $node "$BUILD"; done
@@ -129,7 +182,7 @@ renew a4 a5
 ping_stop flow-masqueraded
 # shellcheck disable=SC2154 # ping_stop sets it
 want_eq 'lost pings to a host outside' 0 "$lost"
-for name in pod4 pod6 port4 port6 short; do
+for name in pod4 pod6 short4 short6 port4 port6 short; do
 	failed_of $name
 	want_eq "connections that have ended: $name" 0 "$failed"
 done
