@@ -111,6 +111,7 @@ ended_() {
 		set -- 1
 	fi
 	check_crashes_ || set -- 1
+	[ "$1" != 0 ] || [ ! -s "$must_file_" ] || (fail 'after the last check') || set -- 1
 	# 130: somebody interrupted the test.
 	[ "$1" = 0 ] || [ "$1" = 77 ] || [ "$1" = 130 ] || failed_
 	exit "$1"
@@ -139,13 +140,48 @@ failed_() {
 	echo "run again: BUILD=$BUILD sh $0"
 }
 
+must_file_=$T/must.failed
+
 fail() {
 	echo "FAIL: $*"
+	[ ! -s "$must_file_" ] || cat "$must_file_"
 	exit 1
 }
 
 pass() {
+	[ ! -s "$must_file_" ] || fail "$*"
 	echo "ok: $*"
+}
+
+# must COMMAND…: runs it. If it fails, so does the next check, or this attempt of wait_for, or the end
+# of the test. A check for absence needs this, because "$(…)", "|" and "!" hide a failure, and a command
+# that has failed prints nothing. `set -e` is off in a function that is called this way.
+must() {
+	"$@" && return
+	set -- $? "$*"
+	# 141 is SIGPIPE: a reader such as `grep -q` has seen enough.
+	[ "$1" = 141 ] || printf '  failed: exit %s of: %s\n' "$@" >>"$must_file_"
+	return "$1"
+}
+
+# must_print COMMAND…: like must, for a command whose exit code is an answer, such as `loden doctor`. It
+# has failed if it prints nothing, times out (124) or is killed. Otherwise this returns 0.
+must_print() {
+	must has_output_ "$@"
+}
+
+has_output_() {
+	output_=$("$@") || [ $? -lt 124 ] || return 1
+	[ -n "$output_" ] && printf '%s\n' "$output_"
+}
+
+# prints_no REGEX COMMAND…: for wait_for: whether the command succeeds, and no line of its output matches
+prints_no() {
+	unwanted_=$1
+	shift
+	output_=$("$@") || return
+	printf '%s\n' "$output_" | grep -E -- "$unwanted_" && return 1
+	[ $? = 1 ]
 }
 
 # want_eq WHAT WANTED WAS: all want_* print "ok: WHAT", or what was wanted and what was there, and
@@ -167,7 +203,7 @@ want_match() {
 
 # want_no_match WHAT REGEX WAS: no line of WAS matches
 want_no_match() {
-	! printf '%s\n' "$3" | grep -Eq -- "$2" || fail "$1
+	prints_no "$2" printf '%s\n' "$3" >/dev/null || fail "$1
   wanted: no line matching $2
   was:    $3"
 	pass "$1"
@@ -192,7 +228,7 @@ wait_for() {
 	read_clock_
 	begin_cs_=$now_cs_ end_cs_=$((now_cs_ + $1 * 400 * ${SLOW:-1})) what_=$2
 	shift 2
-	until "$@" >"$T/wait.out" 2>&1; do
+	until attempt_ "$@" >"$T/wait.out" 2>&1; do
 		read_clock_
 		[ "$now_cs_" -lt "$end_cs_" ] || fail "$what_
   wanted: success of: $*
@@ -200,6 +236,18 @@ wait_for() {
 		if [ $((now_cs_ - begin_cs_)) -lt 100 ]; then sleep 0.05; else sleep 0.2; fi
 	done
 	pass "$what_"
+}
+
+# attempt_ COMMAND…: whether it succeeds, and each `must` in it. Their failures go to a file of this
+# process, so that a wait in the background fails no other check.
+attempt_() {
+	read -r shell_pid_ _ </proc/self/stat
+	must_file_=$T/must.$shell_pid_
+	[ ! -s "$must_file_" ] || : >"$must_file_"
+	if "$@" && [ ! -s "$must_file_" ]; then set -- 0; else set -- 1; fi
+	[ ! -s "$must_file_" ] || cat "$must_file_"
+	must_file_=$T/must.failed
+	return "$1"
 }
 
 # read_clock_: sets $now_cs_, in 1/100 s, without starting a process
@@ -397,24 +445,23 @@ lacks() {
 }
 
 agent_log() {
-	cat "$T/agent-$1.log"
+	must cat "$T/agent-$1.log"
 }
 
-# fact NODE FILTER: what jq makes of the agent's status in JSON
+# fact NODE FILTER: what jq makes of the agent's status in JSON. An agent must answer.
 fact() {
-	on "$1" loden status --json | jq -r "$2"
+	must_print on "$1" loden status --json | must jq -r "$2"
 }
 
 # status_joined NODE: `loden status`, after one line with the label, text and fix of its worst fault
 status_joined() {
-	on "$1" loden status --json |
-		jq -r 'select(.problem != "") | (if .ready then "READY, BUT " else "NOT READY  " end) + .problem'
+	fact "$1" 'select(.problem != "") | (if .ready then "READY, BUT " else "NOT READY  " end) + .problem'
 	on "$1" loden status
 }
 
 # has_condition NODE ID
 has_condition() {
-	on "$1" loden status --json | jq -r '.conditions[].id' | grep -qx "$2"
+	fact "$1" '.conditions[].id' | grep -qx "$2"
 }
 
 # problem_is NODE REGEX: whether this is the problem that the status names
@@ -427,11 +474,22 @@ has_route() {
 	[ -n "$(on "$1" ip route show "$2" proto 102 dev flannel.1)" ]
 }
 
+# has_no_route NODE SUBNET: whether the agent has no route to the subnet, through any interface
+has_no_route() {
+	prints_no . on "$1" ip route show "$2" proto 102
+}
+
+# has_no_chain NODE FAMILY TABLE CHAIN: whether nftables lacks the chain, or its table
+has_no_chain() {
+	! must on "$1" nft list chains "$2" | sed -n "/^table $2 $3 {/,/^}/p" | grep "chain $4 {"
+}
+
 # settled NODE: whether the agent is ready, has heard from the lease source, and has nothing left to
 # do. `loden status` alone also succeeds for an agent that works from its saved state, which removes
-# nothing yet.
+# nothing yet. Unlike with `fact`, it is no error if no agent answers.
 settled() {
-	[ "$(fact "$1" '.ready and .source.up and .from_disk_of == null and .generation == .verified_generation')" = true ]
+	[ "$(on "$1" loden status --json |
+		jq '.ready and .source.up and .from_disk_of == null and .generation == .verified_generation')" = true ]
 }
 
 # --- etcd -----------------------------------------------------------------------------------------
