@@ -33,7 +33,7 @@ echo '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}' >"$T/net-conf.json
 on_bg a agent-a env NODE_NAME=a loden agent --kube-subnet-mgr --kubeconfig-file="$T/kubeconfig" --healthz-port=8081 \
 	--net-config-path="$T/net-conf.json"
 wait_for 2 'alive at once' alive
-want_eq 'and says nothing' '' "$(alive)"
+want_eq 'and says nothing' '' "$(must alive)"
 want_exit 'not ready' 1 on a loden status
 sleep 5
 want_exit 'alive, however long the server is silent' 0 alive

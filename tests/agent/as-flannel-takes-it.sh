@@ -27,7 +27,7 @@ want_eq 'the one with dots' c6:d2:32:6f:8f:08 \
 want_match 'another backend is said, as flannel does' \
 	'1 node\(s\) have a BackendType other than vxlan and get no route: 10.244.9.0/24' "$(on a loden status)"
 want_eq 'localhost is an address' 'HTTP/1.1 200 OK flanneld is running' "$(http /healthz 10126)"
-want_eq 'and no other' '' "$(http /healthz 10126 a 192.168.77.1 2>/dev/null || :)"
+want_match 'and no other' 'Connection refused' "$(LC_ALL=C http /healthz 10126 a 192.168.77.1 2>&1)"
 agent_stop a
 
 printf '{"Network":"10.244.0.0/16"}' | iconv -t UTF-16LE >"$T/utf16"

@@ -135,7 +135,7 @@ agent_start a --ip-masq --spread-threshold=1
 wait_for 10 'ready with scopes' on a loden status
 wait_for 5 'IPv6 too' works a ipv6
 want_match 'IPv4 routes have them' '^10\.244\.1\.0/24 .* scope [0-9]+ onlink' "$(on a ip route show proto 102)"
-want_no_match 'IPv6 routes have none' scope "$(on a ip -6 route show proto 102)"
+want_no_match 'IPv6 routes have none' scope "$(must on a ip -6 route show proto 102)"
 on a sh -c 'ip link set flannel.1 down; ip link set flannel.1 up; ip link set flannel-v6.1 down; ip link set flannel-v6.1 up'
 routes_are_back() {
 	on a ip route show dev flannel.1 proto 102 | grep -q 'scope [0-9]' &&
@@ -168,7 +168,7 @@ on b sysctl -qw net.ipv6.conf.all.disable_ipv6=1
 agent_start b --ip-masq
 wait_for 10 'a host without IPv6 is ready' on b loden status
 wait_for 5 'and says what it lacks' lacks b ipv6 'eth0 has no usable IPv6 address'
-want_no_match 'subnet.env has IPv4 alone' IPV6 "$(on b cat /run/flannel/subnet.env)"
+want_no_match 'subnet.env has IPv4 alone' IPV6 "$(must on b cat /run/flannel/subnet.env)"
 subnet_b=$(on b sed -n 's/FLANNEL_SUBNET=\(.*\)\.1\/24/\1.0-24/p' /run/flannel/subnet.env)
 want_match 'so has the key' '"PublicIPv6":null,"BackendType":"vxlan","BackendData":\{[^}]*\},"LodenAlso":\{\}\}$' \
 	"$(etcdctl_ get "/coreos.com/network/subnets/$subnet_b")"
@@ -222,5 +222,8 @@ wait_for 10 'c: ready again' settled c
 on c loden uninstall >"$T/uninstall.out" 2>&1 && fail "uninstall while the agent runs: $(cat "$T/uninstall.out")"
 agent_stop c
 want_exit 'uninstall' 0 on c loden uninstall --all
-want_eq 'leaves nothing of IPv6' '' "$(on c sh -c 'ip -6 route show proto 102; ip -o link show | grep flannel; nft list tables | grep loden; ip6tables-nft -S FORWARD | grep forward')"
+want_eq 'leaves nothing of IPv6' '' "$(must on c ip -6 route show proto 102
+	must on c ip -o link show | sed -n /flannel/p
+	must on c nft list tables | sed -n /loden/p
+	must on c ip6tables-nft -S FORWARD | sed -n /forward/p)"
 want_match 'and the default route' 'default via fd77::fe' "$(on c ip -6 route show default)"

@@ -120,4 +120,6 @@ wait_for 60 'IPv6 works' works a ipv6
 wait_for 60 'with all routes' routes_are 4 3
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall --all
-want_eq 'leaves nothing' '' "$(on a sh -c 'ip -4 route show proto 102; ip -6 route show proto 102; ip -o link show | grep flannel; nft list tables | grep loden' || :)"
+want_eq 'leaves nothing' '' "$(must on a sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
+	must on a ip -o link show | sed -n /flannel/p
+	must on a nft list tables | sed -n /loden/p)"

@@ -31,7 +31,7 @@ want_match 'what would say it is named' 'KUBERNETES_SERVICE_HOST' "$out"
 want_exit '--help is no error' 0 "$T/flanneld" --help
 want_match 'and lists the flags' '^  --etcd-endpoints URLS$' "$out"
 want_exit '--version is no error' 0 "$T/flanneld" --version
-want_eq 'and says nothing on standard output' '' "$("$T/flanneld" --version 2>/dev/null)"
+want_eq 'and says nothing on standard output' '' "$(must "$T/flanneld" --version 2>/dev/null)"
 
 agent_start a --etcd-password=hunter2 --vmodule=x=1
 wait_for 5 'the agent answers' agent_says 1 a

@@ -31,7 +31,7 @@ boot() { # POD: as Kata's guest does it, with the search for a duplicate
 	done
 }
 has_addresses() {
-	[ -z "$(in_pod "$1" ip -6 addr show tentative)" ]
+	[ -z "$(must in_pod "$1" ip -6 addr show tentative)" ]
 }
 talks() { # POD POD ip|ip6
 	[ "$(in_pod "$1" "$PROBE" ask "$(cat "$T/$2.$3")" 7)" = "$(cat "$T/$1.$3")" ]
@@ -52,5 +52,5 @@ plugin DEL a a2
 want_eq "the entry goes with its pod, and an administrator's stays" \
 	"$(cat "$T/a1.ip6") $(cat "$T/a3.ip6") fd99::1" "$(proxies)"
 for pod in a1 a3; do plugin DEL a $pod; done
-wait_for 5 'without isolated ports there is no rule' on a sh -c '! nft list chain ip6 loden input'
+wait_for 5 'without isolated ports there is no rule' has_no_chain a ip6 loden input
 want_exit 'the kernel equals the plan' 0 on a loden plan

@@ -44,7 +44,7 @@ want_match 'with its cause' "<p>.*$subnet" "$(page 127.0.0.1 localhost:10253 on 
 others=$(page 192.168.77.1 192.168.77.1)
 want_match 'others see that it does not work' 'The pod network does not work' "$others"
 want_no_match 'and no address' '192\.168|10\.244' "$others"
-want_no_match 'nor does a page that another site has led here' '192\.168|10\.244' "$(page 127.0.0.1 example.org on a)"
+want_no_match 'nor does a page that another site has led here' '192\.168|10\.244' "$(must_print page 127.0.0.1 example.org on a)"
 want_eq 'alive' 'HTTP/1.1 200 OK flanneld is running' "$(http /healthz 10253)"
 want_eq 'by its other name' 'HTTP/1.1 200 OK flanneld is running' "$(http /livez 10253)"
 etcdctl_ del "$key" >/dev/null
@@ -78,5 +78,5 @@ want_match 'and says so' 'note .*cannot listen on 0.0.0.0 port 10253: Address al
 	"$(on a loden status)"
 stop thief KILL
 wait_for 20 'it is had when free' http_is /readyz "$ready"
-want_no_match 'and no longer said' 'cannot listen' "$(on a loden status)"
+want_no_match 'and no longer said' 'cannot listen' "$(must_print on a loden status)"
 want_match 'the whole page for everybody, if that is wanted' '<dd>192.168.77.1</dd>' "$(page 192.168.77.1 example.org)"

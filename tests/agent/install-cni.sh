@@ -49,10 +49,10 @@ want_match 'a plugin that nobody has is named' "^READY, BUT .*\"theirs\", but $b
 	"$(on a loden status)"
 install -m 644 "$bin/bridge" "$bin/theirs"
 wait_for 10 'so is one that cannot run' problem_is a 'theirs: Permission denied.*noexec'
-want_no_match 'which need not be installed' 'Install it' "$(on a loden status)"
+want_no_match 'which need not be installed' 'Install it' "$(must_print on a loden status)"
 chmod 755 "$bin/theirs"
 names_it() {
-	on a loden status | grep -q theirs
+	must_print on a loden status | grep -q theirs
 }
 wait_gone() {
 	! names_it
@@ -107,7 +107,7 @@ rm "$list"
 on_bg a agent-a loden agent --etcd-endpoints="$ETCD_URL" --install-cni --cni-bin-dir="$bin" --cni-conf-dir="$conf" \
 	--cni-conf-file=/dev/null
 wait_for 10 'ready' on a loden status
-want_eq 'nothing is missing' '' "$(on a loden status | grep -i 'cni' || :)"
+want_eq 'nothing is missing' '' "$(must_print on a loden status | grep -i 'cni')"
 want_exit 'and none is installed' 1 test -e "$list"
 agent_stop a
 
@@ -130,7 +130,7 @@ mount -t tmpfs -o size=64k none "$bin"
 # shellcheck disable=SC2086 # several words
 want_exit 'a full disk' 1 loden install-cni $flags
 want_match 'is named' "cannot write $bin/.flannel.tmp: No space left" "$out"
-want_eq 'and no half is left' '' "$(ls -A "$bin")"
+want_eq 'and no half is left' '' "$(must ls -A "$bin")"
 mount -o remount,ro "$bin"
 # shellcheck disable=SC2086 # several words
 want_exit 'a read-only one' 1 loden install-cni $flags

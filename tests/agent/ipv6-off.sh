@@ -10,7 +10,7 @@ node_add a
 on a sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1
 agent_start a
 wait_for 15 'with IPv4 alone: ready' settled a
-want_no_match 'nothing is said' '[Ii][Pp]v6' "$(on a loden status)"
+want_no_match 'nothing is said' '[Ii][Pp]v6' "$(must_print on a loden status)"
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
 

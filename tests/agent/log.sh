@@ -23,4 +23,4 @@ want_no_match 'no forged line' '^[^ ]* error forged.event' "$(agent_log a)"
 want_eq 'every line is an event' 0 \
 	"$(agent_log a | grep -Evc '^[0-9-]{10}T[0-9:.]{12}Z (error|warn|info|debug) [a-z_]+\.[a-z_]+( |$)' || :)"
 want_eq 'no control bytes' 0 "$(agent_log a | grep -c '[[:cntrl:]]' || :)"
-want_eq 'nor in the status' 0 "$(on a loden status | grep -c '[[:cntrl:]]' || :)"
+want_eq 'nor in the status' 0 "$(must_print on a loden status | grep -c '[[:cntrl:]]')"

@@ -14,7 +14,7 @@ metrics() {
 
 # metric NAME [LABEL]: the sum of the samples that have this label
 metric() {
-	metrics | awk -v name="$1" -v label="${2:-}" 'index($1, name) == 1 && substr($1, length(name) + 1) ~ /^({|$)/ &&
+	must metrics | awk -v name="$1" -v label="${2:-}" 'index($1, name) == 1 && substr($1, length(name) + 1) ~ /^({|$)/ &&
 		index($0, label) { sum += $NF; n++ } END { print n ? sum : "none" }'
 }
 
@@ -42,7 +42,7 @@ metrics >"$T/text"
 want_match 'as Prometheus knows it' 'Content-Type: text/plain; version=0.0.4; charset=utf-8' "$(cat "$T/metrics")"
 label='[a-z]+="([^"\\]|\\\\)*"'
 want_eq 'each line is a comment or a sample' '' \
-	"$(grep -Ev "^(# (HELP|TYPE) loden_[a-z_]+ .+|loden_[a-z_]+(\{$label(,$label)*\})? [0-9]+(\.[0-9]+)?)\$" "$T/text" || :)"
+	"$(must cat "$T/text" | grep -Ev "^(# (HELP|TYPE) loden_[a-z_]+ .+|loden_[a-z_]+(\{$label(,$label)*\})? [0-9]+(\.[0-9]+)?)\$")"
 
 routes=$(metric loden_heals_total 'kind="route"') neighbours=$(metric loden_heals_total 'kind="neigh"')
 on a ip route del 10.244.9.0/24

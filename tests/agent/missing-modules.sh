@@ -24,7 +24,7 @@ for module in vxlan bridge nft_masq nft_chain_nat; do
 	wait_for 15 'the first line names it' says "^NOT READY.*this kernel has no module $module; .*[Rr]un: "
 	[ "$module" = vxlan ] || wait_for 5 'the route is there' routes_are 1
 	sleep 3
-	want_no_match 'nobody is accused' 'contested|repeatedly' "$(on a loden status)"
+	want_no_match 'nobody is accused' 'contested|repeatedly' "$(must_print on a loden status)"
 	[ "$(failures)" -le 12 ] || fail 'tried again and again without a pause'
 	agent_stop a
 	agent_start a --ip-masq

@@ -74,7 +74,7 @@ etcd_peer 10.200.2.0/24 192.168.77.202 02:00:00:00:00:ca
 etcdctl_ del /coreos.com/network/subnets/10.200.1.0-24 >/dev/null
 sleep 20
 kill -CONT "$(pid_of agent-c)"
-back() { on c loden status && has_route c 10.200.2.0/24 && ! has_route c 10.200.1.0/24; }
+back() { on c loden status && has_route c 10.200.2.0/24 && has_no_route c 10.200.1.0/24; }
 wait_for 5 'all is well again, peers as they are now' back
 want_calm 'the agent is calm' agent-c 3 100
 agent_stop c

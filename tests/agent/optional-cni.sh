@@ -29,7 +29,7 @@ add 'another system'
 want_eq 'does not get it' os-release "$(ls -A "$lib")"
 rm "$lib/os-release"
 add 'an unknown system'
-want_eq 'neither' '' "$(ls -A "$lib")"
+want_eq 'neither' '' "$(must ls -A "$lib")"
 
 echo '--- the directory exists'
 mkdir "$bin"

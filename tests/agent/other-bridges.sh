@@ -66,7 +66,7 @@ wait_for 10 'the other link is gone: ours has its address' bridges_are cni0
 
 conflist br-pods
 wait_for 10 'the configuration names another bridge: that is ours, and cni0 is gone' bridges_are br-pods
-! quiet on a ip link show cni0 || fail 'cni0 is still there'
+prints_no '^cni0 ' on a ip -br link || fail 'cni0 is still there'
 on a ip netns add one
 one=$(call ADD one)
 wait_for 5 'a pod on it is reached' reached "$one"

@@ -21,7 +21,7 @@ theirs() {
 
 # gone NUMBER: nothing is left of this peer
 gone() {
-	! on a sh -c 'ip route; ip neigh; bridge fdb' | grep -qe "10.244.$1.0" -e "02:00:00:00:00:0$1"
+	! must on a sh -ec 'ip route; ip neigh; bridge fdb' | grep -qe "10.244.$1.0" -e "02:00:00:00:00:0$1"
 }
 
 on a bridge fdb add 02:aa:00:00:00:01 dev flannel.1 dst 192.168.77.77
@@ -33,7 +33,7 @@ on a ip route add 10.8.0.0/16 via 10.8.0.1 dev flannel.1 onlink
 before=$(theirs)
 want_eq 'all are there' 4 "$(echo "$before" | wc -l)"
 on a ip addr add 10.8.0.2/32 dev flannel.1
-no_address() { [ -z "$(on a ip -4 addr show dev flannel.1 to 10.8.0.2)" ]; }
+no_address() { [ -z "$(must on a ip -4 addr show dev flannel.1 to 10.8.0.2)" ]; }
 wait_for 5 'an address that tunnel packets could get as their source goes' no_address
 want_match 'they have that of the node' "src $(on a ip -4 -j addr show dev flannel.1 | jq -r '.[0].addr_info[0].local')" \
 	"$(on a ip route get 10.244.9.5)"

@@ -60,7 +60,7 @@ want_eq 'subnet.env has had only the new one' FLANNEL_MTU=1250 "$(agent_log a | 
 
 echo '--- a power cut soon after a change'
 saved() { on a cksum /var/lib/loden/peers; }
-saved_differs() { [ "$(saved)" != "$1" ]; }
+saved_differs() { [ "$(must saved)" != "$1" ]; }
 before=$(saved)
 configure 1400
 wait_for 10 'the new configuration is saved' saved_differs "$before"

@@ -7,7 +7,7 @@
 cut_off() { fact "$1" '[.pods_cut_off[]] | map(tostring) | join(" ")'; }
 is() { [ "$(cut_off "$1")" = "$2" ]; }
 has_link() { on "$1" test -e /sys/class/net/vethloden; }
-lacks_link() { ! has_link "$1"; }
+lacks_link() { on "$1" test ! -e /sys/class/net/vethloden; }
 may_drop() { fact "$1" '.notes[]' | grep -q 'may drop'; }
 trusts() { ! may_drop "$1"; }
 only_pings() { on "$1" loden nodes | grep -v '^192\.168\.77\.3 ' | grep -q 'pings arrive, but UDP'; }
@@ -115,9 +115,9 @@ in_pod a1 ip neigh replace "$gateway" lladdr "$(on a cat /sys/class/net/vethlode
 want_exit 'a pod cannot send to it' 1 in_pod a1 ping -qnc 1 -W 0.5 "$gateway"
 in_pod a1 ip neigh del "$gateway" dev eth0
 want_exit 'but to the bridge' 0 in_pod a1 ping -qnc 1 -W 5 "$gateway"
-want_eq 'the bridge knows no address behind it' '' "$(on a bridge fdb show brport vethloden dynamic)"
+want_eq 'the bridge knows no address behind it' '' "$(must on a bridge fdb show brport vethloden dynamic)"
 want_eq 'the bridge keeps its MTU' 1450 "$(on a cat /sys/class/net/cni0/mtu)"
-want_no_match 'doctor says nothing about it' 'vethloden' "$(on a loden doctor --all || :)"
+want_no_match 'doctor says nothing about it' 'vethloden' "$(must_print on a loden doctor --all)"
 
 echo '--- changes'
 forward a inet ''

@@ -35,7 +35,7 @@ if command -v systemd-analyze >/dev/null; then
 		printf 'seccomp\ncapset\nprctl\n'
 	} | sort -u >"$T/made"
 	[ "$(wc -l <"$T/made")" -gt 50 ] || fail 'the list of system calls is not to be found'
-	want_eq 'the unit allows each system call that the agent makes' '' "$(comm -13 "$T/allowed" "$T/made")"
+	want_eq 'the unit allows each system call that the agent makes' '' "$(must comm -13 "$T/allowed" "$T/made")"
 fi
 
 # is_writable PATH: whether the unit lets the agent write there
@@ -174,7 +174,7 @@ agent_start a --healthz-port=1000 --etcd-keyfile=/none
 wait_for 10 'a low port, a key file' agent_says 0 a
 want_eq 'CAP_DAC_READ_SEARCH and CAP_NET_BIND_SERVICE, too' \
 	"CapInh:$none CapPrm:0000000000001404 CapEff:0000000000001404 NoNewPrivs:1 Seccomp:2 " "$(rights)"
-want_no_match 'the port is had' 'health endpoint' "$(on a loden status)"
+want_no_match 'the port is had' 'health endpoint' "$(must_print on a loden status)"
 agent_stop a
 : >"$T/agent-a.log"
 SANDBOX_FREE=1

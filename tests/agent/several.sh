@@ -32,20 +32,20 @@ wait_for 5 'a peer here' one_peer
 wait_for 5 'a peer there' one_peer --run-dir=/run/second
 sleep 1
 want_no_match 'the first repairs nothing' plan.repair "$(agent_log a)"
-want_no_match 'the second repairs nothing' plan.repair "$(cat "$T/second.log")"
+want_no_match 'the second repairs nothing' plan.repair "$(must cat "$T/second.log")"
 want_exit 'nothing to change here' 0 on a loden plan
 want_exit 'nor there' 0 on a loden plan --run-dir=/run/second
 
 before=$(second_state)
 agent_stop a
 want_exit 'the first leaves' 0 on a loden uninstall
-want_no_match 'its link is gone' 'flannel\.1:' "$(on a ip link)"
+want_no_match 'its link is gone' 'flannel\.1:' "$(must on a ip link)"
 want_match 'the other link is not its own' 'left +link flannel.2: not this agent.s' "$out"
 want_eq 'the second has all it had' "$before" "$(second_state)"
 want_exit 'is ready' 0 on a loden status --run-dir=/run/second
-want_no_match 'and had nothing to repair' plan.repair "$(cat "$T/second.log")"
+want_no_match 'and had nothing to repair' plan.repair "$(must cat "$T/second.log")"
 stop second
 want_exit 'the second leaves' 0 on a loden uninstall --run-dir=/run/second \
 	--state-dir=/var/lib/second --bridge=cni1 --subnet-file=/run/second/subnet.env
-want_no_match 'its link is gone' 'flannel\.2:' "$(on a ip link)"
-want_eq 'no table is left' '' "$(on a nft list tables)"
+want_no_match 'its link is gone' 'flannel\.2:' "$(must on a ip link)"
+want_eq 'no table is left' '' "$(must on a nft list tables)"

@@ -16,7 +16,7 @@ plugin() {
 
 # notes REGEX, no_notes REGEX
 notes() {
-	on a loden status --json | jq -r '.notes | tostring' | grep -Eq "$1"
+	fact a '.notes | tostring' | grep -Eq "$1"
 }
 no_notes() {
 	! notes "$1"

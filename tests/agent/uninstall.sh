@@ -51,8 +51,8 @@ on a ip link set flannel.1 name renamed
 want_exit 'uninstall with a pod' 0 on a loden uninstall
 want_match 'keeps the bridge' '^left +bridge cni0 and its address: 1 pod is still there' "$out"
 want_match 'its address, too' '10\.244\.[0-9]+\.1/24' "$(on a ip addr show cni0)"
-want_no_match 'but not our mark on it' alias "$(on a ip link show cni0)"
-want_no_match 'flannel.1 went, under whatever name' 'flannel\.1:|renamed' "$(on a ip link)"
+want_no_match 'but not our mark on it' alias "$(must on a ip link show cni0)"
+want_no_match 'flannel.1 went, under whatever name' 'flannel\.1:|renamed' "$(must on a ip link)"
 want_exit 'uninstall --all: too late' 0 on a loden uninstall --all
 want_match 'says so' '^left +bridge cni0: not marked as Loden' "$out"
 agent_start a
@@ -60,7 +60,7 @@ wait_for 10 'ready' on a loden status
 agent_stop a
 want_exit 'uninstall --all' 0 on a loden uninstall --all
 want_match 'takes it' '^removed +link cni0' "$out"
-want_no_match 'it is gone' cni0 "$(on a ip link)"
+want_no_match 'it is gone' cni0 "$(must on a ip link)"
 
 # --cni removes the plugins that have Loden's mark, when nobody needs them.
 cni="--cni-bin-dir=$T/bin --cni-conf-dir=$T/net.d"
@@ -133,7 +133,7 @@ want_exit 'uninstall --lease without etcd' 1 on a loden uninstall --lease
 want_match 'says why not' "^FAILED +lease ${key##*/}: etcd: 192.168.77.254:2379: connection refused" "$out"
 want_match 'and how to do it by hand' "etcdctl --endpoints=$ETCD_URL del '$key'\$" "$out"
 want_match 'the rest goes' '^removed +link flannel.1' "$out"
-want_no_match 'it is gone' 'flannel\.1:' "$(on a ip link)"
+want_no_match 'it is gone' 'flannel\.1:' "$(must on a ip link)"
 want_eq 'word of the lease stays, for a shell, too' "${key##*/} 192.168.77.1 $ETCD_URL" \
 	"$(on a sh -euc '. /var/lib/loden/lease.env; echo "$LEASE $PUBLIC_IP $FLANNELD_ETCD_ENDPOINTS"')"
 etcd_start
@@ -144,7 +144,7 @@ on a sh -c 'mkdir -p /var/lib/loden; mv /tmp/lease.env /var/lib/loden'
 want_exit 'once more, with etcd' 0 on a loden uninstall --lease
 want_match 'gives it back' "^removed +lease ${key##*/}\$" "$out"
 want_eq 'the key is gone, no other' "$peers" "$(leases)"
-want_eq 'nothing is left on the node' '' "$(on a find /run/loden /var/lib/loden 2>/dev/null)"
+want_eq 'nothing is left on the node' '' "$(must on a find /run /var/lib -maxdepth 1 -name loden)"
 
 # The lease counts as it is in etcd now, not as the agent saved it.
 agent_start a --public-ip=192.168.77.1

@@ -75,4 +75,4 @@ wait_for 90 'the status says so' has_condition a '.*-nodes-lost'
 change_conf vxlan '"VNI":2'
 wait_for 20 'receipts move both' both_lead flannel.2
 all_ping 'afterwards' a1 b1
-wait_for 6 'the status follows at once' on a sh -c '! loden status | grep "pod traffic to .* fails"'
+wait_for 6 'the status follows at once' prints_no 'pod traffic to .* fails' must_print on a loden status

@@ -51,7 +51,7 @@ want_match 'the status shows the progress' \
 want_match 'and names who is waited for' 'waits for 192.168.77.3: no reply over host-gw' "$(on a loden status)"
 want_exit 'all nodes answer' 0 on a loden nodes --all
 want_exit 'why finds the way' 0 on a loden why "$(ip_of a1 4)" "$(ip_of b1 4)"
-want_no_match 'doctor finds no fault' '^(BROKEN|FAULT)' "$(on a loden doctor || :)"
+want_no_match 'doctor finds no fault' '^(BROKEN|FAULT)' "$(must_print on a loden doctor)"
 on c nft insert rule inet cloud c meta length '<' 1400 accept
 wait_for 30 'a smaller MTU is told from a closed way' noted a '192.168.77.3: the path MTU is too small. Over host-gw, packets of 1500'
 on c nft delete table inet cloud
@@ -64,7 +64,7 @@ want_eq 'the address on lo is not taken for a foreign one' '' "$(fact c '.notes[
 want_match 'so the empty bridge keeps its own' 'inet 10\.244\.' "$(on c ip addr show cni0)"
 want_eq 'old pods with IPv6 and a lower MTU are a fault' pod-mtu-too-low "$(fact a .problem_id)"
 want_no_match 'doctor finds no other, and does not mind the address' '^(BROKEN|FAULT)|\blo\b' \
-	"$(on a loden doctor | grep -v 'lose large IPv6 datagrams')"
+	"$(must_print on a loden doctor | grep -v 'lose large IPv6 datagrams')"
 want_exit 'nor does why' 0 on a loden why "$(ip_of a1 4)" "$(ip_of b1 4)"
 
 want_eq 'the status counts pods with the old MTU' 1 "$(fact a .pods_with_old_mtu)"
@@ -139,4 +139,4 @@ wait_for 10 'the others move, also for the second time' leads c a1 eth0
 
 echo '--- IPv6 is turned off'
 FAMILIES=4 change_conf host-gw
-wait_for 10 'its routes and addresses go' on b sh -c '! { ip -6 route; ip -6 addr; } | grep fd00:10:244'
+wait_for 10 'its routes and addresses go' prints_no fd00:10:244 on b sh -ec 'ip -6 route; ip -6 addr'

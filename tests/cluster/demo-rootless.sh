@@ -19,7 +19,7 @@ user unshare --user true || skip 'this kernel allows no user namespaces'
 # The sandbox that stays has the output open, so it cannot be a pipe.
 user demo/demo.sh --keep >"$T/demo.log" 2>&1 || fail 'the demo ends well'
 want_match 'loden why finds the firewall rule' 'BROKEN: .*\[firewall-drop\]' "$(cat "$T/demo.log")"
-want_no_match 'nothing asks for root, and all pods answer' 'as root| none' "$(cat "$T/demo.log")"
+want_no_match 'nothing asks for root, and all pods answer' 'as root| none' "$(must cat "$T/demo.log")"
 want_exit 'the printed commands reach a node' 0 \
 	user sh -c "$(sed -n '/^  on() /,+1p; /^  on a .*loden status/p' "$T/demo.log")"
 want_match 'which is ready' '^READY' "$out"

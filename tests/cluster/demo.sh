@@ -35,7 +35,7 @@ all_that_is() {
 
 nothing_is_left() {
 	all_that_is after
-	want_eq 'nothing is left' '' "$(diff "$T/before" "$T/after")"
+	want_eq 'nothing is left' '' "$(must diff "$T/before" "$T/after")"
 }
 
 shown() {
@@ -71,5 +71,5 @@ kill -s INT -- "-$demo"
 code=0
 wait "$demo" || code=$?
 want_eq 'interrupted' 130 "$code"
-want_no_match 'it was half way' Afterwards "$(cat "$T/demo.out")"
+want_no_match 'it was half way' Afterwards "$(must cat "$T/demo.out")"
 nothing_is_left

@@ -55,9 +55,9 @@ is_overlaid() { # NODE NODE
 
 # encapsulated POD POD: whether the first pod's ping goes through the overlay
 encapsulated() {
-	was=$(on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)
+	was=$(must on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)
 	pings "$1" "$2" >/dev/null
-	[ "$(on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)" != "$was" ]
+	[ "$(must on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)" != "$was" ]
 }
 
 # A second segment. The sandbox is the router between both.

@@ -70,7 +70,7 @@ node_add d 4
 agent_start d --ip-masq
 wait_for 30 'd is ready' on d loden status
 pod_add d d1
-want_eq 'its pod has no IPv6' '' "$(cat "$T/d1.ip6")"
+want_eq 'its pod has no IPv6' '' "$(must cat "$T/d1.ip6")"
 wait_for 30 'a has it as peer' quiet pings4 a1 d1
 all_ping 'four nodes' a1 b1 c1 d1
 for i in a b c; do wait_for 10 "$i: IPv6 works beside it" works "$i" ipv6; done
@@ -134,8 +134,9 @@ on c ip link set flannel-v6.1 name renamed
 want_exit 'uninstall' 0 on c loden uninstall --all --lease
 # Except the plugin's mark on the links of pods, which disappears with the pods.
 want_eq 'nothing of ours is left, the renamed link neither' '' \
-	"$(on c sh -c 'ip -d link | grep -v alias.loden:cbr0/; ip -4 route show proto 102; ip -6 route show proto 102
-	ip nexthop; nft list ruleset; find /run/loden /var/lib/loden' 2>/dev/null | grep -i 'loden\|102\|renamed\|flannel' || :)"
+	"$(must on c sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
+	must on c sh -ec 'ip -d link; ip nexthop; nft list ruleset; find /run /var/lib -maxdepth 1 -name loden' |
+		grep -v alias.loden:cbr0/ | grep -i 'loden\|102\|renamed\|flannel')"
 forgotten() { # NODE
 	[ "$(on "$1" sh -c 'ip -6 route show proto 102; ip -4 route show proto 102' | wc -l)" = 2 ]
 }

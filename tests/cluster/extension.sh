@@ -70,7 +70,7 @@ echo '--- a first command that fails'
 touch "$T/l.fail"
 agent_start l --ip-masq --allow-extension --extension-timeout=2 --public-ip=203.0.113.1 --iface=eth0
 wait_for 10 'it is named' problem_is l '^PreStartupCommand ended with code 3: no .x22luck.x22$'
-want_eq 'there is no lease yet' '' "$(etcdctl_ get --prefix /coreos.com/network/subnets/)"
+want_eq 'there is no lease yet' '' "$(must etcdctl_ get --prefix /coreos.com/network/subnets/)"
 rm "$T/l.fail"
 wait_for 20 'it is tried again' settled l
 
@@ -107,7 +107,7 @@ wait_for 5 'added as it is now' has_run l '^.add..one. 10.244.99.0/24 192.168.77
 want_exit 'after it was removed as it was' 0 has_run l '^.remove. 10.244.99.0/24 192.168.77.99 .x~.$'
 etcdctl_ del /coreos.com/network/subnets/10.244.99.0-24 >/dev/null
 wait_for 15 'removed' has_run l '^.remove. 10.244.99.0/24 192.168.77.99 .y~.$'
-want_eq 'no data was run as a command' '' "$(find "$T" -name '*.hit')"
+want_eq 'no data was run as a command' '' "$(must find "$T" -name '*.hit')"
 
 echo '--- a command that hangs'
 touch "$T/l.hang"

@@ -109,7 +109,7 @@ try() {
 	set -- "$what" "$why"
 	wait_for 5 "$1: it runs" agent_says 1 a
 	wait_for 5 "$1: it waits" tells 'waiting for the configuration'
-	want_eq "$1: no link" '' "$(on a ip -o link show type vxlan)"
+	want_eq "$1: no link" '' "$(must on a ip -o link show type vxlan)"
 	want_match "$1: the log says so, in one line" "last_good.(not_used|dropped).*$2" "$(agent_log a)"
 	agent_kill a
 }

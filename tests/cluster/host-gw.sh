@@ -44,7 +44,7 @@ all_ping 'two daemons, both families' f1 l1 m1
 wait_for 10 'Loden to flanneld: a route' is_direct l f 1
 wait_for 10 'flanneld to Loden: a route' is_direct f l 2
 wait_for 10 'Loden to Loden: a route' is_direct l m 3
-want_eq 'no overlay' '' "$(on l ip link show type vxlan)"
+want_eq 'no overlay' '' "$(must on l ip link show type vxlan)"
 want_eq 'pods have the whole MTU' 1500 "$(on l sed -n 's/^FLANNEL_MTU=//p' /run/flannel/subnet.env)"
 want_eq 'etcd has what flannel would write, and our mark' \
 	'{"PublicIP":"192.168.77.2","PublicIPv6":"fd77::2","BackendType":"host-gw","LodenAlso":{}}' \
@@ -89,7 +89,8 @@ ping_ended 'to Loden' f1
 ping_ended 'to Loden' l1
 agent_stop f
 want_exit 'uninstall' 0 on f loden uninstall
-want_eq 'nothing of ours is left' '' "$(on f sh -c 'ip route show proto 102; ip -6 route show proto 102; nft list ruleset' | grep -i 'loden\|102' || :)"
+want_eq 'nothing of ours is left' '' "$(must on f sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
+	must on f nft list ruleset | grep -i 'loden\|102')"
 flanneld_start f --ip-masq
 wait_for 60 'flanneld runs again' flanneld_runs f
 all_ping 'as before' f1 l1 m1

@@ -9,7 +9,7 @@
 . "$(dirname "$0")/../netns/flannel.sh"
 
 has_peer() { # NODE PUBLIC_ADDRESS: is there a tunnel to it, and no second one?
-	[ "$(on "$1" bridge fdb show dev flannel.1 | grep -c "dst $2 ")" = 1 ]
+	[ "$(must on "$1" bridge fdb show dev flannel.1 | grep -c "dst $2 ")" = 1 ]
 }
 
 has_no_peer() {
@@ -17,7 +17,7 @@ has_no_peer() {
 }
 
 no_route() { # NODE SUBNET
-	[ -z "$(on "$1" ip route show "$2" dev flannel.1)" ]
+	[ -z "$(must on "$1" ip route show "$2" dev flannel.1)" ]
 }
 
 subnet_of() {

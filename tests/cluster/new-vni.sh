@@ -14,7 +14,7 @@ leads() { # NODE NODE VNI
 		on "$1" ip route get "$(cat "$T/${2}1.ip6")" | grep -q "dev flannel-v6.$3 "
 }
 
-links() { on "$1" ip -j link show type vxlan | jq -r '[.[].ifname // empty] | sort | join(" ")'; }
+links() { must on "$1" ip -j link show type vxlan | must jq -r '[.[].ifname // empty] | sort | join(" ")'; }
 has_links() { [ "$(links "$1")" = "$2" ]; }
 noted() { fact "$1" '.notes[]' | grep -q -- "$2"; }
 
@@ -63,7 +63,7 @@ want_exit 'the status names who is waited for' 0 noted l 'the change to VNI 7 wa
 want_exit 'nothing is left to do' 0 on l loden plan
 want_exit 'each node answers' 0 on l loden nodes
 want_exit 'why knows the old way' 0 on l loden why "$(cat "$T/l1.ip")" "$(cat "$T/f1.ip")"
-want_no_match 'doctor finds no fault in it' '^(BROKEN|FAULT)|flannel(-v6)?\.1\b' "$(on l loden doctor || :)"
+want_no_match 'doctor finds no fault in it' '^(BROKEN|FAULT)|flannel(-v6)?\.1\b' "$(must_print on l loden doctor)"
 
 node_add evil 66
 want_eq 'the port guard holds for the new VNI' 0 "$(from_stranger 7)"
@@ -94,7 +94,7 @@ on f ip -6 route flush dev flannel-v6.1
 flanneld_start f --ip-masq
 wait_for 60 'flanneld follows when it restarts' leads l f 7
 for i in l m; do wait_for 20 "$i: the old links are gone" has_links "$i" 'flannel-v6.7 flannel.7'; done
-want_no_match 'and their guard' 'input2' "$(on l nft list ruleset)"
+want_no_match 'and their guard' 'input2' "$(must on l nft list ruleset)"
 ping_ended 'to the end' l1
 for i in l m; do wait_for 20 "flanneld has moved its routes to $i" leads f "$i" 7; done
 all_ping 'VNI 7' f1 l1 m1

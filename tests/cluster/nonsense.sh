@@ -77,7 +77,7 @@ everything|0.0.0.0/0|192.168.77.50|02:00:00:00:00:50|no route: subnet: outside N
 the network of the nodes|192.168.77.0/24|192.168.77.50|02:00:00:00:00:50|no route: subnet: outside Network
 END
 
-wait_for 5 'nothing is left to say' on a sh -c '! loden status | grep -q "no route"'
+wait_for 5 'nothing is left to say' prints_no 'no route' must_print on a loden status
 want_exit 'ready all the while' 0 on a loden status
 ping_ended 'all the while' a1
 for n in a b; do wait_for 10 "$n: the kernel equals the plan" on "$n" loden plan; done

@@ -43,9 +43,9 @@ $page"
 
 # traces: what there is of containers
 traces() {
-	on a ip -br link show type veth | grep ^veth | grep -v ^vethloden || :
-	on a nft list ruleset 2>/dev/null | grep eth0 || :
-	on a find /var/lib/cni -type f ! -name lock ! -name 'last_reserved*'
+	must on a ip -br link show type veth | grep ^veth | grep -v ^vethloden || :
+	must on a nft list ruleset 2>/dev/null | grep eth0 || :
+	must on a find /var/lib/cni -type f ! -name lock ! -name 'last_reserved*'
 }
 
 mkdir -p "$T/root/bin"

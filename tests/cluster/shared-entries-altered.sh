@@ -12,7 +12,7 @@ for port in range(1, 6001): s.sendto(b"", (sys.argv[1], port))' "$2"
 }
 
 entries() { # FILTER…: of node a, in IPv4 and IPv6
-	for family in ipv4 ipv6; do on a conntrack -L -f $family -p udp "$@" 2>/dev/null; done | wc -l
+	for family in ipv4 ipv6; do must on a conntrack -L -f $family -p udp "$@" 2>/dev/null; done | wc -l
 }
 
 has_none() { [ "$(entries "$@")" = 0 ]; }

@@ -10,7 +10,7 @@
 
 # flannel_rules NODE: the names of flannel's chains and tables that exist
 flannel_rules() {
-	on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
+	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
 }
 
 has_no_rules() {
@@ -80,8 +80,10 @@ for mode in iptables nftables; do
 	agent_stop a
 	want_exit "$mode: uninstall" 0 on a loden uninstall
 	# Except the plugin's mark on the links of pods, which disappears with the pods.
-	want_eq "$mode: nothing of ours is left" '' "$(on a sh -c 'ip -d link | grep -v alias.loden:cbr0/; ip -4 route show proto 102; ip -6 route show proto 102
-		ip nexthop; nft -s list ruleset; find /run /var/lib' 2>/dev/null | grep -i 'loden\|102' || :)"
+	want_eq "$mode: nothing of ours is left" '' "$(
+		must on a sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
+		must on a sh -ec 'ip -d link; ip nexthop; nft -s list ruleset; find /run /var/lib' |
+			grep -v alias.loden:cbr0/ | grep -i 'loden\|102')"
 	flanneld_start a --ip-masq
 	wait_for 60 "$mode: flanneld runs again" flanneld_runs a
 	wait_for 60 "$mode: pods ping" quiet pings a1 p1

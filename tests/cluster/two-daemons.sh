@@ -9,7 +9,7 @@
 . "$(dirname "$0")/../netns/flannel.sh"
 
 rules_of() {
-	on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+' | sort -u | tr '\n' ' '
+	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+' | sort -u | tr '\n' ' '
 }
 
 legacy_chains() {
@@ -51,7 +51,7 @@ want_match 'the log says so' "flanneld runs on this node, too \(pid $pid\)" "$(a
 before=$(repairs a)
 sleep 4
 want_eq 'its rules are there' 'FLANNEL-FWD FLANNEL-POSTRTG ' "$(rules_of a)"
-want_no_match 'it never missed one' 'rules are missing' "$(cat "$T/flanneld-a.log")"
+want_no_match 'it never missed one' 'rules are missing' "$(must cat "$T/flanneld-a.log")"
 want_eq 'nothing was repaired' "$before" "$(repairs a)"
 want_eq 'one lease' "$lease" "$(lease_of 192.168.77.1)"
 all_ping 'both keep one network' a1 p1
@@ -68,7 +68,7 @@ nat_start a1
 ping_start a1 p1
 flanneld_stop a KILL
 wait_for 10 'it was killed: what it left is taken over' no_rules a
-wait_for 5 'the status is silent about it' on a sh -c '! loden status | grep -q "also runs on this"'
+wait_for 5 'the status is silent about it' prints_no 'also runs on this' must_print on a loden status
 ping_ended 'with its end' a1
 nat_ended 'with its end' a1 192.168.77.1
 
@@ -77,7 +77,7 @@ wait_for 20 'flanneld comes to Loden' flanneld_runs a
 wait_for 10 'and is recognised' says a "flanneld runs on this node, too"
 sleep 3
 want_eq 'its rules are left alone' 'FLANNEL-FWD FLANNEL-POSTRTG ' "$(rules_of a)"
-want_no_match 'it never missed one' 'rules are missing' "$(cat "$T/flanneld-a.log")"
+want_no_match 'it never missed one' 'rules are missing' "$(must cat "$T/flanneld-a.log")"
 want_eq 'one lease' "$lease" "$(lease_of 192.168.77.1)"
 all_ping 'both keep one network' a1 p1 q1
 flanneld_stop a
@@ -85,7 +85,7 @@ wait_for 10 'and are taken over' no_rules a
 
 # --- iptables-legacy ------------------------------------------------------------------------------
 
-want_eq 'nobody made a table of iptables-legacy by asking for it' '' "$(on a cat /proc/net/ip_tables_names 2>/dev/null)"
+want_eq 'nobody made a table of iptables-legacy by asking for it' '' "$(must on a sh -c '[ ! -e /proc/net/ip_tables_names ] || cat /proc/net/ip_tables_names')"
 agent_stop q
 export IPTABLES=legacy
 if ! quiet on q iptables-legacy -t nat -S; then
@@ -103,9 +103,9 @@ else
 	wait_for 10 'both are named: forward' says q 'iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld'
 	on q loden status | grep 'iptables-legacy chain' | sed 's/.* run: //' >"$T/commands"
 	want_exit 'the commands work' 0 on q sh -e "$T/commands"
-	want_no_match 'nothing is left' FLANNEL "$(on q iptables-legacy-save)"
+	want_no_match 'nothing is left' FLANNEL "$(must on q iptables-legacy-save)"
 	agent_stop q
 	agent_start q --ip-masq
 	wait_for 10 'ready' on q loden status
-	want_no_match 'nor said' legacy "$(on q loden status)"
+	want_no_match 'nor said' legacy "$(must_print on q loden status)"
 fi

@@ -226,9 +226,9 @@ after_stop() {
 }
 limit '"x":1'
 [ -n "${CNI_REFERENCE:-}" ] || {
-	is 'W01 ADD is killed before any system call' '' "$(strike KILL bandwidth "$(after "$IN,$OUT")" after_kill)"
+	is 'W01 ADD is killed before any system call' '' "$(must strike KILL bandwidth "$(after "$IN,$OUT")" after_kill)"
 	limit '"x":1'
-	is 'W01 ADD is stopped before any system call' '' "$(strike TERM bandwidth "$(after "$IN,$OUT")" after_stop)"
+	is 'W01 ADD is stopped before any system call' '' "$(must strike TERM bandwidth "$(after "$IN,$OUT")" after_stop)"
 }
 
 # --- W01: the pod is gone -------------------------------------------------------------------------

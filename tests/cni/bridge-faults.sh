@@ -57,7 +57,7 @@ for _ in 1 2 3 4; do
 	{ invoke DEL bridge "$CONF" || echo failed; } >>"$T/dels" &
 done
 wait
-better_is 'B07 four at once' '' "$(cat "$T/dels")"
+better_is 'B07 four at once' '' "$(must cat "$T/dels")"
 nothing_left 'B07 four at once'
 
 # A pod with two interfaces: DEL removes one of them.

@@ -331,7 +331,7 @@ c=$(conf 1.0.0 "\"isGateway\":true,\"enabledad\":true,\"ipam\":{\"type\":\"host-
 pod a
 call ADD bridge "$c"
 is 'B24 enabledad: exit, addresses' '0 10.1.2.2/24 fd00:2::2/64' "$code $(addrs eth0 -n a)"
-is 'B24 no address is tentative' '' "$(ip -n a -6 addr show dev eth0 tentative)"
+is 'B24 no address is tentative' '' "$(must ip -n a -6 addr show dev eth0 tentative)"
 is 'B24 sysctls' '1 1' "$(sysctl_in_pod ipv6/conf/eth0/accept_dad) $(sysctl_in_pod ipv6/conf/eth0/enhanced_dad)"
 ip -n a -6 addr add fd00:2::3/64 dev eth0 nodad
 pod b

@@ -37,14 +37,14 @@ on a sysctl -eqw net.bridge.bridge-nf-call-iptables=0
 on a mkdir /run/flannel
 printf 'FLANNEL_%s\n' NETWORK=10.244.0.0/16 SUBNET=10.244.1.1/24 MTU=1450 IPMASQ=true | quiet on a tee /run/flannel/subnet.env
 
-want_eq 'with the key, no installed plugin runs' '' "$(flannel new ADD one true)"
+want_eq 'with the key, no installed plugin runs' '' "$(must flannel new ADD one true)"
 want_eq 'without it, they do' 'bridge host-local' "$(flannel new ADD two false)"
 want_eq 'also for a third pod' 'bridge host-local' "$(with_reference ADD three)"
 for byte in 3 4; do
 	want_exit "the first pod reaches 10.244.1.$byte" 0 on a ip netns exec one ping -c 1 -W 5 10.244.1.$byte
 done
 want_eq 'they delete a pod of the built-in plugins' 'bridge host-local' "$(with_reference DEL one)"
-want_eq 'the built-in plugins delete the others' '' "$(flannel new DEL two true)$(flannel new DEL three true)"
-want_eq 'no address or interface is left' '' "$(on a find /var/lib/cni -name '10.*')$(on a ip link show master cni0)"
+want_eq 'the built-in plugins delete the others' '' "$(must flannel new DEL two true)$(must flannel new DEL three true)"
+want_eq 'no address or interface is left' '' "$(must on a find /var/lib/cni -name '10.*')$(must on a ip link show master cni0)"
 want_eq 'other delegates still run from their files' 'ptp host-local' "$(flannel new ADD four true ptp)"
 want_match 'an invalid value is named' 'builtinPlugins: must be' "$(flannel new ADD five '"yes"')"

@@ -21,7 +21,7 @@ GC='"cni.dev/valid-attachments":[]'
 left() {
 	printf '%s links, %s addresses, %s files, %s rules' "$(ports | wc -w)" "$(held '.*' | wc -w)" \
 		"$(find /var/lib/cni/flannel -type f 2>/dev/null | wc -l)" \
-		"$(nft list ruleset | grep -o 'comment "[0-9a-f]*-[0-9a-f]*,' | wc -l)"
+		"$(must nft list ruleset | grep -o 'comment "[0-9a-f]*-[0-9a-f]*,' | wc -l)"
 }
 NOTHING='0 links, 0 addresses, 0 files, 0 rules'
 
@@ -78,15 +78,15 @@ is 'a whole DEL' "0 $NOTHING" "$code $(left)"
 add
 gc
 is 'a whole GC' "0 $NOTHING" "$code $(left)"
-is 'flannel: ADD killed anywhere, then GC' '' "$(strike KILL flannel "$FLANNEL" collected)"
+is 'flannel: ADD killed anywhere, then GC' '' "$(must strike KILL flannel "$FLANNEL" collected)"
 add
 call DEL portmap "$PORTMAP"
-is 'portmap: ADD killed anywhere, then DEL' '' "$(strike KILL portmap "$PORTMAP" deleted)"
-is 'portmap: ADD killed anywhere, then GC' '' "$(strike KILL portmap "$PORTMAP" collected)"
-is 'portmap: ADD told to stop anywhere' '' "$(strike TERM portmap "$PORTMAP" honest)"
-is 'portmap: DEL killed anywhere, then DEL' '' "$(strike KILL portmap "$PORTMAP" deleted DEL)"
+is 'portmap: ADD killed anywhere, then DEL' '' "$(must strike KILL portmap "$PORTMAP" deleted)"
+is 'portmap: ADD killed anywhere, then GC' '' "$(must strike KILL portmap "$PORTMAP" collected)"
+is 'portmap: ADD told to stop anywhere' '' "$(must strike TERM portmap "$PORTMAP" honest)"
+is 'portmap: DEL killed anywhere, then DEL' '' "$(must strike KILL portmap "$PORTMAP" deleted DEL)"
 for verb in ADD DEL; do
-	is "portmap: $verb: a netlink request fails" '' "$(strike 'send.*=ENOBUFS' portmap "$PORTMAP" honest $verb)"
+	is "portmap: $verb: a netlink request fails" '' "$(must strike 'send.*=ENOBUFS' portmap "$PORTMAP" honest $verb)"
 done
-is 'portmap: ADD: a write fails' '' "$(strike 'write=ENOSPC' portmap "$PORTMAP" honest)"
+is 'portmap: ADD: a write fails' '' "$(must strike 'write=ENOSPC' portmap "$PORTMAP" honest)"
 verdict

@@ -67,9 +67,9 @@ runtime() {
 
 # traces: everything that names a pod or belongs to one, on the node
 traces() {
-	nft list ruleset 2>/dev/null |
+	must nft list ruleset 2>/dev/null |
 		grep -E 'comment ".*eth0|CNI-DN-|10\.244\.1\.([2-9]|[1-9][0-9])|fd00:10:0:1::([2-9a-f]|[1-9a-f][0-9a-f])' || :
-	ip -br link | grep -E '^(veth|bwp)' || :
+	must ip -br link | grep -E '^(veth|bwp)' || :
 	find /var/lib/cni /run/cni -type f ! -name lock ! -name 'last_reserved*' 2>/dev/null
 }
 
@@ -144,7 +144,7 @@ runtime GC '{"cni.dev/valid-attachments": []}'
 is 'GC of all' 0 "$code$out"
 ip netns del a
 ip netns del b
-wait_for 5 'nothing is left' sh -c '! ip -br link | grep ^veth'
+wait_for 5 'nothing is left' prints_no '^veth' ip -br link
 is 'nothing else, either' '' "$(traces)"
 
 # --- pods that the reference's plugins have connected ----------------------------------------------

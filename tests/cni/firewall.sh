@@ -43,7 +43,7 @@ ping_out() {
 
 # about ADDRESS: how many rules name it
 about() {
-	nft list ruleset 2>/dev/null | grep -cE "$1( |\$)" || :
+	must nft list ruleset 2>/dev/null | grep -cE "$1( |\$)" || :
 }
 
 # accepts [ip6tables]: the rules of CNI-FORWARD, without comments
@@ -182,8 +182,8 @@ after_stop() {
 	call DEL firewall "$(conf 1.0.0)"
 }
 [ -n "${CNI_REFERENCE:-}" ] || {
-	is 'F01 ADD is killed before any system call' '' "$(strike KILL firewall "$(after)" after_kill)"
-	is 'F01 ADD is stopped before any system call' '' "$(strike TERM firewall "$(after)" after_stop)"
+	is 'F01 ADD is killed before any system call' '' "$(must strike KILL firewall "$(after)" after_kill)"
+	is 'F01 ADD is stopped before any system call' '' "$(must strike TERM firewall "$(after)" after_stop)"
 }
 
 # Many pods start at once, on a node without rules.

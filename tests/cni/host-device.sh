@@ -21,7 +21,7 @@ on_node() {
 		"\(.ifname) \(.flags | contains(["UP"])) \(.ifalias // "")"'
 }
 records() {
-	find /run/cni -type f 2>/dev/null | wc -l
+	must find /run -path '/run/cni/*' -type f | wc -l
 }
 
 # --- ADD, CHECK, DEL ------------------------------------------------------------------------------

@@ -29,7 +29,7 @@ answers() {
 
 # has TEXT: whether node a's rules have it
 has() {
-	on a nft list ruleset | grep -q "$1"
+	must on a nft list ruleset | grep -q "$1"
 }
 
 has_no() {
@@ -196,5 +196,5 @@ agent_stop a
 pod_del a a2
 want_exit 'uninstall' 0 on a loden uninstall
 want_match 'says so' '^removed +host ports of pods: table ip loden_hostports' "$out"
-want_eq 'route_localnet has gone with its guard' '' "$(on a sh -c 'grep -lx 1 /proc/sys/net/ipv4/conf/*/route_localnet')"
-want_eq 'no table is left' '' "$(on a nft list tables | grep loden)"
+want_eq 'route_localnet has gone with its guard' '' "$(must on a sh -c 'grep -H . /proc/sys/net/ipv4/conf/*/route_localnet' | grep ':1$')"
+want_eq 'no table is left' '' "$(must on a nft list tables | grep loden)"

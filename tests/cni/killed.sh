@@ -20,17 +20,17 @@ subnet_env() {
 # left: what is left of the pod: veths, addresses, files of the container, masquerade rules
 left() {
 	printf '%s veths, %s reservations, %s files, %s rules' \
-		"$(ip -o link show type veth | grep -vc ' sw-')" \
+		"$(must ip -o link show type veth | grep -vc ' sw-')" \
 		"$(find $NETWORK -type f ! -name lock ! -name 'last_reserved_ip.*' 2>/dev/null | wc -l)" \
 		"$(find /var/lib/cni/flannel -type f 2>/dev/null | wc -l)" \
-		"$(nft list ruleset | grep -c 'ip saddr')"
+		"$(must nft list ruleset | grep -c 'ip saddr')"
 }
 NOTHING='0 veths, 0 reservations, 0 files, 0 rules'
 
 # deleted: DEL with CNI_NETNS=$by removes everything, and the next ADD works
 by=$netns
 deleted() {
-	[ -z "$(find $NETWORK -name '1*' -empty)" ] || echo 'a reservation without owner'
+	[ -z "$(must find /var/lib -path "$NETWORK/*" -name '1*' -empty)" ] || echo 'a reservation without owner'
 	call DEL flannel "$CONF" "CNI_NETNS=$by"
 	[ "$code $(left)" = "0 $NOTHING" ] || echo "exit $code, $(left) $out"
 	call ADD flannel "$CONF"
@@ -50,18 +50,18 @@ for masq in true false; do
 	mkdir -p /run/flannel
 	subnet_env $masq
 	pod a
-	is "H17 ip-masq $masq: ADD killed anywhere, then DEL" '' "$(strike KILL flannel "$CONF" deleted)"
+	is "H17 ip-masq $masq: ADD killed anywhere, then DEL" '' "$(must strike KILL flannel "$CONF" deleted)"
 	by=''
 	is "H17 ip-masq $masq: ADD killed anywhere, then DEL without namespace" '' \
-		"$(strike KILL flannel "$CONF" deleted)"
+		"$(must strike KILL flannel "$CONF" deleted)"
 	by=$netns
-	is "H17 ip-masq $masq: ADD told to stop anywhere" '' "$(strike TERM flannel "$CONF" honest)"
-	is "H17 ip-masq $masq: DEL killed anywhere, then DEL" '' "$(strike KILL flannel "$CONF" deleted DEL)"
+	is "H17 ip-masq $masq: ADD told to stop anywhere" '' "$(must strike TERM flannel "$CONF" honest)"
+	is "H17 ip-masq $masq: DEL killed anywhere, then DEL" '' "$(must strike KILL flannel "$CONF" deleted DEL)"
 	for verb in ADD DEL; do
 		is "H17 ip-masq $masq: $verb: a netlink request fails" '' \
-			"$(strike 'send.*=ENOBUFS' flannel "$CONF" honest $verb)"
+			"$(must strike 'send.*=ENOBUFS' flannel "$CONF" honest $verb)"
 	done
 	is "H17 ip-masq $masq: ADD: the disk is full" '' \
-		"$(strike 'write|mkdir.*|linkat|fsetxattr=ENOSPC' flannel "$CONF" honest)"
+		"$(must strike 'write|mkdir.*|linkat|fsetxattr=ENOSPC' flannel "$CONF" honest)"
 done
 verdict

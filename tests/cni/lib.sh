@@ -138,7 +138,7 @@ strike() {
 	printf '%s' "$3" >"$T/struck"
 	command -v strace >/dev/null && [ "${SLOW:-1}" = 1 ] || return 0
 	struck_ -o "$T/trace"
-	"$struck_check_"
+	must "$struck_check_"
 	# A signal before one of these is like a signal before the next call: they change nothing outside.
 	sed -n 's/^\([a-z0-9_]*\)(.*/\1/p' "$T/trace" |
 		grep -Evx 'execve|brk|mmap|munmap|mremap|mprotect|arch_prctl|set_tid_address|rt_sig.*|f?stat|fcntl|close|[gs]etsock.*' |
@@ -146,7 +146,7 @@ strike() {
 		grep -E "^($struck_calls_) " >"$T/points" || echo "$struck_verb_ makes no such system call"
 	while read -r struck_name_ struck_nth_; do
 		struck_ -o /dev/null -e "inject=$struck_name_:$struck_how_:when=$struck_nth_"
-		"$struck_check_" | sed "s/^/$struck_name_ $struck_nth_: /"
+		must "$struck_check_" | sed "s/^/$struck_name_ $struck_nth_: /"
 	done <"$T/points"
 }
 struck_() {
@@ -229,13 +229,14 @@ kernel_has() {
 
 # ports: the names of the pods' links on the host
 ports() {
-	ip -br link show type veth | sed -n 's/^\(veth[^@ ]*\).*/\1/p' | xargs
+	must ip -br link show type veth | sed -n 's/^\(veth[^@ ]*\).*/\1/p' | xargs
 }
 
 # held CONTAINER: the addresses that host-local has reserved for it in the network "net"; ".*": for
 # all containers
 held() {
-	(cd /var/lib/cni/networks/net 2>/dev/null && LC_ALL=C grep -lxs "$1$(printf '\r')*" [0-9a-f]* | xargs) || :
+	[ -e /var/lib/cni/networks/net ] || return 0
+	(must cd /var/lib/cni/networks/net && LC_ALL=C grep -lxs "$1$(printf '\r')*" [0-9a-f]* | xargs)
 }
 
 # files DIRECTORY: names in it

@@ -34,7 +34,7 @@ V4='"ipam":{"type":"host-local","subnet":"10.1.2.0/24"}'
 while read -r plugin keys; do
 	c=$(conf 0.3.1 "$keys,$V4")
 	for verb in ADD DEL; do
-		is "$plugin: $verb killed anywhere, then DEL" '' "$(strike KILL "$plugin" "$c" deleted $verb)"
+		is "$plugin: $verb killed anywhere, then DEL" '' "$(must strike KILL "$plugin" "$c" deleted $verb)"
 	done
 done <<'END'
 ptp "ipMasq":true

@@ -18,7 +18,7 @@ node() {
 
 # left: the pod's interfaces and reservations
 left() {
-	ip -n a -br link | sed 's/[@ ].*//' | grep -v '^lo$' | xargs
+	must ip -n a -br link | sed 's/[@ ].*//' | grep -v '^lo$' | xargs
 	held '.*'
 }
 

@@ -25,7 +25,7 @@ masq() {
 
 # about ADDRESS: how many rules of any program name it
 about() {
-	nft list ruleset 2>/dev/null | grep -cF -e "$1" || :
+	must nft list ruleset 2>/dev/null | grep -cF -e "$1" || :
 }
 
 # flush: deletes all rules
@@ -95,7 +95,7 @@ pod a
 call ADD bridge "$(masq '"ipMasqBackend":"nftables"')"
 call DEL bridge "$(masq '"ipMasqBackend":"nftables"')"
 nft list table inet mine >"$T/after"
-is 'B13 foreign rules stay' '' "$(diff "$T/before" "$T/after")"
+is 'B13 foreign rules stay' '' "$(must diff "$T/before" "$T/after")"
 flush
 
 pod a

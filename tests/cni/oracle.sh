@@ -49,7 +49,7 @@ oracle() {
 	side "$THEIRS" "$OURS" "$T/their-steps" "$T/theirs" &
 	side "$OURS" "$THEIRS" "$T/our-steps" "$T/ours"
 	wait $!
-	is "$name" '' "$("$PYTHON" -S "$here/cni_known.py" "$name" "$T/theirs" "$T/ours" "$T/met" | head -n 40)"
+	is "$name" '' "$(must "$PYTHON" -S "$here/cni_known.py" "$name" "$T/theirs" "$T/ours" "$T/met" | head -n 40)"
 }
 
 # usual CONFIG [PLUGIN [VARIABLE…]]: steps that add, check and delete two pods, and delete them
@@ -504,7 +504,7 @@ for round in 1 2 3; do
 	# The pods of the previous round are deleted, each by the other plugin.
 	[ $round = 1 ] || at_once DEL $((round - 1)) "$OURS" "$THEIRS"
 	wait
-	is "in turn, round $round: all succeed" '' "$(grep -h failed: "$T/runs"/* || :)"
+	is "in turn, round $round: all succeed" '' "$(must cat "$T/runs"/* | grep failed:)"
 	is "in turn, round $round: no address twice" 40 "$(jq -r '.ips[0].address' "$T/runs/ADD.$round"-* | sort -u |
 		wc -l)"
 	is "in turn, round $round: no other is held" \
@@ -573,9 +573,9 @@ END
 rows() {
 	grep -vE '^(#|$)' "$here/cni-known.txt"
 }
-[ -n "$only" ] || is 'every known difference was met' '' "$(rows | grep -vE '^[^|]*([?]| = |[|] [^|]*random)' |
+[ -n "$only" ] || is 'every known difference was met' '' "$(must rows | grep -vE '^[^|]*([?]| = |[|] [^|]*random)' |
 	grep -vxFf "$T/met")"
-is 'every known difference is explained' '' "$(rows | cut -c1-3 | sort -u | while read -r number; do
+is 'every known difference is explained' '' "$(must rows | cut -c1-3 | sort -u | while read -r number; do
 	grep -q "^| $number |" "$here/differences.md" || echo "$number"
 done)"
 echo "$n_cases cases"

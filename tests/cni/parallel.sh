@@ -40,7 +40,7 @@ done
 for round in 1 2; do
 	# shellcheck disable=SC2046 # a list
 	many ADD bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(names 50)
-	is "B21 round $round: all succeed" '' "$(grep -h failed "$T"/runs/ADD.* || :)"
+	is "B21 round $round: all succeed" '' "$(must cat "$T"/runs/ADD.* | grep failed)"
 	is "B21 round $round: 50 addresses" 50 "$(cat "$T"/runs/ADD.* | jq -r '.ips[0].address' | sort -u | wc -l)"
 	is "B21 round $round: one bridge" cni0 "$(ip -j link show type bridge | jq -r '[.[].ifname | select(. != "sw")] | join(" ")')"
 	is "B21 round $round: one gateway address" 10.1.2.1/24 "$(addrs cni0)"
@@ -54,7 +54,7 @@ for round in 1 2; do
 		echo $?)"
 	# shellcheck disable=SC2046 # a list
 	many DEL bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(names 50)
-	is "B21 round $round: DEL says nothing" '' "$(cat "$T"/runs/DEL.*)"
+	is "B21 round $round: DEL says nothing" '' "$(must cat "$T"/runs/DEL.*)"
 	is "B21 round $round: nothing is left" '|' "$(ports)|$(held '.*')"
 done
 rm -f "$T"/runs/*
@@ -65,7 +65,7 @@ fresh
 pod a
 # shellcheck disable=SC2046 # a list
 many ADD host-local "$(conf 1.0.0 "$HL")" $(names 64)
-is 'H13 64 at once: all succeed' '' "$(grep -h failed "$T"/runs/ADD.* || :)"
+is 'H13 64 at once: all succeed' '' "$(must cat "$T"/runs/ADD.* | grep failed)"
 is 'H13 64 at once: no address twice' ' 64' "$(duplicates "$T"/runs/ADD.*) $(held '.*' | wc -w)"
 is 'H13 64 at once: the next ones in order' "$(seq -f '10.1.2.%.0f' 2 65 | LC_ALL=C sort | xargs)" "$(held '.*')"
 # Half of the pods are deleted while others are added.
@@ -76,7 +76,7 @@ for name in $(names 32); do
 	{ invoke ADD host-local "$(conf 1.0.0 "$HL")" || echo "failed: $cid"; } >"$T/runs/ADD.$cid" 2>&1 &
 done
 wait
-is 'H13 32 go while 32 come: all succeed' '' "$(grep -h failed "$T"/runs/* || :)"
+is 'H13 32 go while 32 come: all succeed' '' "$(must cat "$T"/runs/* | grep failed)"
 for name in $(names 32); do
 	rm -f "$T/runs/ADD.$name" "$T/runs/DEL.$name"
 done

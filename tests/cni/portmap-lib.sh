@@ -18,7 +18,7 @@ start() {
 	in_pod "$TCP" serve 80 &
 	in_pod "$UDP" serve 53 "$1" &
 	wait_for 5 "servers of $1" in_pod sh -c "ss -Hltn sport = :80 | grep -q . && ss -Hlun sport = :53 | grep -q ."
-	wait_for 10 "IPv6 of $1" sh -c '! ip -6 addr show tentative | grep -q .'
+	wait_for 10 "IPv6 of $1" prints_no '.' ip -6 addr show tentative
 }
 
 # of PORTS [KEYS]: the configuration of portmap for the current pod
@@ -52,8 +52,9 @@ ask_udp() { # NAMESPACE ADDRESS PORT FROM
 # elements: how many the pods have
 elements() {
 	for family in ip ip6; do
-		nft -j list table $family loden_hostports 2>/dev/null |
-			jq -r '.nftables[] | (.map // .set // empty) | select(.name | test("services|guarded|neighbours") | not) | .elem // [] | length'
+		must nft list tables | grep -qx "table $family loden_hostports" || continue
+		must nft -j list table $family loden_hostports |
+			must jq -r '.nftables[] | (.map // .set // empty) | select(.name | test("services|guarded|neighbours") | not) | .elem // [] | length'
 	done | awk '{ n += $1 } END { print n + 0 }'
 }
 

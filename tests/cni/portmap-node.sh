@@ -112,7 +112,7 @@ is 'but not on its direct way, nor another host' '10.1.2.3 192.168.9.2' "$(ask b
 nft list ruleset >"$T/rules"
 want_exit 'nft reads what it has listed' 0 nft --check -f "$T/rules"
 map DEL "$WEB"
-is 'DEL takes the rule away' 0 "$(nft list ruleset | grep -c @neighbours || :)"
+is 'DEL takes the rule away' 0 "$(must nft list ruleset | grep -c @neighbours)"
 BRIDGED='' BRIDGE=$(printf '%s' "$BRIDGE" | jq -c '.localTraffic = "routed"')
 start d
 start e

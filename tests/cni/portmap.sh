@@ -113,7 +113,7 @@ for conditions in '["!","-s","192.168.9.0/24"]' '["ip saddr != 192.168.9.0/24"]'
 	is "$conditions: ADD" 0 "$code"
 	is "$conditions" 'none fd99::2' "$(ask client 192.168.9.1 8080) $(ask client fd99::1 8080)"
 	map DEL "$(port 8080 80 tcp)" "conditionsV4: $conditions"
-	is "$conditions: DEL" 0 "$((code + $(nft list ruleset | grep -c comment || :)))"
+	is "$conditions: DEL" 0 "$((code + $(must nft list ruleset | grep -c comment || :)))"
 done
 map ADD "$(port 8080 80 tcp)" 'conditionsV4: ["-s","192.168.9.2","-i","out","-m","tcp","-p","tcp","--dport","8080"]'
 is 'conditions that are met' 192.168.9.2 "$(ask client 192.168.9.1 8080)"

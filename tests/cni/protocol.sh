@@ -233,7 +233,7 @@ done <<'END'
 "ipam":{"type":5}
 "dns":{"nameservers":"10.0.0.1"}
 END
-is 'P17 nothing of all that left a port' 0 "$(ip -o link show type veth | grep -vc 'sw-')"
+is 'P17 nothing of all that left a port' 0 "$(must ip -o link show type veth | grep -vc 'sw-')"
 
 # --- P18: CNI_ARGS --------------------------------------------------------------------------------
 

@@ -113,7 +113,7 @@ fresh
 # --- ipMasq ---------------------------------------------------------------------------------------
 
 rules() {
-	nft list ruleset 2>/dev/null | grep -c 'masquerade comment' || :
+	must nft list ruleset 2>/dev/null | grep -c 'masquerade comment' || :
 }
 for backend in '' iptables nftables; do
 	c=$(conf 1.0.0 "\"ipMasq\":true${backend:+,\"ipMasqBackend\":\"$backend\"},$DUAL")

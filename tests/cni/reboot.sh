@@ -28,7 +28,7 @@ start() {
 # --- a power cut ----------------------------------------------------------------------------------
 
 boot 1
-is 'H20 five pods' '' "$(start a b c d e)"
+is 'H20 five pods' '' "$(must start a b c d e)"
 pod f
 call ADD host-local "$CONF"
 is 'H20 all run: there is no address' "$FULL" "$(error)"
@@ -102,7 +102,7 @@ rm -rf "$STORE"
 boot 7
 start again
 boot 8
-better_is 'H24 after a power cut it starts with the same id' '' "$(start again)"
+better_is 'H24 after a power cut it starts with the same id' '' "$(must start again)"
 better_is 'H24 it has one address' 10.1.2.3 "$(held again)"
 like 'H24 in one boot it gets no second one' 'duplicate allocation' "$(start again)"
 verdict

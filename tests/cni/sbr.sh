@@ -34,16 +34,17 @@ with_prev() {
 
 # rules: "10.2.2.3>100 …"
 rules() {
-	{ ip -n a -j rule; ip -n a -6 -j rule; } |
-		jq -rs 'add | [.[] | select(.src != "all") | "\(.src)>\(.table)"] | sort | join(" ")'
+	{ must ip -n a -j rule; must ip -n a -6 -j rule; } |
+		must jq -rs 'add | [.[] | select(.src != "all") | "\(.src)>\(.table)"] | sort | join(" ")'
 }
 
 # routes TABLE [LINK]: "default>10.2.2.1 10.2.2.0/24>- …", without link-local ones
 routes() {
 	for family_ in -4 -6; do
+		must ip -n a $family_ route show table all >/dev/null
 		# For a table that does not exist, the output is no JSON.
 		list_=$(ip -n a $family_ -j route show table "$1" 2>/dev/null) && echo "$list_"
-	done | jq -rs --arg dev "${2:-net1}" 'add // [] | [.[] |
+	done | must jq -rs --arg dev "${2:-net1}" 'add // [] | [.[] |
 		select(.dev == $dev and (.dst | startswith("fe80") | not)) |
 		"\(.dst)>\(.gateway // "-")"] | sort | join(" ")'
 }
@@ -165,8 +166,8 @@ undone() {
 		echo "failed, and left $(routes main) $(rules)"
 	deleted
 }
-better_is 'ADD is killed anywhere, and DEL removes the rules' '' "$(strike KILL sbr "$CONF" deleted)"
-better_is 'ADD is stopped anywhere, and undoes its work' '' "$(strike TERM sbr "$CONF" undone)"
+better_is 'ADD is killed anywhere, and DEL removes the rules' '' "$(must strike KILL sbr "$CONF" deleted)"
+better_is 'ADD is stopped anywhere, and undoes its work' '' "$(must strike TERM sbr "$CONF" undone)"
 
 # --- at the same time -----------------------------------------------------------------------------
 

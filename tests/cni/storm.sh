@@ -126,7 +126,7 @@ boot 2
 storm 2 $HALF
 wait
 echo "$(find "$T/pods" -type f | wc -l) pods run, $(held '.*' | wc -w) addresses are held"
-is 'no address was given twice at one time' '' "$(cat "$T/twice" 2>/dev/null)"
+is 'no address was given twice at one time' '' "$([ ! -e "$T/twice" ] || must cat "$T/twice")"
 
 # --- what is left ---------------------------------------------------------------------------------
 

@@ -180,8 +180,8 @@ undone() {
 }
 CONF=$(with_prev 1.0.0 "$ALL,\"sysctl\":{\"net.ipv4.tcp_ecn\":\"1\"}")
 in_pod sh -c 'echo 2 >/proc/sys/net/ipv4/tcp_ecn'
-better_is 'T01 ADD is killed anywhere, and DEL restores' '' "$(strike KILL tuning "$CONF" deleted)"
-better_is 'T01 ADD is stopped anywhere, and undoes its work' '' "$(strike TERM tuning "$CONF" undone)"
+better_is 'T01 ADD is killed anywhere, and DEL restores' '' "$(must strike KILL tuning "$CONF" deleted)"
+better_is 'T01 ADD is stopped anywhere, and undoes its work' '' "$(must strike TERM tuning "$CONF" undone)"
 
 # --- pods that are gone ---------------------------------------------------------------------------
 

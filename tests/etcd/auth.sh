@@ -203,4 +203,4 @@ ready 'a password, and no CN' $CERT $FILE
 echo '--- no secret was shown'
 cat "$T"/agent-?.log "$T/statuses.log" >"$T/all"
 want_match 'we have looked at something' 'READY' "$(cat "$T/all")"
-want_no_match 'in logs, status or what is written down' 'Wv7-pass' "$(cat "$T/all"; on a cat /var/lib/loden/lease.env)"
+want_no_match 'in logs, status or what is written down' 'Wv7-pass' "$(must cat "$T/all"; must on a cat /var/lib/loden/lease.env)"

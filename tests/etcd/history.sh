@@ -18,7 +18,6 @@ for n in $nodes; do wait_for 15 "$n is ready" on "$n" loden status; done
 etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:fa
 
 gateway() { on "$1" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}'; }
-has_no_route() { [ -z "$(on "$1" ip route show "$2" proto 102)" ]; }
 fact_is() { [ "$(fact "$1" "$2")" = "$3" ]; }
 logged() { agent_log "$1" | grep -Eq -- "$2"; }
 key_of() { on "$1" sh -c '. /run/flannel/subnet.env; echo /coreos.com/network/subnets/${FLANNEL_SUBNET%.1/24}.0-24'; }
@@ -84,7 +83,7 @@ agent_kill a
 agent_start a --healthz-port=10256
 wait_for 20 'a, started from disk, says so too' problem_is a 'has no key /coreos.com/network/config'
 sleep 12 # longer than the mass-deletion check waits
-want_eq 'nothing was written there' '' "$(etcdctl_ get --prefix /coreos.com --keys-only)"
+want_eq 'nothing was written there' '' "$(must etcdctl_ get --prefix /coreos.com --keys-only)"
 want_eq 'no etcd lease either' 'found 0 leases' "$(etcdctl_ lease list)"
 wait_for 10 'a has its peers, from disk' has_route a 10.244.250.0/24
 want_eq 'no peer of b went' "$routes_b" "$(on b ip route show proto 102)"
@@ -123,9 +122,9 @@ for n in $nodes; do
 done
 sleep 12 # longer than the mass-deletion check waits
 want_eq 'no peer of ours went' "$peers" "$(fact a .peers_verified)"
-want_eq 'no route to any of theirs' '' "$(on a ip route show | grep '^10\.99\.' || :)"
+want_eq 'no route to any of theirs' '' "$(must on a ip route show | grep '^10\.99\.')"
 want_eq 'nothing was written there in our name' '' \
-	"$(etcdctl_ get --prefix /coreos.com/network/subnets --print-value-only | grep -E '192\.168\.77\.[12]"' || :)"
+	"$(must etcdctl_ get --prefix /coreos.com/network/subnets --print-value-only | grep -E '192\.168\.77\.[12]"')"
 want_calm 'a is calm' agent-a 5 150
 
 echo '--- ours is back'

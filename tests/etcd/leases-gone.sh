@@ -16,7 +16,7 @@ wait_for 20 'ready' on a loden status
 routes() { on a ip route show proto 102 | grep -c flannel.1; }
 routes_are() { [ "$(routes)" = "$1" ]; }
 has_own() { etcdctl_ get "$own" | grep -q PublicIP; }
-notes() { on a loden status | grep -E "shrank"; }
+notes() { must_print on a loden status | grep -E "shrank"; }
 wait_for 20 '5,000 peers' routes_are 5000
 on a stdbuf -oL ip -ts monitor route >>"$T/routes.log" 2>&1 &
 echo $! >"$T/monitor.pid"

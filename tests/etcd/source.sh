@@ -49,7 +49,7 @@ key_of() {
 # lease_of KEY: the id of the key's lease in etcd, in hexadecimal, 0 for none. jq would round a
 # number of 64 bits.
 lease_of() {
-	printf '%x' "$(etcdctl_ get "$1" -w fields | sed -n 's/^"Lease" : //p')"
+	printf '%x' "$(must etcdctl_ get "$1" -w fields | sed -n 's/^"Lease" : //p')"
 }
 
 value_of() {
@@ -67,7 +67,7 @@ says a 'source down etcd: 192.168.77.254:1: connection refused; 192.168.77.254:2
 etcd_start
 says a "config problem: etcd 192.168.77.254:2379 has no key $PREFIX/config, .*create the key"
 says a 'source up etcd 192.168.77.254:2379'
-want_no_match 'its leases are none yet' '^leases' "$(cat "$T/a.out")"
+want_no_match 'its leases are none yet' '^leases' "$(must cat "$T/a.out")"
 etcd_conf '{"Network":"10.5.0.0/16","SubnetLen":99,"Backend":{"Type":"vxlan"}}'
 says a "config problem: etcd key $PREFIX/config: SubnetLen: "
 says a 'leases n=0 malformed=0'
@@ -138,7 +138,7 @@ etcdctl_ put --lease="$lease" /bystander x >/dev/null
 kill -HUP "$(pid_of a)"
 says a 'withdraw 0 '
 wait "$(pid_of a)" || fail 'the probe failed'
-want_eq 'the key is gone' '' "$(value_of "$(key_of 10.5.77.0/24)")"
+want_eq 'the key is gone' '' "$(must value_of "$(key_of 10.5.77.0/24)")"
 want_eq 'what else hangs on its lease stays' x "$(value_of /bystander)"
 rm "$T/a.pid" "$T/a.out" "$T/a.seen"
 
@@ -158,7 +158,7 @@ etcdctl_ put "$PREFIX/subnets/10.5.9.0-24" "$(head -c 40000 /dev/zero | tr '\0' 
 etcdctl_ put "$PREFIX/subnets/$(printf 'a\033[2J')" x >/dev/null
 etcd_peer 10.5.5.0/24 192.168.0.25 02:00:00:00:00:25
 says a 'put 10.5.5.0/24 via 192.168.0.25'
-want_no_match 'nothing went away' '^gone' "$(cat "$T/a.out")"
+want_no_match 'nothing went away' '^gone' "$(must cat "$T/a.out")"
 want_match 'key and value are named' 'bad value: PublicIP .*: key "10.5.4.0-24", value "..x22PublicIP' \
 	"$(cat "$T/a.log")"
 want_match 'what is in them is escaped' 'key "a.x1b.2J"' "$(cat "$T/a.log")"
@@ -180,7 +180,7 @@ gone=$(subnet_of)
 says a "put $gone via 192.168.0.2"
 probe_end b KILL
 says a "gone $gone" 30
-want_no_match 'ours is never lost' 'own lost' "$(cat "$T/a.out")"
+want_no_match 'ours is never lost' 'own lost' "$(must cat "$T/a.out")"
 want_match 'ours was renewed' 'own.renewed ttl_s=10' "$(cat "$T/a.log")"
 lease=$(lease_of "$(key_of "$subnet")")
 etcdctl_ lease revoke "$lease" >/dev/null
@@ -213,7 +213,7 @@ kill -CONT "$(pid_of a)"
 says a '  10.5.8.0/24' 40
 says a 'leases n=[0-9]'
 want_match 'why' 'etcd.list_again why="etcd has compacted the last known revision"' "$(cat "$T/a.log")"
-want_no_match 'the deleted one is not in it' '^  10.5.6.0/24' "$(cat "$T/a.out")"
+want_no_match 'the deleted one is not in it' '^  10.5.6.0/24' "$(must cat "$T/a.out")"
 says a "own lost $subnet .* no longer exists in etcd"
 says a "own held $subnet "
 
@@ -237,7 +237,7 @@ says a "own held $subnet .*mac 02:00:00:00:00:02"
 etcdctl_ del "$(key_of "$subnet")" >/dev/null
 says a "gone $subnet"
 sleep 2
-want_eq 'not written again' '' "$(value_of "$(key_of "$subnet")")"
+want_eq 'not written again' '' "$(must value_of "$(key_of "$subnet")")"
 etcd_conf "$CONF"
 says a 'config network 10.5.0.0/16'
 says a "own held $subnet "

@@ -10,5 +10,5 @@ export GUEST_DEBIAN=trixie GUEST_MITIGATIONS=auto
 . "$(dirname "$0")/../guest/lib.sh"
 
 want_match 'the kernel is that of Debian 13' '^6\.12\.' "$(uname -r)"
-want_no_match 'it mitigates Spectre' 'mitigations=off' "$(cat /proc/cmdline)"
+want_no_match 'it mitigates Spectre' 'mitigations=off' "$(must cat /proc/cmdline)"
 want_exit 'the programs do what they should' 0 "$BUILD/tests/fast/programs"

@@ -93,7 +93,7 @@ named() {
 	on a loden doctor --json | jq -r '.findings[] | select(.fix == "firewall") | .remedy[]' >"$T/of-doctor"
 	want_eq "$set_: doctor has the same commands, but does not reload" '' \
 		"$(fact a '.conditions[] | select(.id == "firewall-may-drop") | .remedy[]' |
-			grep -vxFf "$T/of-doctor" | grep -v -e '^#' -e '^firewall-cmd --reload$' || :)"
+			grep -vxFf "$T/of-doctor" 2>&1 | grep -v -e '^#' -e '^firewall-cmd --reload$' || :)"
 }
 
 said() {

@@ -58,8 +58,8 @@ others=$(rules | grep -v FLANNEL)
 
 agent_start a --ip-masq
 wait_for 10 'ready' settled a
-wait_for 5 'all of it goes, both families, two jumps, both tables' on a sh -c \
-	'! nft list ruleset 2>/dev/null | grep -E "FLANNEL|table ip6? flannel"'
+wait_for 5 'all of it goes, both families, two jumps, both tables' \
+	prints_no 'FLANNEL|table ip6? flannel' on a nft list ruleset
 want_eq 'rules of others are as they were' "$others" "$(rules)"
 want_match 'a table of that name in another family is not it' 'table inet flannel-ipv4' "$(on a nft list tables)"
 on a nft delete table inet flannel-ipv4
@@ -87,7 +87,7 @@ want_match 'the status says why' 'optional change: fw_chain.del ip filter FLANNE
 want_match 'its jump from FORWARD stays with it' 'A FORWARD .*FLANNEL-FWD' "$(rules)"
 on a iptables-nft -F ADMIN
 wait_for 20 'once nobody jumps there any more, it goes' left_is ''
-wait_for 5 'nothing to say any more' on a sh -c '! loden status | grep -q "optional change"'
+wait_for 5 'nothing to say any more' prints_no 'optional change' must_print on a loden status
 
 # --- nothing of ours in its place ------------------------------------------------------------------
 
@@ -102,4 +102,4 @@ want_match 'and is named' 'chain nat FLANNEL-POSTRTG of an earlier flanneld is s
 printf '%s\n' "$notes" | sed 's/.* run: //' >"$T/commands"
 want_exit 'with commands that remove it' 0 on a sh -e "$T/commands"
 wait_for 5 'then nothing is left' left_is ''
-wait_for 5 'nor said' on a sh -c '! loden status | grep -q "earlier flanneld"'
+wait_for 5 'nor said' prints_no 'earlier flanneld' must_print on a loden status

@@ -39,7 +39,7 @@ dropped() {
 }
 
 pings || fail 'the pods of this test do not reach each other'
-want_eq 'no forward chains, nothing to say' '' "$("$probe" dump)"
+want_eq 'no forward chains, nothing to say' '' "$(must "$probe" dump)"
 
 iptables-nft -P FORWARD DROP
 dropped || fail 'FORWARD policy DROP does not drop'
@@ -50,7 +50,7 @@ dropped || fail 'an own table rescues from a drop: then we need no accepts in FO
 "$probe" table-del
 
 "$probe" accepts $net >"$T/out"
-want_eq 'accepts written' '' "$(cat "$T/out")"
+want_eq 'accepts written' '' "$(must cat "$T/out")"
 pings || fail 'no ping through our accepts'
 pass 'forwarded packets pass a FORWARD that drops'
 want_eq 'as iptables reads it' "-P FORWARD DROP
@@ -74,7 +74,7 @@ want_eq 'written anew over what iptables wrote: no double' 2 "$(forward | grep -
 # Another version of iptables may write counters and rules in another form. Neither may lose a rule.
 iptables-nft -A FORWARD -i cni0 -m conntrack --ctstate INVALID -j DROP
 want_eq 'iptables still reads its table' 0 "$(iptables-nft-save >/dev/null 2>"$T/complaint"; echo $?)"
-want_no_match 'and does not call it incompatible' incompatible "$(cat "$T/complaint")"
+want_no_match 'and does not call it incompatible' incompatible "$(must cat "$T/complaint")"
 
 # --- others' rules around ours --------------------------------------------------------------------
 
@@ -129,7 +129,7 @@ want_match 'a dropping jump in front of ours' 'drops before_ours n_before 2 ours
 
 rest=$(forward | grep -v loden)
 "$probe" accepts-del accepts-del >"$T/out"
-want_eq 'taken out again, twice' '' "$(cat "$T/out")"
+want_eq 'taken out again, twice' '' "$(must cat "$T/out")"
 want_eq 'nothing else was' "$rest" "$(forward)"
 nft flush ruleset
 

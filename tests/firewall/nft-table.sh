@@ -11,7 +11,7 @@ shown() {
 }
 
 "$probe" table 10.244.0.0/16 10.244.3.0/24 >"$T/first"
-want_eq 'the table is written' '' "$(cat "$T/first")"
+want_eq 'the table is written' '' "$(must cat "$T/first")"
 want_eq 'masquerade rules, as nft reads them' \
 	'meta mark & 0x00004000 == 0x00004000 return
 ip saddr 10.244.3.0/24 ip daddr 10.244.0.0/16 return
@@ -29,7 +29,7 @@ want_match 'the map, as nft reads it' '10.0.0.1 : 80, 10.0.0.2 comment "pod" : 8
 "$probe" dump | sort >"$T/clean"
 want_match 'read back whole' '^nft_element ip loden m 10.0.0.2 : 80 for pod$' "$(cat "$T/clean")"
 # ops: how many changes a pass makes
-ops() { "$probe" network 10.244.0.0/16 10.244.3.0/24 fill 1 2; }
+ops() { must "$probe" network 10.244.0.0/16 10.244.3.0/24 fill 1 2; }
 want_eq 'nothing to change' 'ops: 0' "$(ops)"
 nft list ruleset >"$T/saved"
 nft flush ruleset
@@ -85,7 +85,7 @@ seen 'flush ruleset' nft flush ruleset
 nft add table ip other
 before=$(nft list table ip other)
 "$probe" table-del table-del >"$T/out"
-want_eq 'deleted; deleting what is gone is fine' '' "$(cat "$T/out")"
+want_eq 'deleted; deleting what is gone is fine' '' "$(must cat "$T/out")"
 want_eq 'nothing else deleted' "$before" "$(nft list ruleset)"
 
 # --- who did it -----------------------------------------------------------------------------------
@@ -206,4 +206,4 @@ want_match 'we say whose table it is' \
 	'^apply: -1 table ip loden belongs to nft, pid [0-9]+ \(owner flag\): nobody else can change it$' \
 	"$("$probe" table 10.244.0.0/16 10.244.3.0/24)"
 exec 3>&-
-wait_for 5 'the owner is gone, and its table' sh -c '! nft list table ip loden'
+wait_for 5 'the owner is gone, and its table' prints_no '^table ip loden$' nft list tables

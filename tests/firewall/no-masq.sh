@@ -72,7 +72,7 @@ printed=$(flag)
 agent_stop a
 start "$printed"
 want_eq 'with the printed flag nothing is named' '' "$(flag)"
-wait_for 5 "flannel's chain goes" on a sh -c '! iptables-nft-save | grep -q FLANNEL'
+wait_for 5 "flannel's chain goes" prints_no 'FLANNEL' on a iptables-nft-save
 for to in 172.20.0.1 172.21.0.1; do want_exit "$to sees the pod" 0 seen_as "$pod" $to; done
 want_exit 'so does fd20::1' 0 seen_as "$pod6" fd20::1
 want_exit 'others see the node' 0 seen_as 192.168.77.1 172.22.0.1

@@ -106,7 +106,7 @@ agent_stop a
 agent_start a --probe=false --vxlan-guard=false
 wait_for 60 'IPv6 works without it' works a ipv6
 gone() {
-	! on a nft list tables | grep loden_peers
+	! must on a nft list tables | grep loden_peers
 }
 wait_for 60 'nothing of it is left' gone
 seen=$(frames)
@@ -120,4 +120,4 @@ agent_start a --probe=false
 for f in ip ip6; do wait_for 60 "with it again: $f" has_guard $f; done
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
-want_no_match 'takes both along' loden "$(on a nft list tables)"
+want_no_match 'takes both along' loden "$(must on a nft list tables)"

@@ -46,7 +46,7 @@ attack() {
 }
 
 in_set() {
-	on a nft list set ip loden_peers peers | grep -q "192\.168\.77\.$1\\b"
+	must on a nft list set ip loden_peers peers | grep -q "192\.168\.77\.$1\\b"
 }
 
 has_guard() {
@@ -103,7 +103,7 @@ on a nft delete table ip loden_peers
 wait_for 2 'and a table' has_guard
 on a nft 'add table ip loden_peers { flags dormant; }'
 awake() {
-	! on a nft list table ip loden_peers | grep -q dormant
+	! must on a nft list table ip loden_peers | grep -q dormant
 }
 wait_for 2 'switched off, it is switched on' awake
 on a nft flush ruleset
@@ -127,7 +127,7 @@ wait_for 5 'a peer that is gone is out of the set' gone
 agent_stop a
 agent_start a --probe=false --vxlan-guard=false
 wait_for 10 'ready without it' settled a
-want_no_match 'nothing of it is left' loden_peers "$(on a nft list tables)"
+want_no_match 'nothing of it is left' loden_peers "$(must on a nft list tables)"
 on a nft 'add table ip seen; add counter ip seen pings; add chain ip seen tap { type filter hook prerouting priority -400; }
 	add rule ip seen tap iifname "flannel.1" ip protocol icmp counter name pings'
 attack
@@ -150,4 +150,4 @@ for flags in '' '--etcd-prefix=/none'; do
 	agent_stop a
 done
 want_exit 'uninstall' 0 on a loden uninstall
-want_no_match 'takes it along' loden "$(on a nft list tables)"
+want_no_match 'takes it along' loden "$(must on a nft list tables)"

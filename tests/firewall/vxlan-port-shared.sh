@@ -82,5 +82,5 @@ agent_start a
 wait_for 20 'it is replaced' is_replaced
 wait_for 20 'ready again' settled a
 kill $monitor
-want_no_match 'the chain was there all the time' 'delete (table|chain) ip loden_peers' "$(cat "$T/monitor")"
+want_no_match 'the chain was there all the time' 'delete (table|chain) ip loden_peers' "$(must cat "$T/monitor")"
 want_match 'other networks first' 'udp dport 8472 @th,96,24 != (0x0*)?1 accept' "$(rules ip)"

@@ -49,8 +49,7 @@ flows_ended 'to host-gw' 0
 want_eq 'no link is left' '' "$(overlays a)"
 
 echo '--- a connection from the address of the node cannot go into wireguard'
-no_snat() { ! on a nft list chain ip loden carry; }
-wait_for 40 'new connections have that address again' no_snat
+wait_for 40 'new connections have that address again' has_no_chain a ip loden carry
 flow doomed a "$STEADY" tcp "$(ip_of b1 4)" 9
 echo '{"Network":"10.244.0.0/16","Backend":{"Type":"wireguard"}}' >"$T/next"
 want_match 'plan counts it' '^change +[1-9] connection\(s\) to pods of other nodes use this node.s own address' \

@@ -38,4 +38,4 @@ for node in a b; do
 done
 reaches 'a new connection' a1 bs:8081
 wait_for 20 'is recorded' has_row a 'shop/pod/a1 shop/pod/b1 81/tcp [0-9]+ allowed'
-want_no_match "the Service's address is not" '10\.96\.' "$(on a loden flows --all)"
+want_no_match "the Service's address is not" '10\.96\.' "$(must on a loden flows --all)"

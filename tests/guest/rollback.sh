@@ -63,7 +63,7 @@ has_fast_flows() {
 }
 
 tables() {
-	on "$1" nft list tables | grep -Eo 'loden_(peers|policy|seal)' | sort -u | xargs
+	must on "$1" nft list tables | grep -Eo 'loden_(peers|policy|seal)' | sort -u | xargs
 }
 
 # replace_agents DIRECTORY OLD_POD NEW_POD
@@ -138,7 +138,7 @@ for i in a b; do flanneld_stop $i; done
 for i in a b; do start $i "$BUILD"; done
 agent_stop a
 agent_kill b
-want_no_match 'without flanneld, doctor leaves the tables alone' loden-tables-left "$(on b loden doctor || :)"
+want_no_match 'without flanneld, doctor leaves the tables alone' loden-tables-left "$(must_print on b loden doctor)"
 kube_conf "$(wg_conf 46 | sed s/wireguard/vxlan/)"
 for i in a b; do kube_flanneld_start $i --ip-masq; done
 for i in a b; do wait_for 60 "$i: flanneld has its route" has_vxlan_route $i; done

@@ -138,4 +138,4 @@ wait_for 20 'a has it' peer_is a $KEY_E endpoints 192.168.77.3:51820
 kube_conf "$(wg_conf 4 '"Relay":"192.168.77.3"')"
 wait_for 20 'b is chosen' is_relay b
 want_eq 'no write of an agent was refused' '' \
-	"$(kube_asked "$KUBE_ACCOUNT" | grep -v dryRun | grep -E '^patch .* 4..$' || :)"
+	"$(kube_asked "$KUBE_ACCOUNT" | grep -v dryRun | grep -E '^patch .* 4..$')"

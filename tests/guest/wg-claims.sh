@@ -56,5 +56,5 @@ kube_node_add renamed 10.244.3.0/24
 ln -s b.node "$T/renamed.node"
 kube_agent_start renamed
 wait_for 30 'it is ready' settled b
-[ "$(key_of b)" != "$old" ] || fail 'it has the key of its old Node'
+[ "$(must key_of b)" != "$old" ] || fail 'it has the key of its old Node'
 wait_for 20 'a has its new subnet' peer_is a "$(key_of b)" allowed-ips 10.244.3.0/24

@@ -152,7 +152,10 @@ in_clear
 want_eq 'the default route lets them out' 4 "$clear"
 
 echo '--- how they go'
-left() { on a sh -c 'nft list tables | grep seal; ip route show type unreachable; ip -6 route show type unreachable'; }
+left() {
+	must on a nft list tables | sed -n /seal/p
+	must on a sh -ec 'ip route show type unreachable; ip -6 route show type unreachable'
+}
 is_gone() { ! left | grep .; }
 agent_start a --ip-masq --iface=eth0
 wait_for 10 'they are back' settled a
@@ -160,7 +163,7 @@ want_eq 'two tables' 2 "$(left | wc -l)"
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
 want_exit 'removes them' 0 is_gone
-want_eq 'and links and keys' '' "$(on a sh -c 'ip -br link show type wireguard; find /run /var/lib -name "*wgkey*"')"
+want_eq 'and links and keys' '' "$(must on a sh -ec 'ip -br link show type wireguard; find /run /var/lib -name "*wgkey*"')"
 etcdctl_ del "$lease" >/dev/null
 agent_start a --ip-masq --iface=eth0
 wait_for 10 'they are back again' settled a

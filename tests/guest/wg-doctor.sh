@@ -86,11 +86,11 @@ want_exit "and its address reaches the pod" 0 on a loden why 192.168.77.1 "$b1"
 on a nft delete table inet wall
 wall ip6
 etcd_conf "$(wg_conf 46 '"Mode":"ipv4"')"
-one_link() { ! on "$1" ip link show flannel-wg-v6 && settled "$1"; }
+one_link() { prints_no flannel-wg-v6 on "$1" ip -br link && settled "$1"; }
 for n in a b; do wait_for 20 "$n has one link" one_link $n; done
 all_ping 'through one link' a1 b1
 wait_for 5 'a rule for the unused family is no finding' is_healthy
-want_no_match 'and no note' 'may drop' "$(on a loden status)"
+want_no_match 'and no note' 'may drop' "$(must_print on a loden status)"
 why_works 'one link'
 
 wait_for 20 'the peer is saved' on a sh -c 'loden doctor --facts --run-dir=/run/none | grep -q ^peer/192.168.77.2'

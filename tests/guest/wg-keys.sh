@@ -75,7 +75,7 @@ wait_for 10 'a names the copy' names_both a
 wait_for 10 'and so does the copy' names_both c
 want_eq 'b keeps its subnet' "$(subnet_of b)" "$(peer a "$(key_of b)" allowed-ips)"
 all_ping 'and its traffic' a1 b1
-want_eq 'the copy has no peer to greet' '' "$(on c wg show flannel-wg peers)"
+want_eq 'the copy has no peer to greet' '' "$(must on c wg show flannel-wg peers)"
 agent_stop c
 node_reboot c 3
 WIREGUARD_KEY_FILE=$T/given agent_start c
@@ -95,6 +95,6 @@ wait_for 10 'a wrong PSK is named' grep -q 'Backend.PSK' "$T/agent-a.log"
 says_all a >>"$T/said"
 etcdctl_ get --prefix /coreos.com/network/subnets/ >>"$T/said"
 want_match 'the commands have answered' 'loden_peers' "$(cat "$T/said")"
-want_eq 'no secret is in what they say, in a log or in a lease' '' "$(grep -Fif "$T/secrets" "$T/said" "$T"/*.log || :)"
+want_eq 'no secret is in what they say, in a log or in a lease' '' "$(must cat "$T/said" "$T"/*.log | grep -aFif "$T/secrets" 2>&1)"
 want_eq 'only root can read files with a secret' '' \
-	"$(on a sh -c "grep -rlFf $T/secrets /run /var/lib | xargs -r stat -c '%a %n'" | grep -v '^[46]00 ' || :)"
+	"$(must_print on a sh -c "grep -rlFf $T/secrets /run /var/lib | xargs -r stat -c '%a %n'" | grep -v '^[46]00 ' || :)"

@@ -86,6 +86,6 @@ node_add f 3
 dual_stack f 3
 kube_agent_start f
 ready f
-[ "$(key_of f)" != "$old" ] || fail 'the new machine has the old key'
+[ "$(must key_of f)" != "$old" ] || fail 'the new machine has the old key'
 wait_for 30 'l has the new peer, and not the old one' peers_are l "$(key_of f)"
 all_ping 'replaced' l1 f1

@@ -49,7 +49,7 @@ on b nft "table ip port { chain in { type nat hook prerouting priority -100
 	ip saddr $ADMIN dnat to $(cat "$T/b1.ip"); }; }"
 want_exit "the administrator reaches a pod through the node's address" 0 from_admin
 on b nft delete table ip port
-want_eq 'nothing was dropped' '' "$(on b nft list table ip loden_seal | grep 'packets [1-9]' || :)"
+want_eq 'nothing was dropped' '' "$(must on b nft list table ip loden_seal | grep 'packets [1-9]')"
 want_exit 'a saved ruleset loads' 0 on b sh -c 'nft list ruleset | unshare -n nft -f -'
 
 echo '--- rollback and upgrade'
@@ -57,10 +57,10 @@ agent_stop b
 on_bg b agent-b "$ROOT/build/released/0fb26e20/build/loden" agent --etcd-endpoints="$ETCD_URL" --ip-masq
 wait_for 20 'release 0.3.0 makes its route' has_route_to_network b
 want_exit 'and locks the node out' 1 from_admin
-want_no_match 'doctor does not take the seal for a firewall' 'rule ip loden_seal' "$(on b loden doctor || :)"
+want_no_match 'doctor does not take the seal for a firewall' 'rule ip loden_seal' "$(must_print on b loden doctor)"
 on b ip route add 192.168.77.0/24 via 192.168.80.254
 wait_for 60 'with a route to the others it removes the new sets' \
-	on b sh -c '! nft list table ip loden_seal | grep "subnets\|nodes\|routed"'
+	prints_no 'subnets|nodes|routed' on b nft list table ip loden_seal
 wait_for 30 'and pods reach each other' in_pod b1 ping -qnc 1 -W 1 "$(cat "$T/a1.ip")"
 agent_stop b
 on b ip route del 192.168.77.0/24

@@ -73,7 +73,7 @@ talk 'one home' a1 b1
 want_eq 'directly' 192.168.1.11:51820 "$(peer a "$(key_of b)" endpoints)"
 want_exit 'two homes do not reach each other' 1 pings a1 c1
 wait_for 25 'the status names the pair, and the remedy' says a 'no handshake with 192.168.1.10 .*set Backend.Relay'
-want_no_match 'it does not blame a firewall alone' 'the node answers pings, its pod network' "$(on a loden status)"
+want_no_match 'it does not blame a firewall alone' 'the node answers pings, its pod network' "$(must_print on a loden status)"
 want_match 'so does loden nodes' '10.244.4.0/24 .* no handshake. The .*Backend.Relay' "$(on a loden nodes)"
 want_exit 'why sees the loss' 1 on b loden why "$(cat "$T/b1.ip")" "$(cat "$T/c1.ip")"
 want_match 'and has the remedy' 'NATs need Backend.Relay' "$out"
@@ -96,8 +96,8 @@ one_way_sizes c1 a1
 all_ping 'under the capture' a1 c1
 wait_for 10 'the relay forwards packets' grep -Eq 'flannel-wg +Out IP .* > 241\.244\.[24]\.1\.51820' "$T/capture.log"
 stop capture
-want_no_match 'it sees no address of a pod' '(10\.244\.[24]\.2|fd00:10:244:[24]::2)\b' "$(cat "$T/capture.log")"
-want_no_match 'two homes may use one address now' 'are unreachable' "$(on a loden status)"
+want_no_match 'it sees no address of a pod' '(10\.244\.[24]\.2|fd00:10:244:[24]::2)\b' "$(must cat "$T/capture.log")"
+want_no_match 'two homes may use one address now' 'are unreachable' "$(must_print on a loden status)"
 want_exit 'loden nodes shows the relay' 0 way_is a 10.244.4.0/24 relay
 want_exit 'also at the other end' 0 way_is c 10.244.2.0/24 relay
 want_exit 'and the direct way' 0 way_is a 10.244.3.0/24 direct
@@ -105,8 +105,8 @@ want_exit 'why follows the packets' 0 on a loden why "$(cat "$T/a1.ip")" "$(cat 
 want_match 'and names the way' 'handshake .* relayed' "$out"
 for n in s c; do
 	wait_for 20 "$n has noticed that the outage is over" says $n '^READY  '
-	on $n loden doctor >"$T/doctor" || :
-	want_no_match "$n: doctor finds no fault" '^(BROKEN|FAULT)|241\.' "$(cat "$T/doctor")"
+	must_print on $n loden doctor >"$T/doctor"
+	want_no_match "$n: doctor finds no fault" '^(BROKEN|FAULT)|241\.' "$(must cat "$T/doctor")"
 done
 for n in a b c; do
 	want_eq "$n has repaired nothing" 0 "$(fact $n .repairs)"

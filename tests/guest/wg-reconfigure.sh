@@ -9,7 +9,7 @@
 
 reaches() { in_pod "$1" ping -qnc 1 -W 2 "$2"; }
 links_are() { [ "$(overlays "$1")" = "$2" ] && on "$1" loden plan; }
-has_no_ipv6() { ! on a sh -c 'ip -6 route; ip -6 addr; nft list ruleset' | grep fd00:10:244; }
+has_no_ipv6() { ! must on a sh -ec 'ip -6 route; ip -6 addr; nft list ruleset' | grep fd00:10:244; }
 
 # mode MEMBERS LINKS
 mode() {

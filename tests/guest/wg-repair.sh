@@ -48,7 +48,7 @@ for signal in TERM KILL; do
 done
 pause_of a1
 want_eq 'lost pings' 0 "$lost"
-want_no_match 'there was no handshake' UDP "$(cat "$T/handshakes.log")"
+want_no_match 'there was no handshake' UDP "$(must cat "$T/handshakes.log")"
 
 echo '--- repairs'
 wg genkey >"$T/other"
@@ -97,5 +97,5 @@ wait_for 10 'and so have the routes of new pods' on a grep -qx LODEN_ROUTE_MTU=1
 want_eq 'a has kept its key through all this' "$a" "$(key_of a)"
 agent_stop b
 want_exit 'uninstall' 0 on b loden uninstall --all --lease
-want_eq 'b has no link and no key left' '' "$(on b sh -c 'wg; find /run /var/lib -name "*key*"')"
+want_eq 'b has no link and no key left' '' "$(must on b sh -ec 'wg; find /run /var/lib -name "*key*"')"
 wait_for 10 'a forgets b' peers_are a "$other"

@@ -55,4 +55,4 @@ want_exit 'which is ready' 0 on b loden status
 
 uninstalls a # a purge alone keeps the CNI files, which running pods need
 on a apt-get -q -y purge loden
-want_eq 'files that apt purge leaves' '' "$(on a find /usr/bin /etc /var/lib -name '*loden*' -o -name kube-flannel)"
+want_eq 'files that apt purge leaves' '' "$(must on a find /usr/bin /etc /var/lib -name '*loden*' -o -name kube-flannel)"

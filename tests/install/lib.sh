@@ -154,10 +154,10 @@ upgrades() {
 		agent_=$(on $each_ systemctl show -p MainPID loden) plugin_=$(on $each_ cksum $CNI_BIN/flannel)
 		"$1" $each_
 		want_exit "$each_: is ready after the upgrade" 0 on $each_ loden status
-		want_no_match "$each_: a new agent runs" "^$agent_\$" "$(on $each_ systemctl show -p MainPID loden)"
+		want_no_match "$each_: a new agent runs" "^$agent_\$" "$(must on $each_ systemctl show -p MainPID loden)"
 		wait_for 5 "$each_: it has installed its plugins" \
 			on $each_ sh -c "cmp \$(command -v loden-cni) $CNI_BIN/flannel"
-		want_no_match "$each_: which are new" "^$plugin_\$" "$(on $each_ cksum $CNI_BIN/flannel)"
+		want_no_match "$each_: which are new" "^$plugin_\$" "$(must on $each_ cksum $CNI_BIN/flannel)"
 		want_match "$each_: the settings are kept" "^FLANNELD_ETCD_ENDPOINTS=$ETCD_URL\$" \
 			"$(on $each_ cat /etc/loden/loden.conf)"
 	done
@@ -182,7 +182,7 @@ uninstalls() {
 	on "$1" systemctl disable --now loden
 	want_exit "$1: loden uninstall" 0 on "$1" loden uninstall
 	echo "$out"
-	want_no_match "$1: the network is gone" 'flannel|cni0' "$(on "$1" ip -br link)"
+	want_no_match "$1: the network is gone" 'flannel|cni0' "$(must on "$1" ip -br link)"
 	want_exit "$1: once more" 0 on "$1" loden uninstall
 	want_no_match "$1: there is nothing left to remove" '^removed' "$out"
 	documented "$1" 'loden uninstall --cni'
@@ -203,6 +203,6 @@ deletes() {
 		uninstalls $each_
 		documented $each_ 'cd .usr.local'
 		want_eq "$each_: files that are left" '' \
-			"$(on $each_ find /usr/local /etc /var/lib -name '*loden*' -o -name '*-conf.json*')"
+			"$(must on $each_ find /usr/local /etc /var/lib -name '*loden*' -o -name '*-conf.json*')"
 	done
 }

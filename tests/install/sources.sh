@@ -21,7 +21,7 @@ for node in a b; do
 	want_match "$node: loden version names the commit" "^commit $(on $node git -C loden rev-parse --short=12 HEAD)" \
 		"$(on $node loden version)"
 	want_eq "$node: libraries without a licence or a version" '' \
-		"$(on $node grep '^--- .*NOASSERTION' /usr/local/share/doc/loden/copyright 2>&1)"
+		"$(must on $node cat /usr/local/share/doc/loden/copyright | grep '^--- .*NOASSERTION')"
 done
 upgrades upgrade
 deletes

@@ -39,7 +39,7 @@ has_only_ipv4_overlay() {
 
 nothing_has_changed() {
 	for i in a b; do
-		want_eq "$i: new pods get no IPv6" '' "$(ipv6_subnet $i)"
+		want_eq "$i: new pods get no IPv6" '' "$(must ipv6_subnet $i)"
 		want_exit "$i: no interface for it" 0 has_only_ipv4_overlay $i
 	done
 }
@@ -223,7 +223,7 @@ wait_for 30 'c has no policy rules' no_tables c
 ping_start a2 c1 6
 roll_back
 pod shop c3 ''
-want_eq 'its new pods get only IPv4' '' "$(ip_of c3 6)"
+want_eq 'its new pods get only IPv4' '' "$(must ip_of c3 6)"
 all_ping 'its old pods keep both families' a2 c1 c3
 for i in a b; do want_exit "$i keeps IPv6" 0 works $i ipv6; done
 upgrade

@@ -42,7 +42,7 @@ creates_event() { # WHAT STATUS NAMESPACE KIND OBJECT SOURCE
 		"$(kube_code kube_as a request POST "/api/v1/namespaces/$3/events?dryRun=All" "$(event "$3" e "$4" "$5" "$6")")"
 }
 hints() {
-	on a loden doctor --json | jq -r '.findings[] | select(.id == "admission-policy-missing") | .severity'
+	must_print on a loden doctor --json | must jq -r '.findings[] | select(.id == "admission-policy-missing") | .severity'
 }
 refused_writes() {
 	kube_asked $ACCOUNT | grep -E '^(patch|create) .* 4..$' || :

@@ -28,7 +28,7 @@ up_is() { # NODE true|false
 	[ "$(fact "$1" .source.up)" = "$2" ]
 }
 gone() {
-	! has_route "$1" "$2"
+	has_no_route "$1" "$2"
 }
 # role RULES: sets what flannel's account may do
 role() {

@@ -3,7 +3,7 @@
 # Mistakes in the ConfigMap that are valid JSON: plan warns of them, status reports them, or the change waits.
 . "$(dirname "$0")/policies.sh"
 
-plan() { echo "$DUAL_CONF" | jq "$1" | on a loden plan - || :; }
+plan() { echo "$DUAL_CONF" | jq "$1" | must_print on a loden plan -; }
 cni_conf() { jq "$1" "$ROOT/deploy/cni-conf.json" >"$T/new" && mv "$T/new" "$T/cni-conf.json"; }
 is_named() { [ "$(jq -r .name "$T/net.d/10-flannel.conflist")" = "$1" ]; }
 

@@ -17,7 +17,7 @@ finds() {
 		"$T/result" | tee "$T/failures"
 	want_eq "it fails, after $(($(date +%s) - began)) s" 1 $code
 	want_eq 'in these checks' "$1" "$(awk '$1 == "broken" { print $2 }' "$T/failures" | uniq | paste -sd ' ')"
-	want_eq "each with the cause $2" '' "$(grep ^broken "$T/failures" | grep -Ev "$2" || :)"
+	want_eq "each with the cause $2" '' "$(must cat "$T/failures" | grep ^broken | grep -Ev "$2" || :)"
 }
 restart_agents() {
 	quiet kubectl -n kube-flannel delete pods -l loden-part=agent
@@ -30,7 +30,7 @@ scale_dns() {
 	quiet kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 }
 has_no_dns() {
-	[ -z "$(kubectl -n kube-system get pods -o name)" ]
+	[ -z "$(must kubectl -n kube-system get pods -o name)" ]
 }
 # builtin_plugins FROM TO
 builtin_plugins() {

@@ -109,7 +109,7 @@ has_owner() { kubectl get namespace "$space" -o 'jsonpath={.metadata.ownerRefere
 kube_is_before 1.33 || wait_for 10 'the namespace has an owner' has_owner
 kill -KILL $pid
 quiet kubectl -n "$space" patch job owner -p '{"spec":{"activeDeadlineSeconds":1}}'
-is_empty() { [ -z "$(kubectl -n "$space" get pods,services,networkpolicies,secrets,jobs -o name)" ]; }
+is_empty() { [ -z "$(must kubectl -n "$space" get pods,services,networkpolicies,secrets,jobs -o name)" ]; }
 wait_for 30 'at its deadline, Kubernetes deletes the objects' is_empty
 kube_is_before 1.33 || wait_for 30 'and the namespace' nothing_stays
 

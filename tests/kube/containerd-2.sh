@@ -37,4 +37,5 @@ serves() {
 }
 wait_for 5 'its host port' serves
 want_exit 'it ends' 0 kubectl delete pod web
-want_eq 'nothing is left' '' "$(on a sh -c 'nft list ruleset | grep "id: "; ip -br link | grep ^veth | grep -v ^vethloden' || :)"
+want_eq 'nothing is left' '' "$(must on a nft list ruleset | sed -n '/id: /p'
+	must on a ip -br link | grep ^veth | grep -v ^vethloden)"

@@ -55,7 +55,7 @@ wait_for 30 'doctor: firewalld drops pod traffic' guest_finds pods-not-forwarded
 guest loden doctor --fix --yes --allow=firewall >"$T/fix.log" 2>&1 || :
 guest_finds any >/dev/null || :
 want_eq 'after doctor --fix, it finds no fault of the network' '' \
-	"$(jq -r '.findings[].id' "$T/doctor.json" | grep -Ev '^(clock|cpu|memory|io)-' | xargs)"
+	"$(must jq -r '.findings[].id' "$T/doctor.json" | grep -Ev '^(clock|cpu|memory|io)-' | xargs)"
 web_pod b1 '{"ports": [{"containerPort": 8080, "hostPort": 8090}]}'
 pods_talk
 cluster_passes
@@ -72,7 +72,7 @@ quiet kubectl delete pod b2 --wait=false
 echo '--- host ports'
 want_exit 'one answers' 0 answers a1 192.168.77.2 8090 b1
 want_match "it is in CRI-O's table" 8090 "$(guest nft list table ip crio-hostports)"
-want_no_match "and Loden has none" loden_hostports "$(guest nft list tables)"
+want_no_match "and Loden has none" loden_hostports "$(must guest nft list tables)"
 
 echo '--- StrictForwardPorts'
 guest sed -i 's/^StrictForwardPorts=.*/StrictForwardPorts=yes/' /etc/firewalld/firewalld.conf

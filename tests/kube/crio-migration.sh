@@ -80,7 +80,7 @@ cluster_passes
 echo '--- kube-proxy in nftables mode'
 guest_proxy nftables
 wait_for 100 'it has written its rules' guest_waits nft list chain ip kube-proxy services
-wait_for 100 'and removed those of iptables' guest_waits sh -c '! iptables-save | grep KUBE-SVC'
+wait_for 100 'and removed those of iptables' slowly prints_no KUBE-SVC guest iptables-save
 services_work b1
 
 echo '--- the rollback'
@@ -89,7 +89,7 @@ HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$T/manifests/make-patch.sh" --back >"$
 want_exit 'back.sh' 0 env HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" sh "$T/back.sh"
 rolled_out flannel localhost/flannel:1
 unharmed
-want_no_match 'no table of Loden can drop pod traffic' 'loden_(policy|seal|peers)' "$(guest nft list tables)"
+want_no_match 'no table of Loden can drop pod traffic' 'loden_(policy|seal|peers)' "$(must guest nft list tables)"
 web_pod b2
 services_work b2
 want_eq 'SELinux has denied the agent nothing' '' "$(guest_denials spc_t)"

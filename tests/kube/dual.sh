@@ -79,10 +79,10 @@ want_eq 'd: no IPv6 published' 'null null' "$(annotation d backend-v6-data) $(an
 for i in a c; do wait_for 30 "$i: a way to it over IPv4, and IPv6 to the others" has_ways $i 3 2; done
 wait_for 30 'd: ways to all others over IPv4' has_ways d 3 0
 pod_add d d1
-want_eq 'its pod has no IPv6' '' "$(cat "$T/d1.ip6")"
+want_eq 'its pod has no IPv6' '' "$(must cat "$T/d1.ip6")"
 all_ping 'over IPv4 with it, both without it' a1 c1 d1
 for i in a c; do want_eq "$i: IPv6 works beside it" true "$(fact $i .families.ipv6.works)"; done
-want_eq 'b: flanneld leaves it out' 0 "$(on b ip -4 route show 10.244.4.0/24 | grep -c via)"
+want_eq 'b: flanneld leaves it out' 0 "$(must on b ip -4 route show 10.244.4.0/24 | grep -c via)"
 
 echo '--- it gets its other half, IPv6 first, in podCIDRs that flanneld never sees again, and loses it'
 agent_stop d

@@ -29,7 +29,7 @@ flows() {
 has_row() {
 	row=$1
 	shift
-	flows --all "$@" | tr -s ' ' | tee "$T/rows"
+	must flows --all "$@" | tr -s ' ' | tee "$T/rows"
 	grep -Eq "^$row " "$T/rows"
 }
 
@@ -54,7 +54,7 @@ for address in sys.argv[1].split(","):
 	if [ -e "$T/$from.node" ]; then on "$from" "$@"; else in_pod "$from" "$@"; fi || fail "$from does not reach $4"
 }
 
-has_table() { on "$1" nft list tables | grep loden_flows; }
+has_table() { must on "$1" nft list tables | grep loden_flows; }
 lacks_table() { ! has_table "$1"; }
 
 policy_cluster
@@ -107,7 +107,7 @@ recorded 'a ping' 'shop/deploy/web shop/sts/db icmp 1 allowed'
 recorded 'to the node' 'shop/deploy/web node/a 6443/tcp 1 allowed'
 recorded 'from another node' 'node/b shop/deploy/web 81/tcp 2 allowed'
 recorded 'from its own node' 'node/a shop/deploy/web 80/tcp 2 allowed'
-want_no_match 'which only --all shows' '^node/a' "$(flows --since=1h)"
+want_no_match 'which only --all shows' '^node/a' "$(must flows --since=1h)"
 want_eq 'there is no gap, and no other row' '0 13' "$(flows --json | jq -r '"\(.gaps | length) \(.flows | length)"')"
 quiet kubectl -n shop create service clusterip db --tcp=5432:80
 want_eq 'filters' shop/cronjob/backup \

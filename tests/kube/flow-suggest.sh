@@ -122,7 +122,7 @@ rolled_out
 wait_for 60 'exactly the connections of the application are recorded' is_recorded
 kubectl loden flows -n shop --since 1h
 want_eq 'each pod has its name, and there is no gap' '' \
-	"$(jq -r '.gaps[], (.flows[] | .from, .to | select(startswith("10.244.")))' "$T/flows.json")"
+	"$(must jq -r '.gaps[], (.flows[] | .from, .to | select(startswith("10.244.")))' "$T/flows.json")"
 kubectl loden flows -w --from deploy/cart --to svc/cache -n shop >"$T/watch" 2>&1 &
 watcher=$!
 watched() { [ "$(grep -c '^shop/deploy/cart .*shop/deploy/cache' "$T/watch")" -ge 2 ]; }
@@ -133,7 +133,7 @@ want_eq 'and the heading once' 1 "$(grep -c ^FROM "$T/watch")"
 echo '--- suggest, try, enforce'
 kubectl loden policy suggest -n shop >"$T/shop.yaml" || fail 'policy suggest fails'
 cat "$T/shop.yaml"
-want_eq 'it applies nothing' '' "$(shop get networkpolicies -o name)"
+want_eq 'it applies nothing' '' "$(must shop get networkpolicies -o name)"
 # A pod may have called a Service before kube-proxy had its rules. conntrack keeps that attempt for 120 s.
 wait_for 150 'policy try finds no connection that would end' kubectl loden policy try "$T/shop.yaml"
 printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: all}, spec: {podSelector: {}}}' \

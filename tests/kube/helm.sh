@@ -35,7 +35,7 @@ same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.
 		else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
-want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
+want_eq 'without any, it is the manifest' '' "$(must diff "$T/manifest" "$T/chart")"
 second='select(.kind == "DaemonSet").spec.template.spec | [.initContainers[]?.image, (.volumes[].name | select(. == "cni-parent"))]'
 want_eq 'the init container has the image' '["x:1","cni-parent"]' "$(ours "$second" --set loden.image=x:1)"
 want_eq 'another directory is the only one' '[]' "$(ours "$second" --set flannel.cniBinDir=/usr/lib/cni)"
@@ -169,7 +169,7 @@ vni: 7
 END
 # spec: of the DaemonSet, as the API server has it
 spec() {
-	kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq -S .spec
+	must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq -S .spec
 }
 # runs IMAGE: whether the node's agent is Ready, and alone
 runs() {
@@ -234,7 +234,7 @@ want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flan
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
 wait_for 10 'and answers' pod_answers
 kube_is_before 1.30 || want_no_match 'the agent is confined' admission-policy-missing \
-	"$(kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden doctor || :)"
+	"$(must_print kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden doctor)"
 want_eq 'the cluster keeps its CNI plugins' null "$(builtin_plugins)"
 want_eq 'and gets no shortcut' null "$(shortcut_key)"
 want_eq 'policies are only audited' 'null audit' "$(key) $(kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- \
@@ -251,7 +251,7 @@ has_all_features() {
 	[ "$(fact a '"\(.network_policy | "\(.mode) \(.policies) \(.in_force)") \(.fast_path != null)"')" = 'on 1 true true' ]
 }
 filtering_tables() {
-	on a nft list tables | grep -Eo 'loden_(peers|policy)' | sort -u | xargs
+	must on a nft list tables | grep -Eo 'loden_(peers|policy)' | sort -u | xargs
 }
 wait_for 60 'the pod reaches CoreDNS' resolves web
 printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny},
@@ -268,7 +268,7 @@ want_eq 'the agent has removed these tables' '' "$(filtering_tables)"
 wait_for 10 'the pod reaches CoreDNS again' resolves web
 quiet kubectl run new --image=localhost/test:1
 wait_for 60 'so does a new pod' resolves new
-want_eq 'the DaemonSet is as it was' '' "$(spec | diff "$T/flannel.spec" - || :)"
+want_eq 'the DaemonSet is as it was' '' "$(spec | must diff "$T/flannel.spec" -)"
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
 wait_for 10 'and answers' pod_answers
 want_exit 'with the values of both charts' 0 helm upgrade flannel "$chart" --reuse-values --dry-run=server

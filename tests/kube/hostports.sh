@@ -180,10 +180,11 @@ done
 # left NODE: what the plugins have made for pods
 left() {
 	for family_ in ip ip6; do
-		on "$1" nft -j list table $family_ loden_hostports | jq -c '.nftables[] | (.map // .set // empty)
+		must on "$1" nft list tables | grep -qx "table $family_ loden_hostports" || continue
+		must on "$1" nft -j list table $family_ loden_hostports | must jq -c '.nftables[] | (.map // .set // empty)
 			| select(.name != "services").elem // [] | .[]'
 	done
-	on "$1" ip -br link | grep '^bwp' || :
+	must on "$1" ip -br link | grep '^bwp' || :
 }
 for i in $machines; do [ -n "$(left "$i")" ] || fail "$i: this test does not find what the plugins make"; done
 want_exit 'all pods are deleted' 0 kubectl delete daemonset/web pod/local pod/tcp pod/udp

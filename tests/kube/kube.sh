@@ -221,7 +221,7 @@ kube_node_del() {
 
 # kube_node NAME FILTER: what jq makes of the Node
 kube_node() {
-	kube request GET "/api/v1/nodes/$1" 2>/dev/null | jq -r "$2"
+	must kube request GET "/api/v1/nodes/$1" 2>/dev/null | must jq -r "$2"
 }
 
 # kube_forget: empties the audit log
@@ -240,14 +240,14 @@ KUBE_OWN_PODS='/api/v1/pods?.*fieldSelector=spec.nodeName%3D'
 # kube_asked USER: the user's requests since kube_forget, one a line: verb, path with query, HTTP
 # status. A watch is listed as soon as it has started.
 kube_asked() {
-	jq -r --arg user "$1" 'select(.user.username == $user)
+	must jq -r --arg user "$1" 'select(.user.username == $user)
 		| select(.stage == if .verb == "watch" then "ResponseStarted" else "ResponseComplete" end)
 		| "\(.verb) \(.requestURI) \(.responseStatus.code)"' "$T/audit.json"
 }
 
 # kube_patches USER [NODE]: the bodies of the user's patches, one a line
 kube_patches() {
-	jq -c --arg user "$1" --arg node "${2:-}" 'select(.user.username == $user and .verb == "patch")
+	must jq -c --arg user "$1" --arg node "${2:-}" 'select(.user.username == $user and .verb == "patch")
 		| select($node == "" or .objectRef.name == $node) | .requestObject' "$T/audit.json"
 }
 

@@ -46,7 +46,7 @@ want_match 'the link' '^STOPS .*eth7' "$out"
 from_template '.containers[0].args += ["--frobnicate"]'
 want_exit 'a flag that Loden does not have' 1 kubectl loden check --image "$image"
 want_match 'is named' '^STOPS .*frobnicate' "$out"
-want_no_match 'no pod stays' /loden- "$(kubectl get pods,jobs -A -o name)"
+want_no_match 'no pod stays' /loden- "$(must kubectl get pods,jobs -A -o name)"
 
 echo '--- in the midst of the switch'
 from_template .

@@ -28,7 +28,7 @@ answers() {
 }
 # is_unused WORD: the plugin has put it into no argument and no object
 is_unused() {
-	want_eq "  does not use $1" '' "$(grep -hF -e "$1" "$T/calls" "$T/created" || :)"
+	want_eq "  does not use $1" '' "$(must cat "$T/calls" "$T/created" | grep -F -e "$1")"
 }
 
 kube_up
@@ -77,7 +77,7 @@ echo '--- test'
 plugin 3 test --quick
 is_unused of-the-node
 want_match 'with a policy' NetworkPolicy "$(cat "$T/created")"
-want_eq 'no agent takes part in the plan' '' "$(grep 'kube-flannel-ds-aaaaa .* connectivity' "$T/calls" || :)"
+want_eq 'no agent takes part in the plan' '' "$(must cat "$T/calls" | grep 'kube-flannel-ds-aaaaa .* connectivity')"
 printf '{"conditions": []}\nimage foreign\nsecret foreign\nnode foreign Ready - agent\n' | answers 'status --json'
 plugin 3 test --quick --no-policy
 is_unused foreign

@@ -112,7 +112,7 @@ want_match 'Windows needs none' '^not Linux +windows' "$out"
 # The agents' notes about the new Nodes change meanwhile.
 want_eq 'in a large cluster an agent lists the pods and the Nodes' "$(echo "$out" | grep -v ^note)" \
 	"$(LODEN_TEST_LIST_MAX=0 kubectl loden status -v 2>"$T/calls" | grep -v ^note)"
-want_no_match 'and kubectl does not' 'get pods|/v1/nodes' "$(cat "$T/calls")"
+want_no_match 'and kubectl does not' 'get pods|/v1/nodes' "$(must cat "$T/calls")"
 want_exit 'Windows gets no pod' 2 kubectl loden doctor windows
 quiet kubectl delete node new windows
 kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |

@@ -69,7 +69,7 @@ refuses() {
 	shift 3
 	want_exit "$what: refused" 1 make_patch "$@"
 	want_match 'with the cause' "$regex" "$out"
-	want_eq 'and without a command' '' "$(cat "$T/switch.sh")"
+	want_eq 'and without a command' '' "$(must cat "$T/switch.sh")"
 }
 WORDS='.containers[0] | .command + .args | join(" ")'
 DIRECTORIES='[.volumes[] | select(.name | startswith("loden-cni")).hostPath.path] | join(" ")'
@@ -186,7 +186,7 @@ KEY='.containers[0] |= (.ports = [{containerPort: 8081}] | .env += [{name: "WIRE
 	| .volumeMounts += [{name: "keys", mountPath: "/run/keys"}]) | .volumes += [{name: "keys", hostPath: {path: "/etc/keys"}}]'
 becomes 'wireguard keeps its key' "$KEY" "$EXTRAS"' + [.containers[0] | .ports, (.env[] | select(.name == "WIREGUARD_KEY_FILE").value),
 	(.volumeMounts[] | select(.name == "keys").mountPath)]' '[null,"/run/keys/wg","/run/keys"]'
-want_no_match 'the PSK is not printed' hush "$(cat "$T/switch.sh" "$T/notes")"
+want_no_match 'the PSK is not printed' hush "$(must cat "$T/switch.sh" "$T/notes")"
 want_eq 'afterwards the strategy is as before' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
 only "$KEY"
 quiet make_patch

@@ -73,5 +73,5 @@ skip_block 1623995877 'it only lists pods'
 skip_block 742507985 'build/container runs Podman'
 
 run_inline './dev clean'
-want_eq 'the volume is gone' '' "$(docker volume ls --quiet)"
+want_eq 'the volume is gone' '' "$(must docker volume ls --quiet)"
 run_inline 'docker rmi localhost/loden-tools'

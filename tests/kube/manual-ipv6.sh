@@ -119,7 +119,7 @@ on_laptop "sed 's|/16|/14|' old-net-conf.json >new-net-conf.json"
 run_block 'patch configmap'
 run_block 'status --for' 's/ipv6=on/ipv6=off/'
 start_pod a3
-want_eq 'a new pod has only IPv4' '' "$(ip_of a3 6)"
+want_eq 'a new pod has only IPv4' '' "$(must ip_of a3 6)"
 old_flows_ended 'from the first change to the last'
 want_eq 'no old pod has restarted' "$pods_before" "$(identities -l 'run in (a1,b1)')"
 want_eq 'no agent has restarted' "$agents_before" \

@@ -13,7 +13,7 @@ agent_of() { # NODE
 
 # blamed NODE: the number of findings about OOM kills
 blamed() {
-	on_laptop "kubectl loden doctor $1 --timeout 2m" | grep -c killed-for-memory || :
+	must_print on_laptop "kubectl loden doctor $1 --timeout 2m" | grep -c killed-for-memory || :
 }
 
 has_restarted() { # NAMESPACE POD
@@ -35,8 +35,8 @@ page docs/install/kind.md
 run_block 'kind create cluster' "s|--name loden|& --image $KIND_IMAGE|"
 run_block 'kind load image-archive'
 run_block 'kubectl loden test'
-want_exit "doctor finds nothing in the test's namespace, which is being deleted" 0 on_laptop \
-	'kubectl loden doctor --timeout 2m | { ! grep "\[policy-"; }'
+want_no_match "doctor finds nothing in the test's namespace, which is being deleted" '\[policy-' \
+	"$(must_print on_laptop 'kubectl loden doctor --timeout 2m')"
 kind_pod one loden-worker
 kind_pod two loden-worker2
 wait_for 30 'DNS and a Service work' echoes one two

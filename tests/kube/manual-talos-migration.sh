@@ -60,4 +60,4 @@ standin_reboot b
 standin_pod b2
 all_ping 'pods talk with flannel after a reboot' a1 a2 b2
 want_exit "the plugin is that of the node's image" 0 on b cmp /opt/cni/bin/flannel "$STANDIN_ROOT/opt/cni/bin/flannel"
-want_no_match "Loden's firewall rules are gone" loden "$(on b nft list tables)"
+want_no_match "Loden's firewall rules are gone" loden "$(must on b nft list tables)"

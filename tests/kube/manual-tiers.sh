@@ -61,4 +61,4 @@ wait_for 20 'monitoring gets in despite that policy' connects yes monitoring/scr
 want_exit 'only on its port' 0 connects no monitoring/scraper "$web" 80
 
 run_block 'kubectl delete -f'
-want_eq 'no policy is left' '' "$(kubectl get clusternetworkpolicies,networkpolicies -A -o name)"
+want_eq 'no policy is left' '' "$(must kubectl get clusternetworkpolicies,networkpolicies -A -o name)"

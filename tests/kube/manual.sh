@@ -86,7 +86,7 @@ pods_are_routed_by() {
 }
 
 has_no_loden_table() {
-	! on "$1" nft list tables | grep -E "$2"
+	! must on "$1" nft list tables | grep -E "$2"
 }
 
 is_back_on_flannel() {
@@ -178,9 +178,9 @@ run_inline 'kubectl loden history'
 want_match 'the history has the drop' 'shop/reports' "$out"
 want_match 'and so has the log' 'policy.dropped.*shop/reports' "$(kubectl -n kube-flannel logs -l loden-part=agent --tail=-1)"
 run_block 'policy allow'
-want_no_match 'the drop is no longer listed' DENIED "$(on_laptop 'kubectl loden flows -n shop --dropped')"
+want_no_match 'the drop is no longer listed' DENIED "$(must on_laptop 'kubectl loden flows -n shop --dropped')"
 run_block 'delete namespace shop'
-want_eq 'no policy is left' '' "$(kubectl get networkpolicies -A -o name)"
+want_eq 'no policy is left' '' "$(must kubectl get networkpolicies -A -o name)"
 want_eq 'the mode stays on' '"on"' "$(config_map '.data["network-policy"]')"
 want_eq 'no agent has restarted' "$agents_before" "$(pod_identities -n kube-flannel)"
 
@@ -232,12 +232,12 @@ traffic_survived
 
 page docs/install/remove.md
 run_block 'delete -f build/manifests/kubeadm.yml'
-want_exit 'the namespace is gone' 1 kubectl get namespace kube-flannel
+want_eq 'the namespace is gone' '' "$(must kubectl get namespace kube-flannel --ignore-not-found -o name)"
 run_block 'apply -f build/manifests/kubeadm-remove.yml'
 want_match 'the logs list what was removed' 'flannel\.1' "$out"
 for node in a b; do
-	want_no_match "$node has no interface of Loden" ': (flannel|cni0)' "$(on $node ip -o link)"
-	want_eq 'no route' '' "$(on $node ip route show table all proto 102)"
+	want_no_match "$node has no interface of Loden" ': (flannel|cni0)' "$(must on $node ip -o link)"
+	want_eq 'no route' '' "$(must on $node ip route show table all proto 102)"
 	want_exit 'no table' 0 has_no_loden_table $node loden
 	for file in /run/loden /var/lib/loden /etc/cni/net.d/10-flannel.conflist /opt/cni/bin/flannel; do
 		want_exit "no $file" 1 on $node test -e $file
@@ -262,7 +262,7 @@ rolled_out 'flannel runs on both nodes'
 
 # The migrations and rollbacks run under the admission policies.
 page docs/install/admission.md
-want_eq 'the removal has deleted them' '' "$(kubectl get validatingadmissionpolicies -l k8s-app=flannel -o name)"
+want_eq 'the removal has deleted them' '' "$(must kubectl get validatingadmissionpolicies -l k8s-app=flannel -o name)"
 run_block 'kubectl apply'
 run_block 'kubectl delete'
 run_block 'kubectl apply'
@@ -320,5 +320,5 @@ run_block 'upgrade flannel build/manifests/loden-chart.tgz'
 agents_are loden
 run_block 'rollback flannel REVISION' 's/REVISION/1/'
 is_back_on_flannel
-want_eq 'the Role is deleted' '' "$(kubectl -n kube-flannel get roles,rolebindings -o name)"
+want_eq 'the Role is deleted' '' "$(must kubectl -n kube-flannel get roles,rolebindings -o name)"
 traffic_survived

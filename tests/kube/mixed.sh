@@ -35,7 +35,7 @@ reaches() {
 	kubectl exec "$1" -- ping -c 1 -W 1 "$(kubectl get pod "$2" -o 'jsonpath={.status.podIP}')"
 }
 plugins() {
-	on "$1" find /opt/cni/bin /usr/lib/cni -type f -exec cksum {} + | sort
+	must on "$1" find /opt/cni/bin /usr/lib/cni -type f -exec cksum {} + | sort
 }
 has_own_flannel() {
 	on b grep -qx 'of a package' /opt/cni/bin/flannel
@@ -60,9 +60,9 @@ echo '--- kubeadm.yml'
 rolls_out kubeadm
 start a1 b1 c1
 for pod in b1 c1; do wait_for 30 "a1 reaches $pod" reaches a1 $pod; done
-want_eq "no file of a's packages has changed" '' "$(plugins a | comm -13 - "$T/a.before")"
-want_eq 'the agent does not see /usr/lib' '' "$(kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |
-	jq '.spec.template.spec.containers[].volumeMounts[] | select(.name == "cni-parent")')"
+want_eq "no file of a's packages has changed" '' "$(plugins a | must comm -13 - "$T/a.before")"
+want_eq 'the agent does not see /usr/lib' '' "$(must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |
+	must jq '.spec.template.spec.containers[].volumeMounts[] | select(.name == "cni-parent")')"
 want_eq 'Pod Security is silent' 'privileged privileged privileged' "$(kubectl get namespace kube-flannel -o json |
 	jq -r '.metadata.labels as $l | ["enforce", "warn", "audit"] | map($l["pod-security.kubernetes.io/" + .]) | join(" ")')"
 quiet kubectl delete pod c1

@@ -50,7 +50,7 @@ wait_for 60 'without it, there is no fault' problem_is a '^$'
 want_eq 'and no other note' backend-unnamed "$(fact a '[.conditions[].id] | join(" ")')"
 want_eq 'loden nodes lists both' 2 "$(on a loden nodes | grep -c 'not measured')"
 want_eq 'also with --all' 2 "$(on a loden nodes --all | grep -c 'not measured')"
-want_no_match 'doctor finds no fault' 'FAULT|BROKEN' "$(on a loden doctor || :)"
+want_no_match 'doctor finds no fault' 'FAULT|BROKEN' "$(must_print on a loden doctor)"
 
 echo '--- a cluster with udp'
 agent_stop a

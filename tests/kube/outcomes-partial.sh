@@ -57,7 +57,7 @@ for n in a b; do
 	want_eq "$n says why DNS is unknown" 'the firewall allows no queries from the node itself' \
 		"$(fact $n .outcomes.dns.reason)"
 done
-want_no_match 'the flow history has no probe' '[.]2(4[89]|50)' "$(kubectl loden flows --since=1h)"
+want_no_match 'the flow history has no probe' '[.]2(4[89]|50)' "$(must kubectl loden flows --since=1h)"
 began=$(date +%s)
 drop_dns b forward
 quiet kubectl -n kube-flannel delete pods --field-selector spec.nodeName=b

@@ -17,8 +17,8 @@ on b timeout 59 tcpdump -Z root -lni any 'portrange 65232-65247 or tcp[tcpflags]
 want_match 'at most ten packets a minute, beside the probes to other nodes' '^([5-9]|10)$' \
 	"$(grep -v '[.]33434:' "$T/packets" | grep -cE ' (eth0|flannel.1) ')"
 want_no_match 'no line in the log of the API server' 'handshake|192.168.77.[123]:' \
-	"$(tail -n +$((logged + 1)) "$T/kube-apiserver.log")"
-want_no_match 'none in the live flows' '[.]250|[ :/]53[ /]' "$(kubectl loden flows | grep -v 192.168.77.254)"
+	"$(must tail -n +$((logged + 1)) "$T/kube-apiserver.log")"
+want_no_match 'none in the live flows' '[.]250|[ :/]53[ /]' "$(must kubectl loden flows | grep -v 192.168.77.254)"
 
 echo '--- ordinary events'
 kubectl apply -f - <<'END'
@@ -38,8 +38,8 @@ no_fault 'pods wait for a volume and for an image' 50
 want_exit 'new pods are not called ok meanwhile' 0 outcome_is b new_pods unknown
 stop registry
 quiet kubectl delete pods b2 c2
-kubectl loden flows --since=1h | tee "$T/history"
-want_no_match 'the flow history has no probe' '[.]250|[ :/]53[ /]' "$(grep -v 192.168.77.254 "$T/history")"
+must kubectl loden flows --since=1h | tee "$T/history"
+want_no_match 'the flow history has no probe' '[.]250|[ :/]53[ /]' "$(must cat "$T/history" | grep -v 192.168.77.254)"
 kubectl apply -f - <<'END'
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny, namespace: kube-system},
  spec: {podSelector: {}, ingress: [{from: [{namespaceSelector: {}}]}]}}

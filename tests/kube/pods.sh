@@ -68,10 +68,10 @@ on a sh -c 'mkdir -p /etc/sysctl.d && echo net.ipv4.ip_forward=0 >/etc/sysctl.d/
 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=a -o name)" -- \
 	/loden doctor --all >"$T/doctor" || :
 want_match 'what it cannot see is unknown' '^UNKNOWN: forwarding-set-off: .*not have the node.s files' "$(cat "$T/doctor")"
-want_eq 'nothing is accused' '' "$(grep -E '^(RISK|FAULT|BROKEN)' "$T/doctor")"
+want_eq 'nothing is accused' '' "$(must cat "$T/doctor" | grep -E '^(RISK|FAULT|BROKEN)')"
 sed -n '/^  image=/,$p' "$T/doctor" >"$T/debug"
 want_match 'the command that it prints sees the file' '^RISK: .*99-x.conf .*forwarding-set-off' "$(eval "$(cat "$T/debug")")"
-want_no_match 'and leaves no pod' node-debugger "$(kubectl get pods -A)"
+want_no_match 'and leaves no pod' node-debugger "$(must kubectl get pods -A)"
 # shellcheck disable=SC2016 # expanded by the inner shell
 want_match 'so does the program in the pod, run on the node' 'forwarding-set-off' \
 	"$(on a sh -c '/proc/$(pidof -s loden)/root/loden doctor')"
@@ -135,7 +135,7 @@ want_match "the agent's pod cannot look into pods" 'cannot inspect other pods' "
 want_match 'the command that it prints can, also with names' '^ok +request +in pod' \
 	"$(eval "$(sed -n '/^  image=/,$p' "$T/why")")"
 want_match 'its kubelet answers' '^ok +TCP .* kubelet .port 10250. replies' "$out"
-want_no_match 'and saw no error' 'TLS handshake error' "$(cat "$T/kubelet-b.log")"
+want_no_match 'and saw no error' 'TLS handshake error' "$(must cat "$T/kubelet-b.log")"
 
 echo '--- drained, and used again'
 want_exit 'kubectl drain c' 0 kubectl drain c --ignore-daemonsets --timeout=5m

@@ -139,7 +139,7 @@ as_last_known() {
 }
 
 no_tables() { # NODE
-	! on "$1" nft list tables | grep loden_policy
+	! must on "$1" nft list tables | grep loden_policy
 }
 
 status_has() { # NODE REGEX

@@ -51,7 +51,7 @@ on_bg a other ip netns exec a2 "$TALK" hold "$(cat "$T/a4.ip")" 81
 wait_for 5 'a connection to another pod is established' test -s "$T/other.log"
 policy shop rest '{podSelector: {matchExpressions: [{key: app, operator: DoesNotExist}]}}'
 wait_for 10 'the next recheck counts only that one' counts_are 2 0 3
-want_eq 'no connection is marked' '' "$(on a conntrack -L --mark 0x100000 2>/dev/null)"
+want_eq 'no connection is marked' '' "$(must on a conntrack -L --mark 0x100000 2>/dev/null)"
 stop other
 policy_del shop rest
 policy shop all '{podSelector: {matchLabels: {app: all}}, ingress: [{}]}'

@@ -30,7 +30,7 @@ if [ -e /proc/sys/net/bridge ]; then
 	want_match 'the ports of b are isolated' 'isolated on' "$(on b bridge -d link)"
 	for case in ip6:1 ip:1 ip6:0; do
 		on b sysctl -qw "net.bridge.bridge-nf-call-${case%:*}tables=${case#*:}"
-		wait_for 45 "$case: no longer" on b sh -c '! grep isolated /run/loden/ports'
+		wait_for 45 "$case: no longer" prints_no isolated on b cat /run/loden/ports
 		cases_verdicts
 	done
 	cases_change
@@ -42,7 +42,7 @@ fi
 
 CNI_BIN=$(reference_plugins)
 cases_begin 'the reference plugins' vxlan
-want_no_match 'their ports are not isolated' 'isolated on' "$(on b bridge -d link)"
+want_no_match 'their ports are not isolated' 'isolated on' "$(must on b bridge -d link)"
 cases_verdicts
 cases_change
 cases_end

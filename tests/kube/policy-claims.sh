@@ -34,6 +34,6 @@ entries="$(announced_id b)$(addresses c2) $(announced_id c)$(addresses c3)"
 kill -STOP "$(pid_of agent-c)" # it would correct its annotation
 quiet kubectl annotate --overwrite node c "$NEW_PODS=$entries"
 reaches 'c announces another address for its own Pod' c3 a1:80
-want_eq "but not for b's Pod" '' "$(reached c2 a1:80)"
+want_eq "but not for b's Pod" '' "$(must reached c2 a1:80)"
 reaches 'which keeps its address' b1 a1:80
 kill -CONT "$(pid_of agent-c)"

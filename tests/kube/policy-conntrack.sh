@@ -49,6 +49,6 @@ on a conntrack -F 2>/dev/null
 on a "$ROOT/tests/netns/crowd.py" fill 10.244.1.99 $count
 on a "$ROOT/tests/netns/crowd.py" fill "$(cat "$T/a1.ip")" 5000
 pod_after a1 a4
-want_eq 'a pod at a reused address inherits no connection' '' "$(on a conntrack -L -d "$(cat "$T/a4.ip")" 2>/dev/null)"
+want_eq 'a pod at a reused address inherits no connection' '' "$(must on a conntrack -L -d "$(cat "$T/a4.ip")" 2>/dev/null)"
 longest_ms=$(tail -n 1 "$T/stalls.log")
 want_exit "a request has waited for at most $longest_ms ms of the agent's CPU time" 0 test "$longest_ms" -lt 100

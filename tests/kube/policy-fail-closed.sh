@@ -114,7 +114,7 @@ quiet kube_etcdctl del /registry/networkpolicies/default/unreadable
 wait_for 90 'the node recovers by itself' in_force a 2
 on a ip netns del a7
 pod_sandbox a7
-want_eq 'and the new pod starts isolated' '' "$(reached a1 a7:80)"
+want_eq 'and the new pod starts isolated' '' "$(must reached a1 a7:80)"
 pod_end a7
 policy_del new
 

@@ -61,7 +61,7 @@ on a sh -c 'cd /var/lib/cni/networks/cbr0 && echo "$1" | tr -d "\n" >last_reserv
 pod_object shop a5 '"app":"other"'
 pod_sandbox a5
 want_eq 'a new pod has the address of an old one' "$(cat "$T/a3.ip")" "$(cat "$T/a5.ip")"
-want_eq 'and none of its rights' '' "$(first a5 a1)"
+want_eq 'and none of its rights' '' "$(must first a5 a1)"
 
 # From here on the status of b1 names the address of its first sandbox.
 stop serve-b1 KILL
@@ -99,7 +99,7 @@ wait_for 5 'in a namespace that is listed it does' routes
 
 verdicts() { # WHAT
 	reaches "$1" b1 'a1:80 a4:80' 'a1:81 a4:81'
-	want_eq "$1: others stay out" '' "$(reached b2 a1:80 a4:80)"
+	want_eq "$1: others stay out" '' "$(must reached b2 a1:80 a4:80)"
 }
 verdicts 'before'
 on_bg b allowed ip netns exec b1 ping -ni 0.01 "$(cat "$T/a2.ip")"
@@ -134,7 +134,7 @@ verdicts 'without the API server'
 ping_stop allowed
 want_eq 'no allowed packet was lost' 0 "$lost"
 stop forbidden INT
-want_no_match 'no forbidden one has arrived' 'bytes from' "$(cat "$T/forbidden.log")"
+want_no_match 'no forbidden one has arrived' 'bytes from' "$(must cat "$T/forbidden.log")"
 on a nft flush ruleset
 wait_for 5 'a flush is repaired from the saved state' as_last_known a 1
 verdicts 'after that'

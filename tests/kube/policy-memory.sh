@@ -58,7 +58,7 @@ is_connected() {
 survives() { # WHAT
 	wait_for 300 "$1: the agent has read it" is_idle
 	want_eq "$1: nobody was killed" 0 "$(memory_kills)"
-	want_eq "$1: the pod is still isolated" '' "$(reached a2 a1:81)"
+	want_eq "$1: the pod is still isolated" '' "$(must reached a2 a1:81)"
 	echo "# at most $(memory_peak_mib) MiB so far, now $(kernel_mib) in the kernel;" \
 		"$(fact a '[.conditions[].id] | unique | join(" ")')"
 }

@@ -35,7 +35,7 @@ want_exit 'but the node is ready' 0 on b loden status
 policy_del shop
 for i in a b; do
 	wait_for 10 "$i: without policies the tables go" no_tables $i
-	want_no_match "$i: and nothing is missing" 'kernel refuses' "$(on $i loden status)"
+	want_no_match "$i: and nothing is missing" 'kernel refuses' "$(must_print on $i loden status)"
 done
 
 echo '--- the bridge family is there, but one of its modules is not'
@@ -44,4 +44,4 @@ policy_mode on
 policy shop db '{podSelector: {matchLabels: {app: db}}}'
 start_without a nft_meta_bridge
 wait_for 20 'the module is named' first_line a '^READY, BUT.* is incomplete: .*no module nft_meta_bridge'
-want_no_match 'no other program is blamed' contested "$(on a loden status)"
+want_no_match 'no other program is blamed' contested "$(must_print on a loden status)"

@@ -28,7 +28,7 @@ newcomers() { # many|one
 }
 newcomers many
 want_no_match 'many: no forbidden packet arrives' '^forbidden' "$out"
-want_no_match 'many: no look has undone a start' 'plan.repair' "$(cat "$T/agent-a.log")"
+want_no_match 'many: no look has undone a start' 'plan.repair' "$(must cat "$T/agent-a.log")"
 newcomers one
 # The other node takes an address for the old pod's, until it has heard of the new one.
 want_no_match 'one: no forbidden packet passes the node' '^forbidden' "$(echo "$out" | grep -v ' other-one-[0-9]* b1 6000 ')"

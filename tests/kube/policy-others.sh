@@ -52,7 +52,7 @@ for tool in iptables-legacy ip6tables-legacy; do
 done
 on a sh -ec 'iptables-nft -N cali-to-wl-dispatch'
 wait_for 10 'two are named, one of them in iptables-legacy' others_are 'kube-router Calico'
-want_no_match 'audit gives no advice then' 'To enforce' "$(on a loden status)"
+want_no_match 'audit gives no advice then' 'To enforce' "$(must_print on a loden status)"
 reaches 'in audit only the other one drops' a2 'a1:80 a1:81' a1:53u
 policy_mode on
 reaches 'in on a connection must pass both' a2 a1:80 'a1:81 a1:53u'

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/policies.sh"
 
 page_has() { # NODE ADDRESS REGEX
-	on "$1" /usr/bin/python3 -c 'import sys, urllib.request as r; print(r.build_opener(r.ProxyHandler({})).open(sys.argv[1]).read().decode())' \
+	must on "$1" /usr/bin/python3 -c 'import sys, urllib.request as r; print(r.build_opener(r.ProxyHandler({})).open(sys.argv[1]).read().decode())' \
 		"http://$2:8081/" >"$T/page"
 	grep -Eq -- "$3" "$T/page"
 }
@@ -49,7 +49,7 @@ want_eq 'nodes have names' 'node/c shop/a1, shop/a2 node/a' \
 	"$(on a loden flows | awk '/node\// { printf "%s%s %s", n++ ? ", " : "", $1, $2 }')"
 wait_for 5 'on the page, too' page_has a 127.0.0.1 '<td>node/c</td><td>shop/a1</td>'
 wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policy drops</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
-want_no_match 'and no name' 'shop|10\.244|Pod connections' "$(cat "$T/page")"
+want_no_match 'and no name' 'shop|10\.244|Pod connections' "$(must cat "$T/page")"
 
 in_pod a2 /usr/bin/python3 -c 'import socket
 for port in range(1, 3000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", ("192.168.77.3", port))'
@@ -76,7 +76,7 @@ in_pod a2 /usr/bin/python3 -c 'import socket
 for i in range(1000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", (f"192.168.77.{100 + i % 100}", 5000 + i))'
 wait_for 5 'the metric has each of 1,000' counts egress 1000
 want_eq 'the log at most 40' 1 $(($(logged) - before <= 40))
-want_no_match 'no metric has a name' 'shop|"(a[12]|db)"' "$(metrics)"
+want_no_match 'no metric has a name' 'shop|"(a[12]|db)"' "$(must metrics)"
 policy_mode audit
 wait_for 5 'the mode is audit' status_has a '^policies +audit'
 wait_for 5 'with its rules' in_force a 2

@@ -77,7 +77,7 @@ policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSe
 wait_for 20 'the policy is in force' in_force a 1
 want_exit "only the ptp pods' interfaces are checked" 0 checks a1 a2 a3
 want_eq 'a Pod on another interface has no marker that would end its isolation' '' \
-	"$(on a ip route show table local proto 102 | grep -F 244.1.200 || :)"
+	"$(must on a ip route show table local proto 102 | grep -F 244.1.200)"
 reaches 'web reaches db' a2 a1:7001u
 reaches 'another pod does not' a3 a2:80 a1:7001u
 cannot_forge 'rp_filter 0' a3
@@ -87,7 +87,7 @@ wait_for 10 'the log names the pod' is_logged a3 dropped
 want_match 'and so does flows' 'address check: shop/a3 uses' "$(on a loden flows)"
 want_match 'flows names both pods' '^shop/a2 +shop/a1 +7001/udp' "$(on a loden flows)"
 wait_for 30 'and so does flow history' on a sh -c 'loden flows --since 1h --all | grep "shop/.*a2 .*shop/.*a1 .*7001/udp"'
-want_no_match 'doctor does not take the check for a firewall' 'nftables drops' "$(on a loden doctor || :)"
+want_no_match 'doctor does not take the check for a firewall' 'nftables drops' "$(must_print on a loden doctor)"
 want_exit 'why finds them by name' 0 on a loden why shop/a2 shop/a1:80
 want_exit 'and a denied connection' 1 on a loden why shop/a3 shop/a1:80
 want_match 'with its policy' 'NetworkPolicy.*db' "$out"

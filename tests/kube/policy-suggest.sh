@@ -75,7 +75,7 @@ want_match 'of a port that it closes' 'any client to these ports in shop: early 
 want_match 'of a client on the own node' 'have no probe.*: db 7000/udp' "$(cat "$T/warnings")"
 refuses 'a misspelled namespace' 'no workload in the namespace "shoop"' --namespace=shoop
 refuses 'no namespace' 'name the namespace'
-want_eq 'nothing is applied' '' "$(kubectl get networkpolicies -A -o name)"
+want_eq 'nothing is applied' '' "$(must kubectl get networkpolicies -A -o name)"
 
 echo '--- the API server accepts them'
 suggest --namespace=shop --json >"$T/shop.json"
@@ -94,7 +94,7 @@ quiet kubectl apply -f "$T/shop.yaml"
 cp "$T/shop.yaml" "$T/first.yaml"
 suggest --namespace=shop >"$T/shop.yaml"
 want_exit 'a second suggestion has the same bytes' 0 diff "$T/first.yaml" "$T/shop.yaml"
-want_no_match 'and no warning about the first' 'existing policies|not in this file' "$(cat "$T/warnings")"
+want_no_match 'and no warning about the first' 'existing policies|not in this file' "$(must cat "$T/warnings")"
 
 echo '--- the policy of a CronJob is no mistake between its runs'
 pod_object shop a5 '"app":"nightly"'
@@ -124,7 +124,7 @@ want_exit 'db does not' 28 api_answers a3
 echo '--- what a policy has closed since stays closed'
 policy_del shop allow-job
 wait_for 30 'it is listed' suggests 'shop/job -> shop/db 81/tcp .*policy of the' 'shop/db -> shop/web 80/tcp .*policy dropped'
-want_no_match 'and not allowed' 'Job shop/job' "$(cat "$T/shop.yaml")"
+want_no_match 'and not allowed' 'Job shop/job' "$(must cat "$T/shop.yaml")"
 want_match 'the file says which rule it removes' 'needs them: allow-db ingress rule' "$(cat "$T/warnings")"
 
 echo '--- the label serves --prune'
@@ -141,7 +141,7 @@ merged() {
 	suggest --namespace=shop >/dev/null # for its exports
 	on a loden "$@" <"$T/exports"
 }
-is_dropped() { merged flows --merge --dropped --from=sts/db --to=deploy/web --port=80 | grep -E "DENIED .* $1\$"; }
+is_dropped() { must merged flows --merge --dropped --from=sts/db --to=deploy/web --port=80 | grep -E "DENIED .* $1\$"; }
 spec_of() { kubectl -n shop get networkpolicy "$1" -o json | jq -Sc '[.metadata.labels, .metadata.annotations.note, .spec]'; }
 quiet kubectl -n shop patch networkpolicy allow-web --type=json -p '[{"op": "add", "path": "/spec/ingress/0", "value":
 	{"from": [{"namespaceSelector": {"matchExpressions": [{"key": "team", "operator": "In", "values": ["no", "1.0"]}]}}],

@@ -48,7 +48,7 @@ spec: {tier: Admin, priority: 1, subject: {namespaces: {}}, ingress: [{action: D
 END
 wait_for 30 'the audit stops, and the status says why' status_has a 'ClusterNetworkPolicies are not audited: .*budget'
 want_exit 'it had asked for all Pods' 0 watches_all_pods
-want_no_match 'no pod was evicted' 'no selector matches' "$(on a loden status)"
+want_no_match 'no pod was evicted' 'no selector matches' "$(must_print on a loden status)"
 want_eq 'the remote pod is still admitted' a1:80 "$(reached b1 a1:80)"
 want_eq 'the status does not claim that there is no such policy' null "$(fact a .network_policy.cluster.policies)"
 pod shop b2 '"app":"web"'

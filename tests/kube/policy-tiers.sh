@@ -76,9 +76,9 @@ pod jail b2 ''
 reaches 'all is open' b2 'a1:80 a2:80 b1:80'
 
 echo '--- without the CRD, and without the permission'
-want_no_match 'the status says nothing of them' ClusterNetworkPol "$(on a loden status)"
+want_no_match 'the status says nothing of them' ClusterNetworkPol "$(must_print on a loden status)"
 want_exit 'there are no tables' 0 no_tables a
-want_eq 'the agent has not warned' '' "$(logged a policy.refused || :)"
+want_eq 'the agent has not warned' '' "$(agent_log a | grep policy.refused)"
 crd experimental '.spec.versions |= map(select(.name == "v1alpha2") | .storage = true)'
 agent_stop a
 kube_agent_start a --ip-masq
@@ -103,7 +103,7 @@ want_match 'with the connection' '^jail/b2 +shop/a2 +80/tcp .*WOULD-DROP' "$out"
 want_eq 'the JSON of flows has the verdict of the mode on' false "$(on a loden flows --json | jq 'any(.flows[]; .audited and .allowed)')"
 policy_del shop
 reaches 'alone they drop nothing' b2 'a1:80 a2:80'
-want_no_match 'and no rule could' ' drop' "$(on a nft list table bridge loden_policy)"
+want_no_match 'and no rule could' ' drop' "$(must on a nft list table bridge loden_policy)"
 
 echo '--- on'
 on_bg b held ip netns exec b2 "$TALK" hold "$(cat "$T/a2.ip")" 80
@@ -121,7 +121,7 @@ want_exit 'the log names tier, policy and rule' 0 logged a \
 want_match 'so does the history' 'ClusterNetworkPolicy Admin/jail dropped jail/b2' "$(on a loden history)"
 cluster_mode onn
 wait_for 5 'a typo is named' status_has a 'cluster-network-policy: it must be off, audit or on'
-want_eq 'and changes nothing' '' "$(reached b2 a2:80)"
+want_eq 'and changes nothing' '' "$(must reached b2 a2:80)"
 cluster_mode on
 
 echo '--- the CRD gets another version'
@@ -140,7 +140,7 @@ kube_agent_start a --ip-masq
 # Kubernetes 1.34 names the webhook, and 1.37 the resource.
 wait_for 60 "the status has the API server's reason" status_has a \
 	'ClusterNetworkPolicies are no longer updated: .*(conversion webhook|clusternetworkpolicies)'
-want_no_match 'it does not call the server busy' 'server is busy' "$(on a loden status)"
+want_no_match 'it does not call the server busy' 'server is busy' "$(must_print on a loden status)"
 policy shop web '{podSelector: {matchLabels: {app: web}}}'
 reaches 'a new NetworkPolicy is enforced' b1 a1:80 a2:80
 reaches 'and the saved Deny stays' b2 '' a1:80
@@ -248,7 +248,7 @@ kube_cut a
 pod_object jail b4 ''
 pod_sandbox b4
 want_eq 'a denied one reaches only what is open, from its first packet' a2:80 "$(reached b4 a1:80 a1:7000u a2:80)"
-want_no_match 'nothing of it has arrived' " ($(addresses b4 | tr , '|'))\$" "$(cat "$T/serve-a1.log")"
+want_no_match 'nothing of it has arrived' " ($(addresses b4 | tr , '|'))\$" "$(must cat "$T/serve-a1.log")"
 
 echo '--- a reboot without the API server'
 for i in a a1 a2; do stop serve-$i KILL; done
@@ -276,7 +276,7 @@ if [ -n "${LODEN_SELDOM:-}" ]; then
 	kube_agent_start a --ip-masq
 	wait_for 30 'it reads the saved state' in_force a 1
 	reaches 'and enforces only the NetworkPolicy' b2 'a1:80 a2:80' a2:81
-	want_no_match 'it has removed the new sets' '_others|portsets|shared_' "$(on a nft list table ip loden_policy)"
+	want_no_match 'it has removed the new sets' '_others|portsets|shared_' "$(must on a nft list table ip loden_policy)"
 	agent_stop a
 	PATH=$new_path
 	kube_mend a
@@ -297,7 +297,7 @@ spec:
   versions: [{name: v1alpha1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 END
 wait_for 30 'the CRD is served' kubectl wait --for=condition=Established "crd/adminnetworkpolicies.$GROUP"
-want_no_match 'doctor says nothing of a CRD without objects' admin-policy-ignored "$(on a loden doctor --all || :)"
+want_no_match 'doctor says nothing of a CRD without objects' admin-policy-ignored "$(must_print on a loden doctor --all)"
 printf -- '---\n{apiVersion: %s/v1alpha1, kind: AdminNetworkPolicy, metadata: {name: old}}\n' $GROUP >"$T/old.yml"
 wait_for 10 'the API server takes one' kubectl create --validate=false -f "$T/old.yml"
 is_named() { on a loden doctor | grep 'not enforce the kind AdminNetworkPolicy, and the cluster has 1'; }
@@ -311,7 +311,7 @@ wait_for 20 'the tables go' no_tables a
 is_missed() { kube_asked "$KUBE_ACCOUNT" | tail -n 20 | grep "get /apis/$GROUP 404"; }
 kube_forget
 wait_for 30 'the agents notice it' is_missed
-want_no_match 'the status says nothing of them' ClusterNetworkPol "$(on a loden status)"
+want_no_match 'the status says nothing of them' ClusterNetworkPol "$(must_print on a loden status)"
 crd standard
 tier jail Admin 10 "$SHOP" "ingress: [{action: Deny, from: [$JAIL]}]"
 wait_for 90 'the policy counts again' reaches_ b2 '' a1:80

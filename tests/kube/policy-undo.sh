@@ -54,7 +54,7 @@ there_and_back() {
 
 	want_exit 'kubectl rollout undo' 0 agents rollout undo
 	runs "$1"
-	for i in a b; do want_no_match "$i: no policy rules remain" loden_policy "$(on $i nft list tables)"; done
+	for i in a b; do want_no_match "$i: no policy rules remain" loden_policy "$(must on $i nft list tables)"; done
 	old=$(address a1)
 	quiet kubectl delete pod a1
 	wait_for 30 'its address is free' on a test ! -e "/var/lib/cni/networks/cbr0/$old"

@@ -38,7 +38,7 @@ for port in 90 91; do
 		wait_for 10 "$family: a client has connected" grep connected "$T/$family-$port.log"
 	done
 done
-want_no_match 'the kernel does not track them' 'dport=9[01]' "$(on a conntrack -L 2>&1)"
+want_no_match 'the kernel does not track them' 'dport=9[01]' "$(must on a conntrack -L 2>&1)"
 
 admits '{port: 90}'
 wait_for 20 'the policy is in force' in_force a 1

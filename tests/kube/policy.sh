@@ -30,7 +30,7 @@ reaches 'without policies all is open' a2 "$DB"
 want_exit 'there is no table' 0 no_tables a
 want_eq 'only policies and local Pods are watched' '' \
 	"$(kube_asked "$KUBE_ACCOUNT" | grep -v "$KUBE_OWN_PODS" | grep -E '/pods|/namespaces\?' || :)"
-want_no_match 'no pod waits' LODEN "$(on a cat /run/flannel/subnet.env)"
+want_no_match 'no pod waits' LODEN "$(must on a cat /run/flannel/subnet.env)"
 
 # --- ingress --------------------------------------------------------------------------------------
 
@@ -115,7 +115,7 @@ want_eq 'a NodePort is open' port "$(on b "$TALK" try port=192.168.77.1:30080)"
 policy shop db '{podSelector: {matchLabels: {app: db}}}'
 wait_for 5 'both policies are in force' in_force a 2
 wait_for 5 'on both nodes' in_force b 2
-want_eq 'its client does not count as the node, though it is masqueraded' '' "$(on b "$TALK" try port=192.168.77.1:30080)"
+want_eq 'its client does not count as the node, though it is masqueraded' '' "$(must on b "$TALK" try port=192.168.77.1:30080)"
 want_exit 'why follows a node to its own NodePort' 0 on a loden why 192.168.77.1 192.168.77.1:30080
 want_match 'and says who answers' "^ok +arrives +$(cat "$T/a1.ip") accepts .* for 192.168.77.1" "$out"
 
@@ -242,7 +242,7 @@ service-port without-dns" \
 quiet kubectl create namespace leaving
 policy leaving nobody '{podSelector: {matchLabels: {app: bd}}}'
 names_leaving() {
-	on a loden doctor --json | jq -e 'any(.findings[]; .cause | contains("leaving/nobody"))'
+	must_print on a loden doctor --json | must jq -r '.findings[].cause' | grep leaving/nobody
 }
 wait_for 10 'doctor names a mistake in another namespace' names_leaving
 quiet kubectl delete namespace leaving --wait=false # it stays, because no controller empties it

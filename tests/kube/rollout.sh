@@ -47,7 +47,7 @@ what_stays() {
 }
 # rules NODE: the names of flannel's chains and tables that exist
 rules() {
-	on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
+	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
 }
 has_no_rules() {
 	[ -z "$(rules "$1")" ]
@@ -59,7 +59,7 @@ unharmed() {
 	pass "at most $worst pings lost in a row"
 	want_eq 'no pod was replaced or restarted' "$(cat "$T/web.was")" "$(web)"
 	what_stays >"$T/now"
-	want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(diff "$T/stays" "$T/now" || :)"
+	want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(must diff "$T/stays" "$T/now")"
 	all_ping 'afterwards' a1 b1 c1
 }
 

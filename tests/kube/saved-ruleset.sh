@@ -28,7 +28,7 @@ for step in "$ROOT/build/released/0fb26e20/build:pod_ports" "$BUILD:ports"; do
 	wait_for 10 "the other version's sets are gone" ruleset_lacks "set ${step##*:} "
 	reaches 'the policy is enforced' a2 a3:80 a3:81
 done
-want_no_match 'no datagram has passed meanwhile' '^(7000u|5023u)' "$(cat "$T/serve-a3.log")"
+want_no_match 'no datagram has passed meanwhile' '^(7000u|5023u)' "$(must cat "$T/serve-a3.log")"
 policy_mode off
 for port in 7000u 5023u; do
 	wait_for 20 "control: without policies $port is reached" grep "^$port" "$T/serve-a3.log"

@@ -57,10 +57,10 @@ want_match 'which is this' '^FLANNEL_IPV6_NETWORK=fd00:10:244::/48 FLANNEL_IPV6_
 	"$(env_of a 1 | tr '\n' ' ')"
 want_eq 'a: the families' 'false false true true' \
 	"$(fact a '.families | [.ipv4.enabled, .ipv4.works, .ipv6.enabled, .ipv6.works] | join(" ")')"
-want_eq 'a: no link of IPv4' 0 "$(on a ip -o link | grep -c 'flannel\.1')"
-want_no_match 'a: what it says of itself' '10\.244|[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+| -[ ,]' "$(on a loden status)"
+want_eq 'a: no link of IPv4' 0 "$(must on a ip -o link | grep -c 'flannel\.1')"
+want_no_match 'a: what it says of itself' '10\.244|[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+| -[ ,]' "$(must_print on a loden status)"
 for i in a b c; do pod_add $i ${i}1; done
-want_eq 'pods have no IPv4' '' "$(cat "$T/a1.ip" "$T/b1.ip" "$T/c1.ip")"
+want_eq 'pods have no IPv4' '' "$(must cat "$T/a1.ip" "$T/b1.ip" "$T/c1.ip")"
 all_ping 'IPv6 alone' a1 b1 c1
 want_eq 'a: two patches' 2 "$(kube_patches $KUBE_ACCOUNT a | wc -l)"
 
@@ -111,4 +111,7 @@ echo '--- uninstall'
 agent_stop c
 want_exit 'uninstall' 0 on c loden uninstall --all
 want_no_match 'no word of a lease, which would be etcd'"'"'s' '^[a-z]+ +lease' "$out"
-want_eq 'leaves nothing' '' "$(on c sh -c 'ip -6 route show proto 102; ip -o link show | grep -E "^[0-9]+: (flannel|cni0)"; nft list tables | grep loden; ip6tables-nft -S FORWARD | grep forward')"
+want_eq 'leaves nothing' '' "$(must on c ip -6 route show proto 102
+	must on c ip -o link show | sed -En '/^[0-9]+: (flannel|cni0)/p'
+	must on c nft list tables | sed -n /loden/p
+	must on c ip6tables-nft -S FORWARD | sed -n /forward/p)"

@@ -166,10 +166,10 @@ fdb_is() {
 wait_for 20 'a: it has moved' fdb_is 192.168.77.5
 annotate d public-ip '"192.168.77"'
 wait_for 20 'a: names the Node and the value' agent_log_has a '[Nn]ode .d.*public-ip.*192\.168\.77'
-want_eq 'a: the peer stays as it was' 0 "$(on a ip route show 10.244.4.0/24 | grep -qc flannel.1; echo $?)"
+want_match 'a: the peer stays as it was' flannel.1 "$(on a ip route show 10.244.4.0/24)"
 kube_node_del d
 gone() {
-	! has_route "$1" "$2"
+	has_no_route "$1" "$2"
 }
 wait_for 20 'a: the route to d is gone' gone a 10.244.4.0/24
 

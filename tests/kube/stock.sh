@@ -76,7 +76,7 @@ for plugin in /usr/lib/cni/*; do
 	[ "${plugin##*/}" = flannel ] || on a cmp "$plugin" "/opt/cni/bin/${plugin##*/}" || fail "$plugin was replaced"
 done
 wait_for 30 'kubectl loden status finds no fault' kubectl loden status
-want_no_match 'the admission policies confine the agents' admission-policy-missing "$(kubectl loden doctor || :)"
+want_no_match 'the admission policies confine the agents' admission-policy-missing "$(must_print kubectl loden doctor)"
 want_eq 'and have refused none of their writes' '' "$(kube_asked system:serviceaccount:kube-flannel:loden |
 	grep -E '^(patch|create) .* 4..$' | grep -v dryRun || :)"
 all_ok() { on "$1" loden status --json | jq -e '.outcomes | ., all(.state == "ok")'; }

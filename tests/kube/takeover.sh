@@ -25,11 +25,11 @@ what_stays() {
 }
 # writes: what Loden has written besides its own annotations
 writes() {
-	kube_patches "$KUBE_ACCOUNT" | jq -c 'select(keys != ["metadata"] or any(.metadata.annotations | keys[]; contains("/loden-") | not))'
+	kube_patches "$KUBE_ACCOUNT" | must jq -c 'select(keys != ["metadata"] or any(.metadata.annotations | keys[]; contains("/loden-") | not))'
 }
 # rules NODE: the names of flannel's chains and tables that exist
 rules() {
-	on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
+	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
 }
 has_rules() {
 	[ -n "$(rules "$1")" ]
@@ -74,7 +74,7 @@ for i in a b c; do
 	pass "$i: at most $worst pings lost in a row"
 done
 what_stays >"$T/now"
-want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(diff "$T/stays" "$T/now" || :)"
+want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(must diff "$T/stays" "$T/now")"
 want_eq 'nothing was written' '' "$(writes)"
 all_ping 'with Loden' a1 b1 c1
 
@@ -92,8 +92,10 @@ for i in a b c; do
 	echo "      $worst pings lost in a row: uninstall takes the devices away"
 done
 what_stays >"$T/now"
-want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(diff "$T/stays" "$T/now" || :)"
+want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(must diff "$T/stays" "$T/now")"
 want_no_match 'no annotation was written' annotations "$(writes)"
-want_eq 'nothing of ours is left' '' "$(for i in a b c; do on $i sh -c 'ip route show proto 102; ip -6 route show proto 102
-	(ip -d link | grep -v alias.loden:cbr0/; nft list ruleset; find /run /var/lib) | grep -i loden' 2>/dev/null ||
-		:; done)"
+want_eq 'nothing of ours is left' '' "$(for i in a b c; do
+	must on $i sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
+	must on $i sh -ec 'ip -d link; nft list ruleset; find /run /var/lib -ignore_readdir_race' |
+		grep -v alias.loden:cbr0/ | grep -i loden || :
+done)"

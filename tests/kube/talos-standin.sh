@@ -194,5 +194,5 @@ loden_works() {
 	kubectl loden doctor --timeout 2m >"$T/doctor" 2>&1 || :
 	cat "$T/doctor"
 	want_match 'doctor has checked both nodes' 'checks found nothing wrong' "$(cat "$T/doctor")"
-	want_no_match 'and finds no fault' '^(FAULT|BROKEN)' "$(cat "$T/doctor")"
+	want_no_match 'and finds no fault' '^(FAULT|BROKEN)' "$(must cat "$T/doctor")"
 }

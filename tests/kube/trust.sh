@@ -68,7 +68,7 @@ kube_node_add x 198.51.100.0/24
 quiet kubectl annotate node x $A/kube-subnet-manager=true $A/backend-type=vxlan $A/public-ip=192.168.77.8 \
 	$A/backend-data='{"VNI":1,"VtepMAC":"02:00:00:00:00:08"}'
 wait_for 10 'a subnet outside Network is refused' says a '^peer-left-out: peer 198.51.100.0/24 '
-want_eq 'and gets no route' '' "$(on a ip route show 198.51.100.0/24)"
+want_eq 'and gets no route' '' "$(must on a ip route show 198.51.100.0/24)"
 kube_node_del x
 
 echo "--- e publishes b's address"

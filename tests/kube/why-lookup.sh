@@ -145,7 +145,7 @@ kubectl run a3 --image=i --overrides='{"spec":{"nodeName":"a"}}' --env=HTTPS_PRO
 kubectl patch pod a3 --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
 want_exit 'it does not take the Service' 0 why a3 web:81
 finds 3 http-proxy "HTTPS_PROXY.* $B" why a3 a2:81
-want_no_match 'its password stays out' secret "$(why a3 a2:81 --facts)"
+want_no_match 'its password stays out' secret "$(must_print why a3 a2:81 --facts)"
 
 echo '--- a wrong neighbour entry, which NAT on the bridge does not mind'
 in_pod a1 ip neigh replace 10.244.1.1 dev eth0 lladdr 02:00:00:00:00:99 nud permanent

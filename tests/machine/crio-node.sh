@@ -166,13 +166,15 @@ guest_reaches_api() {
 
 # guest_finds ID [FLAG]: whether `loden doctor` finds this on b. The finding is then in $T/finding.json.
 guest_finds() {
-	guest loden doctor --json ${2:+"$2"} >"$T/doctor.json" || :
+	must_print guest loden doctor --json ${2:+"$2"} >"$T/doctor.json"
 	jq -e --arg id "$1" '.findings[] | select(.id == $id)' "$T/doctor.json" >"$T/finding.json" ||
 		{ jq -c '[.findings[].id]' "$T/doctor.json" && false; }
 }
 
 # guest_denials TYPE: what SELinux has denied to this type since b's first boot
 guest_denials() {
+	# ausearch exits with 1 both after an error and if it finds nothing.
+	must guest sh -c 'command -v ausearch && test -s /var/log/audit/audit.log' >/dev/null
 	guest ausearch --input-logs -m avc --raw 2>&1 | grep "scontext=[^ ]*:$1:.* permissive=0" || :
 }
 

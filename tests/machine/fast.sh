@@ -34,5 +34,5 @@ cases ways two_nodes masqueraded by_hand
 
 want_match 'the card has a program' 'eth0.* loden_' "$(on a bpftool net)"
 on a systemctl stop loden
-want_no_match 'the service leaves no program' loden_ "$(on a bpftool net)"
-want_no_match 'no system call was refused' 'sandbox\.' "$(on a journalctl -u loden)"
+want_no_match 'the service leaves no program' loden_ "$(must on a bpftool net)"
+want_no_match 'no system call was refused' 'sandbox\.' "$(must on a journalctl -u loden)"

@@ -29,4 +29,4 @@ carries a1 b1
 carries b1 a1
 on a systemctl restart loden
 all_ping 'after a restart' a1 b1
-want_no_match 'no system call was refused' 'sandbox\.' "$(on a journalctl -u loden)"
+want_no_match 'no system call was refused' 'sandbox\.' "$(must on a journalctl -u loden)"

@@ -109,7 +109,7 @@ has_changed() {
 }
 
 overlays() { # NODE
-	on "$1" ip -j link | jq -r '[.[].ifname | select(startswith("flannel"))] | sort | join(" ")'
+	must on "$1" ip -j link | must jq -r '[.[].ifname | select(startswith("flannel"))] | sort | join(" ")'
 }
 
 noted() { # NODE REGEX

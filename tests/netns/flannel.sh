@@ -51,7 +51,7 @@ flanneld_runs() {
 
 # lease_of NODE_ADDRESS: subnet and MAC of the lease in etcd, without the mark of an agent that is in no change
 lease_of() {
-	etcdctl_ get --prefix /coreos.com/network/subnets/ | grep -B1 "\"PublicIP\":\"$1\"" |
+	must etcdctl_ get --prefix /coreos.com/network/subnets/ | grep -B1 "\"PublicIP\":\"$1\"" |
 		sed 's/,"LodenAlso":{}//' | tr '\n' ' '
 }
 

@@ -45,7 +45,7 @@ while read -r query; do
 	want_match "$query" '=>' "$(ask "$query")"
 done <"$T/queries"
 
-want_eq 'no alert begins while all is well' '' "$(ask ALERTS)"
+want_eq 'no alert begins while all is well' '' "$(must ask ALERTS)"
 on a ip link set eth0 down
 on a ip route flush default
 wait_for 10 'a is not ready' agent_says 1 a

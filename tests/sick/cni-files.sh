@@ -57,7 +57,7 @@ plugin bridge '#!/bin/sh\nexec yes'
 want_match 'its output has no end' '\? ended by signal' "$(fact bridge)"
 plugin bridge "#!/bin/sh\nsleep 1000 & echo \$! >$T/child; wait"
 want_match 'it hangs' '\? no answer within 3 s' "$(fact bridge)"
-want_no_match 'and its child is killed' '^State:.S' "$(cat "/proc/$(cat "$T/child")/status" 2>&1 || :)"
+want_no_match 'and its child is killed' '^State:.S' "$(cat "/proc/$(must cat "$T/child")/status" 2>&1 || :)"
 on a rm /opt/cni/bin/bridge
 install
 

@@ -23,7 +23,7 @@ want_eq 'nothing was done' 0 "$(on a sysctl -n net.ipv4.ip_forward)"
 on a sh -ec 'mount --bind /proc/sys /proc/sys; mount -o remount,bind,ro /proc/sys'
 want_exit 'a command fails' 3 on a loden doctor --fix --yes
 want_match 'it says which' 'FAILED: this command exited with code' "$out"
-want_eq 'and writes no file' '' "$(on a ls /etc/sysctl.d)"
+want_eq 'and writes no file' '' "$(must on a ls /etc/sysctl.d)"
 on a umount /proc/sys
 mkdir "$T/bin"
 ln -s /bin/true "$T/bin/sysctl"
@@ -60,4 +60,4 @@ want_match 'a fault that it cannot look for may be there' '^[0-9]+ checks could 
 
 want_exit 'uninstall' 0 on a loden uninstall
 want_match 'the file goes' '^removed +/etc/sysctl.d/99-loden-forwarding.conf$' "$out"
-want_eq 'it is gone' '' "$(on a sh -c 'ls /etc/sysctl.d | grep loden')"
+want_eq 'it is gone' '' "$(must on a ls /etc/sysctl.d | grep loden)"

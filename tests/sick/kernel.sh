@@ -9,7 +9,7 @@ agent_stop a # it would repair them
 
 sick forwarding-off 'ip_forward: 0' on a sysctl -qw net.ipv4.ip_forward=0
 want_eq 'a machine that joins need not forward yet' '' \
-	"$(on a loden doctor --pre --json | jq -r '.findings[] | select(.severity != "risk") | .id')"
+	"$(must_print on a loden doctor --pre --json | must jq -r '.findings[] | select(.severity != "risk") | .id')"
 want_exit 'facts are no finding' 0 on a loden doctor --facts
 cure forwarding-off
 well forwarding-off 'the remedy helps'

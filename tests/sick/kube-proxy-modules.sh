@@ -25,7 +25,7 @@ pod() {
 
 # proof ID: of `doctor --pre`
 proof() {
-	on a loden doctor --pre --json | jq -r --arg id "$1" '.findings[] | select(.id == $id) | .proof[]'
+	must_print on a loden doctor --pre --json | must jq -r --arg id "$1" '.findings[] | select(.id == $id) | .proof[]'
 }
 
 mode() {

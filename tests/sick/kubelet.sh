@@ -74,7 +74,7 @@ want_eq 'a healthy node lacks only the agent' 'agent-away cni-conf-missing' \
 	"$(jq -r '[.findings[].id] | join(" ")' "$T/doctor.json")"
 want_eq 'which causes the rest' agent-away "$(finding cni-conf-missing | jq -r .caused_by)"
 want_eq 'and all others could be checked' '' \
-	"$(jq -r '.unknown[] | select(.missing | test("agent|subnet.env") | not) | "\(.id): \(.missing)"' "$T/doctor.json")"
+	"$(must jq -r '.unknown[] | select(.missing | test("agent|subnet.env") | not) | "\(.id): \(.missing)"' "$T/doctor.json")"
 
 kubectl delete node a >/dev/null
 want_match 'the Node was deleted' '^api/node: 404 for a' "$(finding node-deleted | jq -r '.proof[]')"

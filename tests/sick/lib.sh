@@ -23,8 +23,8 @@ healthy_node() {
 
 # finding ID [NODE]: the finding, as JSON; nothing if there is none
 finding() {
-	on "${2:-a}" loden doctor --json >"$T/doctor.json" || :
-	jq -c --arg id "$1" '.findings[] | select(.id == $id)' "$T/doctor.json"
+	must_print on "${2:-a}" loden doctor --json >"$T/doctor.json"
+	must jq -c --arg id "$1" '.findings[] | select(.id == $id)' "$T/doctor.json"
 }
 
 # sick ID PROOF COMMAND…: there is no such finding; after the command there is one, on node a. PROOF
@@ -41,7 +41,7 @@ sick() {
 well() {
 	want_eq "$1: $2" '' "$(finding "$1")"
 	want_eq "$1 could be checked" '' \
-		"$(jq -r --arg id "$1" '.unknown[] | select(.id == $id) | .missing' "$T/doctor.json")"
+		"$(must jq -r --arg id "$1" '.unknown[] | select(.id == $id) | .missing' "$T/doctor.json")"
 }
 
 # cure ID: runs what the finding says, line by line
@@ -75,5 +75,6 @@ program() {
 # network_findings: the ids in $T/doctor.json, without those that any node of these tests has: it has neither kubelet
 # nor CNI configuration, and shares the machine
 network_findings() {
-	jq -r '.findings[].id' "$T/doctor.json" | grep -Ev '^(cni|kubelet|runtime|clock|swap|cpu|memory|disk|io)-' | paste -sd ' '
+	must_print cat "$T/doctor.json" | must jq -r '.findings[].id' |
+		grep -Ev '^(cni|kubelet|runtime|clock|swap|cpu|memory|disk|io)-' | paste -sd ' '
 }

@@ -10,7 +10,7 @@ own_etc a
 echo '--- the cable'
 sick uplink-no-carrier 'link/eth0: up mtu' ip link set sw-a down
 ip link set sw-a up
-wait_for 5 'the link has its carrier back' on a sh -c '! ip link show eth0 | grep -q NO-CARRIER'
+wait_for 5 'the link has its carrier back' prints_no 'NO-CARRIER' on a ip link show eth0
 well uplink-no-carrier 'it is plugged in'
 
 echo '--- a second link in the same network'
@@ -43,7 +43,7 @@ on a ip link add name "$odd" type veth peer name far
 on a sh -ec 'ip link set far up; ip link set dev "$0" up; ip addr add 192.168.77.202/24 dev "$0"
 	echo 1 >"/proc/sys/net/ipv4/conf/$0/rp_filter"' "$odd"
 wait_for 5 'it is found' eval 'finding answers-dropped | grep -q .'
-want_eq 'the terminal gets no escape' '' "$(on a loden doctor | tr -dc '\033')"
+want_eq 'the terminal gets no escape' '' "$(must_print on a loden doctor | tr -dc '\033')"
 cure answers-dropped
 want_eq 'the remedy is about that link' 2 "$(on a cat "/proc/sys/net/ipv4/conf/$odd/rp_filter")"
 on a ip link del far

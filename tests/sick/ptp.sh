@@ -6,13 +6,13 @@
 . "$(dirname "$0")/lib.sh"
 
 ip_of() { cat "$T/$1.ip${2:-}"; }
-notes() { on "$1" loden status --json | jq -r '[.conditions[].id] | join(" ")'; }
+notes() { fact "$1" '[.conditions[].id] | join(" ")'; }
 says_in_status() { on "$1" loden status | tr -s ' \n' ' ' | grep -E "$2"; }
 passes() {
 	want_exit "$*" 0 "$@"
 	want_match 'an answer came' '^ok +arrives ' "$out"
 }
-proxies() { on a ip neigh show proxy | awk '/proto 103/ { print $1 }' | sort | paste -sd ' '; }
+proxies() { must on a ip neigh show proxy | awk '/proto 103/ { print $1 }' | sort | paste -sd ' '; }
 has_proxies() { [ "$(proxies)" = "$1" ]; }
 
 etcd_start

@@ -36,7 +36,7 @@ cure() {
 	restart
 	well "$1" 'the remedy helps'
 }
-cri() { on a ctr plugins ls | awk '$2 == "cri" { print $NF }'; }
+cri() { must on a ctr plugins ls | awk '$2 == "cri" { print $NF }'; }
 
 run_with 'version = 2\n'
 well runtime-down 'containerd runs'

@@ -46,9 +46,10 @@ echo 'udp 4789 192.168.77.0/24' >"$T/rules"
 talos_firewall a <"$T/rules"
 fix=$(finding vxlan-port-closed | jq -r '.remedy[]')
 is_patch doctor 'NetworkRuleConfig.*ports: \[8472\], protocol: udp' "$fix"
-want_eq 'no finding has an automatic fix' '' "$(jq -r '.findings[].fix // empty' "$T/doctor.json")"
+want_eq 'no finding has an automatic fix' '' "$(must jq -r '.findings[].fix // empty' "$T/doctor.json")"
 want_no_match 'none is offered, and no root shell' 'FIXABLE|--fix|root shell' \
-	"$({ echo @node a; on a env LODEN_TAGGED=a loden doctor; echo @end; } | loden cluster merge; on a loden doctor)"
+	"$({ echo @node a; must_print on a env LODEN_TAGGED=a loden doctor; echo @end; } |
+		must_print loden cluster merge; must_print on a loden doctor)"
 before=$(on a nft list table inet talos)
 want_exit '--fix refuses' 3 on a loden doctor --fix --yes --allow=firewall
 want_eq 'and changes nothing' "$before" "$(on a nft list table inet talos)"

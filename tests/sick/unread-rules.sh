@@ -21,9 +21,9 @@ rules() {
 # at HOOK RULES [NAME]: a base chain
 at() { printf 'chain %s { type filter hook %s priority 0; %s; }\n' "${3:-c}" "$1" "$2"; }
 said() { out=$(on a loden why "$A" "$B") || :; }
-unknown_to_doctor() { on a loden doctor --all | grep '^UNKNOWN.*firewall/' || :; }
+unknown_to_doctor() { must_print on a loden doctor --all | grep '^UNKNOWN.*firewall/' || :; }
 
-accused() { on a loden doctor | grep -E '^BROKEN.*(pods-not-forwarded|vxlan-[a-z]*-closed)' || :; }
+accused() { must_print on a loden doctor | grep -E '^BROKEN.*(pods-not-forwarded|vxlan-[a-z]*-closed)' || :; }
 
 passes() {
 	said
@@ -128,7 +128,7 @@ if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | o
 fi
 
 echo '--- the notes of status'
-noted() { on a loden status | grep -q 'chain inet t c .*may drop'; }
+noted() { must_print on a loden status | grep -q 'chain inet t c .*may drop'; }
 not_noted() { ! noted; }
 rules inet "$(at input 'policy drop; iiftype loopback accept; ct state established accept')"
 dropped 'the type of a link' 'inet t c'

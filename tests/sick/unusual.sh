@@ -108,5 +108,5 @@ for node in $NODES; do
 	want_eq "$node: without a note" '' "$(fact "$node" '.notes[] | select(test("port accepts any sender") | not)')"
 	cp "$T/$node.json" "$T/doctor.json"
 	want_eq "$node: doctor" "$open" "$(network_findings)"
-	want_eq "$node: why" '' "$(cat "$T/$node.said")"
+	want_eq "$node: why" '' "$(must cat "$T/$node.said")"
 done

@@ -11,7 +11,7 @@ echo '--- after the handshake'
 rule a forward 'ct state invalid drop'
 want_exit 'conntrack takes the later packets' 0 in_agent "$A" "$B:80"
 want_match 'they were seen' '^ok +later .* 1450 bytes' "$out"
-want_eq 'the server has no connection of ours' '' "$(in_pod b1 ss -Htn state syn-recv state established)"
+want_eq 'the server has no connection of ours' '' "$(must in_pod b1 ss -Htn state syn-recv state established)"
 rule a forward 'tcp flags & syn == 0 drop'
 says 1 '\[firewall-drop].*handle 2 in chain inet x c .* established .* port 80' why "$A" "$B:80"
 rule b forward 'iifname cni0 meta length > 1000 drop'

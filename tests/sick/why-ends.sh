@@ -63,7 +63,7 @@ on_bg a hidden "$BUILD/tests/netns/tcp_probe" serve 30080
 wait_for 10 'the node listens' on a sh -c 'ss -Hltn | grep -q :30080'
 says 3 '\[port-shadowed].*30080' in_agent $CLIENT 192.168.77.1:30080
 stop hidden
-want_no_match 'no link stays' vethwhy "$(on a ip link)"
+want_no_match 'no link stays' vethwhy "$(must on a ip link)"
 
 echo '--- a pod asks its own Service; an address of the node that is only for its link'
 on_bg a own ip netns exec a1 "$BUILD/tests/netns/tcp_probe" serve 80

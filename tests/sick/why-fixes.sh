@@ -80,7 +80,7 @@ on a ip route add $X dev eth0 mtu 1400
 want_exit 'a pod hangs' 28 loads a2 $X 1
 for run in first second; do
 	ends mtu-black-hole 536 "$A" $X:80
-	want_no_match "the pod has learned no MTU in the $run run" mtu "$(in_pod a1 ip route get $X)"
+	want_no_match "the pod has learned no MTU in the $run run" mtu "$(must in_pod a1 ip route get $X)"
 done
 remedy
 want_exit 'the MSS clamp helps the other pod' 0 loads a2 $X

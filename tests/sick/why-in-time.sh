@@ -11,5 +11,5 @@ export GUEST_DEBIAN=bullseye WHY_NICE=0
 want_match 'the kernel is old' '^5\.10\.' "$(uname -r)"
 watched_nodes
 why_cases
-want_eq 'no case takes 3 s' '' "$(awk '$3 >= 3000' "$T/times")"
-want_no_match 'no table stays' loden_why "$(on a nft list tables)"
+want_eq 'no case takes 3 s' '' "$(must awk '$3 >= 3000' "$T/times")"
+want_no_match 'no table stays' loden_why "$(must on a nft list tables)"

@@ -18,7 +18,8 @@ want_exit 'the smaller MTU alone is no fault' 0 why "$A" "[$B]:81"
 want_exit 'nor in IPv4' 0 why "$A4" "$B4:81"
 # On a busy node the time ends right after the large segments are sent. They are not lost.
 for delay_ms in 50 60; do
-	out=$(on a strace -o /dev/null -e trace=sendto -e inject=sendto:delay_exit=${delay_ms}000 loden why "$A4" "$B4:81") || :
+	out=$(must_print on a strace -o /dev/null -e trace=sendto -e inject=sendto:delay_exit=${delay_ms}000 \
+		loden why "$A4" "$B4:81")
 	want_no_match "no fault if sending takes $delay_ms ms" 'BROKEN' "$out"
 	want_match 'the large segments pass, or are untested' 'pass packets of|Not known: whether|NOT SURE' "$out"
 done

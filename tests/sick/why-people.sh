@@ -112,7 +112,7 @@ agent_stop a
 agent_start a
 follows() { on a loden doctor | tee "$T/doctor" | grep 'A packet trace shows: rule handle . in chain inet x o'; }
 wait_for 20 'and names the rule' follows
-want_no_match 'it sends nobody on' 'loden (status|nodes|why)' "$(cat "$T/doctor")"
+want_no_match 'it sends nobody on' 'loden (status|nodes|why)' "$(must cat "$T/doctor")"
 on a nft delete table inet x
 wait_for 20 'a is ready again' settled a
 

@@ -65,10 +65,10 @@ on b bash -c 'echo >/dev/udp/127.0.0.1/9'
 echo end >&5
 wait $watcher
 want_eq 'its packet still waits' 1 "$(on b cat /proc/net/netfilter/nfnetlink_queue | awk '{ print $3 }')"
-want_no_match 'no rule stays' nftrace "$(on b nft list ruleset)"
+want_no_match 'no rule stays' nftrace "$(must on b nft list ruleset)"
 stop hinder
 on b loden why "$B" >/dev/null
-want_no_match 'and the next run takes the chains away' loden_why "$(on b nft list tables)"
+want_no_match 'and the next run takes the chains away' loden_why "$(must on b nft list tables)"
 
 echo '--- a netfilter queue'
 hinder a queue 7

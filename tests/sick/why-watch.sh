@@ -83,7 +83,7 @@ in_agent "$A" "$B" >/dev/null || :
 stop others
 stop trace
 want_match 'its pings are traced' "ip daddr $B" "$(cat "$T/trace.log")"
-want_no_match 'other pings are not' "ip daddr $A2" "$(cat "$T/trace.log")"
+want_no_match 'other pings are not' "ip daddr $A2" "$(must cat "$T/trace.log")"
 want_exit 'nothing stays' 0 is_as_before
 # stopped_run: a run that has made its link, and stands still. Its process is $pid.
 stopped_run() {
@@ -99,7 +99,7 @@ kill -KILL "$pid"
 wait_for 10 'nothing stays of a run that is killed' is_as_before
 stopped_run
 kill -KILL "$(pgrep -P "$pid")" "$pid"
-wait_for 10 'both have ended' on a sh -c '! grep loden_why /proc/net/unix'
+wait_for 10 'both have ended' prints_no loden_why on a cat /proc/net/unix
 marks() { on a nft list ruleset | grep 'nftrace set'; }
 until=$(marks | sed -n 's/.*meta time < "\([^"]*\)".*/\1/p' | sort | tail -n 1)
 want_exit 'its marks expire within seconds' 0 test "$(date -d "${until:-tomorrow}" +%s)" -le $(($(date +%s) + 4))

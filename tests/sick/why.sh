@@ -42,7 +42,7 @@ arrives() {
 goes_on() {
 	what_=$1
 	shift
-	out=$(why "$@") || :
+	out=$(must_print why "$@")
 	want_no_match "$what_" '^ENDS' "$out"
 }
 
