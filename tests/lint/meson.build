@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each lint prints file:line, what is wrong, what to do. selftest shows that each of them can fail.
 lints = {
+	'absence': [],
 	'clock': [],
 	'cold': [],
 	'conditions': [],

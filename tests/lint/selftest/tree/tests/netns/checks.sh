@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+links() { must ip link; }
+want_no_match 'checked by the function' cni0 "$(links)"
+want_eq 'checked here' '' "$(must ip route)"
+want_no_match 'unchecked' cni0 \
+	"$(ip link)"
+want_eq 'unchecked, although the text has must' '' "$(ip route)"
+want_eq 'unchecked' 0 "$(ip route | wc -l)"
+is_empty() { [ -z "$(ip route)" ]; }
+wait_for 5 'unchecked' sh -c '! ip link | grep cni0'
+! ip link | grep cni0 || skip 'a condition is no check'
