@@ -10,7 +10,6 @@ etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
 env=/run/flannel/subnet.env
-says() { status_joined a | head -1 | grep -Eq "$1"; }
 
 # remedy: runs the command that the status recommends
 remedy() {
@@ -21,7 +20,7 @@ remedy() {
 blocked() {
 	echo "--- $1"
 	agent_start a
-	wait_for 15 'the first line names the cause' says "^NOT READY.*$env: .*$2"
+	wait_for 15 'the first line names the cause' headline_has a "^NOT READY.*$env: .*$2"
 	wait_for 5 'there is a route to the other node' has_route a 10.244.9.0/24
 	remedy
 	wait_for 40 'after the command that it names: ready' settled a

@@ -28,9 +28,6 @@ install_cni() {
 	# shellcheck disable=SC2086 # several words
 	loden install-cni $dirs
 }
-notes() { # REGEX
-	fact a '.notes[]' | grep -E "$1"
-}
 
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
@@ -53,11 +50,11 @@ wait_for 10 'our part changes while no agent runs' lists 'flannel tuning linkerd
 echo '// by hand' >>"$list"
 wait_for 10 'a damaged file comes back with what others had added' lists 'flannel tuning linkerd-cni'
 ours '{"type":"flannel","ipam":{"type":"host-locale"}}'
-wait_for 10 'a misspelt plugin is named' notes 'stays as it is until that plugin is there'
+wait_for 10 'a misspelt plugin is named' noted a 'stays as it is until that plugin is there'
 want_exit 'and not installed' 1 grep host-locale "$list"
 ours '{"type":"flannel"}'
 edit '.plugins[1].mtu = "1300"'
-wait_for 10 'a wrong entry of others is named' notes 'plugins\[1\]: .*mtu.* Another program has added'
+wait_for 10 'a wrong entry of others is named' noted a 'plugins\[1\]: .*mtu.* Another program has added'
 want_exit 'and stays' 0 lists 'flannel tuning linkerd-cni'
 edit 'del(.plugins[1])'
 want_exit 'another layout is no change' 0 install_cni
@@ -69,7 +66,7 @@ while :; do
 	sleep 0.2
 done &
 writer=$!
-wait_for 60 'Loden yields, and says so' notes 'another program undoes each repair'
+wait_for 60 'Loden yields, and says so' noted a 'another program undoes each repair'
 kill "$writer"
 wait "$writer" || :
 want_eq 'the file is at rest' 1280 "$(jq '.plugins[0].delegate.mtu' "$list")"
@@ -97,8 +94,8 @@ want_exit 'without any, no pod can start' 1 install_cni
 echo '{"name":"own","cniVersion":"1.0.0","plugins":[{"type":"flannel"}]}' >"$conf/20-own.conflist"
 want_exit 'one with the plugin flannel is right' 0 install_cni
 start
-want_exit 'the agent notes nothing' 1 notes CNI
+want_exit 'the agent notes nothing' 1 noted a CNI
 echo '{"name":"own","type":"bridge"}' >"$conf/15-bridge.conf"
-wait_for 10 'one without that plugin is named' notes 'pods get 15-bridge.conf'
+wait_for 10 'one without that plugin is named' noted a 'pods get 15-bridge.conf'
 want_exit 'and the node is ready' 0 on a loden status
 want_exit 'nothing was installed' 1 test -e "$list"

@@ -11,7 +11,6 @@ node_add a
 agent_start a
 wait_for 15 'ready' on a loden status
 notes() { fact a '.notes | join("\n")'; }
-noted() { notes | grep -Eq -- "$1"; }
 calm() { [ -z "$(notes)" ]; }
 wait_for 5 'nothing to say' calm
 
@@ -22,14 +21,14 @@ on a ip link set lab up
 sleep 1
 want_eq 'nobody is in the way yet' '' "$(notes)"
 etcd_peer 10.244.6.0/24 192.168.77.6 02:00:00:00:00:06
-wait_for 5 'named' noted 'the network on lab \(10\.244\.6\.1/23\).* node 192\.168\.77\.6\. That subnet is 10\.244\.6\.0/24'
+wait_for 5 'named' noted a 'the network on lab \(10\.244\.6\.1/23\).* node 192\.168\.77\.6\. That subnet is 10\.244\.6\.0/24'
 on a ip addr del 10.244.6.1/23 dev lab
 wait_for 10 'mended' calm
 
 echo '--- the address of another node, on a link that is down'
 on a ip link add vip type bridge
 on a ip addr add 192.168.77.6/32 dev vip
-wait_for 10 'named' noted 'is also on this host.s vip \(192\.168\.77\.6/32\)'
+wait_for 10 'named' noted a 'is also on this host.s vip \(192\.168\.77\.6/32\)'
 on a ip addr del 192.168.77.6/32 dev vip
 wait_for 10 'mended' calm
 

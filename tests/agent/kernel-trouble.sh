@@ -17,7 +17,6 @@ etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 for i in 240 241 242 243 244 245 246 247; do etcd_peer "10.244.$i.0/24" "192.168.77.$i" "02:00:00:00:00:$((i - 200))"; done
 node_add a
 notes() { on a loden status; }
-routes_are() { [ "$(on a ip route show proto 102 | grep -c flannel.1)" = "$1" ]; }
 # lacking WHAT FLAG…: starts the agent as on a kernel without WHAT
 lacking() {
 	what=$1
@@ -31,7 +30,7 @@ wait_for 15 'without rules of ours, nothing is missing' on a loden status
 agent_stop a
 lacking nftables --ip-masq
 wait_for 15 'with --ip-masq it is named' problem_is a 'nft_[a-z]+.add ip loden.*: this kernel has no nf_tables'
-wait_for 5 'the fabric works all the same' routes_are 8
+wait_for 5 'the fabric works all the same' overlay_routes_are a 8
 sleep 2
 [ "$(agent_log a | grep -c 'op.failed.*nft_table.add ip loden"')" -le 12 ] || fail 'tried again and again without a pause'
 agent_stop a
@@ -39,7 +38,7 @@ agent_stop a
 echo '--- not even nfnetlink'
 lacking nfnetlink --ip-masq
 wait_for 15 'named' problem_is a 'nft_[a-z]+.add ip loden.*: this kernel has no nf_tables'
-wait_for 5 'the fabric works all the same' routes_are 8
+wait_for 5 'the fabric works all the same' overlay_routes_are a 8
 want_calm 'the agent is calm' agent-a 4 150
 agent_stop a
 
@@ -48,7 +47,7 @@ on a sh -c 'echo 0 >/proc/sys/net/ipv4/ip_forward; mount --bind /proc/sys/net/ip
 	mount -o remount,bind,ro /proc/sys/net/ipv4/ip_forward'
 agent_start a
 wait_for 15 'named' problem_is a 'sysctl.set net/ipv4/ip_forward = 1 .*: .*Read-only file system'
-wait_for 5 'the fabric works all the same' routes_are 8
+wait_for 5 'the fabric works all the same' overlay_routes_are a 8
 on a umount /proc/sys/net/ipv4/ip_forward
 wait_for 40 'it can be set again: ready' on a loden status
 want_eq 'it is set' 1 "$(on a cat /proc/sys/net/ipv4/ip_forward)"
@@ -84,4 +83,4 @@ agent_start a
 wait_for 15 'the holder is named' problem_is a 'flannel.1 .*: UDP port 8472 is held by a socket of uid 0'
 stop holder KILL
 wait_for 40 'gone: ready' on a loden status
-wait_for 5 'the fabric works' routes_are 8
+wait_for 5 'the fabric works' overlay_routes_are a 8

@@ -13,16 +13,14 @@ etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
-routes_are() { [ "$(on a ip route show proto 102 | grep -c flannel.1)" = "$1" ]; }
-says() { status_joined a | head -1 | grep -Eq "$1"; }
 # failures: the number of failed operations since the last start
 failures() { agent_log a | awk '/ agent.start / { n = 0 } / op.failed / { n++ } END { print n + 0 }'; }
 
 for module in vxlan bridge nft_masq nft_chain_nat; do
 	echo "--- no $module"
 	on_bg a agent-a "$DENY" "$module" -- loden agent --etcd-endpoints="$ETCD_URL" --ip-masq
-	wait_for 15 'the first line names it' says "^NOT READY.*this kernel has no module $module; .*[Rr]un: "
-	[ "$module" = vxlan ] || wait_for 5 'the route is there' routes_are 1
+	wait_for 15 'the first line names it' headline_has a "^NOT READY.*this kernel has no module $module; .*[Rr]un: "
+	[ "$module" = vxlan ] || wait_for 5 'the route is there' overlay_routes_are a 1
 	sleep 3
 	want_no_match 'nobody is accused' 'contested|repeatedly' "$(must_print on a loden status)"
 	[ "$(failures)" -le 12 ] || fail 'tried again and again without a pause'

@@ -4,7 +4,6 @@
 # table (b), more specific routes in the main table (c), and a rule that rejects (d).
 . "$(dirname "$0")/../netns/lib.sh"
 
-worst_is() { fact "$1" .problem_id | grep -x "$2"; }
 all_answer() { [ "$(on "$1" loden nodes --json | grep -o '"answers": *"yes"' | wc -l)" = 3 ]; }
 
 etcd_start
@@ -23,7 +22,7 @@ for subnet in $(on c ip -j route show dev flannel.1 | jq -r '.[].dst'); do
 done
 on d ip rule add to 10.0.0.0/8 priority 100 prohibit
 for n in b c d; do
-	wait_for 60 "$n names the cause" worst_is $n peers-diverted
+	wait_for 60 "$n names the cause" problem_id_is $n peers-diverted
 	want_no_match 'no firewall is blamed' '[Ff]irewall' "$(fact $n .conditions)"
 done
 want_exit 'the table' 0 problem_is b 'the route 10.0.0.0/8 in table 52 sends packets for its pods to vpn0'
@@ -34,5 +33,5 @@ for n in b c d; do
 	want_exit "$n: the command of status finds the fault" 1 on $n $(fact $n .problem | sed 's/.*Try: //')
 	want_match 'in routing' '^BROKEN: .*rout' "$out"
 done
-wait_for 30 'a has lost its peers' worst_is a all-nodes-lost
+wait_for 30 'a has lost its peers' problem_id_is a all-nodes-lost
 want_exit 'and sends users there first' 0 problem_is a "If that node's status names no cause"

@@ -3,10 +3,6 @@
 # An agent that is killed during an outage never comes back with a plain READY.
 . "$(dirname "$0")/../netns/lib.sh"
 
-problem_is() {
-	[ "$(fact a .problem_id)" = "$1" ]
-}
-
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 for node in a b; do node_add $node; done
@@ -15,11 +11,11 @@ for node in b a; do
 	agent_start $node
 	wait_for 15 "$node is ready" settled $node
 done
-wait_for 30 'a proves the loss' problem_is all-nodes-lost
+wait_for 30 'a proves the loss' problem_id_is a all-nodes-lost
 agent_kill a
 agent_start a
 wait_for 15 'a is back' settled a
 want_match 'and still reports it' '^READY, BUT pod traffic to .* fail' "$(on a loden status)"
 on b nft delete table ip closed
-wait_for 20 'until probes get answers' problem_is null
+wait_for 20 'until probes get answers' problem_id_is a null
 want_exit 'the next agent inherits nothing' 1 on a test -e /run/loden/packets-lost

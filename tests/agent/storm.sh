@@ -18,7 +18,6 @@ on a ip link set lab0 up
 on a ip addr add 10.77.0.1/16 dev lab0
 agent_start a
 wait_for 15 'ready' on a loden status
-routes_are() { [ "$(on a ip route show proto 102 | grep -c flannel.1)" = "$1" ]; }
 verified() { [ "$(fact a '[.ready, .verified_generation == .generation, .peers_verified == 100] | all')" = true ]; }
 wait_for 5 'verified' verified
 
@@ -58,7 +57,7 @@ echo "$(($(changes) * 1000 / took)) changes a second; the agent took $((used * 1
 [ $((used * 5)) -le "$took" ] || fail "the agent took $used ms of processor time in $took ms"
 pass 'at most a fifth of a core'
 on a ip route del 10.244.7.0/24
-wait_for 2 'ours is repaired meanwhile' routes_are 100
+wait_for 2 'ours is repaired meanwhile' overlay_routes_are a 100
 
 echo '--- the agent cannot listen until more is lost than its queue holds'
 lost=$(overruns)
@@ -67,10 +66,10 @@ is_more() { [ "$(overruns)" -gt "$lost" ]; }
 wait_for 30 'messages are lost' is_more
 on a ip route del 10.244.8.0/24
 kill -CONT "$(pid_of agent-a)"
-wait_for 5 'it looks at everything' routes_are 100
+wait_for 5 'it looks at everything' overlay_routes_are a 100
 stop storm KILL
 on a ip route del 10.244.9.0/24
-wait_for 5 'all routes are back after it ends' routes_are 100
+wait_for 5 'all routes are back after it ends' overlay_routes_are a 100
 wait_for 5 'and verified' verified
 echo "$(($(overruns) - lost)) messages were lost"
 
@@ -87,7 +86,7 @@ used=$(($(cpu_ms agent-a) - before))
 echo "the agent took $((used / 50)) % of a core"
 [ "$used" -le 2000 ] || fail "the agent took $used ms of processor time in 5 s"
 on a ip route del 10.244.7.0/24
-wait_for 4 'ours is repaired meanwhile' routes_are 100
+wait_for 4 'ours is repaired meanwhile' overlay_routes_are a 100
 stop storm6 KILL
 wait_for 2 'verified after it ends' verified
 want_calm 'the agent is calm' agent-a 4 150

@@ -7,7 +7,6 @@
 . "$(dirname "$0")/../netns/pods.sh"
 
 uplink_is() { [ "$(fact "$1" .uplink.name)" = "$2" ]; }
-has_answer() { on "$1" loden nodes --json | grep '"answers": *"yes"'; }
 
 # second_link NODE NUMBER: eth1 leads to the sandbox, and gets the default route
 second_link() {
@@ -27,7 +26,7 @@ for n in a b c d; do
 	wait_for 15 "$n is ready" settled $n
 	pod_add $n ${n}1
 done
-for n in b c d; do wait_for 30 "a peer answers $n" has_answer $n; done
+for n in b c d; do wait_for 30 "a peer answers $n" a_peer_answers $n; done
 second_link b 82
 second_link c 83
 second_link d 84

@@ -14,8 +14,7 @@ for n in a b; do
 	agent_start "$n"
 done
 for n in a b; do wait_for 15 "$n is ready" on "$n" loden status; done
-gateway() { on "$1" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}'; }
-pings() { on b ping -qnc 1 -W 1 "$(gateway a)"; }
+pings() { on b ping -qnc 1 -W 1 "$(gateway_of a)"; }
 logged() { agent_log a | grep -Eq -- "$1"; } # a state may end before the test asks for the status
 peers_know() { on b bridge fdb show dev flannel.1 | grep -q "dst $1 "; }
 subnet=$(fact a .lease.subnet)
@@ -89,7 +88,7 @@ on a ip addr add 10.9.9.9/24 dev eth1
 on a ip link set eth1 up && on a ip link set eth9 up
 wait_for 5 'a has nothing to do' settled a
 : >"$T/agent-a.log"
-on_bg b ping-b ping -ni 0.05 "$(gateway a)"
+on_bg b ping-b ping -ni 0.05 "$(gateway_of a)"
 on a ip route add default via 10.9.9.1 dev eth1 metric 50
 on a ip route del default via 192.168.77.254
 wait_for 5 'a note names it' has_condition a uplink-kept

@@ -6,7 +6,6 @@
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4
 
-says() { status_joined "$1" | grep -E -- "$2"; }
 both_lead() { leads a b1 "$1" && leads b a1 "$1"; }
 
 # wall HOOK RULES NODE…: replaces their firewall
@@ -31,13 +30,13 @@ flow ping a ip netns exec a1 ping -ni 0.02 "$(ip_of b1 4)"
 echo '--- b does not forward from the new interface'
 wall forward 'policy drop; iifname { cni0, eth0 } accept' b
 change_conf vxlan
-wait_for 10 'b names the chain' says b '^READY, BUT.*inet wall c .*new interface'
-wait_for 10 'and a waits for b' says a 'vxlan is not offered there'
+wait_for 10 'b names the chain' status_has b '^READY, BUT.*inet wall c .*new interface'
+wait_for 10 'and a waits for b' status_has a 'vxlan is not offered there'
 
 echo '--- b drops pings and the new port'
 wall input 'policy drop; ct state established accept' b
 wait_for 10 'the open direction moves' leads b a1 flannel.1
-wait_for 45 'a reports the other one' says a '^READY, BUT.*UDP port 8472'
+wait_for 45 'a reports the other one' status_has a '^READY, BUT.*UDP port 8472'
 sleep 5 # by now the probes of b come in by vxlan
 want_exit 'which has not moved' 0 leads a b1 eth0
 wall input accept b
@@ -47,23 +46,23 @@ echo '--- DirectRouting where the source addresses of pods are refused'
 wall prerouting 'iifname eth0 ip saddr 10.244.0.0/16 drop' b
 change_conf vxlan '"DirectRouting":true'
 wait_for 10 'the open direction moves' leads b a1 eth0
-want_exit 'the other one waits' 0 says a 'DirectRouting on waits for 192.168.77.2'
+want_exit 'the other one waits' 0 status_has a 'DirectRouting on waits for 192.168.77.2'
 agent_stop a
 agent_start a --ip-masq
-wait_for 10 'also after a restart' says a 'DirectRouting on waits'
+wait_for 10 'also after a restart' status_has a 'DirectRouting on waits'
 wall input 'udp dport 8472 ip saddr 192.168.77.2 drop' a b
 wait_for 10 'until it is open' both_lead eth0
 
 echo '--- and back, into a closed port'
 change_conf vxlan
 wait_for 10 'the open direction moves' leads a b1 flannel.1
-want_exit 'the other one waits' 0 says b 'DirectRouting off waits.*UDP port 8472'
+want_exit 'the other one waits' 0 status_has b 'DirectRouting off waits.*UDP port 8472'
 wall input 'udp dport 4789 drop' a b
 wait_for 10 'until it is open' both_lead flannel.1
 
 echo '--- a new port that is closed'
 change_conf vxlan '"Port":4789'
-for n in a b; do wait_for 10 "$n waits" says $n '^READY, BUT.*drops UDP port 4789'; done
+for n in a b; do wait_for 10 "$n waits" status_has $n '^READY, BUT.*drops UDP port 4789'; done
 ping_stop flow-ping
 want_eq 'lost pings' 0 "$lost"
 wall input accept a b

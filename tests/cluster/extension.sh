@@ -45,10 +45,6 @@ filters() { # PID
 	awk '/^Seccomp_filters/ { print $2 }' "/proc/$1/status"
 }
 
-noted() { # NODE REGEX
-	fact "$1" '.notes[]' | grep -Eq -- "$2"
-}
-
 etcd_start
 conf one
 for i in f l; do node_add $i; done

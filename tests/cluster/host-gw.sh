@@ -21,10 +21,6 @@ is_direct() { # NODE NODE LAST_BYTE
 	way "$1" "$2" 4 | grep -q "via 192.168.77.$3 dev eth0" && way "$1" "$2" 6 | grep -q "via fd77::$3 dev eth0"
 }
 
-noted() { # NODE REGEX
-	fact "$1" '.notes[]' | grep -Eq -- "$2"
-}
-
 etcd_start
 conf host-gw
 n=0

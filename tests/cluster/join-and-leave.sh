@@ -36,10 +36,9 @@ done
 
 for i in $nodes; do wait_for 60 "$i is ready after $round rounds" on "$i" loden status; done
 three_routes() { [ "$(on "$1" ip route show proto 102 | grep -c flannel.1)" = 3 ]; }
-gateway() { on "$1" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}'; }
 for i in $nodes; do
 	for j in $nodes; do
-		wait_for 20 "$i reaches $j" on "$i" ping -qnc 1 -W 1 "$(gateway "$j")"
+		wait_for 20 "$i reaches $j" on "$i" ping -qnc 1 -W 1 "$(gateway_of "$j")"
 	done
 	# Leases of nodes that do not come back expire after 20 s. Then nothing may be left to do.
 	wait_for 40 "$i: the kernel equals the plan" on "$i" loden plan

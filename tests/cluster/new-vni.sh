@@ -16,7 +16,6 @@ leads() { # NODE NODE VNI
 
 links() { must on "$1" ip -j link show type vxlan | must jq -r '[.[].ifname // empty] | sort | join(" ")'; }
 has_links() { [ "$(links "$1")" = "$2" ]; }
-noted() { fact "$1" '.notes[]' | grep -q -- "$2"; }
 
 join() { # NODE LAST_BYTE
 	dual_stack "$1" "$2"

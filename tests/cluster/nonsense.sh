@@ -35,12 +35,8 @@ kernel_of() {
 		sort
 }
 
-names() { # NODE REGEX
-	status_joined "$1" | grep -Eq -- "$2"
-}
-
 names_no() {
-	! names "$@"
+	! status_has "$@"
 }
 
 before=$(kernel_of a)
@@ -49,7 +45,7 @@ on_bg a ping-a1 ip netns exec a1 ping -ni 0.02 "$(cat "$T/b1.ip")"
 # what | subnet | PublicIP | VtepMAC | what the status of a says
 while IFS='|' read -r what subnet ip mac says; do
 	etcd_peer "$subnet" "$ip" "$mac"
-	wait_for 5 "$what: named" names a "$says"
+	wait_for 5 "$what: named" status_has a "$says"
 	want_eq "$what: nothing of it in the kernel" "$before" "$(kernel_of a)"
 	etcdctl_ del "/coreos.com/network/subnets/$(echo "$subnet" | tr / -)" >/dev/null
 	wait_for 5 "$what: forgotten" names_no a "$says"
@@ -85,7 +81,7 @@ for n in a b; do wait_for 10 "$n: the kernel equals the plan" on "$n" loden plan
 # Somebody overwrites this node's own lease: pods keep their network, and the status names the
 # address in it.
 etcd_peer "$subnet_a.0/24" 192.168.77.50 02:00:00:00:00:50
-wait_for 5 'our own subnet taken: named' names a '192\.168\.77\.50'
+wait_for 5 'our own subnet taken: named' status_has a '192\.168\.77\.50'
 want_eq 'our own subnet taken: the kernel is as it was' "$before" "$(kernel_of a)"
 etcdctl_ del "/coreos.com/network/subnets/$subnet_a.0-24" >/dev/null
 wait_for 20 'given back: ready again' on a loden status

@@ -8,11 +8,6 @@
 # shellcheck disable=SC2119
 . "$(dirname "$0")/../netns/flannel.sh"
 
-# flannel_rules NODE: the names of flannel's chains and tables that exist
-flannel_rules() {
-	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
-}
-
 has_no_rules() {
 	[ -z "$(flannel_rules "$1")" ]
 }

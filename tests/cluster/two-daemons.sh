@@ -21,10 +21,6 @@ no_rules() {
 	[ -z "$(rules_of "$1")" ]
 }
 
-says() { # NODE REGEX
-	status_joined "$1" | grep -Eq -- "$2"
-}
-
 repairs() {
 	fact "$1" .repairs
 }
@@ -46,7 +42,7 @@ wait_for 10 'Loden comes to it, and is ready' on a loden status
 pid=$(on a pidof flanneld | tr ' ' '\n' | while read -r i; do
 	[ "$(readlink "/proc/$i/ns/net")" != "$(readlink "/proc/$(cat "$T/a.node")/ns/net")" ] || echo "$i"; done)
 wait_for 10 'the status says whose firewall is left alone, and what to do' \
-	says a "flanneld runs on this node, too \(pid $pid.*\).*to stay with Loden, stop flanneld"
+	status_has a "flanneld runs on this node, too \(pid $pid.*\).*to stay with Loden, stop flanneld"
 want_match 'the log says so' "flanneld runs on this node, too \(pid $pid\)" "$(agent_log a)"
 before=$(repairs a)
 sleep 4
@@ -74,7 +70,7 @@ nat_ended 'with its end' a1 192.168.77.1
 
 flanneld_start a --ip-masq --iptables-resync=1
 wait_for 20 'flanneld comes to Loden' flanneld_runs a
-wait_for 10 'and is recognised' says a "flanneld runs on this node, too"
+wait_for 10 'and is recognised' status_has a "flanneld runs on this node, too"
 sleep 3
 want_eq 'its rules are left alone' 'FLANNEL-FWD FLANNEL-POSTRTG ' "$(rules_of a)"
 want_no_match 'it never missed one' 'rules are missing' "$(must cat "$T/flanneld-a.log")"
@@ -99,8 +95,8 @@ else
 	want_exit 'and leaves them' 0 legacy_chains
 	agent_start q --ip-masq
 	wait_for 10 'Loden is ready' on q loden status
-	wait_for 10 'both are named: masquerade' says q 'iptables-legacy chain nat FLANNEL-POSTRTG of an earlier flanneld'
-	wait_for 10 'both are named: forward' says q 'iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld'
+	wait_for 10 'both are named: masquerade' status_has q 'iptables-legacy chain nat FLANNEL-POSTRTG of an earlier flanneld'
+	wait_for 10 'both are named: forward' status_has q 'iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld'
 	on q loden status | grep 'iptables-legacy chain' | sed 's/.* run: //' >"$T/commands"
 	want_exit 'the commands work' 0 on q sh -e "$T/commands"
 	want_no_match 'nothing is left' FLANNEL "$(must on q iptables-legacy-save)"

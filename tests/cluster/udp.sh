@@ -15,10 +15,6 @@ ttl() { # POD POD: of the answer
 	in_pod "$1" ping -nc 1 -W 5 "$(cat "$T/$2.ip")" | grep -o 'ttl=[0-9]*'
 }
 
-noted() { # NODE REGEX
-	fact "$1" '.notes[]' | grep -Eq -- "$2"
-}
-
 link_of() { # NODE
 	on "$1" ip -j addr show flannel0 | jq -r '.[0] | "\(.mtu) \(.addr_info[0] | "\(.local)/\(.prefixlen)")"'
 }

@@ -17,7 +17,6 @@ done
 for n in $nodes; do wait_for 15 "$n is ready" on "$n" loden status; done
 etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:fa
 
-gateway() { on "$1" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}'; }
 fact_is() { [ "$(fact "$1" "$2")" = "$3" ]; }
 logged() { agent_log "$1" | grep -Eq -- "$2"; }
 key_of() { on "$1" sh -c '. /run/flannel/subnet.env; echo /coreos.com/network/subnets/${FLANNEL_SUBNET%.1/24}.0-24'; }
@@ -26,8 +25,8 @@ has_key() { etcdctl_ get "$1" | grep -q PublicIP; }
 
 wait_for 10 'a has all peers' has_route a 10.244.250.0/24
 env_a=$(on a cat /run/flannel/subnet.env)
-wait_for 10 'a reaches b' on a ping -nc 1 -W 1 "$(gateway b)"
-on_bg a ping ping -ni 0.02 "$(gateway b)"
+wait_for 10 'a reaches b' on a ping -nc 1 -W 1 "$(gateway_of b)"
+on_bg a ping ping -ni 0.02 "$(gateway_of b)"
 sleep 0.5
 
 echo '--- a backup; then somebody comes, after it'

@@ -28,11 +28,10 @@ agent_start page --etcd-endpoints=http://192.168.77.254:2002 --healthz-port=1025
 agent_start silent --etcd-endpoints=http://192.168.77.254:2003 --healthz-port=10256
 for n in $nodes; do wait_for 15 "$n is ready" on "$n" loden status; done
 
-gateway() { on "$1" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}'; }
 three_peers() { [ "$(fact "$1" .peers_verified)" = 3 ]; }
 for n in $nodes; do wait_for 15 "$n has three peers" three_peers "$n"; done
 for way in cut:slow page:silent slow:page silent:cut; do
-	on_bg "${way%:*}" "ping-${way%:*}" ping -ni 0.02 "$(gateway "${way#*:}")"
+	on_bg "${way%:*}" "ping-${way%:*}" ping -ni 0.02 "$(gateway_of "${way#*:}")"
 done
 sleep 1
 

@@ -26,11 +26,6 @@ subnet() {
 	on "$1" sed -n 's,^FLANNEL_SUBNET=\(.*\)\.1/24,\1.0/24,p' /run/flannel/subnet.env
 }
 
-# gateway NODE: an address of the node that is reached only through the overlay
-gateway() {
-	on "$1" sed -n 's,^FLANNEL_SUBNET=\(.*\)/24,\1,p' /run/flannel/subnet.env
-}
-
 # frames: how many ICMP packets came out of a's tunnel
 frames() {
 	on a nft -j list counter ip seen pings | jq '.nftables[] | .counter? // empty | .packets'
@@ -42,7 +37,7 @@ counted() {
 }
 
 attack() {
-	on evil ping -c 3 -i 0.2 -W 0.2 "$(gateway a)" >/dev/null || :
+	on evil ping -c 3 -i 0.2 -W 0.2 "$(gateway_of a)" >/dev/null || :
 }
 
 in_set() {
@@ -70,7 +65,7 @@ want_match 'in the hook of what is for us' 'hook input priority filter - 10; pol
 	"$(on a nft list table ip loden_peers)"
 wait_for 5 'the peer is in the set' in_set 2
 wait_for 5 'and knows us' has_route b "$(subnet a)"
-want_exit 'it gets through' 0 on b ping -qnc 2 -i 0.2 -W 10 "$(gateway a)"
+want_exit 'it gets through' 0 on b ping -qnc 2 -i 0.2 -W 10 "$(gateway_of a)"
 seen=$(frames)
 [ "$seen" -ge 2 ] || fail "counting: $seen frames seen, wanted 2"
 
@@ -84,7 +79,7 @@ told() {
 	on a loden status | grep -q '3 overlay packets from unknown source addresses'
 }
 wait_for 40 'and told' told
-want_exit 'a peer still gets through' 0 on b ping -qnc 2 -i 0.2 -W 10 "$(gateway a)"
+want_exit 'a peer still gets through' 0 on b ping -qnc 2 -i 0.2 -W 10 "$(gateway_of a)"
 
 # The first packet of a new peer, as soon as both nodes know of each other.
 node_add c
@@ -92,7 +87,7 @@ agent_start c --probe=false
 wait_for 10 'c is ready' on c loden status
 wait_for 5 'we know it' in_set 4
 wait_for 5 'it knows us' has_route c "$(subnet a)"
-want_exit 'its first packet gets through' 0 on c ping -qnc 1 -W 10 "$(gateway a)"
+want_exit 'its first packet gets through' 0 on c ping -qnc 1 -W 10 "$(gateway_of a)"
 
 # Another program changes the guard.
 on a nft flush set ip loden_peers peers

@@ -35,7 +35,6 @@ RELAY=192.168.77.1 KEY_E=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=
 
 start() { kube_agent_start "$1" --ip-masq --kubeconfig-file="$KUBE_CONF/$1.conf"; }
 pings() { in_pod a1 ping -qnc 1 -W 1 "$b1"; }
-says() { fact "$1" '.conditions[] | "\(.id): \(.text)"' | grep -E -- "$2"; }
 
 is_relay() { peer a "$(key_of "$1")" allowed-ips | grep -F 241.244.0.0/16; }
 
@@ -98,7 +97,7 @@ r_relays "b's address"
 
 echo "--- b1's address"
 quiet publish "$b1"
-wait_for 20 'a refuses e' says a "^peer-left-out: peer 10.244.9.0/24 at $b1 "
+wait_for 20 'a refuses e' condition_has a "^peer-left-out: peer 10.244.9.0/24 at $b1 "
 wait_for 20 'and removes it' peers_are a "$(key_of r)" "$(key_of b)"
 want_eq 'no unencrypted packet from that address gets in' 0 "$(forged "$b1")"
 on_bg b server ip netns exec b1 "$BUILD/tests/netns/tcp_probe" serve 80
@@ -114,11 +113,11 @@ echo "--- the relay's address"
 quiet publish $RELAY
 wait_for 20 'a has it' peer_is a $KEY_E endpoints $RELAY:51820
 r_relays "the relay's address"
-wait_for 10 'the status names e' says a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node of 10.244.1.0/24'
+wait_for 10 'the status names e' condition_has a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node of 10.244.1.0/24'
 agent_stop a
 outside on api nft 'table ip cut { chain in { type filter hook input priority 0; ip saddr 192.168.77.2 drop; }; }'
 start a
-wait_for 20 'a starts from its saved state' says a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node'
+wait_for 20 'a starts from its saved state' condition_has a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node'
 wait_for 20 'and is ready' on a loden status
 r_relays 'without the API server'
 outside on api nft flush ruleset
@@ -127,7 +126,7 @@ echo '--- no Node confirms the address, until r gets it as ExternalIP'
 address r InternalIP 192.168.77.101
 agent_stop a
 start a
-wait_for 20 'the status says that the choice is not proven' says a '^relay-address-shared: .* may be wrong'
+wait_for 20 'the status says that the choice is not proven' condition_has a '^relay-address-shared: .* may be wrong'
 address r ExternalIP $RELAY
 wait_for 20 'r is chosen again' is_relay r
 r_relays 'by its ExternalIP'

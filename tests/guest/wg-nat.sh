@@ -29,22 +29,14 @@ join() {
 	on "$1" sh -ec "ip -4 addr flush dev eth0; ip addr add $4/24 dev eth0; ip route add default via 192.168.1.1"
 }
 
-pings() { # POD POD
-	in_pod "$1" ping -qnc 1 -W 1 "$(cat "$T/$2.ip")"
-}
-
 # talk WHAT POD POD: within 44 s, because wait_for takes four times as long as it is told
 talk() {
-	wait_for 11 "$1" pings "$2" "$3"
+	wait_for 11 "$1" pings4 "$2" "$3"
 	all_ping "$1" "$2" "$3"
 }
 
 way_is() { # NODE SUBNET WAY
 	[ "$(on "$1" loden nodes --json | jq -r --arg of "$2" '.nodes[] | select(.subnet == $of).way')" = "$3" ]
-}
-
-says() { # NODE REGEX
-	status_joined "$1" | grep -E -- "$2"
 }
 
 kube_up
@@ -71,8 +63,8 @@ done
 want_eq 'the server need not' off "$(peer s "$(key_of a)" persistent-keepalive)"
 talk 'one home' a1 b1
 want_eq 'directly' 192.168.1.11:51820 "$(peer a "$(key_of b)" endpoints)"
-want_exit 'two homes do not reach each other' 1 pings a1 c1
-wait_for 25 'the status names the pair, and the remedy' says a 'no handshake with 192.168.1.10 .*set Backend.Relay'
+want_exit 'two homes do not reach each other' 1 pings4 a1 c1
+wait_for 25 'the status names the pair, and the remedy' status_has a 'no handshake with 192.168.1.10 .*set Backend.Relay'
 want_no_match 'it does not blame a firewall alone' 'the node answers pings, its pod network' "$(must_print on a loden status)"
 want_match 'so does loden nodes' '10.244.4.0/24 .* no handshake. The .*Backend.Relay' "$(on a loden nodes)"
 want_exit 'why sees the loss' 1 on b loden why "$(cat "$T/b1.ip")" "$(cat "$T/c1.ip")"
@@ -80,7 +72,7 @@ want_match 'and has the remedy' 'NATs need Backend.Relay' "$out"
 
 echo '--- with a relay'
 kube_conf "$(wg_conf 46 '"Mode":"ipv4","Relay":"203.0.113.9"')"
-wait_for 10 'a wrong address is named' says a 'no node publishes 203.0.113.9'
+wait_for 10 'a wrong address is named' status_has a 'no node publishes 203.0.113.9'
 on s iptables -P FORWARD DROP
 kube_conf "$(wg_conf 46 "\"Mode\":\"ipv4\",\"Relay\":\"$SERVER\"")"
 talk 'two homes' a1 c1
@@ -104,7 +96,7 @@ want_exit 'and the direct way' 0 way_is a 10.244.3.0/24 direct
 want_exit 'why follows the packets' 0 on a loden why "$(cat "$T/a1.ip")" "$(cat "$T/c1.ip")"
 want_match 'and names the way' 'handshake .* relayed' "$out"
 for n in s c; do
-	wait_for 20 "$n has noticed that the outage is over" says $n '^READY  '
+	wait_for 20 "$n has noticed that the outage is over" status_has $n '^READY  '
 	must_print on $n loden doctor >"$T/doctor"
 	want_no_match "$n: doctor finds no fault" '^(BROKEN|FAULT)|241\.' "$(must cat "$T/doctor")"
 done

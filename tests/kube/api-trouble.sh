@@ -27,9 +27,6 @@ public_ip_is() { # NODE ADDRESS
 up_is() { # NODE true|false
 	[ "$(fact "$1" .source.up)" = "$2" ]
 }
-gone() {
-	has_no_route "$1" "$2"
-}
 # role RULES: sets what flannel's account may do
 role() {
 	kube -type application/merge-patch+json request PATCH $ROLE "{\"rules\":[$1]}" >/dev/null 2>&1
@@ -74,11 +71,11 @@ wait_for 20 'a: puts its address right' public_ip_is a 192.168.77.1
 kube_node_del before
 peer since 22
 wait_for 20 'a: knows who has come since' has_route a 10.244.22.0/24
-wait_for 20 'a: and forgot who went' gone a 10.244.21.0/24
+wait_for 20 'a: and forgot who went' has_no_route a 10.244.21.0/24
 kube nodes 50 50
 kube_restore
 for i in a b; do
-	wait_for 60 "$i: who came since is gone" gone $i 10.244.22.0/24
+	wait_for 60 "$i: who came since is gone" has_no_route $i 10.244.22.0/24
 	wait_for 60 "$i: who went is there" has_route $i 10.244.21.0/24
 	wait_for 60 "$i: settled" settled $i
 	want_eq "$i: counts why watches began again" true "$(fact $i '.watch_restarts | .lost > 0 and .back > 0')"
@@ -192,6 +189,6 @@ all_ping 'without Nodes' a1 b1
 for n in a:1 b:2 c:3; do kube_node_add "${n%:*}" "10.244.${n#*:}.0/24"; done
 for i in a b c; do
 	wait_for 60 "$i: settled" settled $i
-	wait_for 60 "$i: who is not any more is gone" gone $i 10.244.24.0/24
+	wait_for 60 "$i: who is not any more is gone" has_no_route $i 10.244.24.0/24
 done
 all_ping 'anew' a1 b1

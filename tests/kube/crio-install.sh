@@ -17,10 +17,6 @@ pods_talk() {
 	wait_for 100 'b1 reaches the Service of a1' slowly answers b1 10.96.0.81 8080 a1
 }
 
-has_restarted() {
-	[ "$(kubectl get pod "$1" -o json | jq '.status.containerStatuses[0] | .ready and .restartCount > 0')" = true ]
-}
-
 echo '--- the Debian node'
 guest_boot
 cluster_up
@@ -86,7 +82,7 @@ pods_talk # the reloads have left only the permanent part of doctor --fix
 
 echo '--- a reboot'
 guest_reboot
-wait_for 200 'b1 runs again' slowly has_restarted b1
+wait_for 200 'b1 runs again' slowly pod_has_restarted b1
 pods_talk
 wait_for 100 'kubectl loden status finds no fault' slowly kubectl loden status --timeout 2m
 want_eq 'SELinux has denied the agent nothing' '' "$(guest_denials spc_t)"

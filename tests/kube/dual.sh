@@ -17,12 +17,6 @@ annotation() { # NODE NAME
 annotation_is() {
 	[ "$(annotation "$1" "$2")" = "$3" ]
 }
-flannels() {
-	kube_node "$1" '.metadata.annotations | with_entries(select(.key | startswith("flannel.") and (contains("/loden-") | not))) | tojson'
-}
-peers_are() { # NODE N
-	[ "$(fact "$1" .peers)" = "$2" ]
-}
 # has_ways NODE COUNT COUNT6: whether it has that many routes to other nodes' pods
 has_ways() {
 	[ "$(on "$1" sh -c 'ip -4 route | grep -c "^10\.244\..*via"; ip -6 route | grep -c "^fd00:10:244:.*via"' |
@@ -35,7 +29,7 @@ macs() {
 published() {
 	want_eq "$1: what it published" "{\"$PREFIX/backend-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"$(macs "$1" |
 		cut -d ' ' -f 1)\\\"}\",\"$PREFIX/backend-type\":\"vxlan\",\"$PREFIX/backend-v6-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"$(macs "$1" | cut -d ' ' -f 2)\\\"}\",\"$PREFIX/kube-subnet-manager\":\"true\",\"$PREFIX/public-ip\":\"192.168.77.$2\",\"$PREFIX/public-ipv6\":\"fd77::$2\"}" \
-		"$(flannels "$1")"
+		"$(flannel_annotations "$1")"
 }
 # remote_is NODE MAC ADDRESS: whether frames for this MAC go to this address
 remote_is() {
@@ -57,7 +51,7 @@ kube_flanneld_start b --iface=eth0 --ip-masq
 kube_agent_start c --iface=eth0 --ip-masq
 for i in a c; do
 	wait_for 30 "$i: has its lease" settled $i
-	wait_for 30 "$i: two peers" peers_are $i 2
+	wait_for 30 "$i: two peers" peer_count_is $i 2
 	wait_for 30 "$i: IPv6 works" works $i ipv6
 done
 wait_for 30 'b: flanneld runs' flanneld_runs b
@@ -109,7 +103,7 @@ echo '--- a Node that has but its IPv6 half; and more podCIDRs than one of each 
 kube_node_add d fd00:10:244:4::/64
 kube_agent_start d --iface=eth0 --ip-masq
 wait_for 30 'd: waits, and says for what' problem_is d 'Node d has no IPv4 podCIDR, and Network is 10\.244\.0\.0/16'
-want_eq 'd: nothing is published' '{}' "$(flannels d)"
+want_eq 'd: nothing is published' '{}' "$(flannel_annotations d)"
 agent_stop d
 kube_node_del d
 for cidrs in '"10.244.4.0/24","10.244.5.0/24"' '"fd00:10:244:4::/64","fd00:10:244:5::/64"' \

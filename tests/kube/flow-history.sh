@@ -54,8 +54,7 @@ for address in sys.argv[1].split(","):
 	if [ -e "$T/$from.node" ]; then on "$from" "$@"; else in_pod "$from" "$@"; fi || fail "$from does not reach $4"
 }
 
-has_table() { must on "$1" nft list tables | grep loden_flows; }
-lacks_table() { ! has_table "$1"; }
+lacks_table() { ! has_flow_table "$1"; }
 
 policy_cluster
 policy_mode off
@@ -77,7 +76,7 @@ want_match 'and names the key' 'flow history is off.*flow-history: 7d' "$out"
 
 echo '--- on, without policies'
 set_history 7d
-for node in a b; do wait_for 10 "$node counts" has_table $node; done
+for node in a b; do wait_for 10 "$node counts" has_flow_table $node; done
 recorded 'a connection that was open already' 'shop/ds/cache shop/sts/db 81/tcp 1 allowed'
 on a nft list ruleset >"$T/ruleset"
 want_exit 'nft can load what it lists' 0 unshare --net nft -f "$T/ruleset"

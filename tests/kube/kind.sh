@@ -125,7 +125,3 @@ kind_pod() {
 	want_exit "$1 starts" 0 kubectl wait --for=condition=Ready "pod/$1" --timeout=5m
 }
 
-# echoes POD SERVICE: by its name in the cluster DNS
-echoes() {
-	kubectl exec "$1" -- sh -c "(echo hello; sleep 1) | nc -w 2 $2.default.svc.cluster.local 7" | grep -x hello
-}

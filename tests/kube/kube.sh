@@ -224,6 +224,21 @@ kube_node() {
 	must kube request GET "/api/v1/nodes/$1" 2>/dev/null | must jq -r "$2"
 }
 
+# flannel_annotations NAME: those of the Node's annotations that flannel also writes, as JSON
+flannel_annotations() {
+	kube_node "$1" '.metadata.annotations | with_entries(select(.key | startswith("flannel.") and (contains("/loden-") | not))) | tojson'
+}
+
+# pod_has_restarted POD: whether its container is ready after a restart
+pod_has_restarted() {
+	[ "$(kubectl get pod "$1" -o json | jq '.status.containerStatuses[0] | .ready and .restartCount > 0')" = true ]
+}
+
+# echoes POD SERVICE: whether the pod reaches port 7 of the Service by its name
+echoes() {
+	kubectl exec "$1" -- sh -c "(echo hello; sleep 1) | nc -w 2 $2.default.svc.cluster.local 7" | grep -x hello
+}
+
 # kube_forget: empties the audit log
 kube_forget() {
 	: >"$T/audit.json"

@@ -8,8 +8,8 @@
 PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 
-# status_has REGEX [NODE]
-status_has() {
+# cluster_status_has REGEX [NODE]
+cluster_status_has() {
 	kubectl loden status --timeout 4 ${2:+"$2"} | grep -E "$1"
 }
 # from_template FILTER: makes flannel's DaemonSet that of $T/flannel.json, changed by jq. Its pods stay as they are.
@@ -53,11 +53,11 @@ from_template .
 printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}}' | quiet kubectl create -f -
 quiet kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file "$ROOT/deploy/from-flannel/patch.yml"
 quiet kubectl -n kube-flannel delete pods --field-selector spec.nodeName=b
-wait_for 60 'b has Loden' status_has '^ok +b$'
+wait_for 60 'b has Loden' cluster_status_has '^ok +b$'
 want_exit 'status' 0 kubectl loden status
 want_match 'a has flannel' '^flannel +a$' "$out"
 want_match "flannel's rights are too few for policies" 'not audited' "$(kubectl loden status b)"
 quiet kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
-wait_for 30 'with the new ones they are audited, not enforced' status_has '^policies +audit; 1 in the cluster' b
+wait_for 30 'with the new ones they are audited, not enforced' cluster_status_has '^policies +audit; 1 in the cluster' b
 quiet kubectl -n kube-flannel delete pods --field-selector spec.nodeName=a
-wait_for 60 'both have Loden' status_has '^ok +a, b$'
+wait_for 60 'both have Loden' cluster_status_has '^ok +a, b$'

@@ -50,8 +50,8 @@ has_flow() {
 address6() {
 	kubectl -n "$1" get pod "$2" -o 'jsonpath={.status.podIPs[1].ip}'
 }
-# status_has REGEX
-status_has() {
+# cluster_status_has REGEX
+cluster_status_has() {
 	kubectl loden status --timeout 4 | grep -E "$1"
 }
 
@@ -87,7 +87,7 @@ quiet kubectl -n web expose pod dns --port=53 --protocol=UDP --cluster-ip=$KUBE_
 quiet kubectl -n web expose pod web --name=six --port=80 --target-port=8080 --cluster-ip=fd00:10:96::80 \
 	--overrides='{"spec":{"ipFamilies":["IPv6"]}}'
 quiet kubectl wait pods -A -l run --for=condition=Ready --timeout=10m
-wait_for 60 'both have Loden' status_has '^ok +a, b$'
+wait_for 60 'both have Loden' cluster_status_has '^ok +a, b$'
 
 echo '--- all nodes'
 kube_node_add new
@@ -176,7 +176,7 @@ want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
 want_match 'progress was shown' 'Sending probes' "$(cat "$T/screen")"
 want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
 want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
-wait_for 120 'status, by name' status_has 'pod traffic to node b \(192.168.77.2\)'
+wait_for 120 'status, by name' cluster_status_has 'pod traffic to node b \(192.168.77.2\)'
 wait_for 120 'a has noticed it' eval 'kubectl loden nodes a | grep try:'
 want_exit 'nodes, where IPv6 still answers' 0 kubectl loden nodes a
 want_match 'by name' '^b +192.168.77.2 ' "$out"
@@ -269,7 +269,7 @@ no_pod_stays || fail 'a pod has stayed'
 
 echo '--- b forwards nothing'
 on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
-wait_for 30 'its pods are cut off' status_has '^CUT OFF +b$'
+wait_for 30 'its pods are cut off' cluster_status_has '^CUT OFF +b$'
 wait_for 2 'an Event says so at once' has_event
 want_exit 'in a large cluster' 1 eval 'LODEN_TEST_NODES_MAX=0 kubectl loden status'
 want_match 'it is known by that' '^CUT OFF +b +.OLD: reported' "$out"

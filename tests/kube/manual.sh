@@ -30,11 +30,6 @@ start_pod() {
 	name_pod "$1"
 }
 
-# echoes POD SERVICE: by its name in the cluster DNS
-echoes() {
-	kubectl exec "$1" -- sh -c "(echo hello; sleep 1) | nc -w 2 $2.default.svc.cluster.local 7" | grep -x hello
-}
-
 pod_identities() {
 	kubectl "$@" get pods -o json |
 		jq -c '.items[] | [.metadata.uid, .status.podIP, .status.containerStatuses[]?.restartCount]'
@@ -109,10 +104,6 @@ rolled_out() {
 
 config_map() {
 	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json | jq "${1:-.data}"
-}
-
-has_restarted() {
-	[ "$(kubectl get pod "$1" -o json | jq '.status.containerStatuses[0] | .ready and .restartCount > 0')" = true ]
 }
 
 reaches_db() {
@@ -254,7 +245,7 @@ rolled_out 'and runs'
 for machine in a:1 b:2; do
 	machine_kill "${machine%:*}"
 	KUBE_BR_NETFILTER=1 machine_add "${machine%:*}" "${machine#*:}"
-	wait_for 120 'after a reboot, the pod runs again' has_restarted "${machine%:*}1"
+	wait_for 120 'after a reboot, the pod runs again' pod_has_restarted "${machine%:*}1"
 	name_pod "${machine%:*}1"
 done
 wait_for 60 'DNS and a Service work with flannel' echoes a1 b1

@@ -4,11 +4,8 @@
 # serve, Nodes without an agent, and an InternalIP on another link than the one that pods take.
 . "$(dirname "$0")/kube.sh"
 
-notes() { # REGEX
-	fact a '.notes[]' | grep -E "$1"
-}
 lacks_note() {
-	! notes "$1"
+	! noted a "$1"
 }
 
 kube_up
@@ -24,21 +21,21 @@ wait_for 30 'two networks in one key: the right keys are named' problem_is a 'IP
 kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 wait_for 30 'ready' on a loden status
 
-want_exit 'the unused podCIDR is named' 0 notes 'fd00:10:244:1::/64 of Node a is not used.*EnableIPv6'
-want_exit 'so is the InternalIP' 0 notes 'uses eth0.*InternalIP is on eth1.*--iface=eth1'
-want_exit 'and Nodes without an agent' 0 notes 'no agent has announced itself on 5 Node.*: new2, new3, new4 and others'
+want_exit 'the unused podCIDR is named' 0 noted a 'fd00:10:244:1::/64 of Node a is not used.*EnableIPv6'
+want_exit 'so is the InternalIP' 0 noted a 'uses eth0.*InternalIP is on eth1.*--iface=eth1'
+want_exit 'and Nodes without an agent' 0 noted a 'no agent has announced itself on 5 Node.*: new2, new3, new4 and others'
 want_match 'loden nodes names them' 'no agent has announced itself on 5 Node' "$(on a loden nodes)"
 said=$(on a loden doctor || :)
 for what in 'is not used' 'no agent has announced itself'; do want_match "doctor says: $what" "$what" "$said"; done
 
 quiet kubectl delete node new2 new3 new4 new5
-wait_for 10 'deleted Nodes go' notes 'no agent has announced itself on 1 Node.*: new6\.'
+wait_for 10 'deleted Nodes go' noted a 'no agent has announced itself on 1 Node.*: new6\.'
 node_add new6 6
 kube_agent_start new6
 wait_for 30 'and so does one whose agent starts' lacks_note 'no agent'
 
 kube_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:99::/56","Backend":{"Type":"vxlan"}}'
-wait_for 30 'a podCIDR outside of the network is named' notes 'lies outside IPv6Network fd00:99::/56'
+wait_for 30 'a podCIDR outside of the network is named' noted a 'lies outside IPv6Network fd00:99::/56'
 agent_stop a
 kube_conf "$DUAL_CONF"
 kube_agent_start a --iface=eth0 --healthz-port=8081

@@ -138,12 +138,17 @@ as_last_known() {
 	[ "$(fact "$1" '.network_policy | "\(.policies) \(.in_force)"')" = "$2 false" ] && status_has "$1" 'AS LAST KNOWN'
 }
 
-no_tables() { # NODE
-	! must on "$1" nft list tables | grep loden_policy
+# tenant ARGUMENT…: runs tests/kube/tenant.py against the API server
+tenant() {
+	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
 }
 
-status_has() { # NODE REGEX
-	status_joined "$1" | grep -E -- "$2"
+has_flow_table() { # NODE
+	must on "$1" nft list tables | grep loden_flows
+}
+
+no_tables() { # NODE
+	! must on "$1" nft list tables | grep loden_policy
 }
 
 # memory_group MIB: makes a cgroup with this limit. Call it before any node exists.

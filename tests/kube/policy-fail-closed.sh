@@ -13,12 +13,9 @@ reboot() {
 	node_reboot a 1
 	dual_stack a 1
 }
-problem_is() { # ID
-	[ "$(fact a .problem_id)" = "$1" ]
-}
 # shown ID EXIT_CODE: waits until it is the problem, and looks for the same record everywhere
 shown() {
-	wait_for 20 "$1 is the problem" problem_is "$1"
+	wait_for 20 "$1 is the problem" problem_id_is a "$1"
 	record=$(fact a '.conditions[0] | tojson')
 	text=$(printf %s "$record" | jq -r .text) severity=$(printf %s "$record" | jq -r .severity)
 	want_exit "$1: the readiness probe" "$2" on a loden status
@@ -66,11 +63,11 @@ shown policy-mode-unknown 1
 want_exit 'no pod starts' 1 add a3
 want_match 'the runtime learns why' 'it must be off, audit or on' "$out"
 policy_mode on
-wait_for 20 'the correction needs no restart' problem_is null
+wait_for 20 'the correction needs no restart' problem_id_is a null
 
 echo '--- a typo, and then a reboot'
 policy_mode enforce
-wait_for 10 'the running agent names it' problem_is policy-setting-invalid
+wait_for 10 'the running agent names it' problem_id_is a policy-setting-invalid
 reboot
 start
 shown policy-setting-invalid 0
@@ -85,7 +82,7 @@ reaches 'on again' a2 a1:80 a1:81
 
 echo '--- the volume of the ConfigMap is gone'
 rm "$T/net-conf.json" "$T/network-policy"
-wait_for 10 'the agent has noticed' problem_is configuration-refused
+wait_for 10 'the agent has noticed' problem_id_is a configuration-refused
 want_eq 'the mode stays' 'on on' "$(fact a .network_policy.mode) $(on a cat /var/lib/loden/policy-mode)"
 policy_mode on
 kube_conf "$DUAL_CONF"
@@ -139,5 +136,5 @@ shown policy-blocks-pods 1
 want_match 'it is no lack of permission' 500 "$text"
 want_exit 'no pod starts without isolation' 1 add a4
 policy_rights
-wait_for 60 'the node recovers by itself' problem_is null
+wait_for 60 'the node recovers by itself' problem_id_is a null
 want_exit 'and pods start' 0 add a5

@@ -67,9 +67,6 @@ restart() {
 	kube_agent_start a --ip-masq
 	wait_for 120 'a new agent has the API server' is_connected
 }
-tenant() {
-	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
-}
 kernel_mib() {
 	{
 		cat "$MEMORY_GROUP/memory.kmem.usage_in_bytes" || sed -n 's/^kernel //p' "$MEMORY_GROUP/memory.stat"

@@ -35,7 +35,6 @@ suggests() { # REGEX…
 	for regex; do grep -Eq -- "$regex" "$T/shop.yaml" "$T/warnings" || return 1; done
 }
 
-has_table() { on "$1" nft list tables | grep loden_flows; }
 api_answers() { in_pod "$1" curl -sk -m 2 -o /dev/null "$KUBE_URL"; }
 
 policy_cluster
@@ -54,7 +53,7 @@ pod_sandbox b4
 pod_status b4
 sleep 1 # a Pod's age has whole seconds
 echo 7d >"$T/key.new" && mv "$T/key.new" "$T/flow-history"
-for node in a b; do wait_for 10 "$node counts" has_table $node; done
+for node in a b; do wait_for 10 "$node counts" has_flow_table $node; done
 owned shop a1 '"app":"web","pod-template-hash":"5d"' ReplicaSet web-5d
 owned shop b1 '"app":"on","helm.sh/chart":"db-1"' StatefulSet db
 owned shop a2 '' Job job

@@ -26,9 +26,6 @@ pod shop a2 ''
 pod team a3 ''
 reaches 'at first' a2 'a1:80 a3:80' 'a1:81 a3:81'
 
-tenant() {
-	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
-}
 open=80
 # The change comes after the tenant's, so it also shows that the agent is done with that.
 shop_changes() { # WHAT TENANT_OPEN TENANT_CLOSED

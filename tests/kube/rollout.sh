@@ -45,12 +45,8 @@ what_stays() {
 		on $i cat /sys/class/net/flannel.1/address /run/flannel/subnet.env
 	done
 }
-# rules NODE: the names of flannel's chains and tables that exist
-rules() {
-	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
-}
 has_no_rules() {
-	[ -z "$(rules "$1")" ]
+	[ -z "$(flannel_rules "$1")" ]
 }
 # unharmed: ends the pings; few were lost in a row, and pods and Nodes have not changed
 unharmed() {

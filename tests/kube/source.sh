@@ -9,9 +9,6 @@
 
 NODES=/api/v1/nodes
 PREFIX=flannel.alpha.coreos.com
-flannels() {
-	kube_node "$1" '.metadata.annotations | with_entries(select(.key | startswith("flannel.") and (contains("/loden-") | not))) | tojson'
-}
 annotation() { # NODE NAME
 	kube_node "$1" ".metadata.annotations[\"$PREFIX/$2\"]"
 }
@@ -28,9 +25,6 @@ agent_log_has() {
 annotate() {
 	kube -type application/strategic-merge-patch+json request PATCH "$NODES/$1/status" \
 		"{\"metadata\":{\"annotations\":{\"$PREFIX/$2\":$3}}}" >/dev/null 2>&1
-}
-peers_are() { # NODE N
-	[ "$(fact "$1" .peers)" = "$2" ]
 }
 
 kube_up
@@ -50,7 +44,7 @@ wait_for 20 'a: has its lease' settled a
 wait_for 20 'a: the condition' condition_is a 'False FlannelIsUp'
 mac=$(on a cat /sys/class/net/flannel.1/address)
 want_eq 'a: annotations, as flanneld writes them' "{\"$PREFIX/backend-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"$mac\\\"}\",\"$PREFIX/backend-type\":\"vxlan\",\"$PREFIX/kube-subnet-manager\":\"true\",\"$PREFIX/public-ip\":\"192.168.77.1\"}" \
-	"$(flannels a)"
+	"$(flannel_annotations a)"
 want_eq 'a: and what tells other Lodens its subnet' 10.244.1.0/24 "$(annotation a loden-pod-cidrs)"
 counted() {
 	[ "$(fact a '.api_requests["200"] >= 6')" = true ]
@@ -62,8 +56,8 @@ want_eq 'subnet.env' 10.244.1.1/24 "$(on a sed -n 's/^FLANNEL_SUBNET=//p' /run/f
 echo '--- beside flanneld: pods ping in all directions'
 kube_flanneld_start b --iface=eth0 --ip-masq
 kube_agent_start c --iface=eth0 --ip-masq
-wait_for 30 'c: two peers' peers_are c 2
-wait_for 30 'a: two peers' peers_are a 2
+wait_for 30 'c: two peers' peer_count_is c 2
+wait_for 30 'a: two peers' peer_count_is a 2
 version=$(on a loden version | sed -n 's/^loden //p')
 versions_are() { # how a sees the others
 	[ "$(on a loden nodes --json | jq -r '.nodes[] | "\(.node[-1:]) \(.loden_version)"' | sort | paste -sd ' ')" = "$1" ]
@@ -168,10 +162,7 @@ annotate d public-ip '"192.168.77"'
 wait_for 20 'a: names the Node and the value' agent_log_has a '[Nn]ode .d.*public-ip.*192\.168\.77'
 want_match 'a: the peer stays as it was' flannel.1 "$(on a ip route show 10.244.4.0/24)"
 kube_node_del d
-gone() {
-	has_no_route "$1" "$2"
-}
-wait_for 20 'a: the route to d is gone' gone a 10.244.4.0/24
+wait_for 20 'a: the route to d is gone' has_no_route a 10.244.4.0/24
 
 echo '--- two Nodes with one podCIDR: one gets no route, by name; it stands in when the other goes'
 for n in e:6 f:7; do
@@ -193,7 +184,7 @@ fdb_has() {
 }
 wait_for 20 'a: the other' fdb_has 7
 kube_node_del f
-wait_for 20 'a: gone' gone a 10.244.6.0/24
+wait_for 20 'a: gone' has_no_route a 10.244.6.0/24
 
 echo '--- the API server is away: the data plane stands and heals; what was missed is made up for'
 stop kube-apiserver KILL
@@ -208,7 +199,7 @@ wait_for 20 'a: routes are back' has_route a 10.244.2.0/24
 all_ping 'pods' a1 b1 c1
 agent_stop a
 KUBE_IN_POD=1 kube_agent_start a --iface=eth0 --ip-masq
-wait_for 10 'a: started from disk' peers_are a 2
+wait_for 10 'a: started from disk' peer_count_is a 2
 want_match 'and says so' 'from the saved state' "$(on a loden status)"
 all_ping 'pods' a1 b1 c1
 : >"$T/audit.json"
@@ -222,14 +213,14 @@ wait_for 20 'c: follows what comes' has_route c 10.244.9.0/24
 annotate c public-ip '"192.0.2.7"'
 wait_for 20 'c: keeps its Node right' annotation_is c public-ip 192.168.77.3
 kube_node_del i
-wait_for 20 'c: and what goes' gone c 10.244.9.0/24
+wait_for 20 'c: and what goes' has_no_route c 10.244.9.0/24
 want_eq 'a: Nodes that it knows are not read again' 0 "$(kube_asked $KUBE_ACCOUNT | grep -c "^get $NODES/[bc]")"
 all_ping 'pods' a1 b1 c1
 
 echo '--- our Node is deleted, and made anew'
 kube_node_del a
 wait_for 20 'a: says so' problem_is a 'there is no Node a'
-wait_for 20 'c: it is gone for all others' gone c 10.244.1.0/24
+wait_for 20 'c: it is gone for all others' has_no_route c 10.244.1.0/24
 want_eq 'a: goes on as it was' 2 "$(fact a .peers)"
 kube_node_add a 10.244.1.0/24
 wait_for 30 'a: annotated again' annotation_is a public-ip 192.168.77.1
@@ -327,7 +318,7 @@ echo '--- what the operator says holds for a start from disk'
 stop kube-apiserver KILL
 agent_stop a
 agent_in_pod loden-a
-wait_for 20 'a: started from disk' peers_are a 3
+wait_for 20 'a: started from disk' peer_count_is a 3
 uplink_is a 192.168.77.101 || fail "a: sends from another address: $(on a ip -d link show flannel.1)"
 has_route a 10.244.2.0/24 || fail 'a: no route to b'
 kube_api_start

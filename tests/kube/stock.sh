@@ -38,10 +38,6 @@ resolves() {
 	kubectl exec "$1" -- nslookup -type=a a1.default.svc.cluster.local | grep -F $SERVICE_A
 }
 
-has_restarted() {
-	[ "$(kubectl get pod "$1" -o json | jq '.status.containerStatuses[0] | .ready and .restartCount > 0')" = true ]
-}
-
 # first_line_is NODE REGEX
 first_line_is() {
 	on "$1" loden status | head -n 1 | grep -E "$2"
@@ -143,7 +139,7 @@ roll_out "$T/manifests/kubeadm-upgrade.yml"
 machine_kill a
 machine_add a 1
 for pod in a1 a3; do
-	wait_for 120 "$pod runs again" has_restarted $pod
+	wait_for 120 "$pod runs again" pod_has_restarted $pod
 	name_pod $pod
 done
 wait_for 30 'the node reaches the Service' on a "$BUILD/tests/netns/tcp_probe" ask $SERVICE_A 80

@@ -27,12 +27,8 @@ what_stays() {
 writes() {
 	kube_patches "$KUBE_ACCOUNT" | must jq -c 'select(keys != ["metadata"] or any(.metadata.annotations | keys[]; contains("/loden-") | not))'
 }
-# rules NODE: the names of flannel's chains and tables that exist
-rules() {
-	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
-}
 has_rules() {
-	[ -n "$(rules "$1")" ]
+	[ -n "$(flannel_rules "$1")" ]
 }
 has_no_rules() {
 	! has_rules "$1"

@@ -6,7 +6,6 @@ A=flannel.alpha.coreos.com
 
 as_agent() { kube_code kube_as loden -type application/merge-patch+json request "$@"; }
 creates() { kube_code kube_as loden request POST "$@"; }
-says() { fact "$1" '.conditions[] | "\(.id): \(.text)"' | grep -E -- "$2"; }
 routes_e() { on a ip route show 10.244.9.0/24 | grep -F -- "$1"; }
 
 as_kubelet() { # NODE PATCH
@@ -21,7 +20,7 @@ publish() {
 }
 
 b_loses_nothing() {
-	wait_for 10 "$1: b names e" says b "^node-identity-shared: Node e publishes this node's address"
+	wait_for 10 "$1: b names e" condition_has b "^node-identity-shared: Node e publishes this node's address"
 	for n in a b; do wait_for 10 "$1: $n is ready" settled $n; done
 	all_ping "$1: b keeps its traffic" a1 b1
 }
@@ -67,7 +66,7 @@ echo '--- a writer of Nodes'
 kube_node_add x 198.51.100.0/24
 quiet kubectl annotate node x $A/kube-subnet-manager=true $A/backend-type=vxlan $A/public-ip=192.168.77.8 \
 	$A/backend-data='{"VNI":1,"VtepMAC":"02:00:00:00:00:08"}'
-wait_for 10 'a subnet outside Network is refused' says a '^peer-left-out: peer 198.51.100.0/24 '
+wait_for 10 'a subnet outside Network is refused' condition_has a '^peer-left-out: peer 198.51.100.0/24 '
 want_eq 'and gets no route' '' "$(must on a ip route show 198.51.100.0/24)"
 kube_node_del x
 
@@ -80,7 +79,7 @@ has_one_entry() { [ "$(on a bridge fdb show dev flannel.1 | grep -c ' dst ')" = 
 wait_for 10 "a has one FDB entry for both" has_one_entry
 b_loses_nothing 'with its VTEP MAC, too'
 publish vxlan "$(cat "$T/b1.ip")" '{"VNI":1,"VtepMAC":"02:00:00:00:00:09"}'
-wait_for 10 "a pod's address is refused" says a '^peer-left-out: peer 10.244.9.0/24 .* lies in 10.244.2.0/24'
+wait_for 10 "a pod's address is refused" condition_has a '^peer-left-out: peer 10.244.9.0/24 .* lies in 10.244.2.0/24'
 all_ping 'and the pod keeps its traffic' a1 b1
 publish host-gw 192.168.77.2 null
 for n in a b; do agent_stop $n; done
@@ -94,7 +93,7 @@ agent_stop a
 kube_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"extension\",\"PreStartupCommand\":\"touch /run/ran\"}}"
 export FLANNELD_ALLOW_EXTENSION=true
 kube_agent_start a --allow-extension=false
-wait_for 20 'its variable allows no command' says a 'the backend extension runs commands as root'
+wait_for 20 'its variable allows no command' condition_has a 'the backend extension runs commands as root'
 want_exit 'none has run' 1 on a test -e /run/ran
 agent_stop a
 kube_agent_start a

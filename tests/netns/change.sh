@@ -112,6 +112,3 @@ overlays() { # NODE
 	must on "$1" ip -j link | must jq -r '[.[].ifname | select(startswith("flannel"))] | sort | join(" ")'
 }
 
-noted() { # NODE REGEX
-	fact "$1" '.notes[]' | grep -E -- "$2"
-}

@@ -49,6 +49,11 @@ flanneld_runs() {
 	grep -q 'Running backend' "$T/flanneld-$1.log"
 }
 
+# flannel_rules NODE: the names of flannel's chains and tables that exist
+flannel_rules() {
+	must on "$1" nft list ruleset 2>/dev/null | grep -Eo 'FLANNEL-[A-Z]+|flannel-ipv[46]' | sort -u
+}
+
 # lease_of NODE_ADDRESS: subnet and MAC of the lease in etcd, without the mark of an agent that is in no change
 lease_of() {
 	must etcdctl_ get --prefix /coreos.com/network/subnets/ | grep -B1 "\"PublicIP\":\"$1\"" |

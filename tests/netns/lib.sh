@@ -459,6 +459,26 @@ status_joined() {
 	on "$1" loden status
 }
 
+# status_has NODE REGEX: whether a line of status_joined matches
+status_has() {
+	status_joined "$1" | grep -E -- "$2"
+}
+
+# headline_has NODE REGEX: whether its first line matches
+headline_has() {
+	status_joined "$1" | sed -n 1p | grep -E -- "$2"
+}
+
+# noted NODE REGEX: whether a note of the status matches
+noted() {
+	fact "$1" '.notes[]' | grep -E -- "$2"
+}
+
+# condition_has NODE REGEX: whether "ID: TEXT" of a condition matches
+condition_has() {
+	fact "$1" '.conditions[] | "\(.id): \(.text)"' | grep -E -- "$2"
+}
+
 # has_condition NODE ID
 has_condition() {
 	fact "$1" '.conditions[].id' | grep -qx "$2"
@@ -467,6 +487,31 @@ has_condition() {
 # problem_is NODE REGEX: whether this is the problem that the status names
 problem_is() {
 	fact "$1" .problem | grep -Eq -- "$2"
+}
+
+# problem_id_is NODE ID: the same by its id; null if there is no problem
+problem_id_is() {
+	fact "$1" .problem_id | grep -x "$2"
+}
+
+# peer_count_is NODE COUNT
+peer_count_is() {
+	[ "$(fact "$1" .peers)" = "$2" ]
+}
+
+# a_peer_answers NODE: whether any other node answers its probes
+a_peer_answers() {
+	on "$1" loden nodes --json | grep '"answers": *"yes"'
+}
+
+# gateway_of NODE: the IPv4 gateway of its pods
+gateway_of() {
+	on "$1" sed -n 's,^FLANNEL_SUBNET=\(.*\)/.*,\1,p' /run/flannel/subnet.env
+}
+
+# overlay_routes_are NODE COUNT: whether the agent has as many IPv4 routes through the overlay
+overlay_routes_are() {
+	[ "$(must on "$1" ip route show proto 102 | grep -c flannel.1)" = "$2" ]
 }
 
 # has_route NODE SUBNET: whether the agent has made a route to the subnet through the overlay

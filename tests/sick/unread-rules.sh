@@ -128,16 +128,16 @@ if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | o
 fi
 
 echo '--- the notes of status'
-noted() { must_print on a loden status | grep -q 'chain inet t c .*may drop'; }
-not_noted() { ! noted; }
+warns_of_chain() { must_print on a loden status | grep -q 'chain inet t c .*may drop'; }
+not_noted() { ! warns_of_chain; }
 rules inet "$(at input 'policy drop; iiftype loopback accept; ct state established accept')"
 dropped 'the type of a link' 'inet t c'
 rules inet "$(at forward 'policy drop')"
-wait_for 5 'a chain that forwards nothing' noted
+wait_for 5 'a chain that forwards nothing' warns_of_chain
 on a nft 'add rule inet t c iifname cni0 accept; add rule inet t c ip daddr 10.0.0.0/8 accept'
 wait_for 5 'accepts in any form end the note' not_noted
 rules inet "$(at input 'policy drop; iifgroup 7 accept; ct state established accept')"
-wait_for 5 'only an unread rule may save the overlay' noted
+wait_for 5 'only an unread rule may save the overlay' warns_of_chain
 
 echo '--- healthy nodes stay known'
 rules inet "$(at prerouting 'fib saddr . mark . iif oif missing drop; meta pkttype broadcast drop')"
