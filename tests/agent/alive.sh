@@ -25,10 +25,10 @@ contexts: [{name: x, context: {cluster: c, user: u}}]
 current-context: x
 END
 on_bg a port python3 -m http.server 8081
-listen() {
+both_ports_listen() {
 	[ "$(on a ss -Hltn '( sport = 6443 or sport = 8081 )' | wc -l)" = 2 ]
 }
-wait_for 10 'a mute API server, and somebody on port 8081' listen
+wait_for 10 'a mute API server, and somebody on port 8081' both_ports_listen
 echo '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}' >"$T/net-conf.json"
 on_bg a agent-a env NODE_NAME=a loden agent --kube-subnet-mgr --kubeconfig-file="$T/kubeconfig" --healthz-port=8081 \
 	--net-config-path="$T/net-conf.json"

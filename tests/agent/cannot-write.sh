@@ -11,8 +11,8 @@ etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
 env=/run/flannel/subnet.env
 
-# remedy: runs the command that the status recommends
-remedy() {
+# run_printed_fix: runs the command that the status recommends
+run_printed_fix() {
 	on a sh -c "$(fact a .problem | sed -n '1s/.*Run: \([^(]*\).*/\1/p')"
 }
 
@@ -22,7 +22,7 @@ blocked() {
 	agent_start a
 	wait_for 15 'the first line names the cause' headline_has a "^NOT READY.*$env: .*$2"
 	wait_for 5 'there is a route to the other node' has_route a 10.244.9.0/24
-	remedy
+	run_printed_fix
 	wait_for 40 'after the command that it names: ready' settled a
 	want_match 'the file is there' FLANNEL_SUBNET "$(on a cat $env)"
 	agent_stop a

@@ -10,7 +10,7 @@ echo '{"name":"cbr0","cniVersion":"0.3.1","plugins":[{"type":"flannel"}]}' >"$so
 printf '#!/bin/sh\n' | tee "$T/script" >"$bin/theirs"
 chmod 755 "$bin/theirs"
 
-start() {
+start_agent() {
 	agent_start a --install-cni --cni-bin-dir="$bin" --cni-conf-dir="$conf" --cni-conf-file="$source" \
 		--state-dir="$state" "$@"
 	wait_for 10 'the agent is ready' settled a
@@ -20,7 +20,7 @@ start() {
 write_through() {
 	file_=$1
 	shift
-	start "$@"
+	start_agent "$@"
 	ln -sfn "$file_" "$state/history"
 	agent_stop a
 	rm "$state/history"
@@ -42,11 +42,11 @@ want_exit 'nor change a plugin' 0 cmp "$T/script" "$bin/theirs"
 
 mkdir -p "$T/disk/state"
 ln -s "$T/disk/state" "$T/own/linked"
-start --state-dir="$T/own/linked"
+start_agent --state-dir="$T/own/linked"
 agent_stop a
 want_exit 'it follows a symbolic link in place of its directory' 0 test -s "$T/disk/state/peers"
 
-start
+start_agent
 rm "$bin/flannel" "$conf/10-flannel.conflist"
 wait_for 10 'its child repairs the plugin' cmp "$BUILD/loden-cni" "$bin/flannel"
 wait_for 10 'and the conflist' cmp "$source" "$conf/10-flannel.conflist"
@@ -59,7 +59,7 @@ kill -KILL "$child"
 rm "$bin/flannel"
 wait_for 10 'status reports the end of the child' has_condition a cni-outdated
 agent_stop a
-start
+start_agent
 agent_kill a
 wait_for 10 'a child ends with its agent' sh -c '! pgrep -r S,R,D -x loden-installer'
 

@@ -9,7 +9,7 @@ dirs="--cni-bin-dir=$bin --cni-conf-dir=$conf --cni-conf-file=$source"
 mkdir "$bin" "$conf" "$T/cfg"
 for program in linkerd-cni cilium-cni; do install -m 755 /dev/null "$bin/$program"; done
 
-ours() { # PLUGINS
+write_our_conflist() { # PLUGINS
 	echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":['"$1"']}' >"$T/new"
 	mv "$T/new" "$source"
 }
@@ -19,7 +19,7 @@ edit() { # FILTER: as the installers of meshes do it
 lists() { # TYPES
 	[ "$(jq -r '[.plugins[].type] | join(" ")' "$list" 2>&1)" = "$1" ]
 }
-start() {
+start_agent() {
 	# shellcheck disable=SC2086 # several words
 	agent_start a --install-cni $dirs
 	wait_for 15 'the node is ready' on a loden status
@@ -32,27 +32,27 @@ install_cni() {
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 node_add a
-ours '{"type":"flannel"},{"type":"portmap"}'
-start
+write_our_conflist '{"type":"flannel"},{"type":"portmap"}'
+start_agent
 wait_for 10 'the list is installed' cmp "$source" "$list"
 
 echo '--- Linkerd adds its plugin, and an administrator one of ours'
 edit '.plugins += [{type: "tuning", mtu: 1300}, {type: "linkerd-cni", linkerd: {"proxy-uid": 2102}}]'
-ours '{"type":"flannel"},{"type":"bandwidth"}'
+write_our_conflist '{"type":"flannel"},{"type":"bandwidth"}'
 wait_for 10 'both stay when our part changes' lists 'flannel bandwidth tuning linkerd-cni'
 want_eq 'with their settings' 2102 "$(jq '.plugins[3].linkerd["proxy-uid"]' "$list")"
 edit 'del(.plugins[1])'
 wait_for 10 'our entry comes back' lists 'flannel bandwidth tuning linkerd-cni'
 agent_stop a
-ours '{"type":"flannel"}'
-start
+write_our_conflist '{"type":"flannel"}'
+start_agent
 wait_for 10 'our part changes while no agent runs' lists 'flannel tuning linkerd-cni'
 echo '// by hand' >>"$list"
 wait_for 10 'a damaged file comes back with what others had added' lists 'flannel tuning linkerd-cni'
-ours '{"type":"flannel","ipam":{"type":"host-locale"}}'
+write_our_conflist '{"type":"flannel","ipam":{"type":"host-locale"}}'
 wait_for 10 'a misspelt plugin is named' noted a 'stays as it is until that plugin is there'
 want_exit 'and not installed' 1 grep host-locale "$list"
-ours '{"type":"flannel"}'
+write_our_conflist '{"type":"flannel"}'
 edit '.plugins[1].mtu = "1300"'
 wait_for 10 'a wrong entry of others is named' noted a 'plugins\[1\]: .*mtu.* Another program has added'
 want_exit 'and stays' 0 lists 'flannel tuning linkerd-cni'
@@ -93,7 +93,7 @@ mkdir "$conf"
 want_exit 'without any, no pod can start' 1 install_cni
 echo '{"name":"own","cniVersion":"1.0.0","plugins":[{"type":"flannel"}]}' >"$conf/20-own.conflist"
 want_exit 'one with the plugin flannel is right' 0 install_cni
-start
+start_agent
 want_exit 'the agent notes nothing' 1 noted a CNI
 echo '{"name":"own","type":"bridge"}' >"$conf/15-bridge.conf"
 wait_for 10 'one without that plugin is named' noted a 'pods get 15-bridge.conf'

@@ -18,7 +18,7 @@ is_up() {
 	on a ip link show "$1" | grep -q '[<,]UP[,>]'
 }
 
-has() { # WORDS COMMAND…: the output has these words
+output_has() { # WORDS COMMAND…: the output has these words
 	words=$1
 	shift
 	on a "$@" | grep -F -- "$words"
@@ -45,7 +45,7 @@ if [ "$(uname -m)" = x86_64 ]; then
 	want_match 'IPv4 masquerades' 'masquerade' "$(on a nft list table ip loden)"
 	want_match 'IPv4 is guarded' 'udp dport 8472 ip saddr != @peers' "$(on a nft list table ip loden_peers)"
 	on a nft delete table ip loden
-	wait_for 60 'IPv4 is repaired' quiet has masquerade nft list table ip loden
+	wait_for 60 'IPv4 is repaired' quiet output_has masquerade nft list table ip loden
 	agent_stop a
 	agent_start a --ip-masq
 	wait_for 60 'a kernel that has it: IPv6 works' works a ipv6
@@ -64,7 +64,7 @@ wait_for 60 'what both have built stays' routes_are 3 3
 on a ip route del fd00:10:244:1::/64 proto 102
 wait_for 60 'IPv6 is repaired' routes_are 3 3
 on a nft delete table ip6 loden
-wait_for 60 'its firewall, too' quiet has masquerade nft list table ip6 loden
+wait_for 60 'its firewall, too' quiet output_has masquerade nft list table ip6 loden
 on a sh -c 'ip addr add 192.168.77.1/24 dev eth0; ip route add default via 192.168.77.254'
 wait_for 60 'it comes back: ready' on a loden status
 wait_for 60 'both work' works a ipv6

@@ -9,8 +9,8 @@ http_is() {
 	[ "$(http "$1" 10253)" = "$2" ]
 }
 
-# page ADDRESS HOST [COMMAND…]: the page at /, as COMMAND's network sees it
-page() {
+# get_page ADDRESS HOST [COMMAND…]: the page at /, as COMMAND's network sees it
+get_page() {
 	address=$1 host=$2
 	shift 2
 	# shellcheck disable=SC2016 # expanded by the inner shell
@@ -39,12 +39,12 @@ etcd_peer "$subnet" 192.168.77.99 02:00:00:00:00:99
 wait_for 10 'not ready when the subnet is taken' http_is /readyz "$not_ready"
 want_exit 'status agrees' 1 on a loden status
 want_match 'and names the cause' "$subnet" "$out"
-want_match 'so does the page' "The pod network does not work" "$(page 127.0.0.1 localhost:10253 on a)"
-want_match 'with its cause' "<p>.*$subnet" "$(page 127.0.0.1 localhost:10253 on a)"
-others=$(page 192.168.77.1 192.168.77.1)
+want_match 'so does the page' "The pod network does not work" "$(get_page 127.0.0.1 localhost:10253 on a)"
+want_match 'with its cause' "<p>.*$subnet" "$(get_page 127.0.0.1 localhost:10253 on a)"
+others=$(get_page 192.168.77.1 192.168.77.1)
 want_match 'others see that it does not work' 'The pod network does not work' "$others"
 want_no_match 'and no address' '192\.168|10\.244' "$others"
-want_no_match 'nor does a page that another site has led here' '192\.168|10\.244' "$(must_print page 127.0.0.1 example.org on a)"
+want_no_match 'nor does a page that another site has led here' '192\.168|10\.244' "$(must_print get_page 127.0.0.1 example.org on a)"
 want_eq 'alive' 'HTTP/1.1 200 OK flanneld is running' "$(http /healthz 10253)"
 want_eq 'by its other name' 'HTTP/1.1 200 OK flanneld is running' "$(http /livez 10253)"
 etcdctl_ del "$key" >/dev/null
@@ -79,4 +79,4 @@ want_match 'and says so' 'note .*cannot listen on 0.0.0.0 port 10253: Address al
 stop thief KILL
 wait_for 20 'it is had when free' http_is /readyz "$ready"
 want_no_match 'and no longer said' 'cannot listen' "$(must_print on a loden status)"
-want_match 'the whole page for everybody, if that is wanted' '<dd>192.168.77.1</dd>' "$(page 192.168.77.1 example.org)"
+want_match 'the whole page for everybody, if that is wanted' '<dd>192.168.77.1</dd>' "$(get_page 192.168.77.1 example.org)"

@@ -14,8 +14,8 @@ echo "$conflist" >"$source"
 flags="--install-cni --cni-bin-dir=$bin --cni-conf-dir=$conf --cni-conf-file=$source"
 list=$conf/10-flannel.conflist
 
-# has PLUGIN…: each is Loden's, with the mode that a runtime needs
-has() {
+# has_plugins PLUGIN…: each is Loden's, with the mode that a runtime needs
+has_plugins() {
 	for has_; do
 		[ -x "$bin/$has_" ] && cmp -s "$bin/$has_" "$BUILD/loden-cni" || return 1
 	done
@@ -32,7 +32,7 @@ etcd_start
 # shellcheck disable=SC2086 # several words
 agent_start a $flags
 # shellcheck disable=SC2046 # a list
-wait_for 10 'plugins come at once' has $(find "$BUILD/cni" -type l ! -name bridge -printf '%f ')
+wait_for 10 'plugins come at once' has_plugins $(find "$BUILD/cni" -type l ! -name bridge -printf '%f ')
 want_eq 'the bridge of others stays' 'a distribution' "$(cat "$bin/bridge")"
 want_eq 'the replaced one has a backup' flannel "$(cat "$bin/.flannel.before-loden")"
 want_eq 'nothing else is left over' ".flannel.before-loden $(find "$BUILD/cni" -type l -printf '%f\n' | LC_ALL=C sort | xargs)" \
@@ -65,16 +65,16 @@ wait_for 10 'the conflist removed' cmp "$source" "$list"
 echo '{' >"$list"
 wait_for 10 'overwritten' cmp "$source" "$list"
 rm "$bin/flannel" "$bin/host-local"
-wait_for 10 'plugins removed' has flannel host-local
+wait_for 10 'plugins removed' has_plugins flannel host-local
 truncate -s 1000 "$bin/loopback"
 echo flannel >"$bin/flannel.new"
 mv "$bin/flannel.new" "$bin/flannel"
-wait_for 10 'flannel replaced' has flannel
+wait_for 10 'flannel replaced' has_plugins flannel
 chmod 644 "$bin/host-local"
-wait_for 10 'without its mode' has host-local
+wait_for 10 'without its mode' has_plugins host-local
 rm -rf "$bin" "$conf"
 back() {
-	has flannel host-local loopback bridge && cmp -s "$source" "$list"
+	has_plugins flannel host-local loopback bridge && cmp -s "$source" "$list"
 }
 wait_for 10 'the directories removed' back
 
@@ -92,10 +92,10 @@ want_exit 'and not followed' 0 cmp "$T/before" "$list"
 echo "$conflist" >"$source"
 wait_for 10 'until it makes sense' cmp "$source" "$list"
 echo '{}' >"$conf/05-other.conf"
-first() {
+other_conf_is_first() {
 	on a loden status | grep -q '^READY, BUT .*05-other.conf comes before 10-flannel.conflist'
 }
-wait_for 10 'one that comes first is named' first
+wait_for 10 'one that comes first is named' other_conf_is_first
 rm "$conf/05-other.conf"
 agent_stop a
 
@@ -118,14 +118,14 @@ cp "$T/before" "$bin/theirs"
 chmod 755 "$bin/theirs"
 # shellcheck disable=SC2086 # several words
 want_exit 'install-cni' 0 loden install-cni $flags
-has bridge flannel host-local loopback || fail 'not all are there'
+has_plugins bridge flannel host-local loopback || fail 'not all are there'
 # shellcheck disable=SC2086 # several words
 want_exit 'again' 0 loden install-cni $flags
 want_eq 'does nothing' '' "$out"
 echo other >"$bin/bridge"
 # shellcheck disable=SC2086 # several words
 want_exit 'others are replaced' 0 loden install-cni $flags --cni-replace
-has bridge || fail 'if that is asked for'
+has_plugins bridge || fail 'if that is asked for'
 mount -t tmpfs -o size=64k none "$bin"
 # shellcheck disable=SC2086 # several words
 want_exit 'a full disk' 1 loden install-cni $flags

@@ -16,7 +16,6 @@ etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 for i in 240 241 242 243 244 245 246 247; do etcd_peer "10.244.$i.0/24" "192.168.77.$i" "02:00:00:00:00:$((i - 200))"; done
 node_add a
-notes() { on a loden status; }
 # lacking WHAT FLAG…: starts the agent as on a kernel without WHAT
 lacking() {
 	what=$1
@@ -77,8 +76,8 @@ agent_stop a
 echo '--- port 8472 held by a socket'
 on a ip link del flannel.1
 on_bg a holder "$DENY" hold 8472
-held() { on a ss -Hlun sport = :8472 | grep -q 8472; }
-wait_for 5 'it is held' held
+port_is_held() { on a ss -Hlun sport = :8472 | grep -q 8472; }
+wait_for 5 'it is held' port_is_held
 agent_start a
 wait_for 15 'the holder is named' problem_is a 'flannel.1 .*: UDP port 8472 is held by a socket of uid 0'
 stop holder KILL

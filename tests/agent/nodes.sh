@@ -9,8 +9,8 @@ says_no() {
 	[ "$(grep -c ' NO ' "$T/nodes")" = "$1" ]
 }
 
-# says OTHER TEXT: what a says of the node at 192.168.77.OTHER
-says() {
+# node_row_has OTHER TEXT: what a says of the node at 192.168.77.OTHER
+node_row_has() {
 	on a loden nodes | grep "^192\.168\.77\.$1 " | grep -qF -- "$2"
 }
 
@@ -67,11 +67,11 @@ on f ip link set flannel.1 address 02:00:00:00:00:77
 # A packet that came just before may count for half a minute.
 overlay="the node answers pings, its pod network does not"
 wait_for 60 'a gets answers from nobody' says_no 5
-wait_for 35 'the port is filtered between the nodes' says 3 "$overlay"
-wait_for 35 'the node is off' says 4 'the node does not answer at all'
-wait_for 35 'another VNI' says 5 "$overlay"
-wait_for 35 'a stale MAC address' says 6 "$overlay"
-wait_for 30 'a firewall there' says 2 'its packets arrive here, but not the reverse'
+wait_for 35 'the port is filtered between the nodes' node_row_has 3 "$overlay"
+wait_for 35 'the node is off' node_row_has 4 'the node does not answer at all'
+wait_for 35 'another VNI' node_row_has 5 "$overlay"
+wait_for 35 'a stale MAC address' node_row_has 6 "$overlay"
+wait_for 30 'a firewall there' node_row_has 2 'its packets arrive here, but not the reverse'
 want_match 'the status says so, too' '^READY, BUT pod traffic to .*5 of 5 probed nodes' "$(on a loden status | head -n 1)"
 want_match 'with the table' '^192\.168\.77\.4 .* NO ' "$(on a loden status)"
 want_match 'and the first line of the doctor' '^FAULT: .*pod traffic to .*agent-partly-ready' \

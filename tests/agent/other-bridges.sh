@@ -11,7 +11,7 @@ etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 node_add a
 on a mkdir -p /run/net.d
 
-start() { agent_start a --audit-interval=3 --cni-conf-dir=/run/net.d "$@"; }
+start_agent() { agent_start a --audit-interval=3 --cni-conf-dir=/run/net.d "$@"; }
 
 # conflist [BRIDGE]: writes the container runtime's CNI configuration
 conflist() {
@@ -33,9 +33,9 @@ bridges() {
 	on a ip -j -4 addr | jq -r '[.[] | select(.addr_info[]?.local | startswith("10.244.") and endswith(".1")) | .ifname] | sort | join(" ")'
 }
 bridges_are() { [ "$(bridges)" = "$1" ]; }
-reached() { quiet on a ping -qnc 1 -W 1 "$1"; }
+a_pings() { quiet on a ping -qnc 1 -W 1 "$1"; }
 
-start
+start_agent
 wait_for 15 'a is ready' on a loden status
 want_eq 'without any configuration the bridge is cni0' cni0 "$(bridges)"
 
@@ -48,7 +48,7 @@ on a ip addr add "$net.1/24" dev lxc0
 on a ip link set lxc0 up
 on a ip -n c addr add "$net.2/24" dev eth0
 on a ip -n c link set eth0 up
-wait_for 10 'a container behind it is reached' reached "$net.2"
+wait_for 10 'a container behind it is reached' a_pings "$net.2"
 want_eq 'our bridge has no address' lxc0 "$(bridges)"
 want_match 'the status says so' "^lxc0 \\($net\\.1/24\\) has this node's subnet" "$(fact a '.notes | join("\n")')"
 wait_for 5 'the agent is ready' on a loden status
@@ -69,12 +69,12 @@ wait_for 10 'the configuration names another bridge: that is ours, and cni0 is g
 prints_no '^cni0 ' on a ip -br link || fail 'cni0 is still there'
 on a ip netns add one
 one=$(call ADD one)
-wait_for 5 'a pod on it is reached' reached "$one"
+wait_for 5 'a pod on it is reached' a_pings "$one"
 
 conflist br-new
 sleep 2
 want_eq 'it names a third one while a pod is on ours: that stays' br-pods "$(bridges)"
-wait_for 5 'and its pod is reached' reached "$one"
+wait_for 5 'and its pod is reached' a_pings "$one"
 conflist br-pods
 call DEL one >/dev/null
 conflist br-new
@@ -89,14 +89,14 @@ on a ip link set cni0 alias loden up
 on a ip addr flush dev br-new
 on a ip addr add "$net.1/24" dev cni0
 on a ip addr add "$net.1/24" dev br-new
-! reached "$two" || fail 'its pods are not cut off: nothing is shown'
-start
-wait_for 15 'they are reached' reached "$two"
+! a_pings "$two" || fail 'its pods are not cut off: nothing is shown'
+start_agent
+wait_for 15 'they are reached' a_pings "$two"
 want_eq 'and cni0 is gone' br-new "$(bridges)"
 
 # --- --bridge -------------------------------------------------------------------------------------
 
 agent_stop a
 call DEL two >/dev/null
-start --bridge=mine
+start_agent --bridge=mine
 wait_for 15 '--bridge goes before the configuration' on a ip link show mine

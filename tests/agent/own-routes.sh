@@ -19,8 +19,8 @@ theirs() {
 	on a sh -c 'ip route show 10.8.0.0/16; ip neigh show 10.8.0.1 dev flannel.1; bridge fdb show dev flannel.1 | grep -e 02:aa -e 00:00:00:00:00:00'
 }
 
-# gone NUMBER: nothing is left of this peer
-gone() {
+# peer_is_gone NUMBER: nothing is left of this peer
+peer_is_gone() {
 	! must on a sh -ec 'ip route; ip neigh; bridge fdb' | grep -qe "10.244.$1.0" -e "02:00:00:00:00:0$1"
 }
 
@@ -39,11 +39,11 @@ want_match 'they have that of the node' "src $(on a ip -4 -j addr show dev flann
 	"$(on a ip route get 10.244.9.5)"
 
 etcdctl_ del /coreos.com/network/subnets/10.244.8.0-24 >/dev/null
-wait_for 10 'a peer that is gone is gone without a trace' gone 8
+wait_for 10 'a peer that is gone is gone without a trace' peer_is_gone 8
 agent_stop a
 etcdctl_ del /coreos.com/network/subnets/10.244.9.0-24 >/dev/null
 agent_start a
 wait_for 15 'ready again' settled a
-wait_for 10 'so is one that went meanwhile' gone 9
+wait_for 10 'so is one that went meanwhile' peer_is_gone 9
 want_eq "the administrator's is as it was" "$before" "$(theirs)"
 want_no_match 'nothing of it was repaired' 'plan.repair.*(10\.8\.0\.1 |02:aa|10\.8\.0\.0)' "$(agent_log a)"

@@ -3,7 +3,7 @@
 # Whatever changes the MTU, full-size packets still pass between the old and the new pods of a node.
 . "$(dirname "$0")/../netns/pods.sh"
 
-configure() { etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan","MTU":'"$1"'}}'; }
+set_backend_mtu() { etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan","MTU":'"$1"'}}'; }
 mtu_of() { in_pod "$1" cat /sys/class/net/eth0/mtu; }
 full_size() { in_pod "$1" ping -qnc 1 -W 5 -s $(($(mtu_of "$1") - 28)) "$(cat "$T/$2.ip")"; }
 
@@ -33,23 +33,23 @@ without_agent() {
 
 as_after_flannel() {
 	on a rm -r /var/lib/loden
-	configure 1380
+	set_backend_mtu 1380
 }
 
 etcd_start
-configure 0
+set_backend_mtu 0
 node_add a
 agent_start a --audit-interval=1
 wait_for 20 'a is ready' settled a
-changes 'a lower Backend.MTU' 1350 configure 1400
-changes 'a higher one' 1450 configure 0
+changes 'a lower Backend.MTU' 1350 set_backend_mtu 1400
+changes 'a higher one' 1450 set_backend_mtu 0
 changes 'the MTU of the uplink' 1410 on a ip link set eth0 mtu 1460
 changes 'the same while no agent runs' 1450 without_agent on a ip link set eth0 mtu 1500
 changes 'Backend.MTU, without a saved state' 1330 without_agent as_after_flannel
 
 echo '--- after a reboot no pod may get the old MTU, not even the first'
 pod_add a a1
-configure 1300
+set_backend_mtu 1300
 wait_for 10 'the old one is kept' on a grep -qx LODEN_ROUTE_MTU=1250 /run/flannel/subnet.env
 agent_stop a
 node_reboot a 1
@@ -62,7 +62,7 @@ echo '--- a power cut soon after a change'
 saved() { on a cksum /var/lib/loden/peers; }
 saved_differs() { [ "$(must saved)" != "$1" ]; }
 before=$(saved)
-configure 1400
+set_backend_mtu 1400
 wait_for 10 'the new configuration is saved' saved_differs "$before"
 agent_kill a
 node_reboot a 1
@@ -73,7 +73,7 @@ want_eq 'it has started with the new MTU' FLANNEL_MTU=1350 "$(agent_log a | grep
 
 echo '--- a pod has read subnet.env just before it changed'
 has_problem() { [ "$(fact a .problem_id)" = "$1" ]; }
-configure 0
+set_backend_mtu 0
 wait_for 10 'the MTU has risen' on a grep -qx FLANNEL_MTU=1450 /run/flannel/subnet.env
 pod_add a a3
 pod_add a a4

@@ -4,7 +4,7 @@
 # earlier subnet. The first line of the status says so, and only while it is so.
 . "$(dirname "$0")/../netns/pods.sh"
 
-start() { # NETWORK
+start_in_network() { # NETWORK
 	etcd_conf '{"Network":"'"$1"'","SubnetLen":30,"Backend":{"Type":"vxlan"}}'
 	agent_start a --audit-interval=1
 	wait_for 15 "a is in $1" on a grep -x "FLANNEL_NETWORK=$1" /run/flannel/subnet.env
@@ -16,7 +16,7 @@ node_add a
 on a ip netns add a2
 on a mkdir -p /run/flannel /var/lib/cni
 for _ in 1 2; do want_exit 'a pod comes before the agent' 1 plugin ADD a a2; done
-start 10.244.0.0/16
+start_in_network 10.244.0.0/16
 want_exit 'that is no fault afterwards' 0 problem_id_is a null
 
 on a mount -t tmpfs -o ro tmpfs /var/lib/cni
@@ -34,7 +34,7 @@ pod_add a a3
 want_exit 'a pod that starts ends it' 0 problem_id_is a null
 
 agent_stop a
-start 10.50.0.0/16
+start_in_network 10.50.0.0/16
 wait_for 10 'a pod of the old Network is a fault' problem_id_is a pods-outside-subnet
 pod_del a a3
 pod_add a a4

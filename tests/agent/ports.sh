@@ -38,14 +38,14 @@ veth_of() {
 	on a ip -j link | jq -r --arg of "/$1/" '.[] | select((.ifalias // "") | contains($of)) | .ifname'
 }
 
-reached() {
+a_pings() {
 	quiet on a ping -qnc 1 -W 1 "$1"
 }
 
 # The kernel does not report a change of a port's settings alone; the audit finds it.
-start() { agent_start a --audit-interval=3; }
+start_agent() { agent_start a --audit-interval=3; }
 
-start
+start_agent
 wait_for 15 'a is ready' on a loden status
 one=$(add one)
 net=${one%.*}
@@ -54,20 +54,20 @@ on a bridge link set dev vtwo isolated on
 other never "$net.201"
 on a ip link add lan type veth peer name lan0 # not a pod's link: both ends are on the node
 on a ip link set lan master cni0 up
-wait_for 5 'a pod of our plugins is reached' reached "$one"
-wait_for 5 'one of others is reached' reached "$net.200"
-seen() { on a grep -q '^[0-9]* vtwo on cni0 isolated$' /run/loden/ports; }
-wait_for 10 'the agent knows how it is on the bridge' seen
+wait_for 5 'a pod of our plugins is reached' a_pings "$one"
+wait_for 5 'one of others is reached' a_pings "$net.200"
+port_is_saved() { on a grep -q '^[0-9]* vtwo on cni0 isolated$' /run/loden/ports; }
+wait_for 10 'the agent knows how it is on the bridge' port_is_saved
 
 # NetworkManager does this to a link that it stops managing.
 on a ip link set vtwo nomaster down
-wait_for 5 'taken out and set down: reached again' reached "$net.200"
+wait_for 5 'taken out and set down: reached again' a_pings "$net.200"
 want_eq 'as it was' 'cni0 false true' "$(port vtwo)"
 want_match 'the log says so' 'plan.repair .*port.set vtwo on cni0 isolated .was off cni0.' "$(agent_log a)"
 
 on a ip link delete cni0
-wait_for 5 'the bridge was deleted: ours is reached' reached "$one"
-wait_for 5 'so is the other' reached "$net.200"
+wait_for 5 'the bridge was deleted: ours is reached' a_pings "$one"
+wait_for 5 'so is the other' a_pings "$net.200"
 want_eq 'both as they were' 'cni0 true false, cni0 false true' "$(port "$(veth_of one)"), $(port vtwo)"
 want_eq 'what was never on it, and what people plugged in, is left alone' 'null null' \
 	"$(on a ip -j link show vnever | jq -r '.[0].master') $(on a ip -j link show lan | jq -r '.[0].master')"
@@ -78,10 +78,10 @@ wait_for 5 'the agent is ready' on a loden status
 agent_kill a
 three=$(add three)
 on a ip link delete cni0
-start
+start_agent
 wait_for 15 'the next agent is ready' on a loden status
-wait_for 5 'what an earlier one saw is reached' reached "$net.200"
-wait_for 5 'so is what no agent saw, but our plugin marked' reached "$three"
+wait_for 5 'what an earlier one saw is reached' a_pings "$net.200"
+wait_for 5 'so is what no agent saw, but our plugin marked' a_pings "$three"
 want_eq 'all as they were' 'cni0 true false, cni0 false true, cni0 true false' \
 	"$(port "$(veth_of one)"), $(port vtwo), $(port "$(veth_of three)")"
 
@@ -92,12 +92,12 @@ on a ip link set theirs up
 for v in vtwo "$(veth_of three)"; do on a ip link set "$v" master theirs; done
 sleep 1
 on a ip link delete cni0
-wait_for 5 'the bridge was deleted again' reached "$one"
+wait_for 5 'the bridge was deleted again' a_pings "$one"
 want_eq 'links that have another master stay there' 'theirs theirs' \
 	"$(on a ip -j link show master theirs | jq -r 'map(.master) | join(" ")')"
 on a ip link delete theirs
 agent_stop a
-start
+start_agent
 wait_for 15 'an agent starts after that one went, too' on a loden status
 want_eq 'and are nobody'"'"'s afterwards' 'null null' \
 	"$(on a ip -j link show vtwo | jq -r '.[0].master') $(on a ip -j link show "$(veth_of three)" |

@@ -131,7 +131,7 @@ damage 'subnet.env deleted' 'rm /run/flannel/subnet.env'
 damage 'subnet.env altered' 'echo FLANNEL_MTU=9000 >/run/flannel/subnet.env'
 
 want_match 'status tells of repairs' 'repair' "$(on a loden status)"
-ready() {
+readyz_is_ok() {
 	[ "$(http /readyz 10256)" = 'HTTP/1.1 200 OK flanneld is ready' ]
 }
-wait_for 20 'ready at the end' ready
+wait_for 20 'ready at the end' readyz_is_ok

@@ -35,14 +35,14 @@ visible() {
 	echo "js=[...document.querySelectorAll('$1')].filter(e => e.checkVisibility()).length"
 }
 
-# shows WHAT OUTPUT STEP…: the steps print this, and the browser reports no problem
-shows() {
+# want_in_browser WHAT OUTPUT STEP…: the steps print this, and the browser reports no problem
+want_in_browser() {
 	what=$1 wanted=$2
 	shift 2
 	want_eq "$what" "$wanted" "$(HOME=$T "$ROOT/tests/netns/browser.py" "$T/page.html" "$@" | paste -sd ' ')"
 }
 
-answers() { # NODE WORD COUNT
+node_rows_are() { # NODE WORD COUNT
 	[ "$(on "$1" loden nodes | grep -c " $2 ")" = "$3" ]
 }
 
@@ -58,29 +58,29 @@ for node in a b c; do
 	node_add $node
 	agent_start $node
 done
-for node in a b c; do wait_for 60 "all answer $node" answers $node yes 2; done
+for node in a b c; do wait_for 60 "all answer $node" node_rows_are $node yes 2; done
 
 echo '--- five workloads'
 report "$T/page.html" 5 a b c
-shows 'all paths work' 'The pod network works 6 True' "$HEADING" "$(visible 'td.to.ok')" "$FITS"
-shows 'drops are red, light and dark' 'rgb(192, 39, 24) rgb(255, 129, 114)' scheme=light "$RED" scheme=dark "$RED"
-shows 'DNS and probes come on request' '6 6 13 12' "$ROWS" "$LINES" 'click=#routine' "$ROWS" "$LINES"
-shows 'only drops, and the drawing shrinks' '130 1 1 52' "$HEIGHT" 'click=#drops' "$ROWS" "$LINES" "$HEIGHT"
-shows 'all words must match' '3 1 0 1' 'click=#words' type=5432 "$ROWS" 'type= WEB' "$LINES" 'type= x' "$SPACES" \
+want_in_browser 'all paths work' 'The pod network works 6 True' "$HEADING" "$(visible 'td.to.ok')" "$FITS"
+want_in_browser 'drops are red, light and dark' 'rgb(192, 39, 24) rgb(255, 129, 114)' scheme=light "$RED" scheme=dark "$RED"
+want_in_browser 'DNS and probes come on request' '6 6 13 12' "$ROWS" "$LINES" 'click=#routine' "$ROWS" "$LINES"
+want_in_browser 'only drops, and the drawing shrinks' '130 1 1 52' "$HEIGHT" 'click=#drops' "$ROWS" "$LINES" "$HEIGHT"
+want_in_browser 'all words must match' '3 1 0 1' 'click=#words' type=5432 "$ROWS" 'type= WEB' "$LINES" 'type= x' "$SPACES" \
 	"$(visible '#nothing')"
-shows 'a click on a name filters' 'shop/reports 1' 'click=.from g text' 'js=words.value' "$ROWS"
+want_in_browser 'a click on a name filters' 'shop/reports 1' 'click=.from g text' 'js=words.value' "$ROWS"
 
 echo '--- 200 workloads'
 report "$T/page.html" 200 a b c
-shows 'a line for each namespace, drops first' '22 True True' "$SPACES" "$FITS" \
+want_in_browser 'a line for each namespace, drops first' '22 True True' "$SPACES" "$FITS" \
 	'js=!!document.querySelector("summary").querySelector(".bad")'
-shows 'the filter unfolds what matches' '1 1' 'click=#words' type=203.0.113.7 "$SPACES" "$ROWS"
+want_in_browser 'the filter unfolds what matches' '1 1' 'click=#words' type=203.0.113.7 "$SPACES" "$ROWS"
 
 echo '--- names stay text'
 name='</script><img/src=x/onerror=alert(1)>"'
 report_input 5 a b c | sed "s|node-a|$name|" >"$T/odd.in"
 on a loden report-page --cluster="$name" <"$T/odd.in" >"$T/page.html"
-shows 'no element is added' "$name $name 0 6" 'js=document.querySelector("h1 b").textContent' \
+want_in_browser 'no element is added' "$name $name 0 6" 'js=document.querySelector("h1 b").textContent' \
 	'js=document.querySelector("tbody th").textContent' 'js=document.images.length' "$ROWS"
 
 echo '--- input that is refused'
@@ -92,8 +92,8 @@ want_exit 'a wrong duration' 2 on a loden report-page --since=soon <"$T/report.i
 echo '--- a node is cut off'
 on b nft 'add table ip cut; add chain ip cut in { type filter hook prerouting priority -350; }
 	add rule ip cut in udp dport 8472 drop'
-for node in a c; do wait_for 60 "$node misses b" answers $node NO 1; done
-wait_for 60 'b misses both' answers b NO 2
+for node in a c; do wait_for 60 "$node misses b" node_rows_are $node NO 1; done
+wait_for 60 'b misses both' node_rows_are b NO 2
 report "$T/page.html" 5 a b c
-shows 'its row and column are red' '4 2 bad' "$(visible 'td.to.bad')" "$(visible 'td.to.ok')" \
+want_in_browser 'its row and column are red' '4 2 bad' "$(visible 'td.to.bad')" "$(visible 'td.to.ok')" \
 	'js=document.querySelector("header").className'

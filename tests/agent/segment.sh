@@ -7,12 +7,12 @@
 node_add a 1
 dual_stack a 1
 etcd_start
-peer() { # N ADDRESS ADDRESS6 BACKEND
+put_peer() { # N ADDRESS ADDRESS6 BACKEND
 	etcdctl_ put "/coreos.com/network/subnets/10.244.$1.0-24&fd00:10:244:$1::-64" "$(jq -nc --arg v4 "$2" --arg v6 "$3" \
 		--arg type "$4" --arg mac "02:00:00:00:00:0$1" '{PublicIP: $v4, PublicIPv6: $v6, BackendType: $type,
 		BackendData: {VNI: 1, VtepMAC: $mac}, BackendV6Data: {VNI: 1, VtepMAC: $mac}}')" >/dev/null
 }
-conf() { # BACKEND
+put_config() { # BACKEND
 	etcd_conf "$(echo "$DUAL_CONF" | jq -c --argjson backend "$1" '.Backend = $backend | .SubnetMin = "10.244.9.0" |
 		.IPv6SubnetMin = "fd00:10:244:9::"')"
 }
@@ -30,11 +30,11 @@ links_are() { # LINKS [-6]
 }
 
 echo '--- host-gw'
-conf '{"Type":"host-gw"}'
-peer 1 100.64.0.1 fd64::1 host-gw
+put_config '{"Type":"host-gw"}'
+put_peer 1 100.64.0.1 fd64::1 host-gw
 agent_start a
 wait_for 15 'one peer that is left out: ready' on a loden status
-peer 2 100.64.1.2 fd64:1::2 host-gw
+put_peer 2 100.64.1.2 fd64:1::2 host-gw
 wait_for 10 'two: not ready, and why' problem_is a 'all 2 other nodes get no route.*not in the network segment of eth0'
 want_exit 'status fails' 1 on a loden status
 on a ip route add 100.64.0.0/10 dev eth0 table 100
@@ -51,9 +51,9 @@ wait_for 10 'also in IPv6' links_are 'eth0 eth0' -6
 agent_stop a
 
 echo '--- DirectRouting'
-conf '{"Type":"vxlan","DirectRouting":true}'
-peer 1 100.64.0.1 fd64::1 vxlan
-peer 2 192.168.77.2 fd77::2 vxlan
+put_config '{"Type":"vxlan","DirectRouting":true}'
+put_peer 1 100.64.0.1 fd64::1 vxlan
+put_peer 2 192.168.77.2 fd77::2 vxlan
 agent_start a
 wait_for 15 'ready' settled a
 wait_for 10 'both are direct' links_are 'eth0 eth0'

@@ -46,13 +46,13 @@ is_writable() {
 	case $(unit ProtectSystem):$1 in strict:* | full:/etc/* | full:/usr/*) return 1 ;; esac
 }
 
-# heard REGEX: how many of the agent's messages to systemd match
-heard() {
+# count_notifications REGEX: how many of the agent's messages to systemd match
+count_notifications() {
 	grep -Ec "$1" "$T/notify.log" || :
 }
 
 hears() {
-	[ "$(heard "$1")" -gt 0 ]
+	[ "$(count_notifications "$1")" -gt 0 ]
 }
 
 # What the unit gives: capabilities, a file system that is read-only except for the agent's
@@ -73,8 +73,8 @@ for dir in /opt/cni/bin /etc/cni/net.d; do
 	is_writable $dir || closed="$closed $cni$dir"
 done
 
-# start NOTIFY_SOCKET
-start() {
+# start_as_service NOTIFY_SOCKET
+start_as_service() {
 	# shellcheck disable=SC2016,SC2046 # expanded by the inner shell; one word per variable
 	on_bg a agent-a env $(grep -v '^#' "$T/loden.conf") NOTIFY_SOCKET="$1" WATCHDOG_USEC=1000000 \
 		unshare --mount sh -ec 'mkdir -p /run/flannel /run/loden /var/lib/loden
@@ -92,10 +92,10 @@ node_add a
 on_bg a notify "$BUILD/tests/netns/notify_listen" @loden-test
 wait_for 5 'somebody listens' hears listening
 etcd_start
-start @loden-test
+start_as_service @loden-test
 wait_for 10 'systemd is told what is waited for' hears '^STATUS=.*config'
 wait_for 5 'the watchdog hears of a start that takes long' hears '^WATCHDOG=1 '
-want_eq 'not ready yet' 0 "$(heard READY)"
+want_eq 'not ready yet' 0 "$(count_notifications READY)"
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 wait_for 10 'ready' hears '^READY=1 '
@@ -120,34 +120,34 @@ wait_for 10 'all is repaired' repaired
 
 # The agent sends WATCHDOG=1 every half second, stops while it hangs, and starts again afterwards.
 pid=$(on a cat /run/loden/lock)
-before=$(heard '^WATCHDOG=1 ') start=$(date +%s%3N)
+before=$(count_notifications '^WATCHDOG=1 ') start=$(date +%s%3N)
 sleep 3
-n=$(($(heard '^WATCHDOG=1 ') - before)) halves=$((($(date +%s%3N) - start) / 500))
+n=$(($(count_notifications '^WATCHDOG=1 ') - before)) halves=$((($(date +%s%3N) - start) / 500))
 if [ "$n" -lt $((halves - 2)) ] || [ "$n" -gt $((halves + 2)) ]; then
 	fail "WATCHDOG=1 came $n times in $halves half seconds"
 fi
 kill -STOP "$pid"
 sleep 0.2
-before=$(heard '^WATCHDOG=1 ')
+before=$(count_notifications '^WATCHDOG=1 ')
 sleep 1.5
-want_eq 'an agent that hangs says nothing' "$before" "$(heard '^WATCHDOG=1 ')"
+want_eq 'an agent that hangs says nothing' "$before" "$(count_notifications '^WATCHDOG=1 ')"
 kill -CONT "$pid"
 again() {
-	[ "$(heard '^WATCHDOG=1 ')" -gt "$before" ]
+	[ "$(count_notifications '^WATCHDOG=1 ')" -gt "$before" ]
 }
 wait_for 5 'it is heard again' again
 
 agent_stop a
 wait_for 5 'the end is told' hears '^STOPPING=1 '
 want_eq 'exit' 0 "$code"
-want_eq 'ready was told once' 1 "$(heard READY)"
+want_eq 'ready was told once' 1 "$(count_notifications READY)"
 
 # systemd's socket may also be a file.
 stop notify
 : >"$T/notify.log"
 on_bg a notify "$BUILD/tests/netns/notify_listen" /run/notify
 wait_for 5 'somebody listens there' hears listening
-start /run/notify
+start_as_service /run/notify
 wait_for 10 'told there, too' hears '^READY=1 '
 agent_stop a
 

@@ -6,20 +6,20 @@
 . "$(dirname "$0")/../netns/lib.sh"
 NF=/proc/sys/net/bridge/bridge-nf-call-iptables
 
-# plugin NETNS DELEGATE: adds a pod with Loden's plugin
-plugin() {
+# add_pod_with_keys NETNS DELEGATE: adds a pod with Loden's plugin
+add_pod_with_keys() {
 	on a ip netns add "$1"
 	printf '{"cniVersion":"1.0.0","name":"cbr0","type":"flannel","delegate":{"isDefaultGateway":true%s}}' "$2" |
 		on a env CNI_COMMAND=ADD CNI_CONTAINERID="$1" CNI_NETNS="/run/netns/$1" CNI_IFNAME=eth0 \
 			CNI_PATH="$BUILD/cni" "$BUILD/cni/flannel" >"$T/$1.json"
 }
 
-# notes REGEX, no_notes REGEX
-notes() {
+# notes_match REGEX, no_notes REGEX
+notes_match() {
 	fact a '.notes | tostring' | grep -Eq "$1"
 }
 no_notes() {
-	! notes "$1"
+	! notes_match "$1"
 }
 
 # is_isolated POD true|false
@@ -33,8 +33,8 @@ as_of_release() {
 	on a ip link set "$link" alias "$(on a cat "/sys/class/net/$link/ifalias" | sed 's/ routed / /')"
 }
 
-# configure DELEGATE: writes the CNI configuration that the agent reads
-configure() {
+# set_delegate_keys DELEGATE: writes the CNI configuration that the agent reads
+set_delegate_keys() {
 	echo '{"name":"cbr0","plugins":[{"type":"flannel","delegate":{'"$1"'}}]}' >"$T/net.d/new"
 	mv "$T/net.d/new" "$T/net.d/10-flannel.conflist"
 }
@@ -46,20 +46,20 @@ on a sh -c "[ ! -e $NF ] || echo 0 >$NF"
 mkdir "$T/net.d"
 agent_start a --cni-conf-dir="$T/net.d" --audit-interval=1
 wait_for 10 'ready' on a loden status
-plugin one ''
+add_pod_with_keys one ''
 on a ip link add old type veth peer name oldpod
 on a ip link set old master cni0 up
 sleep 1.5
 want_exit 'a pod of ours is not counted, nor a port that a plugin still sets up' 0 no_notes 'not isolated'
 # Two ports that are not isolated: one of another plugin, and one whose configuration asks for it.
 on a ip link set oldpod up
-plugin two ',"localTraffic":"bridged"'
-wait_for 5 'two others are' notes '2 port.s. of cni0 are not isolated'
+add_pod_with_keys two ',"localTraffic":"bridged"'
+wait_for 5 'two others are' notes_match '2 port.s. of cni0 are not isolated'
 want_exit 'the node is ready all the same' 0 on a loden status
 on a bridge link set dev old isolated on
-wait_for 5 'one is isolated' notes '1 port.s. of cni0 are not'
+wait_for 5 'one is isolated' notes_match '1 port.s. of cni0 are not'
 if on a [ -e $NF ]; then
-	plugin apart ',"portIsolation":true'
+	add_pod_with_keys apart ',"portIsolation":true'
 	on a sh -c "echo 1 >$NF"
 	wait_for 5 'br_netfilter on: there is no short cut' no_notes 'not isolated'
 	wait_for 5 'the pod from before is repaired' is_isolated one false
@@ -68,20 +68,20 @@ if on a [ -e $NF ]; then
 	want_match 'so does the port of another plugin' 'isolated on' "$(on a bridge -d link show dev old)"
 	wait_for 5 'which is not counted' on a sh -c 'loden status | grep "^READY, BUT 1 pod"'
 	on a ip netns del apart
-	plugin three ''
+	add_pod_with_keys three ''
 	wait_for 10 'a recreated pod has no fault' no_notes 'are isolated'
 	on a sh -c "echo 0 >$NF"
 	wait_for 5 'br_netfilter off again: the first pod is isolated again' is_isolated one true
 
 	echo '--- pods of release 0.4.0'
-	plugin earlier ''
+	add_pod_with_keys earlier ''
 	as_of_release earlier
-	plugin apart2 ',"portIsolation":true'
-	configure '"portIsolation":true'
+	add_pod_with_keys apart2 ',"portIsolation":true'
+	set_delegate_keys '"portIsolation":true'
 	on a sh -c "echo 1 >$NF"
 	wait_for 5 'a marked pod is repaired' is_isolated one false
 	want_exit 'an earlier one may have portIsolation' 0 is_isolated earlier true
-	configure ''
+	set_delegate_keys ''
 	wait_for 5 'without that key it is repaired' is_isolated earlier false
 	want_exit 'but not one that got the key' 0 is_isolated apart2 true
 	on a sh -c "echo 0 >$NF"

@@ -26,18 +26,18 @@ three_peers() {
 }
 wait_for 5 'both peers' two_peers
 json=$(on a loden status --json)
-said() {
+in_json() {
 	printf '%s' "$json" | jq -rc "$1"
 }
-want_eq 'ready' true "$(said .ready)"
-want_eq 'network' 10.244.0.0/16 "$(said .network)"
+want_eq 'ready' true "$(in_json .ready)"
+want_eq 'network' 10.244.0.0/16 "$(in_json .network)"
 want_eq 'uplink' '["eth0","192.168.77.1","192.168.77.1",1500]' \
-	"$(said '.uplink | [.name, .ip, .public_ip, .mtu]')"
-want_eq 'backend' '["vxlan",1,1450]' "$(said '.backend | [.type, .vni, .mtu]')"
-want_eq 'MAC' "$(on a cat /sys/class/net/flannel.1/address)" "$(said .backend.vtep_mac)"
+	"$(in_json '.uplink | [.name, .ip, .public_ip, .mtu]')"
+want_eq 'backend' '["vxlan",1,1450]' "$(in_json '.backend | [.type, .vni, .mtu]')"
+want_eq 'MAC' "$(on a cat /sys/class/net/flannel.1/address)" "$(in_json .backend.vtep_mac)"
 want_eq 'subnet' "$(on a sed -n 's/FLANNEL_SUBNET=//p' /run/flannel/subnet.env)" \
-	"$(said .lease.subnet | sed 's|0/24|1/24|')"
-want_eq 'verified' true "$(said '.verified_generation == .generation')"
+	"$(in_json .lease.subnet | sed 's|0/24|1/24|')"
+want_eq 'verified' true "$(in_json '.verified_generation == .generation')"
 want_match 'the screen has it, too' '^subnet +10\.244\.' "$(on a loden status)"
 
 want_eq 'mode of the socket' '660 root root' "$(on a stat -c '%a %U %G' /run/loden/loden.sock)"
@@ -45,13 +45,13 @@ want_exit 'nothing to change' 0 on a loden plan
 want_eq 'and so it says' '0 changes.' "$out"
 
 echo '--- the plan for another configuration'
-conf() {
+write_net_conf() {
 	printf '{"Network":"10.244.0.0/16","Backend":%s}' "$1" >"$T/net-conf.json"
 }
-conf '{"Type":"vxlan"}'
+write_net_conf '{"Type":"vxlan"}'
 want_exit 'the same changes nothing' 0 on a loden plan "$T/net-conf.json"
 want_eq 'and so it says' '0 changes.' "$out"
-conf '{"Type":"host-gw"}'
+write_net_conf '{"Type":"host-gw"}'
 want_exit 'another backend' 1 on a loden plan "$T/net-conf.json"
 want_match 'has routes to the nodes' 'would route.set 10.244.9.0/24 via 192.168.77.9 dev eth0' "$out"
 want_match 'and no overlay' 'would link.del flannel.1 ' "$out"
@@ -63,7 +63,7 @@ want_match 'names it' '^note .*10\.244\.207\.0/24 at 10\.99\.0\.7 gets no route:
 printf '\357\273\277{\r\n"Network": "10.244.0.0/16", "Backend": {"type": "VXLAN"}\r\n}' >"$T/dos.json"
 want_exit 'a file from Windows' 0 on a loden plan "$T/dos.json"
 want_exit 'standard input' 0 on a sh -c "loden plan - <'$T/dos.json'"
-conf '{"Type":"vxlan","VNI":-1}'
+write_net_conf '{"Type":"vxlan","VNI":-1}'
 want_exit 'a configuration that agents refuse' 2 on a loden plan "$T/net-conf.json"
 want_match 'with the reason' 'VNI: must be a whole number' "$out"
 echo 'kind: ConfigMap' >"$T/net-conf.json"

@@ -104,28 +104,28 @@ leases() {
 	etcdctl_ get --prefix /coreos.com/network/subnets/ --keys-only | grep . | sort
 }
 
-ours() {
+own_lease_key() {
 	etcdctl_ get --prefix /coreos.com/network/subnets/ | grep -B1 '"PublicIP":"192.168.77.1"' | head -n 1
 }
 
 agent_start a --public-ip=192.168.77.1
 wait_for 10 'ready' on a loden status
-key=$(ours)
+key=$(own_lease_key)
 want_match 'has a lease' '^/coreos.com/network/subnets/10\.244\.' "$key"
 want_exit 'uninstall --lease while the agent runs' 1 on a loden uninstall --lease
 want_match 'says so' 'Stop it first: systemctl stop loden' "$out"
-want_eq 'and does nothing' "$key" "$(ours)"
+want_eq 'and does nothing' "$key" "$(own_lease_key)"
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
 want_match 'tells of the lease' "^left +lease ${key##*/}: without --lease it stays until it expires" "$out"
 want_match 'and how to remove it' "etcdctl --endpoints=$ETCD_URL del '$key'\$" "$out"
-want_eq 'it stays' "$key" "$(ours)"
+want_eq 'it stays' "$key" "$(own_lease_key)"
 want_exit 'too late' 0 on a loden uninstall --lease
 want_match 'says so' '^none +lease: no agent has saved one in /var/lib/loden' "$out"
 
 agent_start a --public-ip=192.168.77.1
 wait_for 10 'ready' on a loden status
-want_eq 'the same lease again' "$key" "$(ours)"
+want_eq 'the same lease again' "$key" "$(own_lease_key)"
 agent_stop a
 peers=$(leases | grep -v "^$key\$")
 etcd_stop TERM
@@ -149,7 +149,7 @@ want_eq 'nothing is left on the node' '' "$(must on a find /run /var/lib -maxdep
 # The lease counts as it is in etcd now, not as the agent saved it.
 agent_start a --public-ip=192.168.77.1
 wait_for 10 'ready' on a loden status
-key=$(ours)
+key=$(own_lease_key)
 agent_stop a
 value=$(etcdctl_ get "$key" --print-value-only)
 etcdctl_ put "$key" "$(echo "$value" | sed 's/192.168.77.1"/192.168.77.99"/')" >/dev/null

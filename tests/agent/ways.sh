@@ -9,8 +9,8 @@ mtus() {
 	on "$1" ip -j -d route | jq '.[].metrics[]?.mtu'
 }
 
-# has NODE MTU
-has() {
+# mtus_are NODE MTU
+mtus_are() {
 	[ "$(mtus "$1")" = "$2" ]
 }
 
@@ -35,8 +35,8 @@ for node in a b c; do
 	agent_start $node
 done
 wait_for 10 'a is ready' on a loden status
-wait_for 25 'a has found the size that arrives at b' has a 1357
-wait_for 10 'b has found it for both ways' has b '1357
+wait_for 25 'a has found the size that arrives at b' mtus_are a 1357
+wait_for 10 'b has found it for both ways' mtus_are b '1357
 1357'
 want_match 'nodes says why' '^192.168.77.2 .* yes .*packets larger than 1357 bytes are lost' "$(on a loden nodes)"
 want_match 'status, too' 'drops packets larger than 1357 bytes, so Loden lowered' "$(on a loden status)"
@@ -48,7 +48,7 @@ agent_start a
 wait_for 10 'a is ready again' on a loden status
 want_eq 'the size stays after a restart' 1357 "$(mtus a)"
 on b nft delete table ip narrow
-wait_for 25 'a has found that all arrives' has a ''
+wait_for 25 'a has found that all arrives' mtus_are a ''
 
 # From a to c the checksums get lost that the kernel leaves to the card. Pings have others.
 agent_stop a

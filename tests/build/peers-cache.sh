@@ -27,8 +27,8 @@ get() {
 		provide "tool-$1" "$peers" .tool "$1" build "$1" "$2"' "$source" "$2" "${3:-}"
 }
 
-# has DIRECTORY VERSION BUILDS
-has() {
+# want_tool_and_builds DIRECTORY VERSION BUILDS
+want_tool_and_builds() {
 	[ "$(paste -s -d ' ' "$1/tool")" = "half $2" ] || fail "$1 has: $(cat "$1/tool")"
 	[ "$(paste -s -d ' ' builds)" = "$3" ] || fail "wanted the builds $3, were: $(cat builds)"
 }
@@ -40,23 +40,23 @@ has() {
 get a v1 'sleep 0.3' &
 get b v1 'sleep 0.3'
 wait $!
-has a/build/peers v1 v1
-has b/build/peers v1 v1
+want_tool_and_builds a/build/peers v1 v1
+want_tool_and_builds b/build/peers v1 v1
 
 get a v2
-has a/build/peers v2 'v1 v2'
-has b/build/peers v1 'v1 v2'
+want_tool_and_builds a/build/peers v2 'v1 v2'
+want_tool_and_builds b/build/peers v1 'v1 v2'
 get a v1
-has a/build/peers v1 'v1 v2'
+want_tool_and_builds a/build/peers v1 'v1 v2'
 
 # A long build of one clone does not hold up another that needs only what exists.
 exec 8>"$XDG_CACHE_HOME/loden/lock"
 flock 8
 get c v2 8>&-
 exec 8>&-
-has c/build/peers v2 'v1 v2'
+want_tool_and_builds c/build/peers v2 'v1 v2'
 
 export LODEN_PEERS="$PWD/elsewhere"
 get a v3
-has elsewhere v3 'v1 v2 v3'
+want_tool_and_builds elsewhere v3 'v1 v2 v3'
 [ -z "$(find cache -name 'tool-v3*')" ] || fail "LODEN_PEERS is set, and the user's cache is used"

@@ -14,21 +14,21 @@ done
 echo '--- the installation'
 bin=$TMPDIR/user/.local/bin
 mkdir -p "$bin" "$TMPDIR/old"
-# plugin CODE PATH [VARIABLE=VALUE]
-plugin() {
+# dev_plugin_exits CODE PATH [VARIABLE=VALUE]
+dev_plugin_exits() {
 	exits "$1" env HOME="$TMPDIR/user" PATH="$2" LODEN_OUTPUT="$TMPDIR/out" ${3:+"$3"} ./dev plugin
 }
-plugin 0 "$bin:$PATH"
+dev_plugin_exits 0 "$bin:$PATH"
 says 'Now run: kubectl loden status'
 exits 0 file -b "$bin/kubectl-loden"
 says 'static-pie linked'
 tests/kubectl/run.py --plugin "$bin/kubectl-loden" --kubectl "$BUILD/tests/kubectl/kubectl" tests/kubectl/healthy.txt
 exits 0 env PATH="$bin" kubectl_complete-loden sta
 says status
-plugin 0 "$(path_without 'kubectl*')" LODEN_BIN="$TMPDIR/new/bin"
+dev_plugin_exits 0 "$(path_without 'kubectl*')" LODEN_BIN="$TMPDIR/new/bin"
 says "Add $TMPDIR/new/bin to your PATH"
 cp /bin/true "$TMPDIR/old/kubectl-loden"
-plugin 2 "$TMPDIR/old:$bin:$PATH"
+dev_plugin_exits 2 "$TMPDIR/old:$bin:$PATH"
 says "kubectl finds $TMPDIR/old/kubectl-loden first"
 
 echo '--- the launcher'

@@ -22,8 +22,8 @@ commit() {
 }
 commit
 
-# runs CODE 'TEST…' ARGUMENT…: ./dev test exits so, and runs just these tests
-runs() {
+# want_tests_run CODE 'TEST…' ARGUMENT…: ./dev test exits so, and runs just these tests
+want_tests_run() {
 	code=$1 wanted=$2
 	shift 2
 	: >build/ran
@@ -31,19 +31,19 @@ runs() {
 	same "the tests that ./dev test $* runs" "$wanted" "$(sort build/ran | xargs)"
 }
 
-runs 1 'long unstable' --all build
-runs 1 unstable --all build
+want_tests_run 1 'long unstable' --all build
+want_tests_run 1 unstable --all build
 says 'Resuming' 'build/long: in an earlier run' '1 passed, 1 failed'
 touch build/works
-runs 0 unstable --all build
+want_tests_run 0 unstable --all build
 says 'flaky   build/unstable' '2 passed, 0 failed'
-runs 0 '' --all build
-runs 0 long --all build/long
-runs 0 unstable build
+want_tests_run 0 '' --all build
+want_tests_run 0 long --all build/long
+want_tests_run 0 unstable build
 
 echo change >file
-runs 0 'long unstable' --all build
+want_tests_run 0 'long unstable' --all build
 says 'cannot be resumed'
 commit
-runs 0 'long unstable' --all build
+want_tests_run 0 'long unstable' --all build
 never_says Resuming flaky

@@ -7,9 +7,9 @@
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4
 
-conf() { etcd_conf '{"Network":"10.0.0.0/8","SubnetMin":"10.200.0.0","Backend":{"Type":"'"$1"'"}}'; }
-routes() { on a ip route | grep -v metric | grep -c "^10\.[12]\?[0-9]\..* dev $1" || :; }
-has_routes() { [ "$(routes "$1")" = "$2" ]; }
+put_config() { etcd_conf '{"Network":"10.0.0.0/8","SubnetMin":"10.200.0.0","Backend":{"Type":"'"$1"'"}}'; }
+count_routes() { on a ip route | grep -v metric | grep -c "^10\.[12]\?[0-9]\..* dev $1" || :; }
+has_routes() { [ "$(count_routes "$1")" = "$2" ]; }
 
 # crowd FIELDS: the leases get them; @ stands for a MAC
 crowd() {
@@ -29,7 +29,7 @@ crowd() {
 VXLAN='"BackendType":"vxlan","BackendData":{"VNI":1,"VtepMAC":"@"}'
 
 etcd_start
-conf vxlan
+put_config vxlan
 crowd "$VXLAN"',"LodenAlso":{}'
 change_node a 1
 change_node m 9
@@ -41,12 +41,12 @@ on m sh -ec 'ip route add local 10.0.0.0/11 dev lo; ip route replace default via
 on m nft 'table ip cloud { chain c { type filter hook prerouting priority 0; ip daddr 10.7.7.0/24 drop; }; }'
 agent_start a --iface=192.168.77.1
 wait_for 60 'a is ready' settled a
-want_eq 'with 5,000 routes' 5000 "$(routes flannel.1)"
+want_eq 'with 5,000 routes' 5000 "$(count_routes flannel.1)"
 own=$(etcdctl_ get --prefix /coreos.com/network/subnets/10.2 | grep -B 1 192.168.77.1 | head -n 1)
-writes() { etcdctl_ get "$own" -w json | jq '.kvs[0].version'; }
-before=$(writes)
+lease_version() { etcdctl_ get "$own" -w json | jq '.kvs[0].version'; }
+before=$(lease_version)
 
-conf host-gw
+put_config host-gw
 crowd "$VXLAN"',"LodenAlso":{"Type":"host-gw"}'
 wait_for 60 'all peers that answer are moved' has_routes eth0 4999
 want_match 'the other one keeps the old way' 'dev flannel.1' "$(on a ip route get 10.7.7.2)"
@@ -55,5 +55,5 @@ wait_for 60 'until it answers' has_routes eth0 5000
 crowd '"BackendType":"host-gw","LodenAlso":{}'
 wait_for 60 'the change ends' has_changed a host-gw
 want_eq 'the overlay is gone' '' "$(overlays a)"
-want_eq 'the node has written three times' $((before + 3)) "$(writes)"
+want_eq 'the node has written three times' $((before + 3)) "$(lease_version)"
 want_eq 'nothing counts as a repair' 0 "$(fact a .repairs)"

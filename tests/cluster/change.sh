@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../netns/pods.sh"
 . "$(dirname "$0")/../netns/change.sh"
 
-writes() { etcdctl_ get --prefix /coreos.com/network/subnets/ -w json | jq '[.kvs[].version] | max'; }
+highest_lease_version() { etcdctl_ get --prefix /coreos.com/network/subnets/ -w json | jq '[.kvs[].version] | max'; }
 mtus() { in_pod "$1" sh -c 'cat /sys/class/net/eth0/mtu; ip route; ip -6 route' | grep -o '^[0-9]*$\|mtu [0-9]*' | uniq | xargs; }
 
 # datagrams POD POD BYTES
@@ -41,7 +41,7 @@ want_no_match 'not recreated' 'link.recreate' "$plan"
 
 echo '--- to host-gw; c drops the packets of pods at first'
 on c nft 'table inet cloud { chain c { type filter hook prerouting priority -400; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }'
-before=$(writes)
+before=$(highest_lease_version)
 flows_start a1 b1 1
 change_conf host-gw
 wait_for 10 'a moves b' leads a b1 eth0
@@ -58,7 +58,7 @@ on c nft delete table inet cloud
 for i in a b c; do wait_for 60 "$i has changed" has_changed $i host-gw; done
 flows_ended 'to host-gw' 0
 want_eq 'the overlay is gone' '' "$(overlays a)"
-want_eq 'a node has written three times' $((before + 3)) "$(writes)"
+want_eq 'a node has written three times' $((before + 3)) "$(highest_lease_version)"
 want_eq 'nothing counts as a repair' '0 0 0' "$(for i in a b c; do fact $i .repairs; done | xargs)"
 want_eq 'the address on lo is not taken for a foreign one' '' "$(fact c '.notes[]')"
 want_match 'so the empty bridge keeps its own' 'inet 10\.244\.' "$(on c ip addr show cni0)"

@@ -29,14 +29,14 @@ in_pod() { # POD COMMAND…
 	on "${pod_%?}" ip netns exec "$pod_" "$@"
 }
 
-pings() { # POD POD
+pings4() { # POD POD
 	in_pod "$1" ping -qnc 1 -W 1 "$(cat "$T/$2.ip")"
 }
 
 all_ping() { # WHAT
 	for from in a1 b1 c1; do
 		for to in a1 b1 c1; do
-			[ $from = $to ] || wait_for 10 "$1: $from reaches $to" pings $from $to
+			[ $from = $to ] || wait_for 10 "$1: $from reaches $to" pings4 $from $to
 		done
 	done
 }
@@ -56,7 +56,7 @@ is_overlaid() { # NODE NODE
 # encapsulated POD POD: whether the first pod's ping goes through the overlay
 encapsulated() {
 	was=$(must on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)
-	pings "$1" "$2" >/dev/null
+	pings4 "$1" "$2" >/dev/null
 	[ "$(must on "${1%?}" cat /sys/class/net/flannel.1/statistics/tx_packets)" != "$was" ]
 }
 

@@ -21,7 +21,7 @@ cat >"$T/hook" <<-END
 END
 chmod +x "$T/hook"
 
-conf() { # WORD
+put_config() { # WORD
 	etcd_conf "$(jq -nc --arg hook "$T/hook" --arg word "$1" '{Network: "10.244.0.0/16", SubnetMax: "10.244.90.0", Backend: {
 		Type: "extension", PreStartupCommand: "\($hook) pre",
 		PostStartupCommand: "\($hook) post  $NETWORK,${IPV6SUBNET} $PUBLIC_IPV6 \"a b\" $NONE",
@@ -32,7 +32,7 @@ has_run() { # NODE REGEX
 	grep -Eq -- "$2" "$T/$1.ran"
 }
 
-peer() { # NUMBER DATA
+put_peer() { # NUMBER DATA
 	etcdctl_ put "/coreos.com/network/subnets/10.244.$1.0-24" \
 		"{\"PublicIP\":\"192.168.77.$1\",\"BackendType\":\"extension\",\"BackendData\":$2}" >/dev/null
 }
@@ -46,7 +46,7 @@ filters() { # PID
 }
 
 etcd_start
-conf one
+put_config one
 for i in f l; do node_add $i; done
 
 echo '--- without the flag'
@@ -60,7 +60,7 @@ etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"extension","PreStartupC
 agent_start l --allow-extension
 wait_for 10 'the remedy is named' problem_is l 'cannot execute export: .* There is no shell, .* into a script$'
 agent_stop l
-conf one
+put_config one
 
 echo '--- a first command that fails'
 touch "$T/l.fail"
@@ -96,9 +96,9 @@ wait_for 60 'flanneld runs' flanneld_runs f
 ping_ended 'both switches' l1
 
 echo '--- peers come and go'
-peer 99 '"x"'
+put_peer 99 '"x"'
 wait_for 5 'added' has_run l '^.add..one. 10.244.99.0/24 192.168.77.99 .x~.$'
-peer 99 '"y"'
+put_peer 99 '"y"'
 wait_for 5 'added as it is now' has_run l '^.add..one. 10.244.99.0/24 192.168.77.99 .y~.$'
 want_exit 'after it was removed as it was' 0 has_run l '^.remove. 10.244.99.0/24 192.168.77.99 .x~.$'
 etcdctl_ del /coreos.com/network/subnets/10.244.99.0-24 >/dev/null
@@ -107,7 +107,7 @@ want_eq 'no data was run as a command' '' "$(must find "$T" -name '*.hit')"
 
 echo '--- a command that hangs'
 touch "$T/l.hang"
-peer 98 null
+put_peer 98 null
 wait_for 5 'it runs' has_run l 10.244.98.0
 on l ip link del cni0
 wait_for 5 'the agent goes on repairing' on l ip link show cni0
@@ -117,13 +117,13 @@ rm "$T/l.hang"
 wait_for 20 'it is tried again' problem_is l '^(null)?$'
 
 echo '--- the configuration changes'
-conf two
+put_config two
 wait_for 10 'the status says so' noted l '^the commands in the configuration have changed'
-peer 97 '""'
+put_peer 97 '""'
 wait_for 5 'the first command stays' has_run l '^.add..one. 10.244.97.0/24'
 want_exit 'the new one has not run' 1 has_run l two
 touch "$T/l.hang"
-peer 96 null
+put_peer 96 null
 wait_for 5 'a command hangs' pgrep -fx 'sleep 1000'
 agent_stop l
 want_exit 'it ends with the agent' 1 pgrep -fx 'sleep 1000'

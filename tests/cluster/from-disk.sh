@@ -20,17 +20,17 @@ status_of() {
 	on "$1" loden status --json
 }
 
-# says REGEX: whether `loden status` has such a line, ready or not
-says() {
+# status_text NODE: its status, ready or not
+status_text() {
 	status_joined "$1" || :
 }
 
-# tells REGEX, shows JQ: whether a's status matches; `tells` also works before the agent is ready
+# tells REGEX, status_json_has JQ: whether a's status matches; `tells` also works before the agent is ready
 tells() {
-	says a | grep -E -- "$1"
+	status_text a | grep -E -- "$1"
 }
 
-shows() {
+status_json_has() {
 	status_of a | jq -e "$1"
 }
 
@@ -93,7 +93,7 @@ corrected() {
 		on a bridge fdb show dev flannel.1 | grep -q '02:00:00:00:01:13 dst 192.168.77.113'
 }
 wait_for 40 'corrected' corrected
-wait_for 5 'ready, and nothing to add' shows '.ready and .problem == "" and .from_disk_of == null'
+wait_for 5 'ready, and nothing to add' status_json_has '.ready and .problem == "" and .from_disk_of == null'
 want_eq 'the same subnet' "$env" "$(on a cat /run/flannel/subnet.env)"
 want_eq 'in etcd, too' 1 "$(etcdctl_ get --prefix /coreos.com/network/subnets/ --print-value-only | grep -c '"192.168.77.1"')"
 agent_stop a
@@ -148,7 +148,7 @@ only_the_other() {
 }
 wait_for 40 'only the other cluster'"'"'s peers' only_the_other
 want_match 'the log says why' 'last_good.dropped why="it is from the cluster' "$(agent_log a)"
-wait_for 5 'ready there' shows '.ready and .from_disk_of == null'
+wait_for 5 'ready there' status_json_has '.ready and .from_disk_of == null'
 agent_stop a
 
 echo '--- a disk that is full, one that is read-only: it goes on and says so'

@@ -7,7 +7,7 @@
 # shellcheck disable=SC2119
 . "$(dirname "$0")/../netns/flannel.sh"
 
-conf() { # TYPE
+put_config() { # TYPE
 	etcd_conf "{\"Network\":\"10.244.0.0/16\",\"SubnetMax\":\"10.244.90.0\",\"EnableIPv6\":true,\"IPv6Network\":\"fd00:10:244::/56\",\"Backend\":{\"Type\":\"$1\"}}"
 }
 
@@ -22,7 +22,7 @@ is_direct() { # NODE NODE LAST_BYTE
 }
 
 etcd_start
-conf host-gw
+put_config host-gw
 n=0
 for i in f l m; do
 	n=$((n + 1))

@@ -4,7 +4,7 @@
 # the real flanneld until that restarts. The old way is guarded, repaired, and made again after a reboot without etcd.
 . "$(dirname "$0")/../netns/flannel.sh"
 
-conf() { # VNI
+put_config() { # VNI
 	etcd_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56",
 		"Backend":{"Type":"vxlan","VNI":'"$1"'}}'
 }
@@ -32,7 +32,7 @@ from_stranger() {
 }
 
 etcd_start
-conf 1
+put_config 1
 n=0
 for i in f l m; do
 	node_add "$i" $((n += 1))
@@ -49,7 +49,7 @@ for way in f:l l:m m:f; do
 	ping_start "${way%:*}1" "${way#*:}1"
 	ping_start "${way%:*}1" "${way#*:}1" 6
 done
-conf 7
+put_config 7
 wait_for 10 'Loden reaches Loden by the new VNI' leads l m 7
 wait_for 10 'in both directions' leads m l 7
 want_exit 'and flanneld by the old one' 0 leads l f 1
@@ -98,7 +98,7 @@ ping_ended 'to the end' l1
 for i in l m; do wait_for 20 "flanneld has moved its routes to $i" leads f "$i" 7; done
 all_ping 'VNI 7' f1 l1 m1
 
-conf 8
+put_config 8
 wait_for 10 'another change begins' has_links m 'flannel-v6.7 flannel-v6.8 flannel.7 flannel.8'
 agent_stop m
 want_exit 'uninstall' 0 on m loden uninstall

@@ -30,8 +30,8 @@ out=$(podman network create web 2>&1) || skip "this podman has no CNI: $out"
 want_eq 'the plugins that podman wants' 'bridge portmap firewall tuning' \
 	"$(on a jq -r '[.plugins[].type] | join(" ")' /etc/cni/net.d/web.conflist)"
 
-# answers: what the node and another host get from the container's port
-answers() {
+# get_host_ports: what the node and another host get from the container's port
+get_host_ports() {
 	http / 8080 a 127.0.0.1
 	http / 8080 a 192.168.77.1
 	http / 8080 b 192.168.77.1
@@ -54,10 +54,10 @@ echo hello >"$T/root/index.html"
 podman run -d --name one --network web -p 8080:80 --rootfs "$T/root" busybox httpd -f -h / >/dev/null
 listens() { podman exec one busybox netstat -ltn | grep -q ':80 '; }
 wait_for 5 'the container runs' listens
-want_eq 'it is reached' "$all" "$(answers)"
+want_eq 'it is reached' "$all" "$(get_host_ports)"
 want_match 'it has left traces' ^veth "$(traces)"
 on a nft flush ruleset
 podman network reload one >/dev/null
-want_eq 'so it is after a flush of the firewall and "podman network reload"' "$all" "$(answers)"
+want_eq 'so it is after a flush of the firewall and "podman network reload"' "$all" "$(get_host_ports)"
 podman rm -f -t 0 one >/dev/null
 want_eq 'nothing is left' '' "$(traces)"

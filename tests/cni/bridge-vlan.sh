@@ -26,8 +26,8 @@ port() {
 	in_out '.interfaces[1].name'
 }
 
-# reaches ADDRESS: "yes" or "no"
-reaches() {
+# ping_result ADDRESS: "yes" or "no"
+ping_result() {
 	if in_pod ping -qc1 -W"${2:-10}" "$1" >/dev/null 2>&1; then echo yes; else echo no; fi
 }
 
@@ -63,7 +63,7 @@ if kernel_has vlan id 5; then
 	ip -n a link set v200 up
 	pod b
 	call ADD bridge "$(conf 1.0.0 '"vlan":200,"ipam":{"type":"host-local","subnet":"10.1.3.0/24","rangeStart":"10.1.3.9"}')"
-	is 'B04 a trunk leads to the VLAN of another pod' yes "$(reaches 10.1.3.2)"
+	is 'B04 a trunk leads to the VLAN of another pod' yes "$(ping_result 10.1.3.2)"
 	fresh
 fi
 
@@ -81,7 +81,7 @@ gateway_port=$(ip -j link show | jq -r --arg port "$(port)" \
 	'.[] | select(.master == "cni0" and .ifname != $port) | .ifname')
 is 'B04 it is in the VLAN alone' '100 PVID,Egress Untagged' "$(vlans "$gateway_port")"
 better_is 'B04 it does not listen to routers' 0 "$(cat /proc/sys/net/ipv6/conf/cni0.100/accept_ra)"
-is 'B04 the pod reaches it' yes "$(reaches 10.1.2.1)"
+is 'B04 the pod reaches it' yes "$(ping_result 10.1.2.1)"
 call CHECK bridge "$(prev)"
 is 'B04 CHECK' 0 "$code$out"
 
@@ -89,11 +89,11 @@ pod b
 call ADD bridge "$c"
 is 'B04 the next pod has the same gateway' "cni0.100 $(link cni0.100 .address)" \
 	"$(in_out '.interfaces[3] | "\(.name) \(.mac)"')"
-is 'B04 pods of one VLAN reach each other' yes "$(reaches 10.1.2.2)"
+is 'B04 pods of one VLAN reach each other' yes "$(ping_result 10.1.2.2)"
 pod c
 call ADD bridge "$(conf 1.0.0 "\"vlan\":200,$HL")"
-is 'B04 a pod of another VLAN does not' no "$(reaches 10.1.2.2 1)"
-is 'B04 it does not reach the gateway, either' no "$(reaches 10.1.2.1 1)"
+is 'B04 a pod of another VLAN does not' no "$(ping_result 10.1.2.2 1)"
+is 'B04 it does not reach the gateway, either' no "$(ping_result 10.1.2.1 1)"
 
 for name in a b c; do
 	pod $name
@@ -108,7 +108,7 @@ while IFS='|' read -r what damage; do
 	eval "$damage"
 	pod a
 	call ADD bridge "$c"
-	better_is "$what: the pod reaches the gateway" yes "$(reaches 10.1.2.1 2)"
+	better_is "$what: the pod reaches the gateway" yes "$(ping_result 10.1.2.1 2)"
 	better_is "$what: its VLANs" '100 PVID,Egress Untagged' "$(vlans "$gateway_port")"
 	call DEL bridge "$c"
 done <<'END'

@@ -30,8 +30,8 @@ outside() {
 	ip -n out route add default via 192.0.2.1
 }
 
-# reaches COMMAND…: "yes" if ping, started by the command, gets an answer
-reaches() {
+# yes_or_no COMMAND…: "yes" if ping, started by the command, gets an answer
+yes_or_no() {
 	if "$@" >/dev/null 2>&1; then echo yes; else echo no; fi
 }
 ping_pod() {
@@ -57,7 +57,7 @@ outside
 connected a
 iptables -P FORWARD DROP # as Docker does
 ip6tables -P FORWARD DROP
-is 'F01 without the plugin, the pod reaches nothing' no "$(reaches ping_out)"
+is 'F01 without the plugin, the pod reaches nothing' no "$(yes_or_no ping_out)"
 for version in 0.4.0 1.0.0 1.1.0; do
 	versioned=$given
 	[ "$version" != 0.4.0 ] || given=$(printf '%s' "$given" |
@@ -65,8 +65,8 @@ for version in 0.4.0 1.0.0 1.1.0; do
 	call ADD firewall "$(after '' "$version")"
 	is "F01 $version ADD: exit; the result is passed on" "0 $(printf '%s' "$given" |
 		jq -cS ".cniVersion=\"$version\" | del(.dns)")" "$code $(in_out 'del(.dns)')"
-	is "F01 $version the pod reaches others, and gets answers" yes "$(reaches ping_out)"
-	is "F01 $version others do not reach the pod" no "$(reaches ping_pod)"
+	is "F01 $version the pod reaches others, and gets answers" yes "$(yes_or_no ping_out)"
+	is "F01 $version others do not reach the pod" no "$(yes_or_no ping_pod)"
 	is "F01 $version the rules" "-j CNI-ADMIN|-d 10.1.2.2/32 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT|\
 -s 10.1.2.2/32 -j ACCEPT" "$(accepts)"
 	is "F01 $version the rules for IPv6" "-j CNI-ADMIN|\
@@ -116,12 +116,12 @@ call DEL firewall "$(after)" CNI_CONTAINERID=next
 
 call ADD firewall "$(after)"
 iptables -A CNI-ADMIN -s 10.1.2.2 -j DROP
-is 'F01 a rule in CNI-ADMIN comes before the accepts' no "$(reaches ping_out)"
+is 'F01 a rule in CNI-ADMIN comes before the accepts' no "$(yes_or_no ping_out)"
 iptables -F CNI-ADMIN
-is 'F01 and without it' yes "$(reaches ping_out)"
+is 'F01 and without it' yes "$(yes_or_no ping_out)"
 call ADD firewall "$(after '"iptablesAdminChainName":"MINE"')"
 iptables -A MINE -s 10.1.2.2 -j DROP
-is 'F01 iptablesAdminChainName' no "$(reaches ping_out)"
+is 'F01 iptablesAdminChainName' no "$(yes_or_no ping_out)"
 call CHECK firewall "$(after '"iptablesAdminChainName":"MINE"')"
 is 'F01 iptablesAdminChainName: CHECK' 0 "$code$out"
 iptables -F MINE
@@ -225,14 +225,14 @@ for policy in open same-bridge isolated; do
 	[ "$(cat /proc/sys/net/bridge/bridge-nf-call-iptables 2>/dev/null)$BRIDGED" = 1 ] ||
 		[ -z "$BRIDGED" ] || wanted="yes ${wanted#* }"
 	is "F01 $policy: pods of the same bridge, of another" "$wanted" \
-		"$(reaches in_pod ping -qc1 -W1 10.1.2.2) $(reaches in_pod ping -qc1 -W1 10.1.9.2)"
+		"$(yes_or_no in_pod ping -qc1 -W1 10.1.2.2) $(yes_or_no in_pod ping -qc1 -W1 10.1.9.2)"
 	fresh
 	nft flush ruleset
 done
 BRIDGED=''
 two_bridges isolated
 better_is 'F01 isolated, routed by the gateway' 'no no' \
-	"$(reaches in_pod ping -qc1 -W1 10.1.2.2) $(reaches in_pod ping -qc1 -W1 10.1.9.2)"
+	"$(yes_or_no in_pod ping -qc1 -W1 10.1.2.2) $(yes_or_no in_pod ping -qc1 -W1 10.1.9.2)"
 pod a
 call ADD firewall "$(after '"ingressPolicy":"closed"')"
 is 'F01 an unknown policy' '1 999 unknown ingress policy: "closed"' "$(error)"

@@ -22,26 +22,26 @@ portmap() {
 			CNI_PATH="$BUILD/cni" "$BUILD/cni/portmap" >"$T/out"
 }
 
-# answers PORT: whether a pod answers at this port of node a
-answers() {
+# host_port_answers PORT: whether a pod answers at this port of node a
+host_port_answers() {
 	"$PROBE" ask 192.168.77.1 "$1"
 }
 
-# has TEXT: whether node a's rules have it
-has() {
+# ruleset_has TEXT: whether node a's rules have it
+ruleset_has() {
 	must on a nft list ruleset | grep -q "$1"
 }
 
 has_no() {
-	! has "$1"
+	! ruleset_has "$1"
 }
 
 repairs() {
 	agent_log a | grep -c plan.repair || :
 }
 
-# held COMMAND…: the agent learns of all that it does at once
-held() {
+# with_agent_paused COMMAND…: the agent learns of all that it does at once
+with_agent_paused() {
 	kill -STOP "$(pid_of agent-a)"
 	"$@"
 	kill -CONT "$(pid_of agent-a)"
@@ -59,8 +59,8 @@ for pod in a1 a2; do
 done
 portmap ADD a a1 8081
 portmap ADD a a2 8082 'conditionsV4: ["-s", "192.168.77.254"]'
-wait_for 5 'the first port' answers 8081
-wait_for 5 'the second port' answers 8082
+wait_for 5 'the first port' host_port_answers 8081
+wait_for 5 'the second port' host_port_answers 8082
 
 want_exit 'the second port is not for the node itself' 1 on a "$PROBE" ask 192.168.77.1 8082
 
@@ -92,12 +92,12 @@ for change in 'flush ruleset' "flush table $table" "flush map $table ports" "flu
 	want_eq "$change: the same rules" "$(grep -v counter "$T/rules" | tr -d ', \t\n' | fold -w1 | sort | cksum)" \
 		"$(on a nft list ruleset | grep -v counter | tr -d ', \t\n' | fold -w1 | sort | cksum)"
 done
-want_exit 'the first one answers' 0 answers 8081
-want_exit 'the second one, too' 0 answers 8082
+want_exit 'the first one answers' 0 host_port_answers 8081
+want_exit 'the second one, too' 0 host_port_answers 8082
 want_exit 'with its conditions' 1 on a "$PROBE" ask 192.168.77.1 8082
 want_match 'history has it' 'repaired: host ports of pods; changed by nft' "$(on a loden history)"
 on a ip link delete cni0
-wait_for 5 'the bridge is back' answers 8081
+wait_for 5 'the bridge is back' host_port_answers 8081
 want_exit 'CHECK of bridge finds the pod in order' 0 plugin CHECK a a1
 want_exit 'so does that of portmap' 0 portmap CHECK a a1 8081
 wait_for 10 '127.0.0.1 works on the new bridge' on a "$PROBE" ask 127.0.0.1 8081
@@ -112,9 +112,9 @@ all_three() {
 	portmap ADD a a3 8083
 	on a nft flush ruleset
 }
-held all_three
-wait_for 5 'the port of a new pod is back' answers 8083
-wait_for 5 'and that of an old one' answers 8082
+with_agent_paused all_three
+wait_for 5 'the port of a new pod is back' host_port_answers 8083
+wait_for 5 'and that of an old one' host_port_answers 8082
 want_exit 'that of a pod that has ended is not' 0 has_no 8081
 
 echo '--- more changes than the kernel can tell'
@@ -141,7 +141,7 @@ meanwhile() {
 	on a nft "flush chain $table hostports"
 	want_exit 'not without the rules' 1 "$UDP" ask 192.168.77.1 5353 1001
 }
-held meanwhile
+with_agent_paused meanwhile
 wait_for 5 'and then again' "$UDP" ask 192.168.77.1 5353 1001
 
 echo '--- Services in IPVS mode'
@@ -149,8 +149,8 @@ before=$(repairs)
 on a sh -ec 'ip link add kube-ipvs0 type bridge
 	ip addr add 192.168.77.1/32 dev kube-ipvs0
 	ip addr add 192.168.77.240/32 dev kube-ipvs0'
-wait_for 5 'a new one is excluded' has 192.168.77.240
-want_exit 'the address of the node is not' 0 answers 8083
+wait_for 5 'a new one is excluded' ruleset_has 192.168.77.240
+want_exit 'the address of the node is not' 0 host_port_answers 8083
 on a ip link del kube-ipvs0
 wait_for 5 'nor one that is gone' has_no 192.168.77.240
 
@@ -159,7 +159,7 @@ wait_for 30 'the link for probes is no pod that may own the port' on a test -e /
 stop serve-a3 KILL
 on a ip netns del a3
 wait_for 10 'its port is removed' has_no 'id: a3'
-want_exit 'others stay' 0 answers 8082
+want_exit 'others stay' 0 host_port_answers 8082
 want_eq 'neither is a repair' "$before" "$(repairs)"
 wait_for 5 'history has it' on a sh -c "loden history | grep 'removed host port 8083'"
 
@@ -177,8 +177,8 @@ on a nft flush ruleset
 pod_del a a4
 : >"$T/agent-a.log"
 agent_start a --ip-masq
-wait_for 20 'ports that another program has deleted are back' answers 8081
-wait_for 5 'all of them' answers 8082
+wait_for 20 'ports that another program has deleted are back' host_port_answers 8081
+wait_for 5 'all of them' host_port_answers 8082
 want_exit 'with their conditions' 1 on a "$PROBE" ask 192.168.77.1 8082
 want_exit 'but not those of a pod that has ended' 0 has_no 'id: a4'
 want_no_match 'not even for a moment' hostports.removed "$(agent_log a)"

@@ -77,7 +77,7 @@ two() {
 	services
 }
 
-gone() {
+delete_pods() {
 	for p in a b; do
 		eval "kill \$server_$p; wait \$server_$p 2>/dev/null" || :
 		pod $p
@@ -94,8 +94,8 @@ asks() {
 	nsenter --net="/run/netns/$1" "$PROBE" ask "$2" 7 2>/dev/null || echo none
 }
 
-# reaches: pods, services and node reach each other
-reaches() {
+# check_pod_traffic: pods, services and node reach each other
+check_pod_traffic() {
 	is "$what: a to b" '10.1.2.2 fd00:2::2' "$(asks a 10.1.2.3) $(asks a fd00:2::3)"
 	is "$what: b to a" '10.1.2.3 fd00:2::3' "$(asks b 10.1.2.2) $(asks b fd00:2::2)"
 	is "$what: a to the service at b" '10.1.2.2 fd00:2::2' "$(asks a 10.96.0.3) $(asks a fd96::3)"
@@ -129,10 +129,10 @@ if [ -e $NF/bridge-nf-call-iptables ]; then
 	is "$what: the pod's subnet is on its link" '10.1.2.0/24 dev eth0 proto kernel scope link src 10.1.2.2 ' \
 		"$(ip -n a route show 10.1.2.0/24)"
 	is "$what: ports are not isolated" false "$(isolated)"
-	reaches
+	check_pod_traffic
 	checks
 	classical=$result
-	gone ''
+	delete_pods ''
 fi
 
 # br_netfilter bridges a packet after DNAT, which isolated ports would drop.
@@ -141,8 +141,8 @@ if [ -e $NF/bridge-nf-call-iptables ]; then
 	echo 0 >$NF/bridge-nf-call-ip6tables
 	two ''
 	is "$what: ports are not isolated" false "$(isolated)"
-	reaches
-	gone ''
+	check_pod_traffic
+	delete_pods ''
 fi
 
 # --- off ------------------------------------------------------------------------------------------
@@ -155,7 +155,7 @@ is "$what: a to b" '10.1.2.2 fd00:2::2' "$(asks a 10.1.2.3) $(asks a fd00:2::3)"
 is "$what: the service does not work: it is what this is about" 'none none' "$(asks a 10.96.0.3) $(asks a fd96::3)"
 is "$what: the result is the same" "${classical:-$result}" "$result"
 classical=$result
-gone ',"localTraffic":"bridged"'
+delete_pods ',"localTraffic":"bridged"'
 
 what='br_netfilter off'
 two ''
@@ -167,10 +167,10 @@ is "$what: all but the gateway is reached through it" \
 	"$(ip -n a route show dev eth0 | sed 's/ *$//' | paste -sd'|')"
 is "$what: and for IPv6" 'default via fd00:2::1|fd00:2::/64 via fd00:2::1|fd00:2::1' \
 	"$(ip -6 -n a route show dev eth0 | grep -v ^fe80 | sed 's/ metric.*//' | LC_ALL=C sort | paste -sd'|')"
-reaches
+check_pod_traffic
 # The second time, too: a redirect from the first time must not make pods use the direct path, which
 # is blocked.
-reaches
+check_pod_traffic
 is "$what: no pod took advice" ' ' "$(ip -n a route show cache) $(ip -6 -n a route show cache | grep -v fe80 |
 	grep via || :)"
 checks
@@ -185,7 +185,7 @@ is "$what: a pod of before: to it" '10.1.2.2 fd00:2::2' "$(asks a 10.1.2.4) $(as
 is "$what: a pod of before: from it" '10.1.2.4 fd00:2::4' "$(asks c 10.1.2.2) $(asks c fd00:2::2)"
 kill $server_c
 call DEL bridge "$(local_conf '')"
-gone ''
+delete_pods ''
 
 what='flannel'
 mkdir -p /run/flannel

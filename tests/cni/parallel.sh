@@ -21,8 +21,8 @@ many() {
 	wait
 }
 
-# names N: c1 … cN
-names() {
+# container_ids N: c1 … cN
+container_ids() {
 	seq -f 'c%.0f' "$1"
 }
 
@@ -34,12 +34,12 @@ duplicates() {
 
 # --- B21: the first pods of a node ----------------------------------------------------------------
 
-for name in $(names 50); do
+for name in $(container_ids 50); do
 	pod "$name"
 done
 for round in 1 2; do
 	# shellcheck disable=SC2046 # a list
-	many ADD bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(names 50)
+	many ADD bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(container_ids 50)
 	is "B21 round $round: all succeed" '' "$(must cat "$T"/runs/ADD.* | grep failed)"
 	is "B21 round $round: 50 addresses" 50 "$(cat "$T"/runs/ADD.* | jq -r '.ips[0].address' | sort -u | wc -l)"
 	is "B21 round $round: one bridge" cni0 "$(ip -j link show type bridge | jq -r '[.[].ifname | select(. != "sw")] | join(" ")')"
@@ -53,7 +53,7 @@ for round in 1 2; do
 		"$(in_pod ping -qc1 -W10 "$(jq -r '.ips[0].address | sub("/.*"; "")' "$T/runs/ADD.c1")" >/dev/null &&
 		echo $?)"
 	# shellcheck disable=SC2046 # a list
-	many DEL bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(names 50)
+	many DEL bridge "$(conf 1.0.0 "\"isDefaultGateway\":true,$HL")" $(container_ids 50)
 	is "B21 round $round: DEL says nothing" '' "$(must cat "$T"/runs/DEL.*)"
 	is "B21 round $round: nothing is left" '|' "$(ports)|$(held '.*')"
 done
@@ -64,12 +64,12 @@ fresh
 
 pod a
 # shellcheck disable=SC2046 # a list
-many ADD host-local "$(conf 1.0.0 "$HL")" $(names 64)
+many ADD host-local "$(conf 1.0.0 "$HL")" $(container_ids 64)
 is 'H13 64 at once: all succeed' '' "$(must cat "$T"/runs/ADD.* | grep failed)"
 is 'H13 64 at once: no address twice' ' 64' "$(duplicates "$T"/runs/ADD.*) $(held '.*' | wc -w)"
 is 'H13 64 at once: the next ones in order' "$(seq -f '10.1.2.%.0f' 2 65 | LC_ALL=C sort | xargs)" "$(held '.*')"
 # Half of the pods are deleted while others are added.
-for name in $(names 32); do
+for name in $(container_ids 32); do
 	cid=$name
 	{ invoke DEL host-local "$(conf 1.0.0 "$HL")" || echo "failed: $cid"; } >"$T/runs/DEL.$cid" 2>&1 &
 	cid=n$name
@@ -77,7 +77,7 @@ for name in $(names 32); do
 done
 wait
 is 'H13 32 go while 32 come: all succeed' '' "$(must cat "$T"/runs/* | grep failed)"
-for name in $(names 32); do
+for name in $(container_ids 32); do
 	rm -f "$T/runs/ADD.$name" "$T/runs/DEL.$name"
 done
 is 'H13 32 go while 32 come: no address twice' ' 64' "$(duplicates "$T"/runs/ADD.*) $(held '.*' | wc -w)"
@@ -92,7 +92,7 @@ is 'H13 each has what it was told' '' "$bad"
 # why.
 rm -rf /var/lib/cni "$T"/runs/*
 # shellcheck disable=SC2046 # a list
-many ADD host-local "$(conf 1.0.0 '"ipam":{"type":"host-local","subnet":"10.1.2.0/28"}')" $(names 40)
+many ADD host-local "$(conf 1.0.0 '"ipam":{"type":"host-local","subnet":"10.1.2.0/28"}')" $(container_ids 40)
 is 'H13 40 want 13 addresses' ' 13 27' \
 	"$(duplicates "$T"/runs/ADD.*) $(held '.*' | wc -w) $(grep -l 'no IP addresses available in range set: 10.1.2.1-10.1.2.14' "$T"/runs/ADD.* | wc -l)"
 verdict

@@ -19,7 +19,7 @@ host_routes() {
 		"\(.dst) \(.scope // "-")"' | LC_ALL=C sort | xargs
 }
 
-reaches() {
+ping_code() {
 	in_pod ping -qc1 -W10 "$1" >/dev/null && echo 0
 }
 
@@ -72,14 +72,14 @@ c=$(conf 1.0.0 "$DUAL")
 echo 0 >/proc/sys/net/ipv4/ip_forward
 pod a
 call ADD ptp "$c"
-is 'Q01 the node answers at once' 0 "$(reaches 10.1.2.1)"
+is 'Q01 the node answers at once' 0 "$(ping_code 10.1.2.1)"
 is 'Q01 and reaches the pod' 0 "$(ping -qc1 -W10 10.1.2.2 >/dev/null && echo 0)"
 pod b
 call ADD ptp "$c"
 is 'Q01 the node routes to both pods' '10.1.2.2 host 10.1.2.3 host' "$(host_routes 4)"
 is 'Q01 the node forwards' '1 1' "$(cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding | xargs)"
-is 'Q01 pods reach each other' 0 "$(reaches 10.1.2.2)"
-is 'Q01 also by IPv6' 0 "$(reaches fd00:2::2)"
+is 'Q01 pods reach each other' 0 "$(ping_code 10.1.2.2)"
+is 'Q01 also by IPv6' 0 "$(ping_code fd00:2::2)"
 like 'Q01 the port is called vethXXXXXXXX' '^veth[0-9a-f]{8} veth[0-9a-f]{8}$' "$(ports)"
 fresh
 
@@ -89,7 +89,7 @@ ip addr add 10.1.2.9/32 dev lo
 ip addr add 10.8.0.1/32 dev lo
 pod a
 call ADD ptp "$(conf 1.0.0 '"ipam":{"type":"host-local","subnet":"10.1.2.0/24","routes":[{"dst":"10.8.0.0/16","gw":"10.1.2.9"}]}')"
-is 'Q01 another gateway: ADD, and the pod reaches what is behind it' '0 0' "$code $(reaches 10.8.0.1)"
+is 'Q01 another gateway: ADD, and the pod reaches what is behind it' '0 0' "$code $(ping_code 10.8.0.1)"
 ip addr flush to 10.0.0.0/8 dev lo
 fresh
 
@@ -112,7 +112,7 @@ fresh
 
 # --- ipMasq ---------------------------------------------------------------------------------------
 
-rules() {
+count_masq_rules() {
 	must nft list ruleset 2>/dev/null | grep -c 'masquerade comment' || :
 }
 for backend in '' iptables nftables; do
@@ -120,9 +120,9 @@ for backend in '' iptables nftables; do
 	pod a
 	call ADD ptp "$c"
 	# The reference makes iptables' rules, except if asked for nftables.
-	better_is "Q01 ipMasq ${backend:-by default}: a rule for each address" '0 2' "$code $(rules)"
+	better_is "Q01 ipMasq ${backend:-by default}: a rule for each address" '0 2' "$code $(count_masq_rules)"
 	call DEL ptp "$c"
-	is "Q01 ipMasq ${backend:-by default}: DEL" '0 0' "$code$out $(rules)"
+	is "Q01 ipMasq ${backend:-by default}: DEL" '0 0' "$code$out $(count_masq_rules)"
 done
 call ADD ptp "$(conf 1.0.0 "\"ipMasq\":true,\"ipMasqBackend\":\"pf\",$DUAL")"
 is 'Q01 ipMasq by something else' '1 999 unknown ipmasq backend "pf"' "$(error)"
@@ -140,7 +140,7 @@ sleep 0.2
 ip netns del a
 better_like 'Q01 the link is still there' '^veth' "$(ports)"
 call DEL ptp "$c" CNI_NETNS=
-better_is 'Q01 DEL without the namespace' '0|||0' "$code$out|$(ports)|$(held '.*')|$(rules)"
+better_is 'Q01 DEL without the namespace' '0|||0' "$code$out|$(ports)|$(held '.*')|$(count_masq_rules)"
 kill $keeper
 fresh
 

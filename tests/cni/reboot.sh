@@ -16,8 +16,8 @@ boot() {
 	mount --bind "$T/boot.$1" /proc/sys/kernel/random/boot_id
 }
 
-# start POD…: each gets an address
-start() {
+# reserve_addresses POD…: each gets an address
+reserve_addresses() {
 	for pod_; do
 		pod "$pod_"
 		call ADD host-local "$CONF"
@@ -28,14 +28,14 @@ start() {
 # --- a power cut ----------------------------------------------------------------------------------
 
 boot 1
-is 'H20 five pods' '' "$(must start a b c d e)"
+is 'H20 five pods' '' "$(must reserve_addresses a b c d e)"
 pod f
 call ADD host-local "$CONF"
 is 'H20 all run: there is no address' "$FULL" "$(error)"
 is 'H20 all run: they keep theirs' '10.1.2.2 10.1.2.3 10.1.2.4 10.1.2.5 10.1.2.6' "$(held '.*')"
 is 'H20 a file has the bytes of the reference' 'a \r \n e t h 0' "$(od -An -c $STORE/10.1.2.2 | xargs -0 | tr -s ' ' | sed 's/^ //')"
 boot 2
-start g
+reserve_addresses g
 better_is 'H20 after the power cut' '10.1.2.2 10.1.2.2' "$(held g) $(held '.*')"
 
 # --- the reference's pods -------------------------------------------------------------------------
@@ -53,7 +53,7 @@ call ADD host-local "$CONF"
 is "H21 the reference's pods may run" "$FULL" "$(error)"
 printf 'printer' >$STORE/10.1.2.5
 boot 3
-start h i j
+reserve_addresses h i j
 better_is 'H21 after the power cut' '10.1.2.3 10.1.2.4 10.1.2.6' "$(held '[hij]')"
 is 'H21 what somebody wrote by hand stays' printer "$(cat $STORE/10.1.2.5)"
 rm $STORE/10.1.2.5
@@ -62,7 +62,7 @@ rm $STORE/10.1.2.5
 
 boot 4
 rm $STORE/1*
-start a b c d e
+reserve_addresses a b c d e
 # b has no name any more, but a process; c has only a name.
 nsenter --net=/run/netns/b sleep 100 &
 sleeper=$!
@@ -70,14 +70,14 @@ has_begun_ $sleeper
 pod f # first, or its namespace may get the inode number of d's, which then seems to exist
 ip netns del b
 ip netns del d
-start f
+reserve_addresses f
 better_is 'H22 a namespace has ended' '10.1.2.5 10.1.2.5' "$(held f) $(cd $STORE && grep -l ^f 1*)"
 pod g
 call ADD host-local "$CONF"
 is 'H22 a namespace without a name has a process' "$FULL" "$(error)"
 kill $sleeper
 wait $sleeper 2>/dev/null || :
-start g
+reserve_addresses g
 better_is 'H22 its process has ended' 10.1.2.3 "$(held g)"
 call ADD host-local "$(conf 1.0.0 "$POOL")" CNI_CONTAINERID=h CNI_ARGS=IP=10.1.2.6
 is 'H22 a certain address: it is used' 1 "$code"
@@ -100,9 +100,9 @@ better_is 'H23 GC after a power cut' '0 ' "$code$out $(held '.*')"
 
 rm -rf "$STORE"
 boot 7
-start again
+reserve_addresses again
 boot 8
-better_is 'H24 after a power cut it starts with the same id' '' "$(must start again)"
+better_is 'H24 after a power cut it starts with the same id' '' "$(must reserve_addresses again)"
 better_is 'H24 it has one address' 10.1.2.3 "$(held again)"
-like 'H24 in one boot it gets no second one' 'duplicate allocation' "$(start again)"
+like 'H24 in one boot it gets no second one' 'duplicate allocation' "$(reserve_addresses again)"
 verdict

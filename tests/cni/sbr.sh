@@ -32,8 +32,8 @@ with_prev() {
 	conf "$1" "${2:+$2,}\"prevResult\":{\"cniVersion\":\"$1\",${prev_#?}"
 }
 
-# rules: "10.2.2.3>100 …"
-rules() {
+# ip_rules: "10.2.2.3>100 …"
+ip_rules() {
 	{ must ip -n a -j rule; must ip -n a -6 -j rule; } |
 		must jq -rs 'add | [.[] | select(.src != "all") | "\(.src)>\(.table)"] | sort | join(" ")'
 }
@@ -64,8 +64,8 @@ for version in $CNI_ALL_VERSIONS; do
 	is "$version packets from each address leave by its interface" 'net1 10.2.2.1, eth0 10.1.2.1' \
 		"$(way 10.2.2.3), $(way 10.1.2.3)"
 	case $version in
-	0.[12].*) is "$version rules" '10.2.2.3>100' "$(rules)" ;;
-	*) is "$version rules" '10.2.2.3>100 fd00:2::3>101' "$(rules)"
+	0.[12].*) is "$version rules" '10.2.2.3>100' "$(ip_rules)" ;;
+	*) is "$version rules" '10.2.2.3>100 fd00:2::3>101' "$(ip_rules)"
 		is "$version result" "$(printf '%s' "$CONF" | jq -cS '.prevResult.interfaces')" "$(in_out .interfaces)"
 		is "$version the IPv6 table" 'default>fd00:2::1 fd00:2::/64>-' "$(routes 101 | sed 's/10[.][^ ]* //g')" ;;
 	esac
@@ -81,9 +81,9 @@ for version in $CNI_ALL_VERSIONS; do
 		;;
 	esac
 	call DEL sbr "$CONF"
-	is "$version DEL" '0 ' "$code$out $(rules)"
+	is "$version DEL" '0 ' "$code$out $(ip_rules)"
 	call DEL sbr "$(conf "$version")"
-	is "$version DEL again, without prevResult" '0 ' "$code$out $(rules)"
+	is "$version DEL again, without prevResult" '0 ' "$code$out $(ip_rules)"
 done
 
 # --- keys -----------------------------------------------------------------------------------------
@@ -91,22 +91,22 @@ done
 fresh_pod
 ifname=net1
 call ADD sbr "$(with_prev 1.0.0 '"table":77')"
-is 'table: only rules' '0 10.2.2.3>77 fd00:2::3>77, ' "$code $(rules), $(routes 77)"
+is 'table: only rules' '0 10.2.2.3>77 fd00:2::3>77, ' "$code $(ip_rules), $(routes 77)"
 ip -n a rule add from 10.2.2.3 table 78
 call DEL sbr "$(with_prev 1.0.0 '"table":77')"
-is 'table: DEL leaves other tables alone' '0 10.2.2.3>78' "$code$out $(rules)"
+is 'table: DEL leaves other tables alone' '0 10.2.2.3>78' "$code$out $(ip_rules)"
 
 fresh_pod
 ifname=net1
 ip -n a rule add from 10.5.5.5 table 100
 call ADD sbr "$(with_prev 1.0.0 '"gateways":["10.2.2.9","fd00:2::9"]')"
-is 'a table in use is passed over' '10.2.2.3>101 10.5.5.5>100 fd00:2::3>102' "$(rules)"
+is 'a table in use is passed over' '10.2.2.3>101 10.5.5.5>100 fd00:2::3>102' "$(ip_rules)"
 is 'gateways' 'net1 10.2.2.9' "$(way 10.2.2.3)"
 ifname=eth0
 call ADD sbr "$(with_prev 1.0.0 | sed 's/10\.2\.2/10.1.2/g; s/fd00:2/fd00:1/g; s/"net1"/"eth0"/')"
-is 'a second interface' '0 10.1.2.3>103 10.2.2.3>101 10.5.5.5>100 fd00:1::3>104 fd00:2::3>102' "$code $(rules)"
+is 'a second interface' '0 10.1.2.3>103 10.2.2.3>101 10.5.5.5>100 fd00:1::3>104 fd00:2::3>102' "$code $(ip_rules)"
 call DEL sbr "$(conf 1.0.0)"
-is 'its DEL' '0 10.2.2.3>101 10.5.5.5>100 fd00:2::3>102' "$code$out $(rules)"
+is 'its DEL' '0 10.2.2.3>101 10.5.5.5>100 fd00:2::3>102' "$code$out $(ip_rules)"
 
 fresh_pod
 ifname=net1
@@ -124,8 +124,8 @@ while IFS='|' read -r what keys want; do
 	call ADD sbr "$(with_prev 1.0.0 "$keys")"
 	like "error: $what" "^1 999 $want" "$(error)"
 	better_is "error: $what: nothing has changed" "$before" "$(ip -n a route; ip -n a -6 route)"
-	better_is "error: $what: no rules" '' "$(rules)"
-	[ -z "$(rules)" ] || fresh_pod
+	better_is "error: $what: no rules" '' "$(ip_rules)"
+	[ -z "$(ip_rules)" ] || fresh_pod
 	ifname=net1
 done <<'END'
 a gateway that is none|"gateways":["10.2.2"]|invalid static gateway IP address: 10.2.2$
@@ -156,14 +156,14 @@ before=$(routes main)
 # deleted: DEL removes the rules
 deleted() {
 	call DEL sbr "$CONF"
-	[ "$code$out $(rules)" = '0 ' ] || echo "$code $out $(rules)"
+	[ "$code$out $(ip_rules)" = '0 ' ] || echo "$code $out $(ip_rules)"
 	fresh_pod
 	ifname=net1
 }
 # undone: an ADD that has failed leaves nothing; then the same
 undone() {
-	! grep -q '"code"' "$T/out" || [ "$(routes main) $(rules)" = "$before " ] ||
-		echo "failed, and left $(routes main) $(rules)"
+	! grep -q '"code"' "$T/out" || [ "$(routes main) $(ip_rules)" = "$before " ] ||
+		echo "failed, and left $(routes main) $(ip_rules)"
 	deleted
 }
 better_is 'ADD is killed anywhere, and DEL removes the rules' '' "$(must strike KILL sbr "$CONF" deleted)"
@@ -178,5 +178,5 @@ invoke ADD sbr "$CONF" >/dev/null 2>&1 &
 ifname=eth0
 invoke ADD sbr "$(echo "$CONF" | sed 's/10\.2\.2/10.1.2/g; s/"net1"/"eth0"/')" >/dev/null 2>&1 &
 wait
-is 'two calls for one pod choose different tables' '100 101' "$(rules | grep -o '>[0-9]*' | tr -d '>' | sort | xargs)"
+is 'two calls for one pod choose different tables' '100 101' "$(ip_rules | grep -o '>[0-9]*' | tr -d '>' | sort | xargs)"
 verdict

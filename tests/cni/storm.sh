@@ -41,8 +41,8 @@ one_of() {
 	[ $((random / 65536 % $1)) = 0 ]
 }
 
-# plugin VERB NAME CONFIG: calls a plugin; one of eight is killed, after 0 to 39 ms
-plugin() {
+# invoke_or_kill VERB NAME CONFIG: calls a plugin; one of eight is killed, after 0 to 39 ms
+invoke_or_kill() {
 	if one_of 8; then
 		invoke "$@" timeout -s KILL "0.0$((random / 1048576 % 4))$((random / 65536 % 10))"
 	else
@@ -56,10 +56,10 @@ portmap() {
 		{\"hostPort\":$((10000 + slot)),\"containerPort\":80,\"protocol\":\"tcp\"}]}"
 }
 
-# start: the pod has its address from the end of its ADD to the begin of its DEL
-start() {
+# start_pod: the pod has its address from the end of its ADD to the begin of its DEL
+start_pod() {
 	pod "$1"
-	if result=$(plugin ADD flannel "$FLANNEL") && plugin ADD portmap "$(portmap "$result")" >/dev/null; then
+	if result=$(invoke_or_kill ADD flannel "$FLANNEL") && invoke_or_kill ADD portmap "$(portmap "$result")" >/dev/null; then
 		address=$(printf '%s' "$result" | jq -r '.ips[0].address | sub("/.*"; "")')
 		ln -s "$cid" "$T/claims/$address" ||
 			echo "$address: $cid got it, and $(readlink "$T/claims/$address") has it" >>"$T/twice"
@@ -71,7 +71,7 @@ start() {
 
 # end: as a runtime does: it repeats a DEL that fails; one time of eight it forgets the pod
 end() {
-	until one_of 8 || { plugin DEL portmap "$(portmap)" && plugin DEL flannel "$FLANNEL"; }; do
+	until one_of 8 || { invoke_or_kill DEL portmap "$(portmap)" && invoke_or_kill DEL flannel "$FLANNEL"; }; do
 		:
 	done >/dev/null
 	ip netns del "$cid"
@@ -89,7 +89,7 @@ worker() {
 			rm "$T/pods/$slot" "$T/claims/$address"
 			end
 		else
-			start "boot$2-pod$slot-$turn"
+			start_pod "boot$2-pod$slot-$turn"
 		fi
 	done
 }

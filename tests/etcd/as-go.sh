@@ -11,9 +11,9 @@ IP=192.168.77.254
 ca ca 'Our CA'
 cert server ca /CN=etcd "subjectAltName=DNS:*.lan,DNS:*,DNS:etcd-1.etcd.test,IP:$IP"
 
-# both WHAT ENDPOINTS [FLAG…]: etcdctl and Loden connect; $ENV has variables for both, $CTL flags of
+# want_same_as_etcdctl WHAT ENDPOINTS [FLAG…]: etcdctl and Loden connect; $ENV has variables for both, $CTL flags of
 # etcdctl
-both() {
+want_same_as_etcdctl() {
 	what=$1 endpoints=$2
 	shift 2
 	on a env ${ENV:-X=} ETCDCTL_API=3 etcdctl --command-timeout=5s --endpoints="$endpoints" ${CTL:-} \
@@ -37,9 +37,9 @@ on a mount --bind "$T/hosts" /etc/hosts
 
 echo '--- names of certificates'
 CTL="--cacert=$C/ca.pem"
-both 'a pattern with one dot' https://e1.lan:2379 --etcd-cafile="$C/ca.pem"
-both 'a pattern without a dot' https://e1:2379 --etcd-cafile="$C/ca.pem"
-both 'a name with a final dot' https://etcd-1.etcd.test.:2379 --etcd-cafile="$C/ca.pem"
+want_same_as_etcdctl 'a pattern with one dot' https://e1.lan:2379 --etcd-cafile="$C/ca.pem"
+want_same_as_etcdctl 'a pattern without a dot' https://e1:2379 --etcd-cafile="$C/ca.pem"
+want_same_as_etcdctl 'a name with a final dot' https://etcd-1.etcd.test.:2379 --etcd-cafile="$C/ca.pem"
 agent_start a --etcd-endpoints=https://x.e1.lan:2379 --etcd-cafile="$C/ca.pem"
 printf '%s x.e1.lan\n' $IP >>"$T/hosts"
 wait_for 10 'a pattern is for one label' grep -q 'etcd.down .*is not for x.e1.lan: it is for \*.lan' "$T/agent-a.log"
@@ -49,36 +49,36 @@ CTL=
 echo '--- authorities'
 mkdir "$T/empty" "$T/dir"
 cp "$C/ca.pem" "$T/dir/our-ca.crt"
-ENV="SSL_CERT_FILE=$C/ca.pem" both 'SSL_CERT_FILE' https://$IP:2379
-ENV="SSL_CERT_DIR=$T/dir" both 'SSL_CERT_DIR, not hashed' https://$IP:2379
-ENV="SSL_CERT_DIR=$T/empty:$T/dir" both 'SSL_CERT_DIR, two of them' https://$IP:2379
-ENV="SSL_CERT_FILE=/nowhere SSL_CERT_DIR=$T/dir" both 'a file that is not there, and a directory' https://$IP:2379
+ENV="SSL_CERT_FILE=$C/ca.pem" want_same_as_etcdctl 'SSL_CERT_FILE' https://$IP:2379
+ENV="SSL_CERT_DIR=$T/dir" want_same_as_etcdctl 'SSL_CERT_DIR, not hashed' https://$IP:2379
+ENV="SSL_CERT_DIR=$T/empty:$T/dir" want_same_as_etcdctl 'SSL_CERT_DIR, two of them' https://$IP:2379
+ENV="SSL_CERT_FILE=/nowhere SSL_CERT_DIR=$T/dir" want_same_as_etcdctl 'a file that is not there, and a directory' https://$IP:2379
 cp -r /etc/ssl/certs "$T/certs"
 cp "$C/ca.pem" "$T/certs/our-ca.pem"
 on a mount --bind "$T/certs" /etc/ssl/certs
-both 'copied among the others, without c_rehash' https://$IP:2379
+want_same_as_etcdctl 'copied among the others, without c_rehash' https://$IP:2379
 on a umount /etc/ssl/certs
 cat /etc/ssl/certs/ca-certificates.crt "$C/ca.pem" >"$T/bundle"
 on a mount --bind "$T/bundle" /etc/ssl/certs/ca-certificates.crt
-both 'appended to the bundle by hand' https://$IP:2379
+want_same_as_etcdctl 'appended to the bundle by hand' https://$IP:2379
 on a umount /etc/ssl/certs/ca-certificates.crt
 # Kubernetes mounts a ConfigMap in this way, with symbolic links.
 mkdir "$T/volume" "$T/volume/..data"
 cp "$C/ca.pem" "$T/volume/..data/ca.crt"
 ln -s ..data/ca.crt "$T/volume/ca.crt"
 on a mount --bind "$T/volume" /etc/ssl/certs
-both 'a ConfigMap is all there is' https://$IP:2379
+want_same_as_etcdctl 'a ConfigMap is all there is' https://$IP:2379
 on a umount /etc/ssl/certs
 
 echo '--- endpoints as people type and save them'
-TYPED="HTTP://$IP:2378/" both 'a scheme in capitals, a final slash' http://$IP:2378
+TYPED="HTTP://$IP:2378/" want_same_as_etcdctl 'a scheme in capitals, a final slash' http://$IP:2378
 TYPED="
   http://$IP:1 ,
   http://$IP:2378
-" both 'a list on several lines' http://$IP:2378
+" want_same_as_etcdctl 'a list on several lines' http://$IP:2378
 TYPED=''
 link=$(ip -6 -o addr show dev sw scope link | sed 's/.*inet6 \([^/]*\).*/\1/')
-both 'a link-local address' "http://[$link%25eth0]:2378"
+want_same_as_etcdctl 'a link-local address' "http://[$link%25eth0]:2378"
 
 echo '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}' >"$T/net-conf.json"
 on_bg a agent-a env NODE_NAME=a loden agent --kube-subnet-mgr --net-config-path="$T/net-conf.json" \
@@ -94,8 +94,8 @@ dnsmasq --keep-in-foreground --conf-file=/dev/null --no-resolv --no-hosts --user
 echo $! >"$T/dns.pid"
 printf 'nameserver %s%%eth0\n' "$link" >"$T/resolv.conf"
 on a mount --bind "$T/resolv.conf" /etc/resolv.conf
-both 'it alone' http://etcd-9.test:2378
+want_same_as_etcdctl 'it alone' http://etcd-9.test:2378
 on a ip link add eth9 type bridge
 on a ip link set eth9 up
 printf 'nameserver %s%%eth9\r\nnameserver %s%%eth0\n' "$link" "$link" >"$T/resolv.conf"
-both 'behind one of the same address on another link' http://etcd-9.test:2378
+want_same_as_etcdctl 'behind one of the same address on another link' http://etcd-9.test:2378

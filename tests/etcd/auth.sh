@@ -36,8 +36,8 @@ status_matches() {
 	tr '\n' ' ' <"$T/status.now" | grep -Eq -- "$1"
 }
 
-# ready WHAT [FLAG…]: an agent with these flags becomes ready
-ready() {
+# want_agent_settles WHAT [FLAG…]: an agent with these flags becomes ready
+want_agent_settles() {
 	what=$1
 	shift
 	agent_start a "$@"
@@ -77,9 +77,9 @@ node_add a
 node_add b
 
 echo '--- authentication is off: a user does no harm'
-ready 'with a password' $ME
-ready 'with a password in a file' $FILE
-ready 'a user without a password' --etcd-username=flannel
+want_agent_settles 'with a password' $ME
+want_agent_settles 'with a password in a file' $FILE
+want_agent_settles 'a user without a password' --etcd-username=flannel
 want_match 'told' 'warn etcd.half_user' "$(agent_log a)"
 users >/dev/null
 
@@ -101,10 +101,10 @@ agent_stop a
 agent_stop b
 
 echo '--- it is on'
-ready 'a password' $ME
-ready 'a password in a file' $FILE
-ready 'the file goes before the flag' $FILE --etcd-password=$WRONG
-FLANNELD_ETCD_USERNAME=flannel FLANNELD_ETCD_PASSWORD=$PASSWORD ready 'from the environment'
+want_agent_settles 'a password' $ME
+want_agent_settles 'a password in a file' $FILE
+want_agent_settles 'the file goes before the flag' $FILE --etcd-password=$WRONG
+FLANNELD_ETCD_USERNAME=flannel FLANNELD_ETCD_PASSWORD=$PASSWORD want_agent_settles 'from the environment'
 refused 'no user' 'etcd requires a user, and none is set'
 refused 'a wrong password' 'etcd refuses user "flannel": wrong password, or no such user' \
 	--etcd-username=flannel --etcd-password=$WRONG
@@ -156,7 +156,7 @@ agent_stop a
 echo '--- the lease is given back; the password is read from where it is'
 want_exit 'uninstall --lease' 0 on a loden uninstall --lease
 want_match 'removed' '^removed  lease 10.244' "$out"
-ready 'once more, by a flag' --etcd-username=flannel --etcd-password=Wv7-pass-2
+want_agent_settles 'once more, by a flag' --etcd-username=flannel --etcd-password=Wv7-pass-2
 want_exit 'the password was given by a flag, and is not written down' 1 on a loden uninstall --lease
 want_match 'said' 'FAILED   lease .*requires a user, and none is set' "$out"
 want_exit 'given again' 0 on a loden uninstall --lease --etcd-password=Wv7-pass-2 --etcd-username=flannel
@@ -192,13 +192,13 @@ with() {
 }
 ETCD_URL=https://$IP:2379
 with flannel
-ready 'its CN is a user' $CERT
+want_agent_settles 'its CN is a user' $CERT
 with unknown
 refused 'its CN is none' "the user in the CN of $C/unknown.pem" $CERT
-ready 'a password goes before that' $CERT $FILE
+want_agent_settles 'a password goes before that' $CERT $FILE
 with nocn
 refused 'it has none' "the CN of $C/nocn.pem access to .*The CN must be a user of etcd" $CERT
-ready 'a password, and no CN' $CERT $FILE
+want_agent_settles 'a password, and no CN' $CERT $FILE
 
 echo '--- no secret was shown'
 cat "$T"/agent-?.log "$T/statuses.log" >"$T/all"

@@ -17,12 +17,12 @@ wait_for 5 'we hold a lease' grep -q '^own held' "$T/a.out"
 switches() {
 	sed -n 's/^voluntary_ctxt_switches:\t//p' "/proc/$(pid_of a)/status"
 }
-at_rest() {
+agent_sleeps() {
 	before=$(switches)
 	sleep 2
 	[ "$(switches)" = "$before" ]
 }
-wait_for 20 'it comes to rest' at_rest
+wait_for 20 'it comes to rest' agent_sleeps
 before=$(switches)
 sleep 28
 want_match 'asleep when nothing happens (wake-ups in 28 s)' '^[0-3]$' "$(($(switches) - before))"

@@ -19,7 +19,7 @@ etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:fa
 
 fact_is() { [ "$(fact "$1" "$2")" = "$3" ]; }
 logged() { agent_log "$1" | grep -Eq -- "$2"; }
-key_of() { on "$1" sh -c '. /run/flannel/subnet.env; echo /coreos.com/network/subnets/${FLANNEL_SUBNET%.1/24}.0-24'; }
+lease_key_of() { on "$1" sh -c '. /run/flannel/subnet.env; echo /coreos.com/network/subnets/${FLANNEL_SUBNET%.1/24}.0-24'; }
 
 has_key() { etcdctl_ get "$1" | grep -q PublicIP; }
 
@@ -63,7 +63,7 @@ wait_for 5 'a peer of the backup is back' has_route a 10.244.250.0/24
 want_eq 'a keeps its subnet' "$env_a" "$(on a cat /run/flannel/subnet.env)"
 for n in $nodes; do
 	# The node's lease was in the backup, or the agent writes it again.
-	wait_for 10 "$n's key is there" has_key "$(key_of "$n")"
+	wait_for 10 "$n's key is there" has_key "$(lease_key_of "$n")"
 done
 
 echo '--- in its place one that holds nothing: wiped, or another cluster'"'"'s. Nothing is written there'

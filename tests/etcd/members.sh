@@ -74,11 +74,11 @@ on "$second" nft delete table ip cut
 ETCD_URL=$endpoints
 wait_for 20 'three members again' ctl endpoint health
 
-leads() {
+has_leader() {
 	leader=$(ctl endpoint status | awk -F', ' '$5 == "true" { print $1 }' | sed 's/.*\.1\([123]\):.*/e\1/')
 	[ "${#leader}" = 2 ]
 }
-wait_for 20 'one leads' leads
+wait_for 20 'one leads' has_leader
 echo "--- the leader, $leader, is killed"
 stop "etcd-$leader" KILL
 follows 40 'a learns what comes under the new one'

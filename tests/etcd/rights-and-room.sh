@@ -8,8 +8,8 @@
 
 PREFIX=/coreos.com/network
 
-# says REGEX: whether the problem or a note of `loden status` matches
-says() {
+# problem_or_note_has REGEX: whether the problem or a note of `loden status` matches
+problem_or_note_has() {
 	fact a '.problem, .notes[]' | grep -E -- "$1"
 }
 
@@ -21,18 +21,18 @@ node_add a
 echo '--- entries that cannot be read: listed, put, corrected, deleted'
 etcdctl_ put "$PREFIX/subnets/10.244.2.0" x >/dev/null
 agent_start a
-wait_for 10 'of the list' says "gets no route: bad key: .*\"10.244.2.0\".*: etcdctl del '$PREFIX/subnets/10.244.2.0'"
+wait_for 10 'of the list' problem_or_note_has "gets no route: bad key: .*\"10.244.2.0\".*: etcdctl del '$PREFIX/subnets/10.244.2.0'"
 etcdctl_ put "$PREFIX/subnets/10.244.3.0-24" '{"PublicIP":' >/dev/null
-wait_for 10 'of the watch' says "etcdctl del '$PREFIX/subnets/10.244.3.0-24'"
+wait_for 10 'of the watch' problem_or_note_has "etcdctl del '$PREFIX/subnets/10.244.3.0-24'"
 etcdctl_ put "$PREFIX/subnets/$(printf 'a\033b')" x >/dev/null
-wait_for 10 'a key that no terminal shows' says "etcdctl del [$]'$PREFIX/subnets/a.x1bb'"
+wait_for 10 'a key that no terminal shows' problem_or_note_has "etcdctl del [$]'$PREFIX/subnets/a.x1bb'"
 etcd_peer 10.244.3.0/24 192.168.77.99 02:00:00:00:00:99
 wait_for 10 'one is corrected' has_route a 10.244.3.0/24
 want_no_match 'and no longer told' 10.244.3.0 "$(fact a .notes)"
 etcdctl_ del --prefix "$PREFIX/subnets/a" >/dev/null
 etcdctl_ del "$PREFIX/subnets/10.244.2.0" >/dev/null
 all_read() {
-	! says 'cannot be read'
+	! problem_or_note_has 'cannot be read'
 }
 wait_for 10 'the others are deleted: nothing is left to tell' all_read
 
@@ -66,7 +66,7 @@ on a ip addr flush dev eth0
 on a ip addr add 192.168.77.51/24 dev eth0
 on a ip route add default via 192.168.77.254
 agent_start a
-wait_for 10 'a new node cannot have a lease: it says why' says "etcd's database is full.* Make room: etcdctl compact REVISION, etcdctl defrag, etcdctl alarm disarm"
+wait_for 10 'a new node cannot have a lease: it says why' problem_or_note_has "etcd's database is full.* Make room: etcdctl compact REVISION, etcdctl defrag, etcdctl alarm disarm"
 etcdctl_ del /big >/dev/null
 etcdctl_ compact --physical "$(etcdctl_ get /big -w json | jq .header.revision)" >/dev/null
 etcdctl_ defrag >/dev/null
@@ -83,7 +83,7 @@ etcd --name learner --data-dir "$T/learner" --listen-client-urls http://0.0.0.0:
 	>>"$T/learner.log" 2>&1 &
 echo $! >"$T/learner.pid"
 agent_start a --etcd-endpoints=http://192.168.77.254:2389
-wait_for 20 'alone it is named, with what to do' says 'is a learner, which does not serve clients yet.* member promote ID'
+wait_for 20 'alone it is named, with what to do' problem_or_note_has 'is a learner, which does not serve clients yet.* member promote ID'
 agent_stop a
 agent_start a --etcd-endpoints=http://192.168.77.254:2389,$ETCD_URL
 wait_for 20 'another member is taken' settled a

@@ -42,11 +42,11 @@ has_file() {
 	on "$1" test -e /run/flannel/subnet.env
 }
 
-# works WHAT [FLAG…]: with flanneld and with Loden
-works() {
+# want_both_connect WHAT [FLAG…]: with flanneld and with Loden
+want_both_connect() {
 	what=$1
 	shift
-	start "$@"
+	start_both_daemons "$@"
 	wait_for 15 "$what: flanneld" has_file a
 	wait_for 10 "$what: we" has_file b
 	end
@@ -56,7 +56,7 @@ works() {
 refused() {
 	what=$1
 	shift
-	start "$@"
+	start_both_daemons "$@"
 	wait_for 10 "$what: we say why" grep -q etcd.down "$T/agent-b.log"
 	sleep 2
 	! has_file a || fail "$what: it works with flanneld"
@@ -64,7 +64,7 @@ refused() {
 	end
 }
 
-start() {
+start_both_daemons() {
 	rm -f "$T/agent-b.log"
 	flanneld_start a --iface eth0 "$@"
 	agent_start b --iface eth0 "$@"
@@ -83,39 +83,39 @@ node_add b
 echo '--- plain text'
 etcd_with ''
 etcd_conf '{"Network":"10.244.0.0/16","EnableNFTables":true,"Backend":{"Type":"vxlan"}}'
-works 'http' --etcd-endpoints=http://$H
-works 'no scheme' --etcd-endpoints=$H
-works 'http, and certificates' --etcd-endpoints=http://$H $CA $CERT
-works 'http, and a user who is not needed' --etcd-endpoints=http://$H $USER
-works 'the first is dead' --etcd-endpoints=http://$IP:1,http://$H
-works 'http, then https' --etcd-endpoints=http://$IP:1,https://$H
+want_both_connect 'http' --etcd-endpoints=http://$H
+want_both_connect 'no scheme' --etcd-endpoints=$H
+want_both_connect 'http, and certificates' --etcd-endpoints=http://$H $CA $CERT
+want_both_connect 'http, and a user who is not needed' --etcd-endpoints=http://$H $USER
+want_both_connect 'the first is dead' --etcd-endpoints=http://$IP:1,http://$H
+want_both_connect 'http, then https' --etcd-endpoints=http://$IP:1,https://$H
 refused 'no scheme, but certificates' --etcd-endpoints=$H $CA $CERT
 
 echo '--- TLS'
 etcd_with server
 export SSL_CERT_FILE="$C/ca.pem"
-works 'the system knows the CA' --etcd-endpoints=https://$H
-works 'and a CA file that is another' --etcd-endpoints=https://$H $OTHER
-works 'and a CA file that is not there' --etcd-endpoints=https://$H --etcd-cafile=/nowhere
-works 'and a certificate without a key' --etcd-endpoints=https://$H --etcd-certfile=/nowhere
-works 'and a certificate' --etcd-endpoints=https://$H $CERT
+want_both_connect 'the system knows the CA' --etcd-endpoints=https://$H
+want_both_connect 'and a CA file that is another' --etcd-endpoints=https://$H $OTHER
+want_both_connect 'and a CA file that is not there' --etcd-endpoints=https://$H --etcd-cafile=/nowhere
+want_both_connect 'and a certificate without a key' --etcd-endpoints=https://$H --etcd-certfile=/nowhere
+want_both_connect 'and a certificate' --etcd-endpoints=https://$H $CERT
 refused 'with a certificate the CA file alone counts' --etcd-endpoints=https://$H $OTHER $CERT
 unset SSL_CERT_FILE
-works 'a CA file, a certificate' --etcd-endpoints=https://$H $CA $CERT
-works 'the same, no scheme' --etcd-endpoints=$H $CA $CERT
-works 'https, then http' --etcd-endpoints=https://$IP:1,http://$H $CA $CERT
+want_both_connect 'a CA file, a certificate' --etcd-endpoints=https://$H $CA $CERT
+want_both_connect 'the same, no scheme' --etcd-endpoints=$H $CA $CERT
+want_both_connect 'https, then http' --etcd-endpoints=https://$IP:1,http://$H $CA $CERT
 refused 'http, then https' --etcd-endpoints=http://$IP:1,https://$H $CA $CERT
 rm -f "$T/agent-b.log"
 agent_start b --iface eth0 --etcd-endpoints=https://$H $CA
 wait_for 10 'a CA file without a certificate: we alone' has_file b
 end
 etcd_with weak
-works 'a weak key that is its own CA' --etcd-endpoints=https://$H $OTHER $CERT
+want_both_connect 'a weak key that is its own CA' --etcd-endpoints=https://$H $OTHER $CERT
 
 echo '--- client certificates'
 etcd_with server --client-cert-auth --trusted-ca-file "$C/ca.pem"
-works 'with a CN' --etcd-endpoints=https://$H $CA $CERT
-works 'without' --etcd-endpoints=https://$H $CA $NOCN
+want_both_connect 'with a CN' --etcd-endpoints=https://$H $CA $CERT
+want_both_connect 'without' --etcd-endpoints=https://$H $CA $NOCN
 refused 'none' --etcd-endpoints=https://$H $CA
 
 echo '--- users'
@@ -129,11 +129,11 @@ ROOT=--user=root:root
 	etcdctl_ $ROOT user grant-role root root
 	etcdctl_ $ROOT auth enable
 } >"$T/users.out" 2>&1
-works 'the CN of the certificate' --etcd-endpoints=https://$H $CA $CERT
-works 'the CN, and a user without password' --etcd-endpoints=https://$H $CA $CERT --etcd-username=nobody
-works 'a password, a certificate without CN' --etcd-endpoints=https://$H $CA $NOCN $USER
+want_both_connect 'the CN of the certificate' --etcd-endpoints=https://$H $CA $CERT
+want_both_connect 'the CN, and a user without password' --etcd-endpoints=https://$H $CA $CERT --etcd-username=nobody
+want_both_connect 'a password, a certificate without CN' --etcd-endpoints=https://$H $CA $NOCN $USER
 refused 'a certificate without CN' --etcd-endpoints=https://$H $CA $NOCN
 etcd_with ''
-works 'a password, in plain text' --etcd-endpoints=http://$H $USER
+want_both_connect 'a password, in plain text' --etcd-endpoints=http://$H $USER
 refused 'a wrong one' --etcd-endpoints=http://$H --etcd-username=flannel --etcd-password=other
 refused 'none' --etcd-endpoints=http://$H

@@ -73,8 +73,8 @@ plain_etcdctl() {
 	ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:2378 --command-timeout=2s "$@"
 }
 
-# ready WHAT URLS [FLAG…]: an agent with these flags becomes ready
-ready() {
+# want_agent_settles WHAT URLS [FLAG…]: an agent with these flags becomes ready
+want_agent_settles() {
 	what=$1 urls=$2
 	shift 2
 	: >"$T/agent-a.log"
@@ -106,15 +106,15 @@ node_add a
 echo '--- the server proves who it is'
 tls_etcd server
 plain_etcdctl put /coreos.com/network/config '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}' >/dev/null
-ready 'by its address, with our CA' https://$IP:2379 $CA
+want_agent_settles 'by its address, with our CA' https://$IP:2379 $CA
 want_no_match 'without a warning' ' warn etcd' "$(agent_log a)"
 cat "$C/other.pem" "$C/ca.pem" >"$C/both.pem"
-ready 'the CA file holds several' https://$IP:2379 --etcd-cafile="$C/both.pem"
-ready 'the CA file is the server'"'"'s own certificate' https://$IP:2379 --etcd-cafile="$C/server.pem"
-SSL_CERT_FILE=$C/ca.pem ready 'a CA of the system' https://$IP:2379
-SSL_CERT_FILE=$C/ca.pem ready 'the CA file is another, but without a client certificate the system counts, too' \
+want_agent_settles 'the CA file holds several' https://$IP:2379 --etcd-cafile="$C/both.pem"
+want_agent_settles 'the CA file is the server'"'"'s own certificate' https://$IP:2379 --etcd-cafile="$C/server.pem"
+SSL_CERT_FILE=$C/ca.pem want_agent_settles 'a CA of the system' https://$IP:2379
+SSL_CERT_FILE=$C/ca.pem want_agent_settles 'the CA file is another, but without a client certificate the system counts, too' \
 	https://$IP:2379 --etcd-cafile="$C/other.pem"
-SSL_CERT_FILE=$C/ca.pem ready 'as it does if the CA file cannot be read' https://$IP:2379 --etcd-cafile=/nowhere
+SSL_CERT_FILE=$C/ca.pem want_agent_settles 'as it does if the CA file cannot be read' https://$IP:2379 --etcd-cafile=/nowhere
 refused 'by a CA we do not know' \
 	"certificate 'CN=etcd' is signed by 'CN=Our CA', which is not in $C/other.pem .*; in it: 'CN=Another CA'" \
 	https://$IP:2379 --etcd-cafile="$C/other.pem"
@@ -131,7 +131,7 @@ openssl s_server -accept 2377 -quiet -cert "$C/server.pem" -key "$C/server.key" 
 echo $! >"$T/silent.pid"
 silence='the server sends nothing, and has not agreed to HTTP/2 in the TLS handshake .ALPN.: is this etcd.s client port'
 refused 'TLS without ALPN, and then silence' "$silence" https://$IP:2377 $CA
-ready 'the next endpoint is tried' https://$IP:2377,https://$IP:2379 $CA
+want_agent_settles 'the next endpoint is tried' https://$IP:2377,https://$IP:2379 $CA
 agent_start a --etcd-endpoints=https://$IP:2377 $CA
 wait_for 10 'there is none' status_matches "$silence"
 stop silent KILL
@@ -155,21 +155,21 @@ refused 'no TLS, and expected' 'closed the connection in the TLS handshake: if i
 	https://$IP:2379 $CA
 
 echo '--- the scheme of the first endpoint decides'
-ready 'http: no TLS, even with certificates, which need not be there' http://$IP:2379 --etcd-cafile=/nowhere \
+want_agent_settles 'http: no TLS, even with certificates, which need not be there' http://$IP:2379 --etcd-cafile=/nowhere \
 	--etcd-certfile=/nowhere --etcd-keyfile=/nowhere
 want_match 'told' 'warn etcd.plain .*the first endpoint is http://' "$(agent_log a)"
-ready 'none, and no certificate: no TLS' $IP:2379 $CA
+want_agent_settles 'none, and no certificate: no TLS' $IP:2379 $CA
 want_match 'told' 'warn etcd.plain .*has no scheme' "$(agent_log a)"
-ready 'http, then https: no TLS' http://$IP:1,https://$IP:2379 $CA
+want_agent_settles 'http, then https: no TLS' http://$IP:1,https://$IP:2379 $CA
 want_match 'told' 'warn etcd.schemes .*tls=no' "$(agent_log a)"
 tls_etcd server --client-cert-auth --trusted-ca-file "$C/ca.pem"
-ready 'none, with a certificate: TLS' $IP:2379 $CA $CLIENT
-ready 'https, then http: TLS' https://$IP:1,http://$IP:2379 $CA $CLIENT
+want_agent_settles 'none, with a certificate: TLS' $IP:2379 $CA $CLIENT
+want_agent_settles 'https, then http: TLS' https://$IP:1,http://$IP:2379 $CA $CLIENT
 
 echo '--- we prove who we are'
-ready 'a certificate with a CN' https://$IP:2379 $CA $CLIENT
+want_agent_settles 'a certificate with a CN' https://$IP:2379 $CA $CLIENT
 want_no_match 'without a warning' ' warn etcd' "$(agent_log a)"
-ready 'a certificate without' https://$IP:2379 $CA --etcd-certfile="$C/nocn.pem" --etcd-keyfile="$C/nocn.key"
+want_agent_settles 'a certificate without' https://$IP:2379 $CA --etcd-certfile="$C/nocn.pem" --etcd-keyfile="$C/nocn.key"
 refused 'none' 'asks for a client certificate: give --etcd-certfile and --etcd-keyfile' https://$IP:2379 $CA
 refused 'half of one' 'asks for a client certificate: give --etcd-certfile and --etcd-keyfile' https://$IP:2379 $CA \
 	--etcd-certfile="$C/client.pem"
@@ -207,7 +207,7 @@ END
 printf 'nameserver 192.168.77.254\nsearch etcd.test\noptions timeout:1 attempts:1\n' >"$T/resolv.conf"
 on a mount --bind "$T/hosts" /etc/hosts
 on a mount --bind "$T/resolv.conf" /etc/resolv.conf
-ready 'in /etc/hosts' https://etcd-1:2379 $CA
+want_agent_settles 'in /etc/hosts' https://etcd-1:2379 $CA
 want_match 'the status names it' 'source     etcd etcd-1:2379' "$said"
 refused 'not anywhere' 'nobody:2379: the name cannot be looked up .*; etcd-3' https://nobody:2379,https://etcd-3:2379 \
 	$CA
@@ -225,11 +225,11 @@ dns_is_up() {
 	ss -Hlun sport = :53 | grep -q 192.168.77.254
 }
 dns --host-record=etcd-2.etcd.test,192.168.77.254
-ready 'in the DNS' https://etcd-2.etcd.test:2379 $CA
-ready 'in the DNS, by the search list; the certificate is for the longer name, another endpoint is not' \
+want_agent_settles 'in the DNS' https://etcd-2.etcd.test:2379 $CA
+want_agent_settles 'in the DNS, by the search list; the certificate is for the longer name, another endpoint is not' \
 	https://etcd-2:2379,https://etcd-2.etcd.test:2379 $CA
 dns --host-record=etcd-2.etcd.test,192.168.77.99 --host-record=etcd-2.etcd.test,192.168.77.254,fd00::99
-ready 'of three addresses the second is right' https://etcd-2.etcd.test:2379 $CA
+want_agent_settles 'of three addresses the second is right' https://etcd-2.etcd.test:2379 $CA
 dns
 refused 'not there' 'etcd-2.etcd.test:2379: no host of this name' https://etcd-2.etcd.test:2379 $CA
 
@@ -270,7 +270,7 @@ third_leads() {
 	return 1
 }
 wait_for 20 'the third leads' third_leads
-peer() { # the node's own subnet is chosen by chance
+put_peer() { # the node's own subnet is chosen by chance
 	own=$(on a sed -n 's/^FLANNEL_SUBNET=10.244.\([0-9]*\).*/\1/p' /run/flannel/subnet.env)
 	tls_etcdctl put "/coreos.com/network/subnets/10.244.$(((own + $1) % 254 + 1)).0-24" \
 		"{\"PublicIP\":\"192.168.77.$1\",\"PublicIPv6\":null,\"BackendType\":\"vxlan\",\"BackendData\":{\"VNI\":1,\"VtepMAC\":\"02:00:00:00:00:0$1\"}}"
@@ -281,13 +281,13 @@ wait_for 10 'ready' settled a
 wait_for 10 'by the first' status_matches "source     etcd $IP:3019"
 stop m1 KILL
 wait_for 10 'the first is killed: the second' status_matches "source     etcd $IP:3029"
-wait_for 10 'a peer comes' peer 2
+wait_for 10 'a peer comes' put_peer 2
 wait_for 5 'and is heard of' status_matches 'peers      1, 1 of them verified'
 member 1
 wait_for 20 'the first is back' tls_etcdctl endpoint health
 stop m2 KILL
 wait_for 10 'the second is killed: the third' status_matches "source     etcd $IP:3039"
-wait_for 20 'a peer comes' peer 3
+wait_for 20 'a peer comes' put_peer 3
 wait_for 10 'and is heard of' status_matches 'peers      2, 2 of them verified'
 want_no_match 'nobody was alarmed' 'etcd.down|agent.unready' "$(agent_log a | sed '1,/agent.ready/d')"
 agent_stop a

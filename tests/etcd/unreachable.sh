@@ -42,17 +42,17 @@ kill -USR2 "$(pid_of slow)"
 kill -USR1 "$(pid_of page)"
 kill -QUIT "$(pid_of silent)"
 
-# says NODE REGEX: whether the agent is ready, because the data plane is right, and says in one line
+# is_ready_with_problem NODE REGEX: whether the agent is ready, because the data plane is right, and says in one line
 # why peers may be out of date
-says() {
+is_ready_with_problem() {
 	on "$1" loden status --json >"$T/says.json" && jq -e .ready "$T/says.json" >/dev/null &&
 		jq -r .problem "$T/says.json" | tee /dev/stderr | grep -Eq "^peers may be out of date: $2" &&
 		[ "$(jq -r .problem "$T/says.json" | wc -l)" = 1 ]
 }
-wait_for 10 'a web page is named' says page '192.168.77.254:2002: not HTTP/2: the server answered "HTTP/1.1 200 OK'
-wait_for 90 'the partition is named' says cut '192.168.77.254:2379: timed out: '
-wait_for 90 'the slow one is named' says slow '192.168.77.254:2001: timed out: '
-wait_for 90 'the silent one is named' says silent '192.168.77.254:2003: timed out: '
+wait_for 10 'a web page is named' is_ready_with_problem page '192.168.77.254:2002: not HTTP/2: the server answered "HTTP/1.1 200 OK'
+wait_for 90 'the partition is named' is_ready_with_problem cut '192.168.77.254:2379: timed out: '
+wait_for 90 'the slow one is named' is_ready_with_problem slow '192.168.77.254:2001: timed out: '
+wait_for 90 'the silent one is named' is_ready_with_problem silent '192.168.77.254:2003: timed out: '
 for n in $nodes; do
 	want_match "$n: the log names it" 'etcd.down problem="192.168.77.254:[0-9]*: (timed out|not HTTP/2)' \
 		"$(agent_log "$n")"

@@ -41,8 +41,8 @@ load() { # NODE SET
 	esac
 }
 
-# rules NODE: all rules that are not Loden's
-rules() {
+# foreign_rules NODE: all rules that are not Loden's
+foreign_rules() {
 	on "$1" nft list tables | grep -v ' loden\(_peers\)\?$' | while read -r _ family name; do
 		on "$1" nft -s list table "$family" "$name"
 	done | grep -v 'loden: flanneld forward'
@@ -56,18 +56,18 @@ begin() {
 		on "$n" nft flush ruleset
 	done
 	load a "$set_"
-	rules a >"$T/rules"
+	foreign_rules a >"$T/rules"
 	for n in a b; do agent_start "$n" --ip-masq; done
 	for n in a b; do wait_for 10 "$set_: $n is ready" on "$n" loden status; done
 	load b "$set_"
 }
 
-# same WHEN [NODE…]: foreign rules have not changed
-same() {
+# want_same_rules WHEN [NODE…]: foreign rules have not changed
+want_same_rules() {
 	when_=$1
 	shift
 	for n in "${@:-a}"; do
-		rules "$n" >"$T/rules-now"
+		foreign_rules "$n" >"$T/rules-now"
 		diff "$T/rules" "$T/rules-now" >"$T/rules.diff" ||
 			fail "$set_: others' rules on $n have changed ($when_): $(cat "$T/rules.diff")"
 	done
@@ -87,7 +87,7 @@ named() {
 	! across || fail "$set_: passes, so there is nothing to name"
 	for n in a b; do
 		for regex_; do
-			wait_for 5 "$set_: $n says: $regex_" said "$n" "$regex_"
+			wait_for 5 "$set_: $n says: $regex_" status_line_matches "$n" "$regex_"
 		done
 	done
 	on a loden doctor --json | jq -r '.findings[] | select(.fix == "firewall") | .remedy[]' >"$T/of-doctor"
@@ -96,7 +96,7 @@ named() {
 			grep -vxFf "$T/of-doctor" 2>&1 | grep -v -e '^#' -e '^firewall-cmd --reload$' || :)"
 }
 
-said() {
+status_line_matches() {
 	on "$1" loden status | grep -E -- "$2"
 }
 
@@ -127,10 +127,10 @@ wait_for 5 'packets pass without a firewall' all_pass
 for set in docker.iptables kube-proxy.iptables kube-proxy.nft cilium.iptables calico.iptables; do
 	begin "$set"
 	passes 'loaded before one agent and after the other'
-	same 'beside our accepts' a b
+	want_same_rules 'beside our accepts' a b
 	load a "$set"
 	passes 'restarted'
-	same 'after a restart' a
+	want_same_rules 'after a restart' a
 	case $set in
 	kube-proxy*)
 		wait_for 3 "$set: pods reach a service" connects a1 10.96.0.1 443
@@ -150,17 +150,17 @@ done
 
 begin ufw.iptables
 named 'nf_tables chain ip filter INPUT .of UFW, .* may drop .*8472' 'run: ufw allow 8472/udp$'
-same 'named' a b
+want_same_rules 'named' a b
 # The rules that this ufw command makes.
 for n in a b; do on $n iptables-nft -A ufw-user-input -p udp -m udp --dport 8472 -j ACCEPT; done
 passes 'allowed'
-rules a >"$T/rules"
+foreign_rules a >"$T/rules"
 load a ufw.iptables
 on a iptables-nft -A ufw-user-input -p udp -m udp --dport 8472 -j ACCEPT
 passes 'restarted'
-same 'after a restart'
+want_same_rules 'after a restart'
 on a iptables-nft -F
-wait_for 5 'iptables -F leaves the policy: it is named' said a 'chain ip filter INPUT .* may drop'
+wait_for 5 'iptables -F leaves the policy: it is named' status_line_matches a 'chain ip filter INPUT .* may drop'
 ! across || fail 'ufw.iptables: INPUT DROP does not drop'
 on a nft flush ruleset
 passes 'nft flush ruleset'
@@ -170,7 +170,7 @@ named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
 	'UDP port 8472: open it in the uplink.s zone, .* Try: loden doctor' \
 	'nf_tables chain inet firewalld filter_FORWARD .* may drop ' \
 	'policy=loden-pods --add-rich-rule=.* source address=10.244.0.0/16 accept.*; firewall-cmd --reload$'
-same 'named' a b
+want_same_rules 'named' a b
 # The rules that these firewall-cmd commands make.
 for n in a b; do
 	on $n nft 'add chain inet firewalld filter_FWD_policy_loden-pods { ip saddr 10.244.0.0/16 accept; }
@@ -180,7 +180,7 @@ done
 wait_for 5 'firewalld.nft: packets of pods pass (allowed)' all_pass
 wait_for 5 'firewalld.nft: forwarding is no trouble any more' not_said a filter_FORWARD
 wait_for 5 'firewalld.nft: the port is no trouble any more' not_said a filter_INPUT
-rules a >"$T/rules"
+foreign_rules a >"$T/rules"
 on a nft flush ruleset
 wait_for 5 'firewalld.nft: packets of pods pass (flushed)' all_pass
 
@@ -188,7 +188,7 @@ begin nftables.nft
 named 'nf_tables chain inet filter input .*policy drop.* may drop .*8472' \
 	'run: nft insert rule inet filter input udp dport 8472 accept' \
 	'nf_tables chain inet filter forward .*policy drop.* may drop '
-same 'named' a b
+want_same_rules 'named' a b
 heed a
 heed b
 passes 'what the status says was run'

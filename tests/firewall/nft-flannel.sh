@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../netns/lib.sh"
 
 # The rules that flanneld v0.28 makes with iptables-restore.
-left() { # TOOL CLUSTER POD MULTICAST
+add_flannel_rules() { # TOOL CLUSTER POD MULTICAST
 	on a "$1-restore" --noflush <<END
 *nat
 :FLANNEL-POSTRTG - [0:0]
@@ -24,7 +24,7 @@ END
 }
 
 left4() {
-	left iptables-nft 10.244.0.0/16 10.244.1.0/24 224.0.0.0/4
+	add_flannel_rules iptables-nft 10.244.0.0/16 10.244.1.0/24 224.0.0.0/4
 }
 
 rules() { # without counters
@@ -47,7 +47,7 @@ on a iptables-nft -P FORWARD DROP
 on a iptables-nft -t nat -A POSTROUTING -s 172.30.0.0/16 -j MASQUERADE
 on a iptables-nft -A FORWARD -s 172.30.0.0/16 -j ACCEPT
 left4
-left ip6tables-nft fd00:10:244::/56 fd00:10:244:1::/64 ff00::/8
+add_flannel_rules ip6tables-nft fd00:10:244::/56 fd00:10:244:1::/64 ff00::/8
 left4 # the second call adds a second jump
 on a iptables-nft -t nat -A POSTROUTING -s 172.31.0.0/16 -j MASQUERADE
 on a iptables-nft -A FORWARD -s 172.31.0.0/16 -j ACCEPT

@@ -29,16 +29,16 @@ for pod in 1 2 3; do
 	ip -n pod$pod route add default via 10.244.$pod.1
 done
 
-pings() { # [TO [FROM]]: packets pass between pods
+is_forwarded() { # [TO [FROM]]: packets pass between pods
 	ip netns exec "pod${2:-1}" ping -c 1 -W "${patience:-10}" "10.244.${1:-2}.2" >/dev/null
 }
 
 # dropped [TO [FROM]]: packets do not pass
 dropped() {
-	! patience=0.3 pings "$@"
+	! patience=0.3 is_forwarded "$@"
 }
 
-pings || fail 'the pods of this test do not reach each other'
+is_forwarded || fail 'the pods of this test do not reach each other'
 want_eq 'no forward chains, nothing to say' '' "$(must "$probe" dump)"
 
 iptables-nft -P FORWARD DROP
@@ -51,7 +51,7 @@ dropped || fail 'an own table rescues from a drop: then we need no accepts in FO
 
 "$probe" accepts $net >"$T/out"
 want_eq 'accepts written' '' "$(must cat "$T/out")"
-pings || fail 'no ping through our accepts'
+is_forwarded || fail 'no ping through our accepts'
 pass 'forwarded packets pass a FORWARD that drops'
 want_eq 'as iptables reads it' "-P FORWARD DROP
 -A FORWARD -s $net -m comment --comment loden -j ACCEPT
@@ -68,7 +68,7 @@ want_eq 'after save and restore the rules are the same' "$(cat "$T/before")" "$(
 want_eq 'and still plain' "-P FORWARD DROP
 -A FORWARD -s $net -m comment --comment loden -j ACCEPT
 -A FORWARD -d $net -m comment --comment loden -j ACCEPT" "$(forward)"
-pings || fail 'no ping after save and restore'
+is_forwarded || fail 'no ping after save and restore'
 "$probe" accepts $net
 want_eq 'written anew over what iptables wrote: no double' 2 "$(forward | grep -c loden)"
 # Another version of iptables may write counters and rules in another form. Neither may lose a rule.
@@ -89,7 +89,7 @@ want_eq 'ours are in front again, the others as they were' "-P FORWARD DROP
 -A FORWARD -d $net -m comment --comment loden -j ACCEPT
 -A FORWARD -s 10.0.0.0/8 -j DROP
 -A FORWARD -i cni0 -m conntrack --ctstate INVALID -j DROP" "$(forward)"
-pings || fail 'no ping past the drop'
+is_forwarded || fail 'no ping past the drop'
 
 for _ in 1 2 3 4 5 6 7 8; do
 	iptables-nft -A FORWARD -s $net -m comment --comment loden -j ACCEPT
@@ -149,7 +149,7 @@ policies=$(forward)
 want_eq 'at the end, where only the policy of the chain drops' "$policies
 -A FORWARD -s $net -m comment --comment loden -j ACCEPT
 -A FORWARD -d $net -m comment --comment loden -j ACCEPT" "$(forward)"
-pings || fail 'no ping between pods without a policy'
+is_forwarded || fail 'no ping between pods without a policy'
 dropped 1 3 || fail 'the answer to a policied pod passes: the policy of this test is none'
 dropped 3 || fail 'our accepts bypass the policy of a pod'
 pass 'a policy keeps a pod to itself, others pass'
@@ -174,7 +174,7 @@ want_eq 'ours are in front of it, behind the policies' "$policies
 -A FORWARD -d $net -m comment --comment loden -j ACCEPT
 -A FORWARD -i v1 -j DROP
 -A FORWARD -j REJECT --reject-with icmp-port-unreachable" "$(forward)"
-pings || fail 'no ping past the drop by interface'
+is_forwarded || fail 'no ping past the drop by interface'
 dropped 3 || fail 'our accepts bypass the policy of a pod, once moved'
 iptables-nft -I FORWARD -j DROP
 want_match 'everything dropped in front of all' 'drops before_ours' "$(chains)"
@@ -185,7 +185,7 @@ want_eq 'ours first, then that drop' "-P FORWARD DROP
 -A FORWARD -d $net -m comment --comment loden -j ACCEPT
 -A FORWARD -j DROP
 -A FORWARD -j KUBE-ROUTER-FORWARD" "$(forward | head -n 5)"
-pings || fail 'no ping past the drop at the head'
+is_forwarded || fail 'no ping past the drop at the head'
 nft flush ruleset
 want_eq 'into a chain that is not there' 'apply: -2 No such file or directory' "$("$probe" accepts $net)"
 

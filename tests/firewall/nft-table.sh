@@ -36,8 +36,8 @@ nft flush ruleset
 nft -f "$T/saved"
 want_eq 'saved and restored by nft, which writes other expressions: still nothing' 'ops: 0' "$(ops)"
 
-# seen WHAT COMMAND…: after the command a pass has changes, and two passes restore everything
-seen() {
+# want_repaired WHAT COMMAND…: after the command a pass has changes, and two passes restore everything
+want_repaired() {
 	what=$1
 	shift
 	"$@"
@@ -50,37 +50,37 @@ handle() { # CHAIN INDEX
 	nft -j list chain ip loden "$1" | jq "[.nftables[].rule | select(.)][$2].handle"
 }
 
-seen 'a rule deleted' nft delete rule ip loden postrouting handle "$(handle postrouting 2)"
-seen 'a rule altered' nft replace rule ip loden postrouting handle "$(handle postrouting 4)" \
+want_repaired 'a rule deleted' nft delete rule ip loden postrouting handle "$(handle postrouting 2)"
+want_repaired 'a rule altered' nft replace rule ip loden postrouting handle "$(handle postrouting 4)" \
 	ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 masquerade comment '"flanneld masq"'
-seen 'a rule added' nft add rule ip loden postrouting ip saddr 10.9.0.0/16 drop
-seen 'a rule doubled' nft add rule ip loden postrouting ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 \
+want_repaired 'a rule added' nft add rule ip loden postrouting ip saddr 10.9.0.0/16 drop
+want_repaired 'a rule doubled' nft add rule ip loden postrouting ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 \
 	masquerade fully-random comment '"flanneld masq"'
-seen 'a rule that we could not write' nft insert rule ip loden postrouting ct state invalid drop
-seen 'rules swapped' nft -f - <<END
+want_repaired 'a rule that we could not write' nft insert rule ip loden postrouting ct state invalid drop
+want_repaired 'rules swapped' nft -f - <<END
 delete rule ip loden postrouting handle $(handle postrouting 1)
 add rule ip loden postrouting ip saddr 10.244.3.0/24 ip daddr 10.244.0.0/16 return comment "flanneld masq"
 END
-seen 'nine rules' sh -c 'for i in 1 2 3 4 5 6 7 8; do nft add rule ip loden postrouting accept; done'
-seen 'a chain deleted' nft delete chain ip loden postrouting
-seen 'a chain added' nft add chain ip loden more
-seen 'a base chain added' nft add chain ip loden in '{ type filter hook input priority 0; }'
-seen 'the chain forward of Loden 0.2.0' nft 'add chain ip loden forward { type filter hook forward priority 0; };
+want_repaired 'nine rules' sh -c 'for i in 1 2 3 4 5 6 7 8; do nft add rule ip loden postrouting accept; done'
+want_repaired 'a chain deleted' nft delete chain ip loden postrouting
+want_repaired 'a chain added' nft add chain ip loden more
+want_repaired 'a base chain added' nft add chain ip loden in '{ type filter hook input priority 0; }'
+want_repaired 'the chain forward of Loden 0.2.0' nft 'add chain ip loden forward { type filter hook forward priority 0; };
 	add rule ip loden forward ip saddr 10.244.0.0/16 accept comment "flanneld forward"'
-seen 'a policy changed' nft add chain ip loden postrouting '{ policy drop; }'
-seen 'a set added' nft add set ip loden s '{ type ipv4_addr; }'
-seen 'chains that jump to each other, with a set in a rule' nft 'add chain ip loden a; add chain ip loden b;
+want_repaired 'a policy changed' nft add chain ip loden postrouting '{ policy drop; }'
+want_repaired 'a set added' nft add set ip loden s '{ type ipv4_addr; }'
+want_repaired 'chains that jump to each other, with a set in a rule' nft 'add chain ip loden a; add chain ip loden b;
 	add rule ip loden b tcp dport { 1, 5 } jump a; add rule ip loden postrouting jump b'
-seen 'a chain at another hook' nft 'delete chain ip loden postrouting;
+want_repaired 'a chain at another hook' nft 'delete chain ip loden postrouting;
 	add chain ip loden postrouting { type filter hook input priority 0; }'
-seen 'an element deleted' nft 'delete element ip loden m { 10.0.0.1 }'
-seen 'an element added' nft 'add element ip loden m { 10.0.0.9 : 80 }'
-seen 'an element with other data' nft 'flush map ip loden m; add element ip loden m { 10.0.0.1 : 81, 10.0.0.2 : 80 }'
-seen 'the map has other types, and a rule uses it' nft 'delete map ip loden m;
+want_repaired 'an element deleted' nft 'delete element ip loden m { 10.0.0.1 }'
+want_repaired 'an element added' nft 'add element ip loden m { 10.0.0.9 : 80 }'
+want_repaired 'an element with other data' nft 'flush map ip loden m; add element ip loden m { 10.0.0.1 : 81, 10.0.0.2 : 80 }'
+want_repaired 'the map has other types, and a rule uses it' nft 'delete map ip loden m;
 	add set ip loden m { type ipv4_addr; flags interval; }; add rule ip loden postrouting ip saddr @m drop'
-seen 'the table flushed' nft flush table ip loden
-seen 'switched off' nft add table ip loden '{ flags dormant; }'
-seen 'flush ruleset' nft flush ruleset
+want_repaired 'the table flushed' nft flush table ip loden
+want_repaired 'switched off' nft add table ip loden '{ flags dormant; }'
+want_repaired 'flush ruleset' nft flush ruleset
 
 nft add table ip other
 before=$(nft list table ip other)

@@ -14,7 +14,7 @@ ip route add fd00:10:244::/56 via fd77::1
 etcd_start
 etcd_conf "$DUAL_CONF"
 
-start() { # FLAG…
+start_agent() { # FLAG…
 	agent_start a --ip-masq "$@"
 	wait_for 15 "ready with --ip-masq $*" settled a
 }
@@ -42,7 +42,7 @@ nat -A POSTROUTING -j IP-MASQ-AGENT
 nat -N FLANNEL-POSTRTG
 nat -A FLANNEL-POSTRTG -m mark --mark 0x4000/0x4000 -m comment --comment 'flanneld masq' -j RETURN
 nat -A POSTROUTING -m comment --comment 'flanneld masq' -j FLANNEL-POSTRTG
-start
+start_agent
 want_eq 'are not named' '' "$(flag)"
 pod_add a a1
 pod=$(cat "$T/a1.ip") pod6=$(cat "$T/a1.ip6")
@@ -65,12 +65,12 @@ echo "--- an administrator's rule in flannel's own chain"
 nat -N FLANNEL-POSTRTG
 nat -A FLANNEL-POSTRTG -d 172.21.0.0/16 -j RETURN
 nat -A POSTROUTING -m comment --comment 'flanneld masq' -j FLANNEL-POSTRTG
-start --no-masq=172.20.0.0/16,fd20::/64
+start_agent --no-masq=172.20.0.0/16,fd20::/64
 want_eq 'the flag keeps what it has' --no-masq=172.20.0.0/16,fd20::/64,172.21.0.0/16 "$(flag)"
 want_exit 'the rule is not deleted with the chain' 0 nat -C FLANNEL-POSTRTG -d 172.21.0.0/16 -j RETURN
 printed=$(flag)
 agent_stop a
-start "$printed"
+start_agent "$printed"
 want_eq 'with the printed flag nothing is named' '' "$(flag)"
 wait_for 5 "flannel's chain goes" prints_no 'FLANNEL' on a iptables-nft-save
 for to in 172.20.0.1 172.21.0.1; do want_exit "$to sees the pod" 0 seen_as "$pod" $to; done
@@ -80,16 +80,16 @@ want_exit 'the kernel equals the plan' 0 on a loden plan
 agent_stop a
 
 echo '--- IPv6 alone, and as many networks as may be'
-start --ipv6-masq=false --no-masq="0.0.0.0/0$(seq -f ,172.30.%g.0/24 31 | tr -d '\n')"
+start_agent --ipv6-masq=false --no-masq="0.0.0.0/0$(seq -f ,172.30.%g.0/24 31 | tr -d '\n')"
 want_exit 'IPv6 is not masqueraded' 0 seen_as "$pod6" fd20::1
 want_exit 'nor is 0.0.0.0/0' 0 seen_as "$pod" 172.22.0.1
 want_exit 'the kernel equals the plan' 0 on a loden plan
 agent_stop a
-start --ip-masq=false --ipv6-masq
+start_agent --ip-masq=false --ipv6-masq
 want_exit 'only IPv6 is masqueraded' 0 seen_as fd77::1 fd20::1
 want_exit 'and IPv4 is not' 0 seen_as "$pod" 172.22.0.1
 agent_stop a
-start --ip-masq=false --no-masq=172.20.0.0/16
+start_agent --ip-masq=false --no-masq=172.20.0.0/16
 want_match 'a flag without effect is named' 'no-masq has no effect' "$(on a loden status)"
 agent_stop a
 
@@ -106,5 +106,5 @@ on a iptables-legacy-restore <<END
 -A office -d 172.23.0.0/16 -j ACCEPT
 COMMIT
 END
-start --no-masq=172.20.0.0/16,fd20::/64
+start_agent --no-masq=172.20.0.0/16,fd20::/64
 want_eq 'its rule is named, too' --no-masq=172.20.0.0/16,fd20::/64,172.23.0.0/16 "$(flag)"

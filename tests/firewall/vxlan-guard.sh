@@ -113,10 +113,10 @@ want_no_match 'a restart finds nothing to do' 'guard' "$(agent_log a | sed '1,/a
 # A peer leaves.
 agent_stop c
 etcdctl_ del "/coreos.com/network/subnets/$(subnet c | tr / -)" >/dev/null
-gone() {
+peer_left_set() {
 	! in_set 4
 }
-wait_for 5 'a peer that is gone is out of the set' gone
+wait_for 5 'a peer that is gone is out of the set' peer_left_set
 
 # No guard: by flag.
 agent_stop a

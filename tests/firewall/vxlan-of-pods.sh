@@ -60,8 +60,8 @@ on a nft 'add table ip service; add chain ip service c { type nat hook preroutin
 	add rule ip service c ip daddr 10.96.0.9 dnat to 192.168.77.2'
 want_eq 'nor through a Service' 0 "$(poses 10.96.0.9 flannel.1)"
 on a nft 'add chain ip loden_peers more' # the agent looks now, and not at its next audit
-says() { on a loden status | grep -q 'Pods sent [0-9]* packets that look like'; }
-wait_for 30 'the status names the packets' says
+reports_forged_packets() { on a loden status | grep -q 'Pods sent [0-9]* packets that look like'; }
+wait_for 30 'the status names the packets' reports_forged_packets
 
 tunnel "$a1" 7 192.168.77.3 172.30.0.1/24
 tunnel 'on far' 7 192.168.77.1 172.30.0.3/24

@@ -7,7 +7,7 @@
 # shellcheck disable=SC2119
 . "$(dirname "$0")/../netns/lib.sh"
 
-both() { # NODE LAST_BYTE
+add_ipv6() { # NODE LAST_BYTE
 	on "$1" ip addr add "fd77::$2/64" dev eth0 nodad
 	on "$1" ip route add default via fd77::fe
 }
@@ -28,22 +28,22 @@ counted() {
 	on a nft -j list table "$1" loden_peers | jq '[.. | .counter? // empty | .packets] | add'
 }
 
-# rules FAMILY: the guard's rules, as `nft` prints them
-rules() {
+# guard_rules FAMILY: the guard's rules, as `nft` prints them
+guard_rules() {
 	on a nft list chain "$1" loden_peers input
 }
 
 is_replaced() {
-	rules ip | grep -q 'vni 1 3'
+	guard_rules ip | grep -q 'vni 1 3'
 }
 
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
 ip addr add fd77::fe/64 dev sw nodad
 node_add a 1
-both a 1
+add_ipv6 a 1
 node_add far 9 # not a node of this network
-both far 9
+add_ipv6 far 9
 other a vx4 192.168.77.1 192.168.77.9 172.30.4.1/24
 other far vx4 192.168.77.9 192.168.77.1 172.30.4.9/24
 agent_start a
@@ -83,4 +83,4 @@ wait_for 20 'it is replaced' is_replaced
 wait_for 20 'ready again' settled a
 kill $monitor
 want_no_match 'the chain was there all the time' 'delete (table|chain) ip loden_peers' "$(must cat "$T/monitor")"
-want_match 'other networks first' 'udp dport 8472 @th,96,24 != (0x0*)?1 accept' "$(rules ip)"
+want_match 'other networks first' 'udp dport 8472 @th,96,24 != (0x0*)?1 accept' "$(guard_rules ip)"

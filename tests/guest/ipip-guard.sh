@@ -55,9 +55,9 @@ in_pod b1 sh -c "ip route add $a1 dev pipe"
 want_exit 'nor through its own node' 1 in_pod b1 ping -qnc 1 -W 0.3 "$a1"
 in_pod a1 ip link del pipe
 in_pod b1 ip link del pipe
-says() { on "$1" loden status | grep "$2"; }
-wait_for 10 'the status names the stranger' says b '7 overlay packets from unknown source addresses'
-wait_for 10 'and the pod' says a 'Pods sent 2 packets'
+plain_status_has() { on "$1" loden status | grep "$2"; }
+wait_for 10 'the status names the stranger' plain_status_has b '7 overlay packets from unknown source addresses'
+wait_for 10 'and the pod' plain_status_has a 'Pods sent 2 packets'
 all_ping 'pods reach each other' a1 b1
 
 # The kernel gives the packets of a tunnel that names neither end to flannel.ipip.

@@ -6,13 +6,13 @@
 . "$(dirname "$0")/../guest/wg.sh"
 
 export POD_MTU=1480
-conf() { etcd_conf '{"Network":"10.244.0.0/16","EnableNFTables":true,"Backend":{"Type":"ipip"'"${1:-}"'}}'; }
+put_config() { etcd_conf '{"Network":"10.244.0.0/16","EnableNFTables":true,"Backend":{"Type":"ipip"'"${1:-}"'}}'; }
 index() { on "$1" cat /sys/class/net/flannel.ipip/ifindex; }
 tunnel() { on "$1" ip tunnel show flannel.ipip | cut -d ' ' -f 3-; }
 leads() { on "$1" ip route show "$(subnet_of "$2")" | grep -E "via 192.168.77.[12] dev $3"; }
 
 etcd_start
-conf
+put_config
 for n in a b; do
 	node_add $n
 	forwards $n
@@ -45,7 +45,7 @@ all_ways 'beside flanneld' a b
 on a ip tunnel change flannel.ipip local 192.168.77.99
 wait_for 10 'a wrong local address is repaired' pings a1 b1
 
-conf ',"DirectRouting":true'
+put_config ',"DirectRouting":true'
 wait_for 10 'with DirectRouting the route uses the uplink' leads a b eth0
 want_exit 'flanneld still sends through the tunnel' 0 leads b a flannel.ipip
 all_ping 'one way is direct' a1 b1

@@ -7,6 +7,7 @@
 
 run_outside kube kubectl kube_node_add kube_node_del kube_node kube_api_start kube_forget kube_asked kube_patches
 
+# Replaces that of tests/kube/kube.sh: the control plane runs outside of the guest.
 kube_up() {
 	outside kube_up
 	outside sh -c "tar c -C '$T' kube certs | base64 -w 512" | base64 -d | tar xm -C "$T"

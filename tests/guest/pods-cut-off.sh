@@ -5,7 +5,7 @@
 # seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 
-is() { [ "$(fact "$1" .pods_cut_off.ipv4)" = "$2" ]; }
+cut_off_is() { [ "$(fact "$1" .pods_cut_off.ipv4)" = "$2" ]; }
 
 etcd_start
 n=0
@@ -22,7 +22,7 @@ for pair; do
 	done
 done
 for pair; do
-	wait_for 60 "${pair%%:*}: they pass" is "$(echo "$pair" | cut -d : -f 2)" false
+	wait_for 60 "${pair%%:*}: they pass" cut_off_is "$(echo "$pair" | cut -d : -f 2)" false
 	wait_for 60 "${pair%%:*}: the way in is closed" problem_is "${pair##*:}" 'cut off .* connections to them'
 done
 want_eq 'nothing was held back as clear' 0 "$(fact a .never_in_clear.held_back)"

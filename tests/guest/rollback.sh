@@ -50,8 +50,8 @@ OLD=$ROOT/build/released/$RELEASE/build
 CNI_BIN=/run/cni-bin
 export PACE=100
 
-# start NODE DIRECTORY: the agent of that version, which installs its plugins
-start() {
+# start_release NODE DIRECTORY: the agent of that version, which installs its plugins
+start_release() {
 	POD_NAME=agent POD_NAMESPACE=kube-flannel PATH=$2:$PATH kube_agent_start "$1" --ip-masq --fast-path \
 		--fast-path-packets=2 --install-cni --cni-bin-dir=$CNI_BIN --cni-conf-file=/dev/null
 	wait_for 60 "$1 runs $("$2/loden" version | head -n 1)" settled "$1"
@@ -71,7 +71,7 @@ replace_agents() {
 	for node in a b; do
 		agent_stop $node
 		want_eq "$node: the tables stay in between" 'loden_policy loden_seal' "$(tables $node)"
-		start $node "$1"
+		start_release $node "$1"
 	done
 	wait_for 30 'the connection is fast again' has_fast_flows
 	pod_end "$2"
@@ -92,7 +92,7 @@ namespace shop ''
 policy shop ports '{podSelector: {}, ingress: [{ports: [{port: 80}, {port: 9}]}]}'
 
 echo '--- the release'
-for i in a b; do start $i "$OLD"; done
+for i in a b; do start_release $i "$OLD"; done
 for i in a1 a2 b1 b2; do pod shop $i ''; done
 reaches 'the policy holds' a1 b1:80 b1:81
 nft 'table bridge wire { counter clear {}; chain c { type filter hook prerouting priority 0
@@ -118,7 +118,7 @@ want_eq 'the keys are the same' "$keys" "$(key_of a) $(key_of b)"
 echo '--- to flanneld with wireguard'
 for i in a b; do
 	agent_stop $i
-	start $i "$BUILD"
+	start_release $i "$BUILD"
 done
 daemonset ''
 for i in a b; do
@@ -135,7 +135,7 @@ want_eq 'the fast connection has survived' 0 "$failed"
 
 echo '--- to flanneld with vxlan; the agent of b is killed'
 for i in a b; do flanneld_stop $i; done
-for i in a b; do start $i "$BUILD"; done
+for i in a b; do start_release $i "$BUILD"; done
 agent_stop a
 agent_kill b
 want_no_match 'without flanneld, doctor leaves the tables alone' loden-tables-left "$(must_print on b loden doctor)"

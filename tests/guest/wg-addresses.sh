@@ -33,8 +33,8 @@ is_confined() { as_e '{"metadata":{"labels":{"x":"y"}}}' '?dryRun=All' | grep lo
 run_outside agent_token publish is_confined
 RELAY=192.168.77.1 KEY_E=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=
 
-start() { kube_agent_start "$1" --ip-masq --kubeconfig-file="$KUBE_CONF/$1.conf"; }
-pings() { in_pod a1 ping -qnc 1 -W 1 "$b1"; }
+start_agent() { kube_agent_start "$1" --ip-masq --kubeconfig-file="$KUBE_CONF/$1.conf"; }
+a1_pings_b1() { in_pod a1 ping -qnc 1 -W 1 "$b1"; }
 
 is_relay() { peer a "$(key_of "$1")" allowed-ips | grep -F 241.244.0.0/16; }
 
@@ -45,7 +45,7 @@ address() { # NODE TYPE ADDRESS
 
 r_relays() {
 	want_exit "$1: r is the relay" 0 is_relay r
-	wait_for 11 "$1: a1 reaches b1" pings
+	wait_for 11 "$1: a1 reaches b1" a1_pings_b1
 }
 
 # arrivals ADDRESS COMMAND…: how many echo requests from that address get into a1 while the command runs
@@ -78,11 +78,11 @@ done
 wait_for 10 'the policies are in force' is_confined
 on a nft 'table ip apart { chain in { type filter hook input priority 0; ip saddr 192.168.77.3 drop; }
 	chain out { type filter hook output priority 0; ip daddr 192.168.77.3 drop; }; }'
-for n in r a b; do start $n; done
+for n in r a b; do start_agent $n; done
 ready r a b
 read -r a1 <"$T/a1.ip" && read -r b1 <"$T/b1.ip"
 ip route add "$a1" via 192.168.77.2
-wait_for 11 'a1 reaches b1' pings
+wait_for 11 'a1 reaches b1' a1_pings_b1
 want_eq 'through the relay' 241.244.3.1:51820 "$(peer a "$(key_of b)" endpoints)"
 
 echo '--- the relay poses as b'
@@ -116,7 +116,7 @@ r_relays "the relay's address"
 wait_for 10 'the status names e' condition_has a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node of 10.244.1.0/24'
 agent_stop a
 outside on api nft 'table ip cut { chain in { type filter hook input priority 0; ip saddr 192.168.77.2 drop; }; }'
-start a
+start_agent a
 wait_for 20 'a starts from its saved state' condition_has a '^relay-address-shared: peer 10.244.9.0/24 .* Only the Node'
 wait_for 20 'and is ready' on a loden status
 r_relays 'without the API server'
@@ -125,7 +125,7 @@ outside on api nft flush ruleset
 echo '--- no Node confirms the address, until r gets it as ExternalIP'
 address r InternalIP 192.168.77.101
 agent_stop a
-start a
+start_agent a
 wait_for 20 'the status says that the choice is not proven' condition_has a '^relay-address-shared: .* may be wrong'
 address r ExternalIP $RELAY
 wait_for 20 'r is chosen again' is_relay r

@@ -13,7 +13,7 @@ claim() {
 			| with_entries(select(.key | test("/loden-pod-cidrs") | not)))}}')"
 }
 
-refuses() { fact "$1" '.conditions[].text' | grep "^peer $2 at .* gets no route: it needs loden rotate-key"; }
+asks_for_new_key() { fact "$1" '.conditions[].text' | grep "^peer $2 at .* gets no route: it needs loden rotate-key"; }
 
 b_keeps_it() {
 	want_eq "$1: b keeps its subnet" 10.244.2.0/24 "$(peer a "$(key_of b)" allowed-ips)"
@@ -33,11 +33,11 @@ ready a b
 all_ping 'at first' a1 b1
 
 claim older 192.168.77.8
-wait_for 20 'a refuses the older Node' refuses a 10.244.8.0/24
+wait_for 20 'a refuses the older Node' asks_for_new_key a 10.244.8.0/24
 b_keeps_it 'an older Node'
 kube_node_add younger 10.244.9.0/24
 claim younger 192.168.77.2
-wait_for 20 "a refuses the Node with b's address" refuses a 10.244.9.0/24
+wait_for 20 "a refuses the Node with b's address" asks_for_new_key a 10.244.9.0/24
 b_keeps_it 'the same address'
 
 for n in a b; do

@@ -5,16 +5,12 @@
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/../guest/wg.sh"
 
-says() {
-	status_joined a | grep "$1"
-}
-
 etcd_start
 etcd_conf "$(wg_conf 4)"
 node_add a
 on a sh -ec 'ip link add wg0 type wireguard; wg set wg0 listen-port 51820; ip link set wg0 up'
 agent_start a
-wait_for 20 'the link and the remedy are named' says 'port 51820 is held by the WireGuard interface wg0.* set Backend.ListenPort in'
+wait_for 20 'the link and the remedy are named' status_has a 'port 51820 is held by the WireGuard interface wg0.* set Backend.ListenPort in'
 etcd_conf "$(wg_conf 4 '"ListenPort":51830')"
 wait_for 40 'the remedy helps' on a loden status
 want_eq 'the other link is left alone' 51820 "$(on a wg show wg0 listen-port)"

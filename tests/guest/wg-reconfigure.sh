@@ -7,7 +7,7 @@
 . "$(dirname "$0")/wg.sh"
 . "$(dirname "$0")/../netns/change.sh"
 
-reaches() { in_pod "$1" ping -qnc 1 -W 2 "$2"; }
+pings_address() { in_pod "$1" ping -qnc 1 -W 2 "$2"; }
 links_are() { [ "$(overlays "$1")" = "$2" ] && on "$1" loden plan; }
 has_no_ipv6() { ! must on a sh -ec 'ip -6 route; ip -6 addr; nft list ruleset' | grep fd00:10:244; }
 
@@ -16,11 +16,11 @@ mode() {
 	kill -STOP "$(pid_of agent-b)"
 	etcd_conf "$(wg_conf 46 "$1")"
 	wait_for 20 "a has $2" links_are a "$2"
-	want_exit 'IPv4 works while b is late' 0 reaches b1 "$(ip_of a1 4)"
+	want_exit 'IPv4 works while b is late' 0 pings_address b1 "$(ip_of a1 4)"
 	kill -CONT "$(pid_of agent-b)"
 	wait_for 20 "b has $2" links_are b "$2"
-	want_exit 'and afterwards' 0 reaches b1 "$(ip_of a1 4)"
-	wait_for 10 'so does IPv6' reaches a2 "$(ip_of b2 6)"
+	want_exit 'and afterwards' 0 pings_address b1 "$(ip_of a1 4)"
+	wait_for 10 'so does IPv6' pings_address a2 "$(ip_of b2 6)"
 }
 
 etcd_start
@@ -34,11 +34,11 @@ want_match 'plan names the flag' '^FIRST .*--no-masq' "$(wg_conf 4 | on a loden 
 etcd_conf "$(wg_conf 4)"
 wait_for 20 'the change waits' on a sh -c 'loden status | grep "^READY, BUT.*needs masquerade"'
 wait_for 20 'also on b' noted b 'wireguard is not offered there'
-want_exit "a pod reaches the other node's address" 0 reaches a1 192.168.77.2
+want_exit "a pod reaches the other node's address" 0 pings_address a1 192.168.77.2
 agent_stop a
 agent_start a --ip-masq
 for n in a b; do wait_for 60 "without the flag $n changes" has_changed $n wireguard; done
-want_exit 'and the pod still does' 0 reaches a1 192.168.77.2
+want_exit 'and the pod still does' 0 pings_address a1 192.168.77.2
 
 etcd_conf "$(wg_conf 46)"
 for n in a b; do
@@ -52,4 +52,4 @@ mode '"Mode":"ipv4"' flannel-wg
 
 etcd_conf "$(wg_conf 4 '"Mode":"ipv4"')"
 wait_for 20 'nothing of IPv6 stays' has_no_ipv6
-want_exit 'IPv4 works' 0 reaches a1 "$(ip_of b1 4)"
+want_exit 'IPv4 works' 0 pings_address a1 "$(ip_of b1 4)"

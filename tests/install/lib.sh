@@ -59,6 +59,7 @@ END
 # --- machines -------------------------------------------------------------------------------------
 
 # on NODE COMMAND…: runs the command on the machine
+# Replaces that of tests/netns/lib.sh.
 on() {
 	debian_ssh "$T/ssh" "$@"
 }

@@ -23,7 +23,7 @@ kubeconfig() {
 	END
 }
 SERVER="server: '$KUBE_URL', certificate-authority: $C/ca.pem"
-works() {
+want_agent_settles() {
 	kube_agent_start a --iface=eth0
 	wait_for 30 "$1" settled a
 	agent_stop a
@@ -40,14 +40,14 @@ data() {
 
 echo '--- kubeconfigs'
 kubeconfig "$SERVER" "tokenFile: flannel.token"
-works 'the file of a token'
+want_agent_settles 'the file of a token'
 kubeconfig "$SERVER, tls-server-name: kubernetes.default.svc" "token: $(cat "$KUBE_CONF/flannel.token")"
-works 'a token, and another name'
+want_agent_settles 'a token, and another name'
 kubeconfig "server: '$KUBE_URL', certificate-authority-data: $(data "$C/ca.pem")" \
 	"client-certificate-data: $(data "$C/admin.pem"), client-key-data: $(data "$C/admin.key")"
-works 'all of it as data'
+want_agent_settles 'all of it as data'
 kubeconfig "server: '$KUBE_URL', insecure-skip-tls-verify: true" "tokenFile: flannel.token"
-works 'whoever answers'
+want_agent_settles 'whoever answers'
 want_match 'is said' 'kube\.insecure' "$(agent_log a)"
 
 echo '--- a credential plugin'
@@ -66,11 +66,11 @@ PLUGIN="exec: {apiVersion: client.authentication.k8s.io/v1, command: ./plugin, i
 kubeconfig "$SERVER" "$PLUGIN"
 answer "$(jq -Rsc '{token: .}' <"$KUBE_CONF/flannel.token")"
 : >"$KUBE_CONF/plugin.runs"
-works 'a token'
+want_agent_settles 'a token'
 want_eq 'it was run once' 1 "$(wc -l <"$KUBE_CONF/plugin.runs")"
 answer "$(jq -nc --rawfile c "$C/admin.pem" --rawfile k "$C/admin.key" \
 	'{clientCertificateData: $c, clientKeyData: $k}')"
-works 'a certificate'
+want_agent_settles 'a certificate'
 echo 'echo no money >&2; exit 3' >"$KUBE_CONF/plugin.answer"
 works_not 'it fails' 'the credential plugin .*/plugin ended with code 3: no money'
 echo 'exec sleep 1000' >"$KUBE_CONF/plugin.answer"
@@ -100,4 +100,4 @@ echo '--- a pod without the service network'
 kube_mount a
 on a mkdir -p /var/lib/loden
 on a sh -c "echo $KUBE_HOST:6443 >/var/lib/loden/api-servers"
-KUBE_IN_POD=1 works 'by the address that is remembered'
+KUBE_IN_POD=1 want_agent_settles 'by the address that is remembered'

@@ -11,8 +11,8 @@ NODES=/api/v1/nodes
 PREFIX=flannel.alpha.coreos.com
 MOUNT=/var/run/secrets/kubernetes.io/serviceaccount
 ROLE=/apis/rbac.authorization.k8s.io/v1/clusterroles/flannel
-# peer NAME N: a Node with annotations, without a machine
-peer() {
+# add_peer_node NAME N: a Node with annotations, without a machine
+add_peer_node() {
 	kube_node_add "$1" "10.244.$2.0/24"
 	kube -type application/strategic-merge-patch+json request PATCH "$NODES/$1/status" \
 		"{\"metadata\":{\"annotations\":{\"$PREFIX/kube-subnet-manager\":\"true\",\"$PREFIX/backend-type\":\"vxlan\",\"$PREFIX/public-ip\":\"192.168.77.$2\",\"$PREFIX/backend-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"02:00:00:00:00:$2\\\"}\"}}}" >/dev/null 2>&1
@@ -60,7 +60,7 @@ done
 all_ping 'at first' a1 b1
 
 echo '--- a backup is restored: versions are older than what agents know'
-peer before 21
+add_peer_node before 21
 wait_for 20 'a: knows who is in the backup' has_route a 10.244.21.0/24
 # The backup contains a wrong address in a's annotations.
 kill -STOP "$(pid_of agent-a)"
@@ -69,7 +69,7 @@ kube_save
 kill -CONT "$(pid_of agent-a)"
 wait_for 20 'a: puts its address right' public_ip_is a 192.168.77.1
 kube_node_del before
-peer since 22
+add_peer_node since 22
 wait_for 20 'a: knows who has come since' has_route a 10.244.22.0/24
 wait_for 20 'a: and forgot who went' has_no_route a 10.244.21.0/24
 kube nodes 50 50
@@ -81,7 +81,7 @@ for i in a b; do
 	want_eq "$i: counts why watches began again" true "$(fact $i '.watch_restarts | .lost > 0 and .back > 0')"
 done
 wait_for 20 'a: puts its address right again' public_ip_is a 192.168.77.1
-peer next 23
+add_peer_node next 23
 wait_for 60 'b: what happens from then on is seen' has_route b 10.244.23.0/24
 all_ping 'restored' a1 b1
 
@@ -116,7 +116,7 @@ echo '--- b again'
 wait_for 60 'b: it has said so' up_is b false
 problem_is b 'peers may be out of date: 10\.96\.0\.1:443' || fail "b: the cause is $(fact b .problem)"
 all_ping 'b is cut off' a1 b1
-peer meanwhile 24
+add_peer_node meanwhile 24
 on b cp "$C/other.pem" $MOUNT/ca.crt
 on b cp "$KUBE_CONF/flannel.token" $MOUNT/token
 kube_mend b

@@ -11,7 +11,7 @@ PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 
 agents() { kubectl -n kube-flannel "$@"; }
 
-shows() { kubectl loden status | grep -E -- "$1"; }
+cluster_status_has() { kubectl loden status | grep -E -- "$1"; }
 
 cluster_up
 image_test
@@ -39,8 +39,8 @@ all_ping vxlan a1 b1
 on b nft 'table inet cloud { chain c { type filter hook prerouting priority -400; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }'
 flows_start a1 b1 1
 edit_net_conf vxlan host-gw
-wait_for 120 'the cluster shows the change' shows '^change +a: is migrating its peers between vxlan and host-gw'
-wait_for 120 'and why it waits' shows 'waits for b \(192.168.77.2\): no reply over host-gw'
+wait_for 120 'the cluster shows the change' cluster_status_has '^change +a: is migrating its peers between vxlan and host-gw'
+wait_for 120 'and why it waits' cluster_status_has 'waits for b \(192.168.77.2\): no reply over host-gw'
 on b nft delete table inet cloud
 for i in a b; do wait_for 120 "$i has host-gw" has_changed $i host-gw; done
 want_eq "flannel's annotations have followed" 'host-gw {}' \

@@ -10,7 +10,7 @@ fi
 PATH=${PLUGIN_DIR:-$ROOT/deploy}:$KUBE_BIN:$PATH
 
 # finds 'CHECK…' REGEX: exactly these checks fail, and each failure has a cause that matches
-finds() {
+want_test_finds() {
 	code=0 began=$(date +%s)
 	kubectl loden test -o json >"$T/result" || code=$?
 	jq -r '.checks[] | select(.result != "ok") | "\(.result) \(.id) \(.from) \(.to): \(.detail) [\(.cause)] \(.headline)"' \
@@ -48,14 +48,14 @@ fault_none() {
 
 fault_overlay_port() {
 	on b iptables -I INPUT -p udp --dport 8472 -j DROP
-	finds 'pod-remote full-size service-remote node-port dns policy-allow' '\[firewall-drop\]'
+	want_test_finds 'pod-remote full-size service-remote node-port dns policy-allow' '\[firewall-drop\]'
 	want_match 'the rule' 'INPUT' "$(jq -r '.checks[].evidence' "$T/result")"
 	on b iptables -D INPUT -p udp --dport 8472 -j DROP
 }
 
 fault_forward_drop() {
 	on b nft 'table inet host { chain forward { type filter hook forward priority 0; policy drop; }; }'
-	finds 'pod-local pod-remote full-size service-local service-remote hairpin node-port dns api-server policy-allow' \
+	want_test_finds 'pod-local pod-remote full-size service-local service-remote hairpin node-port dns api-server policy-allow' \
 		'\[firewall-drop\]'
 	on b nft delete table inet host
 }
@@ -63,14 +63,14 @@ fault_forward_drop() {
 # The agents would lower the MTU of their routes to fit a path of 1280 bytes or more.
 fault_mtu() {
 	nft 'table bridge path { chain forward { type filter hook forward priority 0; udp dport 8472 meta length > 1000 drop; }; }'
-	finds full-size '\[underlay-mtu\]'
+	want_test_finds full-size '\[underlay-mtu\]'
 	nft delete table bridge path
 }
 
 fault_coredns() {
 	scale_dns 0
 	wait_for 60 'CoreDNS is gone' has_no_dns
-	finds dns '\[service-selector-unmatched\]'
+	want_test_finds dns '\[service-selector-unmatched\]'
 	want_exit 'as text' 1 kubectl loden test --nodes a
 	printf '%s\n' "$out"
 	want_match 'it has the cause' '^BROKEN: .*kube-dns.*\[service-selector-unmatched\]$' "$out"
@@ -79,7 +79,7 @@ fault_coredns() {
 
 fault_br_netfilter() {
 	builtin_plugins true false
-	finds service-local '\[bridge-netfilter-off\]'
+	want_test_finds service-local '\[bridge-netfilter-off\]'
 	builtin_plugins false true
 }
 
@@ -87,7 +87,7 @@ fault_policies() {
 	kubectl get clusterrole loden -o json | jq 'del(.rules[] | select(.resources == ["networkpolicies"]))' |
 		quiet kubectl replace -f -
 	restart_agents
-	finds policy-deny '\[policy-list-failed\]'
+	want_test_finds policy-deny '\[policy-list-failed\]'
 	quiet kubectl apply -f "$T/manifests/kubeadm.yml"
 	restart_agents
 }
@@ -140,7 +140,7 @@ fault_tiers() {
 # It comes last, because kube-proxy stays down.
 fault_kube_proxy() {
 	stop kube-proxy-b
-	finds 'service-local service-remote hairpin node-port' '\[(kube-proxy|node-port)-rule-missing\]'
+	want_test_finds 'service-local service-remote hairpin node-port' '\[(kube-proxy|node-port)-rule-missing\]'
 }
 
 cluster_up

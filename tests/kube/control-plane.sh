@@ -107,15 +107,15 @@ has_subnet() {
 }
 wait_for 60 'c: has a subnet' has_subnet
 want_no_match 'which is nobody'"'"'s' '10\.244\.[12]\.0/24' "$(kube_node c .spec.podCIDR)"
-routes() {
+route_count_is() {
 	[ "$(on a ip -4 route show dev flannel.1 | grep -c via)" = "$1" ]
 }
 kube -cidr 10.244.0.0/16 nodes 100 100
-wait_for 30 'a: routes to b and 100' routes 101
+wait_for 30 'a: routes to b and 100' route_count_is 101
 want_match 'so big is one, in bytes' '^1[234]...$' "$(kube request GET /api/v1/nodes/worker-00100 2>/dev/null | wc -c)"
 kube churn 50 2
 kube delete
-wait_for 30 'a: a route to b' routes 1
+wait_for 30 'a: a route to b' route_count_is 1
 
 echo '--- both families'
 kube_conf "$DUAL_CONF"

@@ -7,8 +7,8 @@
 # unsanitized: its nodes have a system of their own, and run only static programs
 . "$(dirname "$0")/../machine/crio-node.sh"
 
-# writes POD: whether it can create a file in its node's /etc/cni/net.d
-writes() {
+# can_write_cni_dir POD: whether it can create a file in its node's /etc/cni/net.d
+can_write_cni_dir() {
 	kubectl exec "$1" -- sh -c 'echo >/cni/probe'
 }
 
@@ -59,10 +59,10 @@ cluster_passes
 echo '--- SELinux'
 # shellcheck disable=SC2016 # expanded on b
 want_match 'the agent has the type spc_t' ':spc_t:' "$(guest sh -c 'cat "/proc/$(pgrep -o -x loden)/attr/current"')"
-want_exit 'a confined container cannot write where the agent does' 1 writes b1
+want_exit 'a confined container cannot write where the agent does' 1 can_write_cni_dir b1
 want_match 'ausearch shows why' 'denied +\{ (write|search) \}.*container_config_t' "$(guest_denials container_t)"
 web_pod b2 '{"securityContext": {"seLinuxOptions": {"type": "spc_t"}}}'
-want_exit 'the same container with spc_t can' 0 writes b2
+want_exit 'the same container with spc_t can' 0 can_write_cni_dir b2
 quiet kubectl delete pod b2 --wait=false
 
 echo '--- host ports'

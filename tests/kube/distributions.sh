@@ -33,8 +33,8 @@ starts() {
 		"ports": [{"containerPort": 80, "hostPort": '"$2"'}]}]}}'
 	wait_for 60 "$1: answers on its host port" serves "$1" "$2"
 }
-# ends POD
-ends() {
+# delete_pod POD
+delete_pod() {
 	want_exit "$1: ends" 0 kubectl delete pod "$1" --timeout=120s
 }
 # apply NAME: a file of ./dev image
@@ -107,15 +107,15 @@ want_eq 'the node was Ready all the time' "$ready" "$(readiness)"
 want_match 'the flags in the ConfigMap count' 'agent.start .*--ipv6-masq=false' \
 	"$(kubectl -n kube-flannel logs daemonset/kube-flannel-ds)"
 want_exit "flannel's pod still answers" 0 serves first 8001
-ends between
-ends first
+delete_pod between
+delete_pod first
 starts second 8001
 
 echo '--- and back'
 loden_stops
 own_flannel
 want_exit "Loden's pod still answers" 0 serves second 8001
-ends second
+delete_pod second
 starts third 8001
 apply k3s-remove
 wait_for 60 'Loden is not removed while flannel runs' remover_says 'flanneld runs .*Nothing was removed'

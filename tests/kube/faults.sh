@@ -17,27 +17,27 @@ code() {
 revision() {
 	kube request GET '/api/v1/nodes?limit=1' 2>/dev/null | jq -r .metadata.resourceVersion
 }
-answers() {
+api_answers() {
 	on a timeout "${patience_s:-60}" "$LODEN_PEERS/kube-probe" -server "$KUBE_URL" -ca "$C/ca.pem" \
 		-token "$KUBE_CONF/flannel.token" request GET /api/v1/nodes/one
 }
 
 echo '--- a node is cut off'
-want_exit 'it asks' 0 answers
+want_exit 'it asks' 0 api_answers
 kube_cut a
 patience_s=2
-want_exit 'into a black hole' 124 answers
+want_exit 'into a black hole' 124 api_answers
 patience_s=
 want_eq 'of which others see nothing' 200 "$(code /api/v1/nodes/one)"
 kube_mend a
-want_exit 'mended' 0 answers
+want_exit 'mended' 0 api_answers
 
 echo '--- killed'
 stop kube-apiserver KILL
-want_exit 'refused' 1 answers
+want_exit 'refused' 1 api_answers
 want_match 'by nobody being there' 'connection refused' "$out"
 kube_api_start
-want_exit 'back' 0 answers
+want_exit 'back' 0 api_answers
 
 echo '--- tokens are void'
 kube_void_tokens
@@ -46,10 +46,10 @@ want_eq 'the new one is not' 200 "$(code /api/v1/nodes/one)"
 echo '--- a certificate of another authority'
 ca other 'another'
 kube_replace_certificate other
-want_exit 'unknown' 1 answers
+want_exit 'unknown' 1 api_answers
 want_match 'so it says' 'unknown authority' "$out"
 kube_replace_certificate ca
-want_exit 'and ours again' 0 answers
+want_exit 'and ours again' 0 api_answers
 
 echo '--- back to a backup'
 kube_save

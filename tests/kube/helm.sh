@@ -13,16 +13,16 @@ fi
 . "$(dirname "$0")/kubelet.sh"
 
 chart=$ROOT/deploy/helm
-# made [FLAG…]: the objects that the chart makes, each as a line of JSON
-made() {
+# render_chart [FLAG…]: the objects that the chart makes, each as a line of JSON
+render_chart() {
 	helm template flannel "$chart" "$@" >"$T/made.yml" || fail "helm template $*"
 	yaml "$T/made.yml"
 }
-# ours QUERY [FLAG…]: what the query finds in them
-ours() {
+# chart_query QUERY [FLAG…]: what the query finds in them
+chart_query() {
 	query_=$1
 	shift
-	made "$@" | jq -rc "$query_ // empty"
+	render_chart "$@" | jq -rc "$query_ // empty"
 }
 
 echo '--- values'
@@ -34,45 +34,45 @@ same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.
 		| .data |= map_values(fromjson | del(.cniVersion, .plugins[]?.builtinPlugins))
 		else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
-made | jq -S "$same" >"$T/chart"
+render_chart | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(must diff "$T/manifest" "$T/chart")"
 second='select(.kind == "DaemonSet").spec.template.spec | [.initContainers[]?.image, (.volumes[].name | select(. == "cni-parent"))]'
-want_eq 'the init container has the image' '["x:1","cni-parent"]' "$(ours "$second" --set loden.image=x:1)"
-want_eq 'another directory is the only one' '[]' "$(ours "$second" --set flannel.cniBinDir=/usr/lib/cni)"
+want_eq 'the init container has the image' '["x:1","cni-parent"]' "$(chart_query "$second" --set loden.image=x:1)"
+want_eq 'another directory is the only one' '[]' "$(chart_query "$second" --set flannel.cniBinDir=/usr/lib/cni)"
 mode='select(.kind == "ConfigMap").data["network-policy"]'
-want_eq 'but it has a mode for policies only if one is given' ' on' "$(ours "$mode") $(ours "$mode" --set loden.networkPolicy=on)"
+want_eq 'but it has a mode for policies only if one is given' ' on' "$(chart_query "$mode") $(chart_query "$mode" --set loden.networkPolicy=on)"
 tiers='select(.kind == "ConfigMap").data["cluster-network-policy"]'
 want_eq 'the same for ClusterNetworkPolicies' ' on' \
-	"$(ours "$tiers" --set loden.networkPolicy=on) $(ours "$tiers" --set loden.clusterNetworkPolicy=on)"
+	"$(chart_query "$tiers" --set loden.networkPolicy=on) $(chart_query "$tiers" --set loden.clusterNetworkPolicy=on)"
 want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" --set flannel.backend=ipsec
 want_match 'is named' 'flannel.backend is ipsec, which Loden does not have. Use wireguard' "$out"
 want_exit 'extension by itself' 1 helm template flannel "$chart" --set flannel.backend=extension
 want_match 'needs a value' 'loden.allowExtension=true' "$out"
 extras='.spec.template.spec | values | [.volumes[].hostPath.path, .containers[0].args[] | strings | select(test("tun|extension"))]'
 want_eq 'rights come only with their backend' '["/dev/net/tun"] ["--allow-extension"] []' "$(for name in udp extension wireguard; do
-	ours "$extras" --set flannel.backend=$name,loden.allowExtension=true
+	chart_query "$extras" --set flannel.backend=$name,loden.allowExtension=true
 done | paste -sd ' ')"
-want_eq 'without that value, the ConfigMap cannot allow commands' '["--allow-extension=false"]' "$(ours "$extras")"
+want_eq 'without that value, the ConfigMap cannot allow commands' '["--allow-extension=false"]' "$(chart_query "$extras")"
 rights='.spec.template.spec.containers[0] | values | [.args[-1], .securityContext.capabilities.add[-1]]'
 want_eq 'the fast path has its flag and capability' '["--fast-path","BPF"] ["--vxlan-guard-stays=false","BPF"]' \
-	"$(ours "$rights" --set loden.fastPath=true) $(ours "$rights")"
+	"$(chart_query "$rights" --set loden.fastPath=true) $(chart_query "$rights")"
 want_eq 'so does that for external traffic' '["--fast-path-external","BPF"]' \
-	"$(ours "$rights" --set loden.fastPathExternal=true)"
+	"$(chart_query "$rights" --set loden.fastPathExternal=true)"
 shortcut='select(.kind == "ConfigMap").data.shortcut'
-want_eq 'the shortcut is a key of the ConfigMap' ' on' "$(ours "$shortcut") $(ours "$shortcut" --set loden.shortcut=true)"
+want_eq 'the shortcut is a key of the ConfigMap' ' on' "$(chart_query "$shortcut") $(chart_query "$shortcut" --set loden.shortcut=true)"
 want_eq 'the commands' '{"SubnetAddCommand":"a b","Type":"extension"}' \
-	"$(ours '.data["net-conf.json"] | values | fromjson.Backend' \
+	"$(chart_query '.data["net-conf.json"] | values | fromjson.Backend' \
 		--set 'flannel.backend=extension,loden.allowExtension=true,loden.extension.SubnetAddCommand=a b')"
 want_exit 'a misspelt value' 1 helm template flannel "$chart" --set flannel.podCIDR=10.1.0.0/16
 want_match 'is named' podCIDR "$out"
-want_eq "values that flannel's chart ignores" "$(made)" "$(made --set mtu=1400,flannel.replicas=2)"
+want_eq "values that flannel's chart ignores" "$(render_chart)" "$(render_chart --set mtu=1400,flannel.replicas=2)"
 want_eq 'net-conf.json' '{"EnableIPv4":false,"EnableIPv6":true,"EnableNFTables":false,"IPv6Network":"fd00:10:244::/48"}
 {"DirectRouting":true,"MTU":1400,"Port":4789,"Type":"vxlan","VNI":7}' \
-	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | del(.Backend), .Backend' \
+	"$(chart_query 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | del(.Backend), .Backend' \
 		--set podCidr=,podCidrv6=fd00:10:244::/48,flannel.mtu=1400,flannel.vni=7,flannel.backendPort=4789 \
 		--set flannel.directRouting=true)"
 want_eq 'the chart sets LodenIPv6FromIPv4' true \
-	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | .LodenIPv6FromIPv4' \
+	"$(chart_query 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | .LodenIPv6FromIPv4' \
 		--set podCidrv6=fd00:10:244::/48,loden.ipv6FromIPv4=true)"
 # configuration CHART VALUES: what the chart makes of them
 configuration() {
@@ -104,7 +104,7 @@ want_eq 'a relay' 203.0.113.7 \
 	"$(configuration "$chart" flannel.backend=wireguard,loden.relay=203.0.113.7 | jq -r '.["net-conf.json"].Backend.Relay')"
 want_exit 'a text that is no number' 1 helm template flannel "$chart" --set flannel.mtu=auto
 want_match 'is named' 'flannel.mtu is "auto", but must be a whole number' "$out"
-want_eq 'the port for a PodMonitor' 'healthz 9000' "$(ours '.spec.template.spec.containers[0].ports[]?
+want_eq 'the port for a PodMonitor' 'healthz 9000' "$(chart_query '.spec.template.spec.containers[0].ports[]?
 	| "\(.name) \(.containerPort)"' --set loden.declarePort=true,flannel.healthz.port=9000)"
 cat >"$T/all.yml" <<'END'
 global: {imagePullSecrets: [{name: secret}]}
@@ -131,7 +131,7 @@ registry.example/loden:1
 [{"key":"pool"}]
 ["/bin-dir","/conf-dir","/lib/modules"]
 END
-want_eq 'the DaemonSet' "$(cat "$T/wanted")" "$(ours 'select(.kind == "DaemonSet").spec.template.spec
+want_eq 'the DaemonSet' "$(cat "$T/wanted")" "$(chart_query 'select(.kind == "DaemonSet").spec.template.spec
 	| (.containers[0] | .image, (.args | join(" ")), .livenessProbe.periodSeconds, .resources), .containers[1].command,
 		.imagePullSecrets, .nodeSelector, .tolerations,
 		[.volumes[].hostPath.path | select(. and test("-dir|modules"))]' -f "$T/all.yml")"
@@ -141,14 +141,14 @@ kinds='.kind | select(test("Admission|Flow"))'
 want_eq 'admission policies come only with their API, and can be left out' '0 5 0' \
 	"$(for flags in '' $API "$API --set=loden.admissionPolicies=false"; do
 		# shellcheck disable=SC2086 # several words
-		ours "$kinds" $flags | wc -l
+		chart_query "$kinds" $flags | wc -l
 	done | xargs)"
 want_eq "they name the release's ServiceAccount" "net request.userInfo.username == 'system:serviceaccount:net:flannel'" \
-	"$(ours '.spec | .matchConditions[]?.expression, .rules[]?.subjects[].serviceAccount.namespace' $API -n net | sort -u | paste -sd ' ')"
+	"$(chart_query '.spec | .matchConditions[]?.expression, .rules[]?.subjects[].serviceAccount.namespace' $API -n net | sort -u | paste -sd ' ')"
 prefix='.spec.variables[]? | select(.name == "prefix").expression'
 want_eq "and the agents' annotation prefix" "'example.com/' 'example.com/a-'" \
-	"$(ours "$prefix" $API --set 'flannel.args={--kube-annotation-prefix=example.com}') $(
-		ours "$prefix" $API --set 'flannel.args={-kube-annotation-prefix,example.com/a,--ip-masq}')"
+	"$(chart_query "$prefix" $API --set 'flannel.args={--kube-annotation-prefix=example.com}') $(
+		chart_query "$prefix" $API --set 'flannel.args={-kube-annotation-prefix,example.com/a,--ip-masq}')"
 
 echo '--- flannel'
 KUBE_BR_NETFILTER=1 # flannel requires it
@@ -171,13 +171,13 @@ END
 spec() {
 	must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq -S .spec
 }
-# runs IMAGE: whether the node's agent is Ready, and alone
-runs() {
+# runs_image IMAGE: whether the node's agent is Ready, and alone
+runs_image() {
 	[ "$(kubectl -n kube-flannel get pods -o json |
 		jq -r '.items[] | "\(.spec.containers[0].image) \(.status.containerStatuses[0].ready)"')" = "$1 true" ]
 }
-# pod: what must stay the same of the pod
-pod() {
+# pod_identity: what must stay the same of the pod
+pod_identity() {
 	kubectl get pod web -o json | jq -r '"\(.metadata.uid) \(.status.podIP) \(.status.containerStatuses[0].restartCount)"'
 }
 key() {
@@ -193,10 +193,10 @@ pod_answers() {
 	quiet on a ping -c 1 -W 1 "$(kubectl get pod web -o json | jq -r .status.podIP)"
 }
 helm_flannel "$T/values.yml"
-wait_for 120 'it runs' runs localhost/flannel:1
+wait_for 120 'it runs' runs_image localhost/flannel:1
 want_exit 'a pod' 0 kubectl run web --image=localhost/test:1
 wait_for 120 'it answers' pod_answers
-pod >"$T/pod"
+pod_identity >"$T/pod"
 spec >"$T/flannel.spec"
 
 echo '--- changes that nobody has asked for'
@@ -225,13 +225,13 @@ want_match 'names the label for Pod Security' 'kubectl label namespace kube-flan
 want_match 'and the values that no chart has' 'no effect.*: flannel.logLevel, vni$' "$out"
 want_match 'says how to go back' 'helm -n kube-flannel rollback flannel' "$out"
 loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
-wait_for 120 'it runs' runs "$loden_image"
+wait_for 120 'it runs' runs_image "$loden_image"
 want_eq 'nothing of flannel is left in the DaemonSet' \
 	'add-cni-plugins ["run-flannel","run-loden","state","cni-bin","cni-parent","cni-conf","proc-sys-net","flannel-cfg"]' \
 	"$(spec | jq -r '.template.spec | "\(.initContainers | map(.name) | join(" ")) \([.volumes[].name] | tojson)"')"
 want_eq 'the values of the release stay' --iface=eth0 "$(spec | jq -r '.template.spec.containers[0].args[-1]')"
 want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
-want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
+want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod_identity)"
 wait_for 10 'and answers' pod_answers
 kube_is_before 1.30 || want_no_match 'the agent is confined' admission-policy-missing \
 	"$(must_print kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden doctor)"
@@ -263,13 +263,13 @@ wait_for 30 'the agent is settled' settled a
 want_eq 'with their tables' 'loden_peers loden_policy' "$(filtering_tables)"
 want_exit 'the pod is isolated' 1 resolves web
 want_exit 'helm rollback' 0 helm rollback flannel 1
-wait_for 120 'flannel runs' runs localhost/flannel:1
+wait_for 120 'flannel runs' runs_image localhost/flannel:1
 want_eq 'the agent has removed these tables' '' "$(filtering_tables)"
 wait_for 10 'the pod reaches CoreDNS again' resolves web
 quiet kubectl run new --image=localhost/test:1
 wait_for 60 'so does a new pod' resolves new
 want_eq 'the DaemonSet is as it was' '' "$(spec | must diff "$T/flannel.spec" -)"
-want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
+want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod_identity)"
 wait_for 10 'and answers' pod_answers
 want_exit 'with the values of both charts' 0 helm upgrade flannel "$chart" --reuse-values --dry-run=server
 
@@ -298,7 +298,7 @@ want_exit 'helm uninstall' 0 helm uninstall flannel --wait
 want_exit 'a misplaced value' 1 helm install loden "$chart" --set backend=host-gw
 want_match 'is named' 'does not have these values: backend\.' "$out"
 want_exit 'helm install, with udp' 0 helm install loden "$chart" --set flannel.backend=udp
-wait_for 120 'it runs' runs "$loden_image"
+wait_for 120 'it runs' runs_image "$loden_image"
 want_exit 'the pod could open the device' 0 on a ip link show flannel0
 
 echo '--- an upgrade keeps the mode of policies'

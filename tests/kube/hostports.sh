@@ -28,13 +28,13 @@ fi
 kube_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/48","Backend":{"Type":"vxlan"}}'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -r 'select(.kind == "ConfigMap").data["cni-conf.json"]' |
 	jq '.plugins += [{type: "bandwidth", capabilities: {bandwidth: true}}]' >"$T/cni-conf.json"
-ready() {
+node_is_ready() {
 	[ "$(kube_node "$1" '.status.conditions[] | select(.type == "Ready").status')" = True ]
 }
 for i in $machines; do
 	kube_agent_start "$i" --ip-masq --install-cni --cni-replace --cni-conf-file="$T/cni-conf.json"
 done
-for i in $machines; do wait_for 120 "$i: Ready" ready "$i"; done
+for i in $machines; do wait_for 120 "$i: Ready" node_is_ready "$i"; done
 for i in portmap bandwidth; do
 	want_exit "the plugin $i is ours" 0 cmp "$BUILD/loden-cni" "$T/disk-a/opt/cni/bin/$i"
 done
@@ -79,13 +79,13 @@ want_reached() {
 	reach_what_=$1 reach_at_=$2 reach_port_=$3 reach_pod_=$4
 	shift 4
 	for at_ in $reach_at_; do
-		wait_for 5 "$reach_what_: $at_ by TCP" says "$reach_pod_" "$@" "$TCP" ask "$at_" "$reach_port_"
-		wait_for 5 "$reach_what_: $at_ by UDP" says "$reach_pod_" "$@" "$UDP" ask "$at_" "$reach_port_" 1053
+		wait_for 5 "$reach_what_: $at_ by TCP" last_word_is "$reach_pod_" "$@" "$TCP" ask "$at_" "$reach_port_"
+		wait_for 5 "$reach_what_: $at_ by UDP" last_word_is "$reach_pod_" "$@" "$UDP" ask "$at_" "$reach_port_" 1053
 	done
 }
 
-# says WORD COMMAND…: whether that is the last word of its output
-says() {
+# last_word_is WORD COMMAND…: whether that is the last word of its output
+last_word_is() {
 	word_=$1
 	shift
 	said_=$("$@") || return 1
@@ -155,11 +155,11 @@ workload Pod local a '[{"containerPort": 80, "hostPort": 4000, "hostIP": "127.0.
 workload Pod tcp a '[{"containerPort": 80, "hostPort": 4000, "hostIP": "192.168.77.1"}]'
 workload Pod udp a '[{"containerPort": 53, "hostPort": 4000, "hostIP": "192.168.77.1", "protocol": "UDP"}]'
 for i in local tcp udp; do wait_for 120 "the pod $i is ready" pod_of $i a .metadata.name; done
-wait_for 5 'port 4000 of 127.0.0.1' says local on a "$TCP" ask 127.0.0.1 4000
-wait_for 5 'the same, asked from another address' says local on a "$TCP" ask 127.0.0.1 4000 192.168.77.1
+wait_for 5 'port 4000 of 127.0.0.1' last_word_is local on a "$TCP" ask 127.0.0.1 4000
+wait_for 5 'the same, asked from another address' last_word_is local on a "$TCP" ask 127.0.0.1 4000 192.168.77.1
 for i in a b; do
-	wait_for 5 "$i: port 4000 of the node, by TCP" says tcp on $i "$TCP" ask 192.168.77.1 4000
-	wait_for 5 "$i: port 4000 of the node, by UDP" says udp on $i "$UDP" ask 192.168.77.1 4000 1055
+	wait_for 5 "$i: port 4000 of the node, by TCP" last_word_is tcp on $i "$TCP" ask 192.168.77.1 4000
+	wait_for 5 "$i: port 4000 of the node, by UDP" last_word_is udp on $i "$UDP" ask 192.168.77.1 4000 1055
 done
 
 # --- pods come and go -----------------------------------------------------------------------------

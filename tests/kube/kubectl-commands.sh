@@ -18,8 +18,8 @@ deploy() {
 	kubectl -n shop create deployment "$1" --image=localhost/test:1 --dry-run=client -o json -- sh -c "$3" |
 		jq ".spec.template.spec.nodeName = \"$2\"" | quiet kubectl -n shop create -f -
 }
-# policy NAME SPEC
-policy() {
+# policy_yaml NAME SPEC
+policy_yaml() {
 	printf '%s\n' 'apiVersion: networking.k8s.io/v1' 'kind: NetworkPolicy' "metadata: {name: $1}" "spec: $2"
 }
 has_flow() {
@@ -72,15 +72,15 @@ want_eq 'those of one node' '"on"' "$(json .mode flows a)"
 
 echo '--- policy try'
 mkdir "$T/policies"
-policy allow '{podSelector: {matchLabels: {app: none}}, ingress: [{}]}' >"$T/policies/1.yml"
-policy deny '{podSelector: {}}' >"$T/policies/2.yml"
+policy_yaml allow '{podSelector: {matchLabels: {app: none}}, ingress: [{}]}' >"$T/policies/1.yml"
+policy_yaml deny '{podSelector: {}}' >"$T/policies/2.yml"
 want_exit 'a directory' 1 kubectl loden policy try "$T/policies" -n shop
 printf '%s\n' "$out"
 want_eq 'both nodes see the connection, and it is listed once' 1 "$(echo "$out" | grep -c '^shop/web-.* shop/db-.* WOULD-DROP')"
 want_eq 'and so is the mistake' 1 "$(echo "$out" | grep -c 'shop/allow')"
 want_exit 'in another namespace nothing ends' 0 kubectl loden policy try - <"$T/policies/2.yml"
 want_eq 'as JSON' '[["8080/tcp",false]]' "$(json '[.flows[] | [.port, .allowed]]' policy try "$T/policies/2.yml" -n shop)"
-policy wrong '{podSelectr: {}}' >"$T/policies/3.yml"
+policy_yaml wrong '{podSelectr: {}}' >"$T/policies/3.yml"
 want_exit 'an invalid file' 2 kubectl loden policy try "$T/policies"
 want_match 'is named, with its line' "^kubectl-loden: $T/policies/3.yml:4:.*podSelectr" "$out"
 want_eq 'nothing was applied' '' "$(must kubectl get networkpolicies -A -o name)"

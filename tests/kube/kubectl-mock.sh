@@ -40,8 +40,8 @@ END
 chmod +x "$T/bin/kubectl"
 export PATH="$T/bin:$ROOT/deploy:$PATH" T BUILD MOCK_SIZE=2
 
-# plugin CODE REGEX ARGUMENT…
-plugin() {
+# want_plugin_prints CODE REGEX ARGUMENT…
+want_plugin_prints() {
 	code=$1 regex=$2
 	shift 2
 	: >"$T/calls"
@@ -60,29 +60,29 @@ while read -r command; do
 	# shellcheck disable=SC2086 # one or two words
 	want_match "$command has an example" "kubectl loden $command" "$(kubectl-loden help $command | sed '1,/^Examples:/d')"
 done <"$T/commands"
-plugin 0 '^kubectl-loden [0-9]' --version
-plugin 0 '^\{"version": "[0-9.]+"\}$' version -ojson
-plugin 2 'Did you mean status\?' stauts
-plugin 2 'Did you mean policy try\?' policy tyr
-plugin 2 'unknown command xyz\. See' xyz
-plugin 2 'Did you mean --quick\?' why a b --quik
-plugin 2 'has no flag --password\. See' status '--password=a b'
-plugin 2 'takes only json' status -o yaml
-plugin 2 '--image needs a value' check --image
-plugin 2 '--all takes no value' status --all=1
-plugin 2 'too many arguments: b' status a b
-plugin 2 'invalid argument' doctor 'a"b'
-plugin 2 'and not -A' why a b -A
-plugin 2 '--for takes backend=' status --for policies=enforce --for backend=vxlan
-for duration in 0 1x -5 1m5 ''; do plugin 2 '--timeout (takes|needs)' status --timeout="$duration"; done
-plugin 0 '--since=7d$' history n01 --since 7d --timeout 1m
-plugin 0 '--since=90m$' --since=1h30m history node/n01 --timeout=30
-plugin 0 '^\+ kubectl get daemonsets' history n01 -v --token=secret
+want_plugin_prints 0 '^kubectl-loden [0-9]' --version
+want_plugin_prints 0 '^\{"version": "[0-9.]+"\}$' version -ojson
+want_plugin_prints 2 'Did you mean status\?' stauts
+want_plugin_prints 2 'Did you mean policy try\?' policy tyr
+want_plugin_prints 2 'unknown command xyz\. See' xyz
+want_plugin_prints 2 'Did you mean --quick\?' why a b --quik
+want_plugin_prints 2 'has no flag --password\. See' status '--password=a b'
+want_plugin_prints 2 'takes only json' status -o yaml
+want_plugin_prints 2 '--image needs a value' check --image
+want_plugin_prints 2 '--all takes no value' status --all=1
+want_plugin_prints 2 'too many arguments: b' status a b
+want_plugin_prints 2 'invalid argument' doctor 'a"b'
+want_plugin_prints 2 'and not -A' why a b -A
+want_plugin_prints 2 '--for takes backend=' status --for policies=enforce --for backend=vxlan
+for duration in 0 1x -5 1m5 ''; do want_plugin_prints 2 '--timeout (takes|needs)' status --timeout="$duration"; done
+want_plugin_prints 0 '--since=7d$' history n01 --since 7d --timeout 1m
+want_plugin_prints 0 '--since=90m$' --since=1h30m history node/n01 --timeout=30
+want_plugin_prints 0 '^\+ kubectl get daemonsets' history n01 -v --token=secret
 want_no_match 'but no token' secret "$out"
-plugin 0 history history n01 -n kube-flannel
+want_plugin_prints 0 history history n01 -n kube-flannel
 want_eq "-n with the agents' namespace looks only there" 1 "$(grep -c 'get daemonsets' "$T/calls")"
-plugin 0 history history n01 -n shop
-plugin 2 'in the namespace shop runs Loden' history --loden-namespace shop
+want_plugin_prints 0 history history n01 -n shop
+want_plugin_prints 2 'in the namespace shop runs Loden' history --loden-namespace shop
 
 echo '--- completion'
 completes 'policy plan :4' p
@@ -95,34 +95,34 @@ completes ':4' history --since ''
 completes 'deploy/web :4' -n shop why deploy/
 
 echo '--- explain'
-plugin 0 'CNI' explain "it's \$(exit) cni plugin not initialized"
-plugin 1 'kubectl loden doctor NODE' explain nonsense
+want_plugin_prints 0 'CNI' explain "it's \$(exit) cni plugin not initialized"
+want_plugin_prints 1 'kubectl loden doctor NODE' explain nonsense
 want_match 'a log on standard input, as JSON' CNI \
 	"$(echo 'cni plugin not initialized' | kubectl-loden explain - -o json | jq -r '.nodes[0].output[]')"
 
 echo '--- policy try leaves out no node'
 printf one >"$T/my policies/1.yml" && echo two >"$T/my policies/2.json" && echo no >"$T/my policies/README"
 MOCK_SIZE=41
-echo three | plugin 1 '^x/a +x/b ' policy try -f "$T/my policies" -
+echo three | want_plugin_prints 1 '^x/a +x/b ' policy try -f "$T/my policies" -
 want_eq 'all are queried, in the namespace of the context' 41 "$(grep -c 'policy try - --namespace=home' "$T/calls")"
 want_eq 'with all manifests' 'one --- two --- three' "$(xargs <"$T/sent")"
-plugin 2 'cannot read the file' policy try "$T/none.yml"
-plugin 2 'needs a file' policy try "$T/bin"
+want_plugin_prints 2 'cannot read the file' policy try "$T/none.yml"
+want_plugin_prints 2 'needs a file' policy try "$T/bin"
 
 echo '--- nodes'
-plugin 1 'try: kubectl loden why node/n01 10.0.2.0$' nodes n01
-plugin 0 ' NO ' nodes n02
+want_plugin_prints 1 'try: kubectl loden why node/n01 10.0.2.0$' nodes n01
+want_plugin_prints 0 ' NO ' nodes n02
 
 echo '--- rotate-key'
 MOCK_SIZE=3
-plugin 2 'either the name of a node or --all' rotate-key
-plugin 0 '^new key$' rotate-key n03
-plugin 1 '^Skipped after' rotate-key --all
+want_plugin_prints 2 'either the name of a node or --all' rotate-key
+want_plugin_prints 0 '^new key$' rotate-key n03
+want_plugin_prints 1 '^Skipped after' rotate-key --all
 want_eq 'it stops at the failure' 2 "$(grep -c rotate-key "$T/calls")"
 
 echo '--- why, to a Service with endpoints on five other nodes'
 MOCK_SIZE=6
-plugin 0 '^OK: it works' why a svc/b:80 --quick
+want_plugin_prints 0 '^OK: it works' why a svc/b:80 --quick
 want_eq 'the verdict takes 8 calls' 8 "$(wc -l <"$T/calls")"
 want_eq 'it names the nodes that did not watch' 'n04. n05.' "$(echo "$out" | sed -n 's/.*not watched on node //p' | xargs)"
 want_match 'and what agents cannot see' '^The agents cannot see' "$out"
@@ -134,14 +134,14 @@ for row in 15s:120 5m:330; do
 done
 
 echo '--- no control character reaches the terminal'
-# shows WHAT WANTED PRINTED: both are formats of printf
+# want_printed_as WHAT WANTED PRINTED: both are formats of printf
 # shellcheck disable=SC2059
-shows() {
+want_printed_as() {
 	printf "$3\\n" >"$T/printed"
 	want_eq "$1" "$(printf "$2")" "$(kubectl-loden plan --node n01 | sed -n 's/^printed //p')"
 }
-shows 'UTF-8 stays' '\302\240 \303\244 \342\200\234 \360\237\220\221' '\302\240 \303\244 \342\200\234 \360\237\220\221'
-shows 'ESC and CR' 'a[2Jb' 'a\033[2J\rb'
-shows 'CSI and OSC in UTF-8' 'a2Jb0;xc' 'a\302\2332Jb\302\2350;x\302\234c'
-shows 'as single bytes, and overlong' 'abc' 'a\233b\340\202\233c'
-shows 'what is left of one forms no other' 'abc' 'a\302\302\233\233b\302\033\233c'
+want_printed_as 'UTF-8 stays' '\302\240 \303\244 \342\200\234 \360\237\220\221' '\302\240 \303\244 \342\200\234 \360\237\220\221'
+want_printed_as 'ESC and CR' 'a[2Jb' 'a\033[2J\rb'
+want_printed_as 'CSI and OSC in UTF-8' 'a2Jb0;xc' 'a\302\2332Jb\302\2350;x\302\234c'
+want_printed_as 'as single bytes, and overlong' 'abc' 'a\233b\340\202\233c'
+want_printed_as 'what is left of one forms no other' 'abc' 'a\302\302\233\233b\302\033\233c'

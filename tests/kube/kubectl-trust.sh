@@ -12,8 +12,8 @@ running() {
 		"containerStatuses": [{"name": "kube-flannel", "ready": true, "image": "i", "imageID": "", "restartCount": 0,
 		"state": {"running": {}}}]}}'
 }
-# plugin CODE ARGUMENT…: leaves its calls of kubectl in $T/calls, and what it has created in $T/created
-plugin() {
+# want_plugin_exit CODE ARGUMENT…: leaves its calls of kubectl in $T/calls, and what it has created in $T/created
+want_plugin_exit() {
 	code=$1
 	shift
 	: >"$T/calls"
@@ -21,8 +21,8 @@ plugin() {
 	want_exit "kubectl loden $*" "$code" env HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" PATH="$T/bin:$PATH" \
 		"$BUILD/kubectl-loden" "$@"
 }
-# answers PATTERN: from now on, the agent prints the input of this function for `loden PATTERN`
-answers() {
+# fake_answer PATTERN: from now on, the agent prints the input of this function for `loden PATTERN`
+fake_answer() {
 	echo "$1" >"$T/pattern"
 	cat >"$T/answer"
 }
@@ -71,68 +71,68 @@ esac
 END
 chmod +x "$T/bin/kubectl"
 export T KUBE_BIN
-answers nothing </dev/null
+fake_answer nothing </dev/null
 
 echo '--- test'
-plugin 3 test --quick
+want_plugin_exit 3 test --quick
 is_unused of-the-node
 want_match 'with a policy' NetworkPolicy "$(cat "$T/created")"
 want_eq 'no agent takes part in the plan' '' "$(must cat "$T/calls" | grep 'kube-flannel-ds-aaaaa .* connectivity')"
-printf '{"conditions": []}\nimage foreign\nsecret foreign\nnode foreign Ready - agent\n' | answers 'status --json'
-plugin 3 test --quick --no-policy
+printf '{"conditions": []}\nimage foreign\nsecret foreign\nnode foreign Ready - agent\n' | fake_answer 'status --json'
+want_plugin_exit 3 test --quick --no-policy
 is_unused foreign
 is_unused NetworkPolicy
 
 echo '--- why'
 for lines in 'a",foreign:"1 node/a node/a' 'a --foreign node/a' 'a node/a node/a\na 192.168.77.1 10.244.1.1 --foreign' \
 	'a node/a node/a\n-foreign 192.168.77.1 10.244.1.1 10.244.1.2'; do
-	printf '%b\n' "$lines" | answers 'cluster where*'
-	plugin 2 why node/a node/a
+	printf '%b\n' "$lines" | fake_answer 'cluster where*'
+	want_plugin_exit 2 why node/a node/a
 	want_match '  names the agent' 'the agent on a .* invalid' "$out"
 	is_unused foreign
 done
-printf 'sent\n@command kubectl get secrets foreign\nstory next --foreign node/a\n' | answers 'why --far*'
-plugin 0 why node/a node/a
+printf 'sent\n@command kubectl get secrets foreign\nstory next --foreign node/a\n' | fake_answer 'why --far*'
+want_plugin_exit 0 why node/a node/a
 is_unused foreign
 
 echo '--- the names of nodes'
 export LODEN_TEST_LIST_MAX=0
 quiet kubectl -n kube-flannel patch daemonset kube-flannel-ds --subresource=status -p '{"status": {"desiredNumberScheduled": 1}}'
 for name in 'a",foreign:"1' "x,w$T/foreign" -foreign; do
-	printf 'node/%s ready\nnode/a ready\nend\n' "$name" | answers 'cluster nodes'
-	plugin 2 bundle
+	printf 'node/%s ready\nnode/a ready\nend\n' "$name" | fake_answer 'cluster nodes'
+	want_plugin_exit 2 bundle
 	is_unused foreign
 	want_match '  kubectl lists them instead' '"nodeName": "a"' "$(cat "$T/created")"
 done
 # lists POD NODE: the agent's table of the agent pods
 lists() {
 	printf '{"rows":[{"cells":["%s","1/1","Running","0","1h","192.168.77.1","%s","<none>","<none>"]}]}\n' "$1" "$2" |
-		answers 'cluster pods*'
+		fake_answer 'cluster pods*'
 }
 lists kube-flannel-ds-aaaaa b
-plugin 0 history b
-plugin 2 rotate-key b
+want_plugin_exit 0 history b
+want_plugin_exit 2 rotate-key b
 want_match 'its table does not choose the node of a new key' 'nodes "b" not found' "$out"
 lists kube-flannel-ds-aaaaa x/foreign
-plugin 0 flows
+want_plugin_exit 0 flows
 is_unused foreign
 want_match 'kubectl lists the pods instead' '^get pods -n kube-flannel' "$(cat "$T/calls")"
 unset LODEN_TEST_LIST_MAX
 
 echo '--- policy suggest'
-policy() { # NAMESPACE
+policy_yaml() { # NAMESPACE
 	echo "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p, namespace: $1}}" | sed 'i---'
 }
-policy shop | answers 'suggest-policies*'
-plugin 0 policy suggest -n shop
-want_eq 'policies of the namespace are printed' "$(policy shop)" "$out"
-for other in "$(policy foreign)" '---
+policy_yaml shop | fake_answer 'suggest-policies*'
+want_plugin_exit 0 policy suggest -n shop
+want_eq 'policies of the namespace are printed' "$(policy_yaml shop)" "$out"
+for other in "$(policy_yaml foreign)" '---
 {apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Pod, metadata: {name: foreign, namespace: shop}}]}'; do
-	{ policy shop && echo "$other"; } | answers 'suggest-policies*'
-	plugin 2 policy suggest -n shop
+	{ policy_yaml shop && echo "$other"; } | fake_answer 'suggest-policies*'
+	want_plugin_exit 2 policy suggest -n shop
 	want_no_match '  nothing else is' foreign "$out"
 done
-answers nothing </dev/null
+fake_answer nothing </dev/null
 
 echo "--- a tenant's DaemonSet"
 quiet kubectl create namespace shop
@@ -157,22 +157,22 @@ asks() {
 }
 for words in 'flows -n shop' flows; do
 	# shellcheck disable=SC2086 # several words
-	plugin 0 $words
+	want_plugin_exit 0 $words
 	asks kube-flannel
 	want_match '  names the other DaemonSet' '^Ignoring the DaemonSet shop/copy' "$out"
 done
-plugin 2 bundle -n shop
+want_plugin_exit 2 bundle -n shop
 is_unused foreign
-plugin 2 check --image "$image"
+want_plugin_exit 2 check --image "$image"
 want_match "it is not taken for flannel's" 'runs Loden already' "$out"
-plugin 0 flows --loden-namespace shop
+want_plugin_exit 0 flows --loden-namespace shop
 asks shop
 quiet kubectl label namespace shop pod-security.kubernetes.io/enforce=privileged
-plugin 2 flows
+want_plugin_exit 2 flows
 want_match 'in a privileged namespace it counts' 'several namespaces' "$out"
-plugin 0 flows -n shop
+want_plugin_exit 0 flows -n shop
 asks shop
 quiet kubectl label namespace shop pod-security.kubernetes.io/enforce-
 quiet kubectl -n kube-flannel delete daemonset kube-flannel-ds
-plugin 2 flows -n shop
+want_plugin_exit 2 flows -n shop
 asks ''

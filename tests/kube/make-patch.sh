@@ -19,8 +19,8 @@ make_patch() {
 apply() {
 	grep -v 'rollout status' "$T/switch.sh" | as_user sh >"$T/applied" 2>&1 || fail "$(cat "$T/applied")"
 }
-# configure NET_CONF [CNI_CONF]
-configure() {
+# set_configmap NET_CONF [CNI_CONF]
+set_configmap() {
 	kubectl -n net create configmap settings --from-literal=network="$1" --dry-run=client -o json \
 		--from-literal=pods="${2:-$(cat "$ROOT/deploy/cni-conf.json")}" | quiet kubectl apply -f -
 }
@@ -49,8 +49,8 @@ only() {
 	quiet kubectl -n net delete daemonsets --all
 	add one "$1"
 }
-# pod FILTER [DAEMONSET]
-pod() {
+# in_pod_template FILTER [DAEMONSET]
+in_pod_template() {
 	kubectl -n net get daemonset "${2:-one}" -o json | jq -rc ".spec.template.spec | $1"
 }
 # becomes WHAT SHAPE FILTER WANTED [OPTION…]
@@ -60,7 +60,7 @@ becomes() {
 	shift 4
 	make_patch "$@" 2>"$T/notes" || fail "$what: $(cat "$T/notes")"
 	apply
-	want_eq "$what" "$wanted" "$(pod "$filter")"
+	want_eq "$what" "$wanted" "$(in_pod_template "$filter")"
 }
 # refuses WHAT SHAPE REGEX [OPTION…]
 refuses() {
@@ -93,13 +93,13 @@ want_exit 'a Pod without a DaemonSet' 1 make_patch
 want_match 'is named' 'the Pod net/alone runs flanneld' "$out"
 quiet kubectl -n net delete pod alone
 quiet kubectl create clusterrolebinding overlay --clusterrole=flannel --serviceaccount=net:overlay
-configure "$VXLAN"
+set_configmap "$VXLAN"
 
 echo '--- shapes'
 want_eq "the script knows the agent's flags" "$(loden agent --help | sed -n 's/^  --\([^ ]*\).*/\1/p' | LC_ALL=C sort | xargs)" \
 	"$(sed -n '/^def FLAGS/,/splits/p' "$T/manifests/make-patch.sh" | xargs -d '\n' | cut -d '"' -f 2 | xargs)"
 becomes 'the directories of its init containers' . "$DIRECTORIES" '/opt/their/bin /opt/their/net'
-want_eq 'whose work the agent does' '[] /settings/pods' "$(pod "$INSTALLS")"
+want_eq 'whose work the agent does' '[] /settings/pods' "$(in_pod_template "$INSTALLS")"
 want_exit 'its account has the rights' 0 kubectl auth can-i create events --as=system:serviceaccount:net:overlay
 becomes 'an installer that is not understood stays' '.initContainers[1].command = ["/install.sh"]
 	| .initContainers[1].volumeMounts[0].mountPath = "/host/etc/cni/net.d/"' \
@@ -108,7 +108,7 @@ becomes 'no installer at all' 'del(.initContainers)' "$DIRECTORIES" '/opt/cni/bi
 want_match 'the default is named' 'Loden takes /opt/cni/bin; --cni-bin-dir' "$(cat "$T/notes")"
 make_patch --image localhost/loden:next 2>"$T/notes"
 apply
-want_eq 'an upgrade also renews the init container' localhost/loden:next "$(pod '.initContainers[].image')"
+want_eq 'an upgrade also renews the init container' localhost/loden:next "$(in_pod_template '.initContainers[].image')"
 becomes 'a sidecar in front' '.containers |= [{name: "flannel-exporter", image: "flannel-exporter"}] + .' \
 	'[.containers[].image] | join(" ")' "flannel-exporter $image"
 becomes 'the entry point of the image' ".containers[0] |= (del(.command) | .args = (\"$FLAGS -logtostderr\" / \" \"))" \
@@ -133,9 +133,9 @@ becomes 'a shell that only starts flanneld' '.containers[0] += {command: ["/bin/
 	"$WORDS" "/opt/bin/flanneld $FLAGS --public-ip=\$(ADDRESS) --iface-regex=^en.*"
 becomes '/var/run' '.containers[0].volumeMounts[1].mountPath = "/var/run/flannel"' \
 	'[.containers[0].volumeMounts[].mountPath | select(. == "/run/flannel")]' '["/run/flannel"]'
-configure "$VXLAN" '{"name": "cbr0", "type": "flannel"}'
+set_configmap "$VXLAN" '{"name": "cbr0", "type": "flannel"}'
 becomes 'a CNI configuration that is no list' . "$INSTALLS" '["conf"] /dev/null'
-configure "$VXLAN"
+set_configmap "$VXLAN"
 becomes "etcd, with the user's word" '.containers[0].command |= .[:1]' .containers[0].image "$image" --backend host-gw
 only .
 make_patch
@@ -157,7 +157,7 @@ refuses 'a flag that Loden lacks' '.containers[0].args = ["--charon-exec-path=x"
 refuses 'a hook' '.containers[0].lifecycle.postStart.exec.command = ["sysctl"]' 'lifecycle hook'
 refuses etcd '.containers[0].command |= .[:1]' 'backend is not known.*--backend'
 refuses 'a wrong name' . 'there is no DaemonSet net/other' net/other
-configure '{"Network": "10.244.0.0/16", "backend": {"type": "ipsec", "PSK": "secret"}}'
+set_configmap '{"Network": "10.244.0.0/16", "backend": {"type": "ipsec", "PSK": "secret"}}'
 refuses ipsec . 'has the backend ipsec, .* to wireguard' --backend vxlan
 
 echo '--- what only one backend needs'
@@ -165,7 +165,7 @@ EXTRAS='[.volumes[].hostPath.path, .containers[0].env[].name | select(. == "/dev
 strategy() {
 	kubectl -n net get daemonset one -o json | jq -c '[.spec.updateStrategy.rollingUpdate, .metadata.annotations["loden-flannel-strategy"] != null]'
 }
-configure '{"Network": "10.244.0.0/16"}'
+set_configmap '{"Network": "10.244.0.0/16"}'
 kube_node_add published 10.244.8.0/24
 quiet kubectl label node published real=yes
 publish() {
@@ -177,11 +177,11 @@ publish ''
 becomes 'no backend, and they have udp' . "$EXTRAS" '["/dev/net/tun"]'
 kube_node_del published
 becomes 'no backend, and no node has one yet' . "$EXTRAS" '["/dev/net/tun"]'
-configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "extension"}}'
+set_configmap '{"Network": "10.244.0.0/16", "Backend": {"Type": "extension"}}'
 refuses extension . 'no other programs.* --allow-extension'
 becomes 'with the option' . "$EXTRAS + [.containers[0] | .securityContext.privileged, .resources.limits]" \
 	'["FLANNELD_ALLOW_EXTENSION",true,null]' --allow-extension --image mine.example/loden:1
-configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "wireguard", "PSK": "hush"}}'
+set_configmap '{"Network": "10.244.0.0/16", "Backend": {"Type": "wireguard", "PSK": "hush"}}'
 KEY='.containers[0] |= (.ports = [{containerPort: 8081}] | .env += [{name: "WIREGUARD_KEY_FILE", value: "/var/run/keys/wg"}]
 	| .volumeMounts += [{name: "keys", mountPath: "/run/keys"}]) | .volumes += [{name: "keys", hostPath: {path: "/etc/keys"}}]'
 becomes 'wireguard keeps its key' "$KEY" "$EXTRAS"' + [.containers[0] | .ports, (.env[] | select(.name == "WIREGUARD_KEY_FILE").value),
@@ -196,12 +196,12 @@ want_eq 'during the rollout Loden starts beside flanneld' '[{"maxSurge":1,"maxUn
 quiet make_patch --back
 apply
 want_eq 'the next run undoes that' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
-configure "$VXLAN"
+set_configmap "$VXLAN"
 becomes 'vxlan gets none of it' . "$EXTRAS" '[]'
-configure "$(echo "$VXLAN" | jq '. + {EnableIPv6: true, IPv6Network: "fd00::/48", LodenIPv6FromIPv4: true}')"
+set_configmap "$(echo "$VXLAN" | jq '. + {EnableIPv6: true, IPv6Network: "fd00::/48", LodenIPv6FromIPv4: true}')"
 want_exit 'no rollback while IPv6 subnets are derived' 1 make_patch --back
 want_match 'with the cause' 'has LodenIPv6FromIPv4' "$out"
-configure "$VXLAN"
+set_configmap "$VXLAN"
 
 echo '--- processors'
 kube_node_add pi 10.244.9.0/24
@@ -236,7 +236,7 @@ want_eq 'those for other systems stay' 'amd64 arm64' "$(kubectl -n net get daemo
 echo '--- on a machine'
 sed -i 's|bin_dir = .*|bin_dir = "/opt/their/bin"|; s|conf_dir = .*|conf_dir = "/opt/their/net"|' "$T/containerd.toml"
 only '.containers[0].command = ["sh", "-c", "exec /opt/bin/flanneld '"$FLAGS"' --ip-masq --iface=$ADDRESS"]'
-flannel=$(pod .)
+flannel=$(in_pod_template .)
 machine_add a 1
 wait_for 60 'the node is there' kubectl label node a real=yes
 wait_for 60 'flannel runs' on a test -e /run/flannel/subnet.env
@@ -249,9 +249,9 @@ want_exit 'a pod starts, with plugins that Loden has brought' 0 kubectl wait --f
 on a ctr -n k8s.io images tag "$image" localhost/loden:next
 make_patch --image localhost/loden:next
 apply
-want_eq 'the same commands upgrade' localhost/loden:next "$(pod .containers[0].image)"
+want_eq 'the same commands upgrade' localhost/loden:next "$(in_pod_template .containers[0].image)"
 quiet kubectl -n net delete controllerrevisions --all
 make_patch --back
 want_exit '--back, without the history' 0 as_user timeout 240 sh "$T/switch.sh"
-want_eq 'the DaemonSet is as it was' "$flannel" "$(pod .)"
+want_eq 'the DaemonSet is as it was' "$flannel" "$(in_pod_template .)"
 want_exit 'the pod answers' 0 on a ping -c 1 -W 5 "$(kubectl get pod web -o jsonpath='{.status.podIP}')"

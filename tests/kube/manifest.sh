@@ -133,7 +133,7 @@ for plugin in bridge portmap; do
 	chmod 755 "$host/opt/cni/bin/$plugin"
 done
 on a sysctl -qw net.ipv4.ip_forward=0
-start() {
+start_as_in_pod() {
 	# shellcheck disable=SC2016,SC2046 # expanded by the inner shell; a word a line
 	on_bg a agent-a env -i PATH="$PATH" NODE_NAME=a POD_NAME=p POD_NAMESPACE=kube-flannel \
 		KUBERNETES_SERVICE_HOST=10.96.0.1 KUBERNETES_SERVICE_PORT=443 \
@@ -161,7 +161,7 @@ taken() {
 	on a bash -c 'exec 3<>/dev/tcp/127.0.0.1/8081'
 }
 wait_for 10 'port 8081 is somebody else'"'"'s' taken
-start
+start_as_in_pod
 # probe KIND: runs this probe in the container, as kubelet does
 probe() {
 	pid=$(cat "$host/run/loden/lock")

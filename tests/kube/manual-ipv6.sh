@@ -22,7 +22,7 @@ identities() { # OPTION…: of pods
 	kubectl get pods "$@" -o json | jq -c '.items[] | [.metadata.uid, .status.containerStatuses[]?.restartCount]'
 }
 
-answers() { # FROM ADDRESS PORT: a pod or a node
+address_echoes() { # FROM ADDRESS PORT: a pod or a node
 	# shellcheck disable=SC2016 # expanded by the inner shell
 	set -- "$1" bash -ec 'exec 3<>"/dev/tcp/$0/$1"; echo hello >&3; head -n 1 <&3 | grep hello' "$2" "$3"
 	from=$1
@@ -83,9 +83,9 @@ machine_add_ipv6 b 2
 run_block 'rollout restart'
 want_match 'the Service has two ClusterIPs' '"10[.]96[.].*","fd00:10:96::' "$out"
 for address in $(kubectl get service web -o 'jsonpath={.spec.clusterIPs[*]}'); do
-	wait_for 60 "it answers at $address" answers a2 "$address" 7
+	wait_for 60 "it answers at $address" address_echoes a2 "$address" 7
 done
-for address in 192.168.77.1 fd77::1; do wait_for 60 "its NodePort answers at $address" answers out $address 30007; done
+for address in 192.168.77.1 fd77::1; do wait_for 60 "its NodePort answers at $address" address_echoes out $address 30007; done
 
 echo '--- a larger network'
 page docs/larger-network.md

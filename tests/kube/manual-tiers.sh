@@ -13,7 +13,7 @@ fi
 GUIDE=$ROOT/docs/cluster-policies.md
 
 # connects yes|no NAMESPACE/POD ADDRESS PORT
-connects() {
+connection_result_is() {
 	[ "$(kubectl -n "${2%/*}" exec "${2#*/}" -- sh -c "echo | nc -w 2 $3 $4 >&2 && echo yes || echo no")" = "$1" ]
 }
 
@@ -41,24 +41,24 @@ skip_block 1222458868 'it needs the internet; this test has installed the same C
 run_block 'patch configmap'
 run_block 'create namespace demo'
 web=$(kubectl -n demo get pod web -o 'jsonpath={.status.podIP}')
-wait_for 20 'a pod reaches the LAN' connects yes demo/client 192.168.77.9 80
+wait_for 20 'a pod reaches the LAN' connection_result_is yes demo/client 192.168.77.9 80
 
 run_block 'policy try'
 run_block 'apply -f examples/cluster-policy/lan.yml'
-wait_for 20 'now it does not' connects no demo/client 192.168.77.9 80
-want_exit 'it reaches other pods' 0 connects yes demo/client "$web" 80
+wait_for 20 'now it does not' connection_result_is no demo/client 192.168.77.9 80
+want_exit 'it reaches other pods' 0 connection_result_is yes demo/client "$web" 80
 
 run_block 'apply -f examples/cluster-policy/isolate.yml'
-wait_for 20 'the namespace is isolated' connects no demo/client "$web" 80
-want_exit 'also from monitoring' 0 connects no monitoring/scraper "$web" 9090
+wait_for 20 'the namespace is isolated' connection_result_is no demo/client "$web" 80
+want_exit 'also from monitoring' 0 connection_result_is no monitoring/scraper "$web" 9090
 run_block 'kubectl loden why'
 # shellcheck disable=SC2154 # $out of want_exit
 printf '%s\n' "$out" | sed -n '/^---$/,/ports:/p' | quiet kubectl apply -f -
-wait_for 20 'the printed NetworkPolicy overrides it' connects yes demo/client "$web" 80
+wait_for 20 'the printed NetworkPolicy overrides it' connection_result_is yes demo/client "$web" 80
 
 run_block 'apply -f examples/cluster-policy/monitoring.yml'
-wait_for 20 'monitoring gets in despite that policy' connects yes monitoring/scraper "$web" 9090
-want_exit 'only on its port' 0 connects no monitoring/scraper "$web" 80
+wait_for 20 'monitoring gets in despite that policy' connection_result_is yes monitoring/scraper "$web" 9090
+want_exit 'only on its port' 0 connection_result_is no monitoring/scraper "$web" 80
 
 run_block 'kubectl delete -f'
 want_eq 'no policy is left' '' "$(must kubectl get clusternetworkpolicies,networkpolicies -A -o name)"

@@ -11,8 +11,8 @@
 TCP=$BUILD/tests/netns/tcp_probe
 CLUSTER=192.168.77.101 LOCAL=192.168.77.102 CLIENT=192.168.77.9
 
-# start POD LABELS: it tells clients their address and its name on port 80, and echoes on port 9
-start() {
+# start_server_pod POD LABELS: it tells clients their address and its name on port 80, and echoes on port 9
+start_server_pod() {
 	quiet kubectl run "$1" --image=localhost/test:1 --labels="$2" --overrides="{\"spec\":{\"nodeName\":\"${1%?}\"}}" \
 		--command -- sh -c "steady serve 9 & exec tcp_probe serve 80 $1"
 	want_exit "$1 runs" 0 kubectl wait --for=condition=Ready "pod/$1" --timeout=5m
@@ -40,8 +40,8 @@ allow() {
 	END
 }
 
-# answers CLIENT ADDRESS 'SOURCE POD'
-answers() {
+# answer_is CLIENT ADDRESS 'SOURCE POD'
+answer_is() {
 	answer=$(on "$1" "$TCP" ask "$2" 80) && echo "$answer" && [ "$answer" = "$3" ]
 }
 
@@ -117,8 +117,8 @@ END
 wait_for 60 'its webhook accepts a pool' kubectl -n metallb-system apply -f "$T/pool.yml"
 
 echo '--- both traffic policies'
-start a1 cluster=yes
-start b1 cluster=yes
+start_server_pod a1 cluster=yes
+start_server_pod b1 cluster=yes
 balancer cluster $CLUSTER Cluster
 balancer local $LOCAL Local
 wait_for 60 'the address is announced' on client "$TCP" ask $CLUSTER 80
@@ -127,8 +127,8 @@ entry=a other=b
 announces a $CLUSTER || entry=b other=a
 quiet kubectl label pod ${entry}1 cluster- local=yes
 tunnel=$(kube_node $entry '.spec.podCIDR | split("/")[0]')
-wait_for 30 'Local: the pod sees the client' answers client $LOCAL "$CLIENT ${entry}1"
-wait_for 30 'Cluster: a pod on the other node sees the entry node' answers client $CLUSTER "$tunnel ${other}1"
+wait_for 30 'Local: the pod sees the client' answer_is client $LOCAL "$CLIENT ${entry}1"
+wait_for 30 'Cluster: a pod on the other node sees the entry node' answer_is client $CLUSTER "$tunnel ${other}1"
 for pod in a1 b1; do
 	for address in $CLUSTER $LOCAL; do wait_for 10 "$pod reaches $address" in_pod $pod "$TCP" ask "$address" 80; done
 done
@@ -138,12 +138,12 @@ echo '--- NetworkPolicies'
 want_exit 'without one, a stranger connects' 0 on stranger "$TCP" ask $LOCAL 80
 allow $CLIENT/32
 wait_for 20 'Local: an ipBlock keeps the stranger out' is_dropped stranger $LOCAL
-want_exit 'and admits the client' 0 answers client $LOCAL "$CLIENT ${entry}1"
+want_exit 'and admits the client' 0 answer_is client $LOCAL "$CLIENT ${entry}1"
 wait_for 20 "Cluster: the client's address is hidden, and does not match" is_dropped client $CLUSTER
 allow "$tunnel/32"
-wait_for 20 "that of the entry node does" answers client $CLUSTER "$tunnel ${other}1"
+wait_for 20 "that of the entry node does" answer_is client $CLUSTER "$tunnel ${other}1"
 allow '0.0.0.0/0, except: [192.168.77.10/32]'
-wait_for 20 'all but the stranger' answers client $LOCAL "$CLIENT ${entry}1"
+wait_for 20 'all but the stranger' answer_is client $LOCAL "$CLIENT ${entry}1"
 wait_for 20 'pods, too' in_pod ${entry}1 "$TCP" ask $CLUSTER 80
 want_shortcut 'with a policy'
 
@@ -174,7 +174,7 @@ quiet kubectl label pod ${other}1 local=yes
 want_exit "$entry still announces the Cluster address" 0 announces $entry $CLUSTER
 machine_kill $entry
 wait_for 60 'Cluster: the other node takes over' on client "$TCP" ask $CLUSTER 80
-wait_for 60 'Local: its pod sees the client' answers client $LOCAL "$CLIENT ${other}1"
+wait_for 60 'Local: its pod sees the client' answer_is client $LOCAL "$CLIENT ${other}1"
 for address in $CLUSTER $LOCAL; do want_exit "$other announces $address" 0 announces $other "$address"; done
 want_exit 'the policy holds there' 0 is_dropped stranger $LOCAL
 want_exit 'its agent is ready' 0 on $other loden status

@@ -23,15 +23,15 @@ rolls_out() {
 	want_exit "kubectl apply -f $1.yml" 0 kubectl apply -f "$T/manifests/$1.yml"
 	want_exit 'the agents become ready' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=4m
 }
-# start POD…: each on the node that its name begins with
-start() {
+# start_pods POD…: each on the node that its name begins with
+start_pods() {
 	for pod; do
 		quiet kubectl run "$pod" --image=localhost/test:1 \
 			--overrides="{\"spec\": {\"nodeName\": \"${pod%?}\", \"terminationGracePeriodSeconds\": 0}}"
 	done
 	want_exit "$* start" 0 kubectl wait --for=condition=Ready pod "$@" --timeout=2m
 }
-reaches() {
+pod_pings() {
 	kubectl exec "$1" -- ping -c 1 -W 1 "$(kubectl get pod "$2" -o 'jsonpath={.status.podIP}')"
 }
 plugins() {
@@ -58,8 +58,8 @@ wait_for 60 'all nodes have joined' kubectl get node a b c
 
 echo '--- kubeadm.yml'
 rolls_out kubeadm
-start a1 b1 c1
-for pod in b1 c1; do wait_for 30 "a1 reaches $pod" reaches a1 $pod; done
+start_pods a1 b1 c1
+for pod in b1 c1; do wait_for 30 "a1 reaches $pod" pod_pings a1 $pod; done
 want_eq "no file of a's packages has changed" '' "$(plugins a | must comm -13 - "$T/a.before")"
 want_eq 'the agent does not see /usr/lib' '' "$(must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |
 	must jq '.spec.template.spec.containers[].volumeMounts[] | select(.name == "cni-parent")')"
@@ -77,7 +77,7 @@ want_match 'in the directory of the runtime' 'missing in /usr/lib/cni: flannel .
 want_no_match 'its fix needs no loden' 'loden (install-cni|edit)' "$out"
 want_exit 'the fix' 0 eval "$(echo "$out" | grep -om 1 'kubectl .* rollout restart daemonset .*')"
 want_exit 'ends' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=4m
-start a2
+start_pods a2
 
 echo '--- a rollback'
 want_exit "Loden has replaced b's flannel" 1 has_own_flannel
@@ -91,8 +91,8 @@ quiet kubectl -n kube-flannel delete daemonset kube-flannel-ds --cascade=foregro
 echo '--- debian.yml'
 on b sh -c 'mv /opt/cni/bin/flannel /opt/flannel'
 rolls_out debian
-start a3 b3
-wait_for 30 'a3 reaches b3' reaches a3 b3
+start_pods a3 b3
+wait_for 30 'a3 reaches b3' pod_pings a3 b3
 
 echo '--- the manifests that restore and remove'
 on b mv /opt/flannel /opt/cni/bin/flannel

@@ -24,10 +24,10 @@ want_exit 'it names both addresses' 0 problem_is c 'this one at 192.168.77.3, an
 wait_for 10 'so does the first machine' problem_is b 'this one at 192.168.77.2, and another at 192.168.77.3.*only this'
 want_eq 'which stays ready' true "$(fact b .ready)"
 all_ping 'its pods are reached' a1 b1
-writes() { cat "$T/agent-b.log" "$T/agent-c.log" | grep -c 'kube.patch .*public-ip'; }
-before=$(writes)
+count_patches() { cat "$T/agent-b.log" "$T/agent-c.log" | grep -c 'kube.patch .*public-ip'; }
+before=$(count_patches)
 sleep 3
-want_eq 'neither writes its address any more' "$before" "$(writes)"
+want_eq 'neither writes its address any more' "$before" "$(count_patches)"
 agent_stop c
 
 echo '--- one podCIDR'

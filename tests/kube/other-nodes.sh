@@ -24,7 +24,7 @@ imitate() {
 	wait_for 10 "a pod reaches the pod on $1" in_pod a1 ping -nc 1 -W 1 "10.244.$2.5"
 }
 
-start() { # NODE
+start_agent() { # NODE
 	kube_agent_start "$1" --ip-masq
 	wait_for 30 "$1 is ready" settled "$1"
 }
@@ -34,7 +34,7 @@ policy_rights
 kube_conf '{"Network":"10.244.0.0/16"}'
 node_add a 1
 kube_node_add a 10.244.1.0/24
-start a
+start_agent a
 want_match 'the first node takes vxlan' 'uses vxlan, the default' "$(fact a '.notes[]')"
 pod_add a a1
 
@@ -60,10 +60,10 @@ for i in 2 3; do
 	kube_node_add u$i 10.244.$i.0/24
 done
 kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"udp"}}'
-start u2
+start_agent u2
 kube_conf '{"Network":"10.244.0.0/16"}'
 wait_for 10 'Backend is deleted' has_condition u2 backend-unnamed
-start u3
+start_agent u3
 want_match 'a new node takes udp' 'uses udp, as most other nodes do' "$(fact u3 '.notes[]')"
 echo '{"Network":"10.244.0.0/16"}' >"$T/same.json"
 want_exit 'plan sees no change in the same file' 0 on u3 loden plan "$T/same.json"

@@ -16,7 +16,7 @@ forget() {
 configuration() {
 	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json
 }
-rules() {
+rbac_rules() {
 	kubectl get clusterrole loden -o json | jq .rules
 }
 # What decides how the agent runs. Variables count as flags, and volumes by their paths.
@@ -36,10 +36,10 @@ kube_flannel_manifest >"$T/release.yml"
 cp "$LODEN_PEERS/flannel-deploy/kube-flannel.yml" "$T/git.yml"
 sed 's/namespace: kube-flannel/namespace: kube-system/' "$T/git.yml" >"$T/old.yml"
 quiet kubectl apply -f "$ROOT/deploy/kube-loden.yml"
-agent=$(daemonset "$AGENT") rights=$(rules)
+agent=$(daemonset "$AGENT") rights=$(rbac_rules)
 forget
 want_exit 'the rights' 0 kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
-want_eq 'are those of the manifest' "$rights" "$(rules)"
+want_eq 'are those of the manifest' "$rights" "$(rbac_rules)"
 
 while read -r file namespace how; do
 	echo "--- kubectl $how -f $file"
@@ -72,7 +72,7 @@ flannel=$(daemonset .spec)
 quiet kubectl delete clusterrole,clusterrolebinding,role,rolebinding -A -l k8s-app=flannel
 make_patch
 want_eq 'makes the agent of the manifest, too' "$agent" "$(daemonset "$AGENT")"
-want_eq 'with its rights' "$rights" "$(rules)"
+want_eq 'with its rights' "$rights" "$(rbac_rules)"
 may() { kubectl auth can-i "$@" --as="$KUBE_ACCOUNT" || :; }
 want_eq 'Events only in default' 'yes no' "$(may create events -n default) $(may create events -n kube-flannel)"
 want_eq 'DaemonSets only in its namespace' 'yes no' "$(may get daemonsets -n kube-flannel) $(may get daemonsets -n default)"

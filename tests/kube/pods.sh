@@ -8,8 +8,8 @@
 KUBE_FAMILY=${KUBE_FAMILY:-46}
 . "$(dirname "$0")/kubelet.sh"
 
-# ready NODE True|False|Unknown
-ready() {
+# node_readiness_is NODE True|False|Unknown
+node_readiness_is() {
 	[ "$(kube_node "$1" '.status.conditions[] | select(.type == "Ready").status')" = "$2" ]
 }
 # pods FILTER: what jq makes of each pod of the Deployment that is Ready and not being deleted
@@ -59,7 +59,7 @@ no_network() {
 for i in a b c; do wait_for 60 "$i: not Ready, for want of a network" no_network $i; done
 [ "$KUBE_FAMILY" = 46 ] && overlay=dual-stack || overlay=ipv6-only
 want_exit "kubectl apply -k $overlay" 0 kubectl apply -k "$ROOT/deploy/kustomize/$overlay"
-for i in a b c; do wait_for 120 "$i: Ready" ready $i True; done
+for i in a b c; do wait_for 120 "$i: Ready" node_readiness_is $i True; done
 want_exit 'the DaemonSet is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
 
 echo '--- loden doctor in the pod of the agent'

@@ -138,8 +138,8 @@ as_last_known() {
 	[ "$(fact "$1" '.network_policy | "\(.policies) \(.in_force)"')" = "$2 false" ] && status_has "$1" 'AS LAST KNOWN'
 }
 
-# tenant ARGUMENT…: runs tests/kube/tenant.py against the API server
-tenant() {
+# run_tenant ARGUMENT…: runs tests/kube/tenant.py against the API server
+run_tenant() {
 	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
 }
 

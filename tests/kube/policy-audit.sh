@@ -20,7 +20,7 @@ announce() {
 	in_pod "$1" "$TALK" send - 10.244.1.255 "$2"
 	in_pod "$1" "$TALK" send - ff02::1%eth0 "$2"
 }
-heard() { # POD PORT COUNT
+received_count_is() { # POD PORT COUNT
 	[ "$(grep -c "^$2 " "$T/serve-$1.log")" = "$3" ]
 }
 
@@ -115,9 +115,9 @@ for i in old1 b2-first; do want_exit "$i has ended" 0 held_stands $i; done
 for i in allowed node b1-first ssh; do wait_for 5 "$i continues" held_goes_on $i; done
 want_match "the other program's bit stays" 'dport=22 ' "$(on a conntrack -L --mark 0x100000 2>/dev/null)"
 announce a2 5024u
-wait_for 5 'a non-isolated pod gets multicast' heard a4 5024u 2
-wait_for 5 'so does one that allows all ingress' heard a3 5024u 2
-want_exit 'another isolated pod does not' 0 heard a1 5024u 0
+wait_for 5 'a non-isolated pod gets multicast' received_count_is a4 5024u 2
+wait_for 5 'so does one that allows all ingress' received_count_is a3 5024u 2
+want_exit 'another isolated pod does not' 0 received_count_is a1 5024u 0
 link_local() {
 	in_pod "$1" ip -6 -o addr show dev eth0 scope link | sed 's/.*inet6 \([^/]*\).*/\1%eth0/'
 }

@@ -5,7 +5,7 @@
 # timeout: 400
 . "$(dirname "$0")/policies.sh"
 
-start() {
+start_agent() {
 	kube_agent_start a --ip-masq --healthz-port=8081
 }
 reboot() {
@@ -58,7 +58,7 @@ for name in a1 a2 a3 a4 a5; do pod_object shop $name '"app":"db"'; done
 
 echo '--- a typo on a new node'
 policy_mode enforce
-start
+start_agent
 shown policy-mode-unknown 1
 want_exit 'no pod starts' 1 add a3
 want_match 'the runtime learns why' 'it must be off, audit or on' "$out"
@@ -69,7 +69,7 @@ echo '--- a typo, and then a reboot'
 policy_mode enforce
 wait_for 10 'the running agent names it' problem_id_is a policy-setting-invalid
 reboot
-start
+start_agent
 shown policy-setting-invalid 0
 pod_sandbox a1
 pod_sandbox a2
@@ -119,7 +119,7 @@ echo '--- the agent is down, and comes back without its permissions'
 agent_stop a
 want_match 'doctor says that no pod starts' 'pods-wait-for-agent' "$(on a loden doctor)"
 quiet kubectl delete clusterrolebinding,clusterrole policies
-start
+start_agent
 shown policy-blocks-pods 1
 want_eq 'policies are not reported as in force' false "$(fact a .network_policy.in_force)"
 reaches 'the rules stay' a2 a1:80 a1:81
@@ -131,7 +131,7 @@ reboot
 on a rm /var/lib/loden/policies
 stop kube-apiserver KILL
 kube_api_start --authorization-mode=Webhook --authorization-webhook-config-file="$T/webhook.conf"
-start
+start_agent
 shown policy-blocks-pods 1
 want_match 'it is no lack of permission' 500 "$text"
 want_exit 'no pod starts without isolation' 1 add a4

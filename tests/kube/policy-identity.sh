@@ -42,7 +42,7 @@ reaches 'a static pod is not deleted with its twin' a1 b2:80 b2:81
 
 # --- two Pods name one address, and the older Pod has it ---------------------------------------------
 
-says() { # PATTERN NODE WORD...
+loden_prints() { # PATTERN NODE WORD...
 	pattern=$1 at=$2
 	shift 2
 	on "$at" "$BUILD/loden" "$@" 2>&1 | tee /dev/stderr | grep -E -- "$pattern"
@@ -62,11 +62,11 @@ pod_sandbox b3
 pod_status b3
 want_eq 'the address is reused' "$(addresses b4)" "$(addresses b3)"
 reaches 'its new owner is denied' b3 '' a1:80
-wait_for 5 'flows shows the drop' says '^ops/b3 +shop/a1 +80/tcp .*DENIED' a flows
-want_exit 'why agrees' 0 says '^NetworkPolicies deny 80/tcp' b why ops/b3 shop/a1:80
+wait_for 5 'flows shows the drop' loden_prints '^ops/b3 +shop/a1 +80/tcp .*DENIED' a flows
+want_exit 'why agrees' 0 loden_prints '^NetworkPolicies deny 80/tcp' b why ops/b3 shop/a1:80
 pod_object ops b5 ''
 for i in ip ip6; do cp "$T/a1.$i" "$T/b5.$i"; done
 pod_status b5
 both='the Pods shop/a1 and ops/b5 both name the address'
-wait_for 5 'flows warns if no Node says which Pod has an address' says "^Warning: $both" a flows
-want_exit 'and why gives no verdict' 0 says "Cannot evaluate NetworkPolicies: $both" b why ops/b3 shop/a1:80
+wait_for 5 'flows warns if no Node says which Pod has an address' loden_prints "^Warning: $both" a flows
+want_exit 'and why gives no verdict' 0 loden_prints "Cannot evaluate NetworkPolicies: $both" b why ops/b3 shop/a1:80

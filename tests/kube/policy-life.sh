@@ -34,17 +34,17 @@ done
 pod shop a2 '"app":"web"'
 pod shop b1 '"app":"web"'
 pod shop b2 '"app":"other"'
-# first POD TARGET: what a pod reaches with its very first packets
-first() {
+# reached_ports POD TARGET: what a pod reaches with its very first packets
+reached_ports() {
 	reached "$1" "$2:80" "$2:81"
 }
 wait_for 5 'the servers run' reaches_ a2 'a1:80 b2:80' a1:81
 pod_object shop a3 '"app":"web"'
 pod_sandbox a3
-want_eq 'a new pod may connect at once on its node' a1:80 "$(first a3 a1)"
+want_eq 'a new pod may connect at once on its node' a1:80 "$(reached_ports a3 a1)"
 pod_object shop a4 '"app":"db"'
 pod_sandbox a4
-want_eq 'a new isolated pod is closed at once, but for what it may' a2:81 "$(first a4 a2)"
+want_eq 'a new isolated pod is closed at once, but for what it may' a2:81 "$(reached_ports a4 a2)"
 pod_object shop b3 '"app":"web"'
 pod_sandbox b3
 reaches 'another node learns its address without its status' b3 a1:80 a1:81
@@ -61,7 +61,7 @@ on a sh -c 'cd /var/lib/cni/networks/cbr0 && echo "$1" | tr -d "\n" >last_reserv
 pod_object shop a5 '"app":"other"'
 pod_sandbox a5
 want_eq 'a new pod has the address of an old one' "$(cat "$T/a3.ip")" "$(cat "$T/a5.ip")"
-want_eq 'and none of its rights' '' "$(must first a5 a1)"
+want_eq 'and none of its rights' '' "$(must reached_ports a5 a1)"
 
 # From here on the status of b1 names the address of its first sandbox.
 stop serve-b1 KILL
@@ -86,14 +86,14 @@ want_eq 'its link is gone' "$links" "$(on a ip -o link | wc -l)"
 # --- pods that route ------------------------------------------------------------------------------
 
 pod vpn a7 '' 80 '"flannel.alpha.coreos.com/loden-router":"true"'
-routes() {
+forged_source_arrives() {
 	in_pod a7 "$TALK" send 10.244.1.99 "$(cat "$T/a2.ip")" 7000u
 	sleep 0.2
 	grep '^7000u 10.244.1.99' "$T/serve-a2.log"
 }
-want_exit 'the annotation alone does not let a pod use other addresses' 1 routes
+want_exit 'the annotation alone does not let a pod use other addresses' 1 forged_source_arrives
 echo 'tools, vpn' >"$T/network-policy-routers"
-wait_for 5 'in a namespace that is listed it does' routes
+wait_for 5 'in a namespace that is listed it does' forged_source_arrives
 
 # --- crashes --------------------------------------------------------------------------------------
 

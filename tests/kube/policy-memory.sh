@@ -77,18 +77,18 @@ has_elements() {
 }
 
 budget_mib=$((mib - 14))
-tenant cells $((6000 * budget_mib))
+run_tenant cells $((6000 * budget_mib))
 wait_for 120 'set elements take a third of the budget in the kernel' has_elements
-tenant wide 40
+run_tenant wide 40
 restart
 survives '40 lists at once, each with a Pod of 1.4 MB'
 wait_for 120 'all of them end' in_force a 2
 want_eq 'and nobody was killed' 0 "$(memory_kills)"
 for batch in $(seq $((5 * seed)) $((5 * seed + 4))); do
-	tenant fill $((2 * batch)) $budget_mib
+	run_tenant fill $((2 * batch)) $budget_mib
 	survives "the elements before batch $batch"
-	tenant mix "$batch" "$mib" &
-	tenant fill $((2 * batch + 1)) $budget_mib
+	run_tenant mix "$batch" "$mib" &
+	run_tenant fill $((2 * batch + 1)) $budget_mib
 	wait $!
 	survives "batch $batch"
 done

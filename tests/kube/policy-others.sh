@@ -11,8 +11,8 @@ others_are() {
 	fact a '.network_policy.other_enforcers | join(" ")' | grep -x -- "$1"
 }
 
-# names WHAT NAME: it is named, until the command on standard input has run
-names() {
+# want_enforcer_named WHAT NAME: it is named, until the command on standard input has run
+want_enforcer_named() {
 	wait_for 10 "$1 is named" others_are "$2"
 	want_match 'also in the text' \
 		"^policies +audit; .*dropped$MULTICAST. Another enforcer has rules here .$2.: they apply" "$(on a loden status)"
@@ -37,12 +37,12 @@ want_match 'alone, the status says how to enforce it' '^policies +audit; .* To e
 
 for row in kube-router:KUBE-ROUTER-FORWARD Calico:cali-to-wl-dispatch; do
 	on a iptables-nft -N "${row#*:}"
-	echo "iptables-nft -X ${row#*:}" | names "${row%:*} in iptables-nft" "${row%:*}"
+	echo "iptables-nft -X ${row#*:}" | want_enforcer_named "${row%:*} in iptables-nft" "${row%:*}"
 done
 for row in kube-router:ip:kube-router-filter-ipv4 Calico:ip6:calico kube-network-policies:inet:kube-network-policies; do
 	table=$(echo "${row#*:}" | tr : ' ')
 	on a nft "add table $table; add chain $table base { type filter hook postrouting priority 95; }"
-	echo "nft delete table $table" | names "the table $table" "${row%%:*}"
+	echo "nft delete table $table" | want_enforcer_named "the table $table" "${row%%:*}"
 done
 
 # No notification tells of iptables-legacy: a change in nf_tables makes the agent look.

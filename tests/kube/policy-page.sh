@@ -60,7 +60,7 @@ want_match 'the drop comes first' '81/tcp.*dropped' "$(grep '^<tr><td>' "$T/page
 echo '--- drops are counted exactly, and logged at a bounded rate'
 metrics() { on a curl -s http://127.0.0.1:8081/metrics; }
 counts() { metrics | grep "^loden_policy_denied_total{reason=\"$1\"}" | tee /dev/stderr | grep -q " $2\$"; }
-logged() { agent_log a | grep -c policy.dropped; }
+count_logged_drops() { agent_log a | grep -c policy.dropped; }
 policy shop web '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress]}'
 wait_for 5 'the policy is in force' in_force a 2
 # As on a busy node, this read of the counters is slow. That must not put off the next one.
@@ -71,11 +71,11 @@ wait_for 5 'a false source is counted' counts address 1
 stop slow
 want_match 'the history names its pod' \
 	'NetworkPolicy rules dropped shop/a1 to node/c 7009/udp: its source 10.244.1.99 .*loden-router' "$(on a loden history)"
-before=$(logged)
+before=$(count_logged_drops)
 in_pod a2 /usr/bin/python3 -c 'import socket
 for i in range(1000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", (f"192.168.77.{100 + i % 100}", 5000 + i))'
 wait_for 5 'the metric has each of 1,000' counts egress 1000
-want_eq 'the log at most 40' 1 $(($(logged) - before <= 40))
+want_eq 'the log at most 40' 1 $(($(count_logged_drops) - before <= 40))
 want_no_match 'no metric has a name' 'shop|"(a[12]|db)"' "$(must metrics)"
 policy_mode audit
 wait_for 5 'the mode is audit' status_has a '^policies +audit'

@@ -15,7 +15,7 @@ forge() {
 }
 
 arrived() { grep -c '^7000u' "$T/serve-a1.log" || :; }
-has() { [ "$($1)" -eq "$2" ]; }
+count_is() { [ "$($1)" -eq "$2" ]; }
 
 # cannot_forge WHAT POD: as web, as the node, and as an admitted host outside, in both families
 cannot_forge() {
@@ -23,14 +23,14 @@ cannot_forge() {
 	for source in $(addresses a2 | tr , ' ') 192.168.77.1 fd77::1 192.168.77.9 fd77::9; do
 		forge "$2" "$source"
 	done
-	wait_for 5 "$1: six forged datagrams are counted" has dropped $((n_dropped + 6))
+	wait_for 5 "$1: six forged datagrams are counted" count_is dropped $((n_dropped + 6))
 	want_eq "$1: none has arrived" "$n_arrived" "$(arrived)"
 }
 
 can_forge() { # WHAT POD
 	n_arrived=$(arrived)
 	for source in $(addresses a2 | tr , ' '); do forge "$2" "$source"; done
-	wait_for 5 "$1" has arrived $((n_arrived + 2))
+	wait_for 5 "$1" count_is arrived $((n_arrived + 2))
 }
 
 # is_logged POD EVENT: sends again, because the log omits a pair of addresses that another pod has just used

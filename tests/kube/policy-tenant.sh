@@ -38,12 +38,12 @@ shop_changes() { # WHAT TENANT_OPEN TENANT_CLOSED
 refused() { # REGEX ARGUMENT…
 	cause=$1
 	shift
-	tenant "$@"
+	run_tenant "$@"
 	wait_for 60 "$*: the first line names it" status_has a "^READY, BUT.* pod team/[a-z0-9-]+ is isolated.*$cause"
 	shop_changes "$*" '' a3:80
 }
 enforced() { # ARGUMENT…
-	tenant "$@"
+	run_tenant "$@"
 	shop_changes "$*" a3:80 a3:81
 	wait_for 90 'it is in force' in_force a 3
 }
@@ -60,14 +60,14 @@ refused '500000 port entries' ports 5000000
 refused '64 KiB in one selector' selector 640
 refused 'largest consumer of this node.s memory' cells 8000000
 touch "$T/flip"
-while [ -e "$T/flip" ] && tenant cells 100000 1 && tenant cells 100000 2; do sleep 0.1; done &
+while [ -e "$T/flip" ] && run_tenant cells 100000 1 && run_tenant cells 100000 2; do sleep 0.1; done &
 flipping=$!
 shop_changes 'while the tenant keeps changing' a3:80 a3:81
 rm "$T/flip"
 wait $flipping
 enforced cells 10000
 pod shop a4 ''
-tenant labels 640 2
+run_tenant labels 640 2
 wait_for 10 'labels' status_has a 'only empty selectors match pod team/labels-640-'
 
 if [ -n "${LODEN_SELDOM:-}" ]; then
@@ -84,22 +84,22 @@ if [ -n "${LODEN_SELDOM:-}" ]; then
 fi
 
 echo '--- the namespace'
-tenant lists 80
+run_tenant lists 80
 shop_changes 'many policies that each fit' a3:80 a3:81
 api DELETE '/api/v1/namespaces/team/pods?labelSelector=list&gracePeriodSeconds=0' >/dev/null
 refused 'namespace team exceeds the limit of 1024 KiB of selectors' selectors 10240
 [ -z "${LODEN_SELDOM:-}" ] || {
 	policy_del team
 	wait_for 700 'it recovers by itself' reaches_ a2 a3:81 ''
-	tenant labels 0 1990
+	run_tenant labels 0 1990
 	refused '500000 pairs of a policy and a local pod' policies 2520
-	tenant labels 0 18010
+	run_tenant labels 0 18010
 	wait_for 60 'too many Pods' status_has a 'exceeds the limit of 2000 Pods on one node'
 	shop_changes 'with too many Pods' '' a3:80
 	refused '20000 NetworkPolicies' policies 197480
 	namespace other ''
 	export NAMESPACE=other
-	tenant labels 63 10500
+	run_tenant labels 63 10500
 	wait_for 20 'too many labels' status_has a 'no selector matches the remote pods of namespace other'
 	shop_changes 'in the end' '' a3:80
 }

@@ -52,7 +52,7 @@ logged() { # NODE REGEX
 	grep -E -- "$2" "$T/agent-$1.log"
 }
 
-pings() { # POD ADDRESS
+pings_address() { # POD ADDRESS
 	in_pod "$1" ping -nc 1 -W 1 "$2"
 }
 
@@ -167,7 +167,7 @@ for i in a b; do wait_for 20 "$i follows" has_tiers $i 2; done
 reaches 'no pod gets in' a2 '' 'a1:80 b1:80'
 reaches "the node reaches its pods, as for kubelet's probes" a 'a1:80 a2:80'
 reaches 'that exception opens no egress to the node' a1 'host-a:80 host-b:80' 'host-a:81 host-b:81'
-want_exit 'a ping passes a Deny of one port' 0 pings a1 192.168.77.2
+want_exit 'a ping passes a Deny of one port' 0 pings_address a1 192.168.77.2
 
 echo '--- a shared port set'
 tier closed Admin 20 "$SHOP" "egress: [{action: Deny, to: [{networks: [192.168.77.2/32]}, $JAIL],
@@ -175,8 +175,8 @@ tier closed Admin 20 "$SHOP" "egress: [{action: Deny, to: [{networks: [192.168.7
 	{action: Accept, to: [{networks: [192.168.77.2/32]}, $JAIL]},
 	{action: Deny, to: [{networks: [0.0.0.0/0, '::/0']}]}]"
 for i in a1 a2; do reaches "$i: all but one port" $i 'host-b:80 b2:80 b2:53u' 'host-b:81 b2:81 host-a:80 b1:80'; done
-want_exit 'and other protocols' 0 pings a1 192.168.77.2
-want_exit 'but not to other peers' 1 pings a1 192.168.77.1
+want_exit 'and other protocols' 0 pings_address a1 192.168.77.2
+want_exit 'but not to other peers' 1 pings_address a1 192.168.77.1
 want_match 'the pods share it' 'elements = ' "$(on a nft list set ip6 loden_policy shared_others)"
 on a nft list ruleset >"$T/saved.nft"
 want_exit 'a saved ruleset loads' 0 unshare -n nft -f "$T/saved.nft"
@@ -229,11 +229,11 @@ wait_for 20 'the standard CRD empties the peer, and the status says so' status_h
 reaches 'it denies all' a1 '' 'b1:80 a2:80'
 crd experimental
 no_tiers
-names() {
+reports_domain_names() {
 	apply_ names Admin 1 "$SHOP" 'egress: [{action: Deny, to: [{domainNames: [example.org]}]}]' &&
 		status_has a 'ClusterNetworkPolicy names: egress rule 1 has domainNames'
 }
-wait_for 20 'domainNames is named' names
+wait_for 20 'domainNames is named' reports_domain_names
 reaches 'with Deny it denies all' a1 '' 'b1:80 host-b:80'
 no_tiers
 

@@ -13,13 +13,13 @@ agents() {
 	kubectl -n kube-flannel "$@" daemonset/kube-flannel-ds
 }
 
-runs() { # IMAGE
+want_rolled_out() { # IMAGE
 	want_exit "$1 is rolled out" 0 agents rollout status --timeout=10m
 	want_eq 'on both nodes' "$1 $1" "$(kubectl -n kube-flannel get pods -o 'jsonpath={.items[*].spec.containers[0].image}')"
 }
 
-# start POD…: each runs on the node that its name begins with
-start() {
+# start_pods POD…: each runs on the node that its name begins with
+start_pods() {
 	for pod; do
 		quiet kubectl run "$pod" --image=localhost/test:1 --command \
 			--overrides="{\"spec\":{\"nodeName\":\"${pod%?}\",\"terminationGracePeriodSeconds\":0}}" -- httpd -f -p 80
@@ -31,7 +31,7 @@ address() {
 	kubectl get pod "$1" -o 'jsonpath={.status.podIP}'
 }
 
-connects() { # POD POD yes|no
+connection_result_is() { # POD POD yes|no
 	[ "$(kubectl exec "$1" -- sh -c "echo | nc -w 2 $(address "$2") 80 >&2 && echo yes || echo no")" = "$3" ]
 }
 
@@ -41,31 +41,31 @@ in_force() {
 
 # there_and_back IMAGE: from that to this version, and back
 there_and_back() {
-	runs "$1"
-	start a1 a2 b1
-	wait_for 10 'pods are open at first' connects b1 a1 yes
+	want_rolled_out "$1"
+	start_pods a1 a2 b1
+	wait_for 10 'pods are open at first' connection_result_is b1 a1 yes
 	upgrade
 	quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg -p '{"data":{"network-policy":"on"}}'
-	runs "$LODEN"
+	want_rolled_out "$LODEN"
 	for i in a b; do
 		wait_for 60 "$i: the policy is in force" in_force $i
 	done
-	want_exit 'it closes the pods' 0 connects b1 a1 no
+	want_exit 'it closes the pods' 0 connection_result_is b1 a1 no
 
 	want_exit 'kubectl rollout undo' 0 agents rollout undo
-	runs "$1"
+	want_rolled_out "$1"
 	for i in a b; do want_no_match "$i: no policy rules remain" loden_policy "$(must on $i nft list tables)"; done
 	old=$(address a1)
 	quiet kubectl delete pod a1
 	wait_for 30 'its address is free' on a test ! -e "/var/lib/cni/networks/cbr0/$old"
 	# shellcheck disable=SC2016 # expanded by the inner shell
 	on a sh -c 'printf %s "${1%.*}.$((${1##*.} - 1))" >/var/lib/cni/networks/cbr0/last_reserved_ip.0' sh "$old"
-	start a3
+	start_pods a3
 	want_eq 'a new pod has the address of an old one' "$old" "$(address a3)"
-	start a4 b2
+	start_pods a4 b2
 	for pair in 'a3 a4' 'a3 b2' 'b2 a3' 'a3 a2' 'a2 b1'; do
 		# shellcheck disable=SC2086 # two words
-		wait_for 10 "pods are open: $pair" connects $pair yes
+		wait_for 10 "pods are open: $pair" connection_result_is $pair yes
 	done
 	quiet kubectl delete pods --all
 }

@@ -4,12 +4,12 @@
 # ends such a connection also if the server speaks next. One that it allows goes on, until a change forbids it.
 . "$(dirname "$0")/policies.sh"
 
-heard() { # CLIENT
+log_grows() { # CLIENT
 	[ "$(wc -l <"$T/$1.log"; sleep 0.5)" -lt "$(wc -l <"$T/$1.log")" ]
 }
 
 silent() {
-	! heard "$1"
+	! log_grows "$1"
 }
 
 admits() { # PORTS
@@ -44,7 +44,7 @@ admits '{port: 90}'
 wait_for 20 'the policy is in force' in_force a 1
 : >"$T/go"
 for family in ip ip6; do
-	wait_for 10 "$family: the allowed connection goes on" heard $family-90
+	wait_for 10 "$family: the allowed connection goes on" log_grows $family-90
 	want_eq "$family: the other one gets nothing" connected "$(cat "$T/$family-91.log")"
 done
 admits '{port: 91}'

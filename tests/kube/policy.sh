@@ -40,11 +40,11 @@ on_bg a held6 ip netns exec a2 "$TALK" hold "$(cat "$T/a1.ip6")" 53u
 lines_are() { # NAME TEST N
 	test "$(wc -l <"$T/$1.log")" "$2" "$3"
 }
-goes_on() {
+connection_continues() {
 	lines_are "$1" -gt "$(wc -l <"$T/$1.log"; sleep 0.5)"
 }
 stands_still() {
-	! goes_on "$1"
+	! connection_continues "$1"
 }
 wait_for 5 'two connections are open' lines_are held6 -gt 3
 policy shop db '{podSelector: {matchLabels: {app: db}}}'
@@ -65,7 +65,7 @@ policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [
 for from in a2 b2; do
 	reaches "$from: a named port is that of the target" $from 'a1:80 a1:53u b1:81 b1:53u' 'a1:81 b1:80 a1:5024u b1:7000u'
 done
-wait_for 5 'the connection that is allowed again goes on' goes_on held6
+wait_for 5 'the connection that is allowed again goes on' connection_continues held6
 stop held
 stop held6
 reaches 'the same label in another namespace does not count' a3 'a2:80' "$DB a1:7000u"
@@ -144,13 +144,13 @@ sneak() {
 	END
 	sleep 0.2
 }
-heard() { # NODE
+count_received() { # NODE
 	grep ^7001u "$T/serve-${1}3.log" | cat "$T/serve-${1}1.log" - | wc -l
 }
 for n in a:1 b:2; do
-	before=$(heard "${n%:*}")
+	before=$(count_received "${n%:*}")
 	sneak "${n%:*}" "${n#*:}"
-	want_eq "${n%:*}: link-local, multicast, broadcast, VLAN 0 and false sources reach no pod" "$before" "$(heard "${n%:*}")"
+	want_eq "${n%:*}: link-local, multicast, broadcast, VLAN 0 and false sources reach no pod" "$before" "$(count_received "${n%:*}")"
 done
 
 # --- what the node says ---------------------------------------------------------------------------
@@ -189,7 +189,7 @@ want_exit 'why names a family that a pod lacks' 1 on a loden why ops/a9 "[$(cat 
 want_match 'as the cause' '^BROKEN: ops/a9 .*no-common-family' "$out"
 
 on_bg a held ip netns exec a3 "$TALK" hold "$(cat "$T/b2.ip")" 80
-wait_for 5 'a connection is open' goes_on held
+wait_for 5 'a connection is open' connection_continues held
 want_exit 'flows' 0 on a loden flows
 want_match 'it shows an open connection' '^ops/a3 +shop/b2 +80/tcp +[0-9]+ +open +-$' "$out"
 want_match 'and a dropped one' '^ops/a3 +shop/a1 +80/tcp +[0-9]+ +DENIED +ingress: allow-ingress-[0-9a-f]+,db$' "$out"
@@ -220,7 +220,7 @@ spec:
 END
 want_exit 'try finds a connection that would end' 1 on a loden policy try "$T/try.yml" -n shop
 want_match 'it names it' '^ops/a3 +shop/b2 +80/tcp .* WOULD-DROP +ingress: front$' "$out"
-want_exit 'and has changed nothing' 0 goes_on held
+want_exit 'and has changed nothing' 0 connection_continues held
 stop held
 sed 's/  ingress:/  ingres:/' "$T/try.yml" >"$T/typo.yml"
 want_exit 'a misspelt key is refused' 2 on a loden policy try "$T/typo.yml"
@@ -262,9 +262,9 @@ policy_mode audit
 reaches 'audit drops nothing' a2 "$DB"
 heard_more() {
 	sneak b 2
-	[ "$(heard b)" -ge $((before + 7)) ]
+	[ "$(count_received b)" -ge $((before + 7)) ]
 }
-before=$(heard b)
+before=$(count_received b)
 wait_for 5 'there each of the ways around policies works' heard_more
 would_drop() {
 	reached a3 b1:81

@@ -11,15 +11,15 @@ KUBE_SANS=$KUBE_SANS,IP:fd77::253,IP:fd00:96::1
 
 SERVERS=/var/lib/loden/api-servers
 
-# start SERVICE_HOST: starts an agent as in a pod
-start() {
+# start_with_server SERVICE_HOST: starts an agent as in a pod
+start_with_server() {
 	NODE_NAME=a KUBERNETES_SERVICE_HOST=$1 KUBERNETES_SERVICE_PORT=443 on_bg a agent-a loden agent \
 		--kube-subnet-mgr --net-config-path="$T/net-conf.json" --iface=eth0
 }
 # goes WHAT SERVICE_HOST SERVER: the agent works, and uses this server (a regex)
 goes() {
 	: >"$T/agent-a.log"
-	start "$2"
+	start_with_server "$2"
 	wait_for 60 "$1" settled a
 	wait_for 20 'by' came_by "$3"
 	agent_stop a
@@ -29,7 +29,7 @@ came_by() {
 }
 # goes_not WHAT SERVICE_HOST CAUSE: the agent does not work, and names this cause (a regex)
 goes_not() {
-	start "$2"
+	start_with_server "$2"
 	wait_for 60 "$1" problem_is a "$3"
 	echo "      $(fact a .problem)"
 	agent_stop a
@@ -69,13 +69,13 @@ END
 
 echo '--- it says where it is to whoever is let in'
 : >"$T/agent-a.log"
-start 10.96.0.1
+start_with_server 10.96.0.1
 wait_for 60 'by the service' settled a
 wait_for 30 'remembered' is_kept "$KUBE_HOST:6443"
 agent_stop a
 wait_for 20 'it was asked' n_asked_is 1
 kube_forget
-start 10.96.0.1
+start_with_server 10.96.0.1
 wait_for 60 'again' settled a
 wait_for 20 'it is asked' n_asked_is 1
 agent_stop a
@@ -84,7 +84,7 @@ want_eq 'it is asked once a connection' 1 "$(kube_asked "$KUBE_ACCOUNT" | grep -
 echo '--- the service network ceases to work while the API server is away'
 on a rm $SERVERS
 : >"$T/agent-a.log"
-start 10.96.0.1
+start_with_server 10.96.0.1
 wait_for 60 'by the service' settled a
 wait_for 30 'it learns' is_kept "$KUBE_HOST:6443"
 hole 'ip daddr 10.96.0.0/16'

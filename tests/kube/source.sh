@@ -46,10 +46,10 @@ mac=$(on a cat /sys/class/net/flannel.1/address)
 want_eq 'a: annotations, as flanneld writes them' "{\"$PREFIX/backend-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"$mac\\\"}\",\"$PREFIX/backend-type\":\"vxlan\",\"$PREFIX/kube-subnet-manager\":\"true\",\"$PREFIX/public-ip\":\"192.168.77.1\"}" \
 	"$(flannel_annotations a)"
 want_eq 'a: and what tells other Lodens its subnet' 10.244.1.0/24 "$(annotation a loden-pod-cidrs)"
-counted() {
+has_counted_requests() {
 	[ "$(fact a '.api_requests["200"] >= 6')" = true ]
 }
-wait_for 20 'the status counts requests: two lists, two watches, two patches' counted
+wait_for 20 'the status counts requests: two lists, two watches, two patches' has_counted_requests
 want_eq 'two patches' 2 "$(kube_patches $KUBE_ACCOUNT | wc -l)"
 want_eq 'subnet.env' 10.244.1.1/24 "$(on a sed -n 's/^FLANNEL_SUBNET=//p' /run/flannel/subnet.env)"
 
@@ -86,8 +86,8 @@ pod_object() {
 		status: (if $ip == "" then {phase: "Pending"} else {phase: "Running", podIP: $ip, podIPs: [{ip: $ip}],
 			conditions: [{type: "Ready", status: "True"}]} end)}'
 }
-# says CODE REGEX ARGUMENT…: what `loden why` answers on a
-says() {
+# want_why CODE REGEX ARGUMENT…: what `loden why` answers on a
+want_why() {
 	says_=$1 regex_=$2
 	shift 2
 	want_exit "loden why $*" "$says_" on a loden why "$@"
@@ -96,30 +96,30 @@ says() {
 make /api/v1/namespaces '{"metadata":{"name":"shop"}}'
 make /api/v1/namespaces/shop/serviceaccounts '{"metadata":{"name":"default"}}'
 make $PODS "$(pod_object web-7d9f web "$(cat "$T/a1.ip")")"
-says 0 '^ok +arrives +192.168.77.2' shop/web-7d9f b
-says 3 'Service shop/cart cannot be looked up: the agent.s ServiceAccount may not read services' shop/web-7d9f shop/cart
+want_why 0 '^ok +arrives +192.168.77.2' shop/web-7d9f b
+want_why 3 'Service shop/cart cannot be looked up: the agent.s ServiceAccount may not read services' shop/web-7d9f shop/cart
 
 # The rights in our manifest are enough. flannel's account never gets the one for Events.
 kube -type application/merge-patch+json request PATCH /apis/rbac.authorization.k8s.io/v1/clusterroles/flannel \
 	"$(yaml "$(dirname "$0")/../../deploy/kube-loden.yml" | jq -c 'select(.kind == "ClusterRole") | {rules}')" >/dev/null 2>&1
-says 2 '^  pod/shop/web-7d9f$' web-7d9f b
+want_why 2 '^  pod/shop/web-7d9f$' web-7d9f b
 make /api/v1/namespaces/shop/services '{"metadata":{"name":"cart"},"spec":{"selector":{"app":"cart"},"ports":[{"port":80,"targetPort":8080}]}}'
-says 1 'service-selector-unmatched' shop/web-7d9f shop/cart
+want_why 1 'service-selector-unmatched' shop/web-7d9f shop/cart
 make $PODS "$(pod_object cart-1 cart)"
-says 1 '0 of 1 .*service-pods-not-ready' shop/web-7d9f cart.shop.svc.cluster.local:80
+want_why 1 '0 of 1 .*service-pods-not-ready' shop/web-7d9f cart.shop.svc.cluster.local:80
 make $PODS "$(pod_object cart-2 cart "$(cat "$T/b1.ip")")"
-says 1 'service-slices-stale' shop/web-7d9f svc/shop/cart
+want_why 1 'service-slices-stale' shop/web-7d9f svc/shop/cart
 make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip "$(cat "$T/b1.ip")" '
 	{metadata: {name: "cart-x", labels: {"kubernetes.io/service-name": "cart"}}, addressType: "IPv4", ports: [{port: 8080}],
 	endpoints: [{addresses: [$ip], conditions: {ready: true}, targetRef: {kind: "Pod", name: "cart-2"}}]}')"
-says 1 '^ENDS +endpoint .*cart-2: .* refuses connections to port 8080' shop/web-7d9f cart.shop
+want_why 1 '^ENDS +endpoint .*cart-2: .* refuses connections to port 8080' shop/web-7d9f cart.shop
 on_bg b cart ip netns exec b1 "$BUILD/tests/netns/tcp_probe" serve 8080 cart-2
 wait_for 10 'the pod listens' in_pod a1 "$BUILD/tests/netns/tcp_probe" ask "$(cat "$T/b1.ip")" 8080
-says 1 '^BROKEN: .*kube-proxy-rule-missing' shop/web-7d9f cart.shop
+want_why 1 '^BROKEN: .*kube-proxy-rule-missing' shop/web-7d9f cart.shop
 address=$(kube request GET /api/v1/namespaces/shop/services/cart 2>/dev/null | jq -r .spec.clusterIP)
 on a nft "add chain ip kube-service in { type nat hook prerouting priority -100; }
 	add rule ip kube-service in ip daddr $address tcp dport 80 dnat to $(cat "$T/b1.ip"):8080"
-says 0 "^ok +Service +$address port 80 leads to them" shop/web-7d9f shop/cart:80
+want_why 0 "^ok +Service +$address port 80 leads to them" shop/web-7d9f shop/cart:80
 stop cart
 
 echo '--- in a steady state nothing is written'

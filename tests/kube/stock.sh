@@ -18,8 +18,8 @@ roll_out() {
 	want_exit 'it is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
 }
 
-# start POD…: each runs on the node that its name begins with, and tells clients their address and its name
-start() {
+# start_pods POD…: each runs on the node that its name begins with, and tells clients their address and its name
+start_pods() {
 	for pod; do
 		quiet kubectl run "$pod" --image=localhost/test:1 --command \
 			--overrides="{\"spec\":{\"nodeName\":\"${pod%?}\",\"terminationGracePeriodSeconds\":1}}" -- \
@@ -58,7 +58,7 @@ roll_out "$T/manifests/kubeadm.yml"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 machine_add b 2
 wait_for 120 'b joins' settled b
-start a1 a2 b1 b2
+start_pods a1 a2 b1 b2
 quiet kubectl expose pod a1 --port=80 --cluster-ip=$SERVICE_A
 quiet kubectl expose pod b1 --port=80 --cluster-ip=$SERVICE_B
 for pod in a2 b2; do
@@ -104,7 +104,7 @@ on a sysctl -qw net.bridge.bridge-nf-call-iptables=1
 roll_out "$ROOT/build/released/0fb26e20/deploy/kube-loden.yml"
 want_exit 'it deletes a pod of the built-in plugins' 0 kubectl delete pod a2 --timeout=2m
 wait_for 10 'and frees its address' on a test ! -e "/var/lib/cni/networks/cbr0/$(cat "$T/a2.ip")"
-start a3
+start_pods a3
 all_ping 'old and new pods' a1 a3
 wait_for 10 'also through the Service' asks a3 $SERVICE_A '.* a1'
 

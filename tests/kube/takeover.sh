@@ -23,8 +23,8 @@ what_stays() {
 		on $i_ cat /run/flannel/subnet.env
 	done
 }
-# writes: what Loden has written besides its own annotations
-writes() {
+# flannel_patches: what Loden has written besides its own annotations
+flannel_patches() {
 	kube_patches "$KUBE_ACCOUNT" | must jq -c 'select(keys != ["metadata"] or any(.metadata.annotations | keys[]; contains("/loden-") | not))'
 }
 has_rules() {
@@ -71,7 +71,7 @@ for i in a b c; do
 done
 what_stays >"$T/now"
 want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(must diff "$T/stays" "$T/now")"
-want_eq 'nothing was written' '' "$(writes)"
+want_eq 'nothing was written' '' "$(flannel_patches)"
 all_ping 'with Loden' a1 b1 c1
 
 echo '--- and back'
@@ -89,7 +89,7 @@ for i in a b c; do
 done
 what_stays >"$T/now"
 want_eq 'MACs, podCIDRs, annotations, subnet.env: nothing has changed' '' "$(must diff "$T/stays" "$T/now")"
-want_no_match 'no annotation was written' annotations "$(writes)"
+want_no_match 'no annotation was written' annotations "$(flannel_patches)"
 want_eq 'nothing of ours is left' '' "$(for i in a b c; do
 	must on $i sh -ec 'ip -4 route show proto 102; ip -6 route show proto 102'
 	must on $i sh -ec 'ip -d link; nft list ruleset; find /run /var/lib -ignore_readdir_race' |

@@ -11,10 +11,11 @@ kube_node_add a 10.244.1.0/24
 kube_node_add b 10.244.2.0/24
 kube_agent_start a
 wait_for 30 'a is ready' on a loden status
+# Replaces that of tests/sick/why.sh, so that it can look up names.
 why() { on a loden why --kubeconfig-file="$KUBE_CONF/admin.conf" "$@"; }
 
 # The process of a1 has these two files of its own.
-conf() { printf 'search default.svc.cluster.local svc.cluster.local %s\nnameserver %s\noptions ndots:5\n' "${2:-}" "$1" >"$T/conf"; }
+write_resolv_conf() { printf 'search default.svc.cluster.local svc.cluster.local %s\nnameserver %s\noptions ndots:5\n' "${2:-}" "$1" >"$T/conf"; }
 : >"$T/hosts"
 for pod in a1 a2; do
 	pod_add a $pod
@@ -22,7 +23,7 @@ for pod in a1 a2; do
 	kubectl patch pod $pod --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/$pod.ip")\"}}" >/dev/null
 done
 B=$(cat "$T/a2.ip")
-conf "$B"
+write_resolv_conf "$B"
 on_bg a client ip netns exec a1 sh -ec "mount --bind $T/conf /etc/resolv.conf; mount --bind $T/hosts /etc/hosts
 	touch $T/runs; exec sleep 1000"
 on_bg a web ip netns exec a2 "$BUILD/tests/netns/tcp_probe" serve 81
@@ -55,27 +56,27 @@ in_pod a2 nft 'delete table ip x; table ip x { chain c { type filter hook input 
 finds 1 firewall-drop 'big.example.org over TCP.* ip x c' why a1 big.example.org:81
 in_pod a2 nft delete table ip x
 want_match 'a large answer' 'big.example.org rcode 0 address' "$(why a1 big.example.org:81 --facts)"
-conf "$B" lan
+write_resolv_conf "$B" lan
 finds 1 dns-search-wildcard 'www.example.org.lan .*192.168.77.99' why a1 www.example.org:81
 kubectl create service clusterip other --clusterip=10.96.0.51 --tcp=81 >/dev/null
-conf 10.96.0.51
+write_resolv_conf 10.96.0.51
 finds 1 dns-wrong-server default/other why a1 www.example.org:81
 on a ip route replace default via 192.168.77.254
 ip route add blackhole 10.96.0.10
-conf 10.96.0.10
+write_resolv_conf 10.96.0.10
 finds 1 dns-wrong-server 10.96.0.10 why a1 www.example.org:81
 kubectl run dns --image=i --overrides='{"spec":{"nodeName":"a","dnsPolicy":"Default"}}' >/dev/null
 kubectl patch pod dns --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
 printf 'nameserver %s\n' "$B" 10.96.0.10 >"$T/conf"
 finds 3 dns-secondary-silent 10.96.0.10 why dns www.example.org:81
 kubectl delete pod dns --force 2>/dev/null >&2
-conf 169.254.20.10
+write_resolv_conf 169.254.20.10
 finds 1 node-local-dns-missing 169.254.20.10 why a1 web:81
 printf 'search default.cluster.local\nnameserver %s\n' "$B" >"$T/conf"
 finds 1 dns-no-search-domains ' default.cluster.local$' why a1 web:81
-conf 127.0.0.53
+write_resolv_conf 127.0.0.53
 finds 1 dns-server-loopback 127.0.0.53 why a1 www.example.org:81
-conf "$B"
+write_resolv_conf "$B"
 
 echo "--- a pod's name under a Service"
 kubectl create service clusterip db --clusterip=None --tcp=81 >/dev/null
@@ -135,7 +136,7 @@ finds 1 dns-pod-policy hostNetwork why h2 web:81
 echo '--- names that are keywords of the facts'
 kubectl run dns --image=i --overrides='{"spec":{"nodeName":"a","hostname":"dns","subdomain":"host"}}' >/dev/null
 kubectl patch pod dns --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
-conf "$B" cluster.local
+write_resolv_conf "$B" cluster.local
 want_exit 'change nothing' 0 why dns svc/web:81 --json
 want_eq 'and the name is looked up' 'ok null DNS' "$(printf '%s\n' "$out" | jq -r '.result, .cause, .hops[-1].stage' | xargs)"
 finds 0 null '' why dns "$B:53/udp"

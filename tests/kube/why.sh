@@ -49,11 +49,11 @@ server.request('PATCH', '/api/v1/nodes/a', '{"metadata":{"labels":{"topology.kub
 assert server.getresponse().status == 200
 END
 
-why() { on a loden why --kubeconfig-file="$KUBE_CONF/admin.conf" "$@" 2>&1 || :; }
+why_output() { on a loden why --kubeconfig-file="$KUBE_CONF/admin.conf" "$@" 2>&1 || :; }
 # asked SERVICE: the endpoints that it tries
-asked() { why "svc/$1" --facts | sed -n '/ 10.96/!s/^way\/to //p' | xargs; }
+asked() { why_output "svc/$1" --facts | sed -n '/ 10.96/!s/^way\/to //p' | xargs; }
 
-want_match 'a name behind 8 MB of others is proposed' 'svc/default/warehouse' "$(why svc/warehuose)"
+want_match 'a name behind 8 MB of others is proposed' 'svc/default/warehouse' "$(why_output svc/warehuose)"
 want_eq 'the endpoint on the second page' 10.244.1.49 "$(asked many)"
 want_eq "internalTrafficPolicy: the node's own, although it ends" 10.244.1.62 "$(asked own)"
 want_eq 'the one with a hint for its zone' 10.244.1.72 "$(asked near)"
@@ -62,15 +62,15 @@ echo '--- a NodePort is its Service'
 # shellcheck disable=SC2046 # a list of names
 kubectl delete service --wait=false $(seq -f heavy%g 0 39) >/dev/null
 kubectl create service nodeport door --tcp=80 --node-port=30080 >/dev/null
-want_match 'it has no endpoint' '^service-selector-unmatched .*app=door' "$(why node/a:30080 --json | jq -r '.cause + " " + .evidence')"
-want_match 'its own port is not on nodes' 'default/door .* NodePort 30080' "$(why node/a:80)"
+want_match 'it has no endpoint' '^service-selector-unmatched .*app=door' "$(why_output node/a:30080 --json | jq -r '.cause + " " + .evidence')"
+want_match 'its own port is not on nodes' 'default/door .* NodePort 30080' "$(why_output node/a:80)"
 
 kubectl patch service door -p '{"spec":{"externalIPs":["192.168.77.171"]}}' >/dev/null
-want_match 'its external IP takes no pings' '^Service default/door has this address' "$(why 192.168.77.171)"
+want_match 'its external IP takes no pings' '^Service default/door has this address' "$(why_output 192.168.77.171)"
 
 echo '--- clients of a node use its InternalIP'
 kubectl patch node a --subresource=status --type=merge \
 	-p '{"status":{"addresses":[{"type":"InternalIP","address":"192.168.77.99"}]}}' >/dev/null
 on_bg a web "$BUILD/tests/netns/tcp_probe" serve 81
 wait_for 10 'it listens' on a "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 81
-want_match 'which is asked, too' '^BROKEN: .*192.168.77.99 .*next-hop-unreachable' "$(why node/a:81)"
+want_match 'which is asked, too' '^BROKEN: .*192.168.77.99 .*next-hop-unreachable' "$(why_output node/a:81)"

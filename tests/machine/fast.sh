@@ -6,7 +6,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/tests/fast/cluster.sh"
 
-says() {
+fast_path_is() {
 	on a loden status | grep -q "^fast path  $1"
 }
 
@@ -18,10 +18,10 @@ service_install
 printf 'FLANNELD_FAST_PATH=true\nFLANNELD_FAST_PATH_PACKETS=4\n' | on a sh -c 'cat >>/etc/loden/loden.conf'
 on a systemctl start --no-block loden
 wait_for 30 'without the right to BPF the node is ready' settled a
-want_exit 'and the status names the lines' 0 says 'OFF: .*CapabilityBoundingSet=CAP_BPF and SystemCallFilter=bpf'
+want_exit 'and the status names the lines' 0 fast_path_is 'OFF: .*CapabilityBoundingSet=CAP_BPF and SystemCallFilter=bpf'
 
 drop_in "$ROOT/docs/fast-path.md"
-wait_for 30 'with the lines of the manual it is on' says on
+wait_for 30 'with the lines of the manual it is on' fast_path_is on
 
 node_add b
 dual_stack b 2

@@ -10,8 +10,8 @@
 modprobe -a br_netfilter overlay
 . "$(dirname "$0")/../kube/kubelet.sh"
 
-# runs IMAGE: whether both containers of the node's only agent are Ready
-runs() {
+# runs_image IMAGE: whether both containers of the node's only agent are Ready
+runs_image() {
 	sleep 3
 	[ "$(kube request GET /api/v1/namespaces/kube-flannel/pods |
 		jq -r '.items[] | "\(.spec.containers[0].image) \([.status.containerStatuses[].ready])"')" = "$1 [true,true]" ]
@@ -27,14 +27,14 @@ allow() {
 		  ingress: [{from: [{podSelector: {matchLabels: {run: $1}}}]}]
 	END
 }
-# connects POD yes|no
-connects() {
+# connection_result_is POD yes|no
+connection_result_is() {
 	[ "$(kubectl exec "$1" -- sh -c "echo | nc -w 5 $web 80 >&2 && echo yes || echo no")" = "$2" ]
 }
 # only POD OTHER
 only() {
-	wait_for 10 "$2 is kept out" connects "$2" no
-	wait_for 10 "$1 gets in" connects "$1" yes
+	wait_for 10 "$2 is kept out" connection_result_is "$2" no
+	wait_for 10 "$1 gets in" connection_result_is "$1" yes
 }
 
 KUBE_BR_NETFILTER=1 # flannel requires it
@@ -56,7 +56,7 @@ END
 
 echo '--- flannel'
 helm_flannel "$T/values.yml"
-wait_for 15 'it runs' runs localhost/flannel:1
+wait_for 15 'it runs' runs_image localhost/flannel:1
 for pod in web one two; do
 	kubectl run $pod --image=localhost/test:1 --command -- httpd -f -p 80
 done
@@ -67,7 +67,7 @@ only one two
 
 echo '--- Loden'
 want_exit 'helm upgrade' 0 helm upgrade flannel "$ROOT/deploy/helm"
-wait_for 15 'it runs' runs "$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")"
+wait_for 15 'it runs' runs_image "$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")"
 only one two
 allow two
 only two one

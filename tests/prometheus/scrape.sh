@@ -8,13 +8,13 @@ PROGRAM=$(command -v prometheus) || {
 }
 . "$(dirname "$0")/../netns/lib.sh"
 
-# ask QUERY: a line for each result
-ask() {
+# query_prometheus QUERY: a line for each result
+query_prometheus() {
 	promtool query instant http://127.0.0.1:9090 "$1"
 }
 
 has_result() {
-	[ -n "$(ask "$1")" ]
+	[ -n "$(query_prometheus "$1")" ]
 }
 
 etcd_start
@@ -42,10 +42,10 @@ jq -r '.panels[].targets[].expr, (.templating.list[].query | objects | .query | 
 	"$ROOT/deploy/grafana-dashboard.json" | grep -v loden_api_requests_total |
 	sed 's/\$node/.*/g; s/\$__rate_interval/1m/g' >"$T/queries"
 while read -r query; do
-	want_match "$query" '=>' "$(ask "$query")"
+	want_match "$query" '=>' "$(query_prometheus "$query")"
 done <"$T/queries"
 
-want_eq 'no alert begins while all is well' '' "$(must ask ALERTS)"
+want_eq 'no alert begins while all is well' '' "$(must query_prometheus ALERTS)"
 on a ip link set eth0 down
 on a ip route flush default
 wait_for 10 'a is not ready' agent_says 1 a

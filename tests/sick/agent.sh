@@ -3,8 +3,8 @@
 # What only the agent knows: the doctor asks it.
 . "$(dirname "$0")/lib.sh"
 
-# configure BACKEND REGEX: writes a configuration, and waits until the agent's notes match
-configure() {
+# set_backend BACKEND REGEX: writes a configuration, and waits until the agent's notes match
+set_backend() {
 	etcd_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":$1}"
 	wait_for 10 "the agent has seen $1" notes_are "$2"
 }
@@ -21,15 +21,15 @@ start_with_bad_lease() {
 	wait_for 10 'ready without that node' settled a
 }
 sick leases-malformed 'malformed: 1' start_with_bad_lease
-sick backend-waits 'next: udp' configure '{"Type":"udp"}' 'udp now'
+sick backend-waits 'next: udp' set_backend '{"Type":"udp"}' 'udp now'
 mistype() {
 	etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"hostgw"}}'
-	wait_for 10 'the agent has seen the error' refuses
+	wait_for 10 'the agent has seen the error' reports_wrong_backend
 }
-refuses() { fact a .problem | grep -q hostgw; }
+reports_wrong_backend() { fact a .problem | grep -q hostgw; }
 sick configuration-refused 'hostgw' mistype
 well agent-not-ready 'packets flow as before'
-configure '{"Type":"vxlan","MTU":9000}' 'MTU 9000'
+set_backend '{"Type":"vxlan","MTU":9000}' 'MTU 9000'
 well backend-waits 'back again'
 agent_stop a
 agent_start a

@@ -22,10 +22,10 @@ jq '.process.args = ["sleep", "1000"] | .process.terminal = false | .root.readon
 	| .linux.cgroupsPath = "kubepods-besteffort-pod1.slice:cri-containerd:loden-test"' \
 	"$T/pod/config.json" >"$T/spec" && mv "$T/spec" "$T/pod/config.json"
 
-start() { quiet runc --root /run/runc run --no-pivot --detach --bundle "$T/pod" loden-test </dev/null; }
+start_container() { quiet runc --root /run/runc run --no-pivot --detach --bundle "$T/pod" loden-test </dev/null; }
 # shellcheck disable=SC2154 # it sets `code` itself
 trap 'code=$?; quiet runc --root /run/runc delete --force loden-test; ended_ $code' EXIT
-sick cgroup-drivers-differ 'kubepods-besteffort-pod1.slice:cri-containerd:loden-test' start
+sick cgroup-drivers-differ 'kubepods-besteffort-pod1.slice:cri-containerd:loden-test' start_container
 mend cgroup-drivers-differ
 want_match 'containerd leaves them to systemd, too' 'SystemdCgroup = true' \
 	"$(on a cat /etc/containerd/config.toml)"

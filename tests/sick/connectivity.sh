@@ -9,7 +9,7 @@ serve() {
 	on_bg b server setpriv --reuid=65534 /proc/self/fd/3 connectivity serve "$1" 3<"$BUILD/loden"
 	wait_for 10 "$1 listens" on b sh -c 'ss -Hlun | grep :7070'
 }
-pod() {
+pod_json() {
 	jq -nc --arg name "$1" '{kind: "Pod", metadata: {name: $name},
 		status: {phase: "Running", podIPs: [{ip: "192.168.77.2"}, {ip: "fd77::2"}]}}'
 }
@@ -19,7 +19,7 @@ probe() {
 		namespace t
 		node a Ready <none> agent
 		status agent/a {"network_policy":{"mode":"on"}}
-		objects - {"items":[$(pod client-0),$(pod "$1"),{"kind":"NetworkPolicy","metadata":{"name":"isolated"}}]}
+		objects - {"items":[$(pod_json client-0),$(pod_json "$1"),{"kind":"NetworkPolicy","metadata":{"name":"isolated"}}]}
 		${2:-}
 	END
 	echo end | cat "$T/input" - | on a loden connectivity probe client-0 >"$T/results"

@@ -21,9 +21,9 @@ mkdir -p "$T/bin" "$T/var" "$T/var.work"
 on a mount -t overlay -o "lowerdir=/var,upperdir=$T/var,workdir=$T/var.work" overlay /var
 on a mount -t tmpfs tmpfs /var/lib
 
-# runs NAME FLAG…: a program of this name runs on the node $node, instead of the one before
+# fake_process NAME FLAG…: a program of this name runs on the node $node, instead of the one before
 node=a
-runs() {
+fake_process() {
 	called=$1
 	shift
 	stop "$called-$node"
@@ -62,15 +62,15 @@ put /etc/k.d/20.conf 'failSwapOn: No'
 put /etc/k.d/30.yaml 'failSwapOn: true'
 put /etc/k.conf
 on a sed -i 's,https://,&admin:SECRET@,' /etc/k.conf
-node=b && runs kubelet --kubeconfig=/of/a/container && node=a
-runs kubelet --kubeconfig /etc/k.conf --config-dir=/etc/k.d/ --cluster-dns=127.0.0.7,127.0.0.8
+node=b && fake_process kubelet --kubeconfig=/of/a/container && node=a
+fake_process kubelet --kubeconfig /etc/k.conf --config-dir=/etc/k.d/ --cluster-dns=127.0.0.7,127.0.0.8
 reads 'drop-ins' 'kubelet/kubeconfig /etc/k.conf server https://api.lan' 'kubelet/fail-swap-on/in /etc/k.d/20.conf' \
 	'kubelet/fail-swap-on false' 'service/dns 127.0.0.7' 'cni/conf-dir \? the runtime of /run/c.sock is not known'
 
 echo '--- containerd'
 put /etc/c/main.toml 'version = 2\nimports = ["*.toml"]'
 put /etc/c/more.toml "disabled_plugins = [\n'io.containerd.grpc.v1.cri']\n${cni}conf_dir = '/c'\n[grpc]\naddress = '/run/c.sock'"
-runs containerd -config /none -c=/etc/c/main.toml
+fake_process containerd -config /none -c=/etc/c/main.toml
 reads imports 'cni/conf-dir /c set in /etc/c/more.toml' 'runtime/config /etc/c/main.toml cri disabled in /etc/c/more.toml'
 reads 'it does not tell its default' 'cni/bin-dir \? containerd config default: exit code 1' 'cni/plugin/ \?'
 printf '%b\n' "${cni}bin_dir = '/usr/lib/built-in'" >"$T/default"
@@ -90,7 +90,7 @@ reads 'its program is not run' 'cni/bin-dir \? containerd cannot be asked'
 put /etc/c/z.toml "${cni}conf_dir = '/var/lib/c'\nbin_dir = '/var/lib/c'"
 reads 'nor its plugin' 'cni/plugin/flannel \? not run'
 want_exit 'so it is' 1 test -e "$T/ran"
-runs containerd -c=/etc/c/main.toml
+fake_process containerd -c=/etc/c/main.toml
 reads "root's is run" 'cni/plugin/flannel \? it names no CNI versions'
 put /etc/c/z.toml 'version = 2\0302\0240'
 reads 'a no-break space' 'cni/conf-dir \? /etc/c/z.toml: line 1: .*no-break' 'runtime/config \?'
@@ -99,7 +99,7 @@ stop containerd-a
 echo '--- CRI-O'
 put /etc/o.d/a/10 "[crio.network]\nnetwork_dir = '/c/'\n[crio.api]\nlisten = '/var/run/c.sock'"
 put /etc/o.d/b "[crio.network]\nplugin_dirs = ['/b']"
-runs crio -d /etc/o.d
+fake_process crio -d /etc/o.d
 reads CRI-O 'cni/conf-dir /c set in /etc/o.d/a/10' 'cni/bin-dir /b set in /etc/o.d/b'
 put /etc/o.d/c "[crio.network]\ncni_default_network = 'lan'\nnetwork_dir = '/etc/o.net'"
 put /etc/o.net/10-a.conf '{"cniVersion": "1.0.0", "name": "wan", "type": "ptp"}'
@@ -110,14 +110,14 @@ put /etc/o.d/d "[crio.network]\nplugin_dir = '/etc/o.bin'"
 put /etc/o.bin/ptp ''
 reads 'the second has it, with a plugin in the deprecated plugin_dir' 'cni/network/in 20-b.conf'
 export CONTAINER_CNI_CONFIG_DIR=/e CONTAINER_CNI_PLUGIN_DIR=/e
-runs crio --config-dir=/etc/o.d --cni-plugin-dir /f,/g
+fake_process crio --config-dir=/etc/o.d --cni-plugin-dir /f,/g
 reads 'its flags and variables' 'cni/conf-dir /e$' 'cni/bin-dir /f$'
 stop crio-a
 
 echo '--- Talos'
 put /etc/kubernetes/kubeconfig-kubelet
 put /etc/kubernetes/kubelet.yaml 'containerRuntimeEndpoint: unix:///run/containerd/containerd.sock'
-runs kubelet --kubeconfig=/etc/kubernetes/kubeconfig-kubelet --config=/etc/kubernetes/kubelet.yaml
+fake_process kubelet --kubeconfig=/etc/kubernetes/kubeconfig-kubelet --config=/etc/kubernetes/kubelet.yaml
 reads Talos 'kubelet/kubeconfig /etc/kubernetes/kubeconfig-kubelet' 'kubelet/service talos'
 stop kubelet-a
 
@@ -125,8 +125,8 @@ echo '--- k3s with --data-dir, beside the containerd of Docker'
 put /var/lib/k/agent/kubelet.kubeconfig
 put /var/lib/k/agent/etc/kubelet.conf.d/00-k3s-defaults.conf 'clusterDNS: [127.0.0.5]'
 put /var/lib/k/agent/etc/containerd/config.toml "${cni}conf_dir = '/k3s'"
-runs k3s-agent --data-dir /var/lib/k
-title='containerd ' && runs containerd && title=
+fake_process k3s-agent --data-dir /var/lib/k
+title='containerd ' && fake_process containerd && title=
 on_bg a docker "$T/bin/containerd"
 reads k3s 'kubelet/service k3s-agent' 'service/dns 127.0.0.5' 'cni/conf-dir /k3s '
 stop k3s-agent-a

@@ -18,7 +18,7 @@ blocked() {
 		"$(jq -r '.findings[] | select(.id == "service-address-dead") | .caused_by' "$T/doctor.json")"
 }
 
-works() {
+want_service_works() {
 	want_exit "$1: the Service works" 0 connects
 	well dnat-dropped 'doctor agrees'
 }
@@ -33,23 +33,23 @@ on a nft 'table ip service { chain out { type nat hook output priority -100
 	ip daddr 10.96.0.1 tcp dport 443 dnat to 192.168.77.253:6443; }; }'
 on a mkdir /run/flannel
 printf 'FLANNEL_NETWORK=10.244.0.0/16\nFLANNEL_SUBNET=10.244.1.1/24\n' | on a tee /run/flannel/subnet.env >/dev/null
-works 'without a firewall'
+want_service_works 'without a firewall'
 
 echo '--- nftables'
 on a nft 'table inet own { chain out { type filter hook output priority 0; ct status dnat reject; }; }'
 blocked 'ct status dnat' '^firewall/node-dnat/inet/own/out: drops'
 cure dnat-dropped
-works 'after the fix'
+want_service_works 'after the fix'
 on a nft delete table inet own
 
 echo '--- iptables'
 on a iptables -A OUTPUT -m conntrack --ctstate DNAT -j REJECT
 blocked '--ctstate DNAT' '^firewall/node-dnat/.*/OUTPUT: drops'
 cure dnat-dropped
-works 'after the fix'
+want_service_works 'after the fix'
 on a iptables -F OUTPUT
 on a iptables -A OUTPUT -p tcp -o eth0 -m conntrack ! --ctstate DNAT,ESTABLISHED -j REJECT
-works 'a rule for all other connections'
+want_service_works 'a rule for all other connections'
 on a iptables -F OUTPUT
 
 echo '--- forwarded packets'

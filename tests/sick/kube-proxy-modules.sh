@@ -16,8 +16,8 @@ proxy() {
 	wait_for 5 "kube-proxy $*" grep -qx kube-proxy "/proc/$(pid_of kube-proxy)/comm"
 }
 
-# pod NAMESPACE UID MODE: the files that kubelet keeps for a pod of kube-proxy
-pod() {
+# fake_proxy_pod NAMESPACE UID MODE: the files that kubelet keeps for a pod of kube-proxy
+fake_proxy_pod() {
 	volume=/var/lib/kubelet/pods/$2/volumes/kubernetes.io~configmap/kube-proxy
 	on a mkdir -p "/var/log/pods/$1_kube-proxy-x7k2p_$2" "$volume"
 	echo "mode: $3" | on a tee "$volume/config.conf" >/dev/null
@@ -72,13 +72,13 @@ done
 stop kube-proxy
 
 echo '--- a pod of kube-proxy that has exited'
-pod tenant 1111 ipvs
+fake_proxy_pod tenant 1111 ipvs
 want_eq 'a pod in another namespace does not count' none "$(mode)"
-pod kube-system 2222 nftables
+fake_proxy_pod kube-system 2222 nftables
 want_eq "kubeadm's does" nftables "$(mode)"
 
 echo '--- modules that may not load'
-pod kube-system 2222 iptables
+fake_proxy_pod kube-system 2222 iptables
 # shellcheck disable=SC2086 # a list
 installed $IPTABLES
 well kube-proxy-modules-missing 'they are installed'

@@ -24,14 +24,14 @@ on a sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0
 sick two-links-one-network 'addr/192.168.77.201/24: on eth1 neighbours by eth0' second_link
 well answers-dropped 'without rp_filter'
 sick answers-dropped 'eth1/rp_filter: 1' on a sysctl -qw net.ipv4.conf.eth1.rp_filter=1
-answers() {
+address_answers() {
 	ping -c 1 -W 1 192.168.77.201
 }
 ip neigh replace 192.168.77.201 dev sw lladdr "$(on a cat /sys/class/net/eth1/address)"
-want_exit 'nobody reaches it' 1 answers
+want_exit 'nobody reaches it' 1 address_answers
 cure answers-dropped
 well answers-dropped 'the remedy helps'
-wait_for 5 'it answers' answers
+wait_for 5 'it answers' address_answers
 cure two-links-one-network
 want_eq 'no link is taken down' 2 "$(on a ip -o link show up | grep -c ': eth[01]')"
 on a ip link del eth1

@@ -26,7 +26,7 @@ arrived() {
 	pings a1 b1 && in_pod b1 nft list ruleset | grep "packets $1 "
 }
 
-start() {
+start_agents() {
 	for n in a b; do agent_start $n --ip-masq --audit-interval=1 "$@"; done
 	for n in a b; do wait_for 10 "$n is ready" settled $n; done
 }
@@ -34,7 +34,7 @@ start() {
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","SubnetMax":"10.244.199.0","Backend":{"Type":"udp"}}'
 for n in a b; do node_add $n; done
-start --vxlan-guard=false
+start_agents --vxlan-guard=false
 for n in a b; do pod_add $n ${n}1; done
 all_ping 'with udp' a1 b1
 a1=$(cat "$T/a1.ip") b1=$(cat "$T/b1.ip")
@@ -45,7 +45,7 @@ forge in_pod a1
 wait_for 5 'without the guard a stranger and a pod pose as another pod' arrived 2
 
 for n in a b; do agent_stop $n; done
-start
+start_agents
 all_ping 'with the guard' a1 b1
 is_healthy udp
 on a nft 'add table ip wall; add chain ip wall in { type filter hook input priority 0; }
@@ -55,16 +55,16 @@ want_match 'it is named' '\[firewall-drop].*ip wall in drops the overlay packets
 cure vxlan-port-closed
 forge command
 forge in_pod a1
-says() { on "$1" loden status | grep "$2"; }
-wait_for 10 'the guard drops the packet of the stranger' says b '1 overlay packets from unknown source addresses'
-wait_for 10 'and that of the pod' says a 'Pods sent 1 packets'
+plain_status_has() { on "$1" loden status | grep "$2"; }
+wait_for 10 'the guard drops the packet of the stranger' plain_status_has b '1 overlay packets from unknown source addresses'
+wait_for 10 'and that of the pod' plain_status_has a 'Pods sent 1 packets'
 want_exit 'neither has arrived' 0 arrived 2
 "$BUILD/tests/netns/udp_probe" serve 8285 outside &
 wait_for 5 'a pod may use that port of other machines' in_pod a1 "$BUILD/tests/netns/udp_probe" ask 192.168.77.254 8285 4000
 
 for n in a b; do agent_stop $n; done
 etcd_conf '{"Network":"10.244.0.0/16","SubnetMax":"10.244.199.0","Backend":{"Type":"alloc"}}'
-start
+start_agents
 on a sh -c "ip rule add lookup 52 priority 5270; ip route add ${b1%.*}.0/24 via 192.168.77.2 table 52"
 on b ip route replace "${a1%.*}.0/24" via 192.168.77.1
 all_ping 'with alloc' a1 b1

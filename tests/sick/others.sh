@@ -41,8 +41,8 @@ want_match 'but NetworkManager' 'on veth1' "$(finding nm-takes-pod-links | jq -r
 on a ip addr del 169.254.7.7/16 dev veth1
 well nm-takes-pod-links 'without that address'
 
-# left PROGRAM LINK…: PROGRAM has left these links
-left() {
+# want_leftovers_found PROGRAM LINK…: PROGRAM has left these links
+want_leftovers_found() {
 	program=$1
 	shift
 	program a "$program"
@@ -57,11 +57,11 @@ left() {
 	done
 	well old-network-left 'no link is left'
 }
-left cilium-agent cilium_host cilium_vxlan
-left calico-node vxlan.calico
-left weaver weave
-left kube-router kube-bridge kube-dummy-if
-left antrea-agent antrea-gw0
+want_leftovers_found cilium-agent cilium_host cilium_vxlan
+want_leftovers_found calico-node vxlan.calico
+want_leftovers_found weaver weave
+want_leftovers_found kube-router kube-bridge kube-dummy-if
+want_leftovers_found antrea-agent antrea-gw0
 
 on a sh -ec 'mkdir -p /etc/cni/net.d; ip link add vxlan.calico type bridge; ip link add cali12d4a061371 type veth'
 want_match 'a pod still uses Calico' 'Restart the pods' "$(finding old-network-left | jq -r '.remedy[]')"

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/lib.sh"
 
 ip_of() { cat "$T/$1.ip${2:-}"; }
-notes() { fact "$1" '[.conditions[].id] | join(" ")'; }
+condition_ids() { fact "$1" '[.conditions[].id] | join(" ")'; }
 says_in_status() { on "$1" loden status | tr -s ' \n' ' ' | grep -E "$2"; }
 passes() {
 	want_exit "$*" 0 "$@"
@@ -46,7 +46,7 @@ done
 echo '--- a healthy node'
 for node in a b; do
 	wait_for 10 "$node is ready" on $node loden status
-	want_eq "$node has nothing to report" '' "$(notes $node)"
+	want_eq "$node has nothing to report" '' "$(condition_ids $node)"
 	finding none $node
 	want_eq "nor has doctor on $node" '' "$(network_findings)"
 	want_match 'the bridge keeps the subnet, so that packets to unused addresses end there' '/24' \

@@ -25,9 +25,9 @@ run_with() {
 	printf '%b' "$1" >"$T/config.toml"
 	restart
 }
-# cure ID: runs the remedy, and restarts containerd, which has no systemd here. sed -i cannot replace
+# cure_containerd ID: runs the remedy, and restarts containerd, which has no systemd here. sed -i cannot replace
 # a file that is mounted.
-cure() {
+cure_containerd() {
 	finding "$1" | jq -r '.remedy | join("\n")' | grep -v '^systemctl' >"$T/cure.sh"
 	cp "$T/config.toml" "$T/new.toml"
 	sed -i "s,/etc/containerd/config.toml,$T/new.toml," "$T/cure.sh"
@@ -44,7 +44,7 @@ sick runtime-down 'containerd.sock (silent|missing)' stop containerd KILL
 
 sick containerd-without-cri 'config.toml cri disabled' run_with 'disabled_plugins = ["cri"]\n'
 want_eq 'so it is' '' "$(cri)"
-cure containerd-without-cri
+cure_containerd containerd-without-cri
 want_eq 'it serves kubelet' ok "$(cri)"
 
 table='version = 2\n[plugins."io.containerd.grpc.v1.cri".cni]\n'
@@ -54,10 +54,10 @@ want_match "the directory is containerd's own default" \
 	"$(on a loden doctor --facts)"
 run_with "$table bin_dir = '/opt/cni/bin'\n"
 sick cni-plugins-elsewhere 'flannel: missing in /usr/lib/x but-in /opt/cni/bin' run_with "$table bin_dir = '/usr/lib/x'\n"
-cure cni-plugins-elsewhere
+cure_containerd cni-plugins-elsewhere
 sick cni-conf-elsewhere 'cni/conf-dir: /srv/net.d' run_with "$table bin_dir = '/opt/cni/bin'\n conf_dir = '/srv/net.d'\n"
 want_eq 'it is the cause' cni-conf-elsewhere "$(finding cni-conf-missing | jq -r .caused_by)"
-cure cni-conf-elsewhere
+cure_containerd cni-conf-elsewhere
 
 sick cni-plugin-missing 'loopback: missing in /opt/cni/bin' on a rm /opt/cni/bin/loopback
 run_with "$table bin_dir = '/opt/cni/bin'\n use_internal_loopback = true\n"

@@ -8,8 +8,8 @@ pod_add a a2
 head -c 30000 /dev/zero >"$T/index.html"
 loads() { in_pod "$1" curl -sf --noproxy '*' -m "${3:-10}" -o /dev/null "http://$2/"; }
 
-# names ID A B: sets $out. On a busy machine, why may give up reading the ruleset, so wait for this.
-names() {
+# why_names_cause ID A B: sets $out. On a busy machine, why may give up reading the ruleset, so wait for this.
+why_names_cause() {
 	out=$(why "$2" "$3" || :)
 	printf '%s\n' "$out" | head -n 1 | grep -F "[$1]"
 }
@@ -51,7 +51,7 @@ rule
 
 echo '--- both nodes drop the overlay, so no packet reaches the rule of this one'
 for node in a b; do on $node iptables-nft -A INPUT -p udp --dport 8472 -j DROP; done
-wait_for 20 'why names the rule' names firewall-drop "$A" "$B"
+wait_for 20 'why names the rule' why_names_cause firewall-drop "$A" "$B"
 want_match 'by the ruleset' 'chain ip filter INPUT drops the overlay packets' "$out"
 remedy
 on b sh -e <"$T/remedy"
@@ -100,7 +100,7 @@ for node in a b; do
 done
 on a iptables-nft -A INPUT -i eth0 -p tcp --dport 81 -j REJECT
 want_exit 'the pod is rejected' 7 loads b1 192.168.77.1:81
-wait_for 20 'why names the rule' names inbound-filtered "$B" 192.168.77.1:81
+wait_for 20 'why names the rule' why_names_cause inbound-filtered "$B" 192.168.77.1:81
 want_match 'with that address' 'new connections from 192.168.77.2 to 192.168.77.1' "$out"
 remedy
 want_exit 'it helps' 0 loads b1 192.168.77.1:81

@@ -5,8 +5,8 @@
 . "$(dirname "$0")/why.sh"
 command -v nft >/dev/null || skip 'no nft'
 
-# first REGEX: so begins the last answer
-first() {
+# want_first_line REGEX: so begins the last answer
+want_first_line() {
 	want_match 'the first line is the cause' "$1" "$(printf '%s\n' "$out" | head -n 1)"
 }
 
@@ -20,7 +20,7 @@ echo '--- a firewall here drops what comes from there'
 on a nft "add table inet x; add chain inet x f { type filter hook forward priority 5; }
 	add rule inet x f ip saddr $B drop"
 ends firewall-drop "replies from $B" "$A" "$B"
-first "^BROKEN: rule handle 2 in chain inet x f on this node .* $B"
+want_first_line "^BROKEN: rule handle 2 in chain inet x f on this node .* $B"
 remedy
 on a nft flush chain inet x f
 on a nft "add rule inet x f ct state established accept; add rule inet x f ip saddr $B drop"

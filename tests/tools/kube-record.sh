@@ -16,8 +16,8 @@ NODES=/api/v1/nodes
 ALL='watch=true&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan'
 
 # shellcheck disable=SC2016 # Markdown
-# said FILE METHOD PATH ACCEPT: a table row with the request and how it ended
-said() {
+# print_table_row FILE METHOD PATH ACCEPT: a table row with the request and how it ended
+print_table_row() {
 	printf '| %s | `%s %s` | `%s` | %s | `%s` |\n' "$1" "$2" "$3" "$4" "$(sed -n '1s/^[^ ]* //p' "$T/head")" \
 		"$(sed -n 's/^Content-Type: //p' "$T/head")" >>"$T/table"
 }
@@ -25,7 +25,7 @@ said() {
 # record FILE METHOD PATH ACCEPT [WHO]
 record() {
 	"${5:-kube}" -accept "$4" request "$2" "$3" >"$here/$1" 2>"$T/head" || :
-	said "$@"
+	print_table_row "$@"
 }
 
 # watches FILE PATH ACCEPT: records a watch of Nodes while they change
@@ -39,7 +39,7 @@ watches() {
 		'{"metadata":{"annotations":{"flannel.alpha.coreos.com/public-ip":"192.168.77.9"}}}' >"$T/out" 2>&1
 	kube_node_del new
 	wait "$watch_" || :
-	said "$1" GET "$2&timeoutSeconds=8" "$3"
+	print_table_row "$1" GET "$2&timeoutSeconds=8" "$3"
 }
 
 as_flannel() { kube_as flannel "$@"; }
