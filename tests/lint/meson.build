@@ -10,6 +10,7 @@ lints = {
 	'format': [],
 	'fuzzed': [],
 	'headers': [],
+	'helpers': [],
 	'initializers': [],
 	'layers': all_archives,
 	'listed': [],
