@@ -39,6 +39,7 @@ ip_rules() {
 }
 
 # routes TABLE [LINK]: "default>10.2.2.1 10.2.2.0/24>- …", without link-local ones
+# shellcheck disable=SC2016 # of jq
 routes() {
 	for family_ in -4 -6; do
 		must ip -n a $family_ route show table all >/dev/null

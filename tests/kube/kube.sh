@@ -254,6 +254,7 @@ KUBE_OWN_PODS='/api/v1/pods?.*fieldSelector=spec.nodeName%3D'
 
 # kube_asked USER: the user's requests since kube_forget, one a line: verb, path with query, HTTP
 # status. A watch is listed as soon as it has started.
+# shellcheck disable=SC2016 # of jq
 kube_asked() {
 	must jq -r --arg user "$1" 'select(.user.username == $user)
 		| select(.stage == if .verb == "watch" then "ResponseStarted" else "ResponseComplete" end)
@@ -261,6 +262,7 @@ kube_asked() {
 }
 
 # kube_patches USER [NODE]: the bodies of the user's patches, one a line
+# shellcheck disable=SC2016 # of jq
 kube_patches() {
 	must jq -c --arg user "$1" --arg node "${2:-}" 'select(.user.username == $user and .verb == "patch")
 		| select($node == "" or .objectRef.name == $node) | .requestObject' "$T/audit.json"

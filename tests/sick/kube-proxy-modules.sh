@@ -24,6 +24,7 @@ fake_proxy_pod() {
 }
 
 # proof ID: of `doctor --pre`
+# shellcheck disable=SC2016 # of jq
 proof() {
 	must_print on a loden doctor --pre --json | must jq -r --arg id "$1" '.findings[] | select(.id == $id) | .proof[]'
 }

@@ -22,6 +22,7 @@ healthy_node() {
 }
 
 # finding ID [NODE]: the finding, as JSON; nothing if there is none
+# shellcheck disable=SC2016 # of jq
 finding() {
 	must_print on "${2:-a}" loden doctor --json >"$T/doctor.json"
 	must jq -c --arg id "$1" '.findings[] | select(.id == $id)' "$T/doctor.json"
@@ -38,6 +39,7 @@ sick() {
 }
 
 # well ID WHAT: there is no such finding on node a any more, and the check could be made
+# shellcheck disable=SC2016 # of jq
 well() {
 	want_eq "$1: $2" '' "$(finding "$1")"
 	want_eq "$1 could be checked" '' \

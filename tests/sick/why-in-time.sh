@@ -11,5 +11,6 @@ export GUEST_DEBIAN=bullseye WHY_NICE=0
 want_match 'the kernel is old' '^5\.10\.' "$(uname -r)"
 watched_nodes
 why_cases
+# shellcheck disable=SC2016 # of awk
 want_eq 'no case takes 3 s' '' "$(must awk '$3 >= 3000' "$T/times")"
 want_no_match 'no table stays' loden_why "$(must on a nft list tables)"
