@@ -45,7 +45,8 @@ use_all_ports a1 "$(cat "$T/b1.ip")"
 resyncs=$(fact a .audits)
 has_resynced() { [ "$(fact a .audits)" -gt $((resyncs + 2)) ]; }
 wait_for 10 'the agent has checked' has_resynced
-want_exit 'plain entries stay' 0 test "$(entries --dport 8472 -s 192.168.77.1)" -ge 250
+want_exit 'plain entries stay' 0 \
+	test "$(must on a conntrack -L -p udp --dport 8472 -s 192.168.77.1 2>/dev/null | wc -l)" -ge 250
 want_exit 'and are not reported' 1 has_condition a vxlan-entries-altered
 
 with_rules 'chain out { type filter hook output priority 0; ct mark set 7; }
