@@ -9,15 +9,20 @@ scripts=$(files 'tests/*.sh' | grep -Ev '^tests/(bench|build|first|lint|peers)/'
 # The first two rounds find the functions, the third one the checks.
 # shellcheck disable=SC2086 # words
 awk '
-function is_checked(text,   words, n) {
-	for (n = split(text, words, /[^a-z0-9_]+/); n; n--)
-		if (words[n] ~ /^must(_print)?$/ || (scope, words[n]) in checked || ("", words[n]) in checked)
+# Whether the first word of any command in the text is such a function.
+function is_checked(text,   commands, n, word) {
+	for (n = split(text, commands, /\$\(|[|;{!&] /); n; n--) {
+		word = commands[n]
+		sub(/^[ \t(]*(do )?/, "", word)
+		sub(/[ );].*/, "", word)
+		if (word ~ /^must(_print)?$/ || ((scope, word) in defined ? scope : "", word) in checked)
 			return 1
+	}
 }
 FNR == 1 { scope = /^#!/ ? FILENAME : ""; name = "" }
 /^\t*#/ { next }
 round < 3 {
-	if (/^[a-z0-9_]+\(\) /) name = substr($1, 1, length($1) - 2)
+	if (/^[a-z0-9_]+\(\) /) defined[scope, name = substr($1, 1, length($1) - 2)] = 1
 	else if (/^[^\t]/) name = ""
 	if (name != "" && !/want_|wait_for|fail / && is_checked($0)) checked[scope, name] = 1
 	next

@@ -10,3 +10,4 @@ want_eq 'unchecked' 0 "$(ip route | wc -l)"
 is_empty() { [ -z "$(ip route)" ]; }
 wait_for 5 'unchecked' sh -c '! ip link | grep cni0'
 ! ip link | grep cni0 || skip 'a condition is no check'
+want_eq 'an argument is no call' '' "$(ls links)"
