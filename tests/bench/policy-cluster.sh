@@ -26,7 +26,7 @@ start_programs() {
 	wait_for 60 'the policies are in force' has_policies
 	# It opens its queue only after it has all objects. With --v=2 it would log 200 lines for each connection.
 	knp_start --admin-network-policy --v=0
-	want_no_match 'its DNS reader does not spin' 'Could not receive message' "$(head -n 500 "$T/knp.log")"
+	want_no_match 'its DNS reader does not spin' 'Could not receive message' "$(must head -n 500 "$T/knp.log")"
 }
 
 stop_programs() {

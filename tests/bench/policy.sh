@@ -47,7 +47,7 @@ for i in l k; do
 done
 policy bench out '{podSelector: {matchLabels: {app: client}}, policyTypes: [Egress], egress: [{}]}'
 is_closed() { # NODE
-	[ -z "$(in_pod "${1}1" "$TALK" try it="$(cat "$T/${1}0.ip"):9")" ]
+	[ -z "$(must in_pod "${1}1" "$TALK" try it="$(cat "$T/${1}0.ip"):9")" ]
 }
 for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i

@@ -49,7 +49,7 @@ end() {
 	portmap DEL "$1"
 	stop "serve-$1" KILL
 	pod_del a "$1"
-	want_no_match "$1 is gone" "id: $1" "$(on a nft list ruleset)"
+	want_no_match "$1 is gone" "id: $1" "$(must on a nft list ruleset)"
 }
 
 # answers POD…: to another host in both families, and to the node's 127.0.0.1

@@ -159,7 +159,7 @@ for n in $UPGRADED; do
 	want_match "$n: and events" '^warn plan.repair first' "$(cat "$T/offered")"
 	# These lines depend on whether the first probes have ended. kube/released waits for the outcome.
 	sed -Ei '/^outcomes\.pod_to_pod\.(age_ms|reason) |^loden_outcome_ok.outcome="pod_to_pod"/d' "$T/offered"
-	want_eq "$n: the new version has had all that" '' "$(grep -vxFf "$T/offers" "$T/offered")"
+	want_eq "$n: the new version has had all that" '' "$(must cat "$T/offered" | grep -vxFf "$T/offers")"
 	renew "${n}3" "${n}4"
 done
 
@@ -171,5 +171,7 @@ done
 echo '--- the new version removes what the release has made'
 agent_stop b
 want_exit 'loden uninstall' 0 on b loden uninstall --all --lease
-want_eq 'nothing is left' '' "$(on b sh -c 'ls /var/lib/loden /run/loden; ip -o link show flannel.1; nft list ruleset' 2>/dev/null)"
-want_no_match 'nor its lease' 192.168.77.2 "$(etcdctl_ get --prefix /coreos.com/network/subnets/ | sed 's/192.168.77.25[0-9]//')"
+want_no_match 'no directory is left' '^loden$' "$(must on b ls /var/lib /run)"
+want_no_match 'nor its interface' 'flannel[.]1' "$(must on b ip -o link)"
+want_eq 'nor a rule' '' "$(must on b nft list ruleset)"
+want_no_match 'nor its lease' 192.168.77.2 "$(must etcdctl_ get --prefix /coreos.com/network/subnets/ | sed 's/192.168.77.25[0-9]//')"
