@@ -16,12 +16,13 @@ jobs:
         # A job may take six hours. tests/build/workflows.sh checks that these name all suites.
         tests:
         - --all unit trace doctor kubectl model fuzz lint harness assume agent firewall fast cni sick etcd cluster
-        - --all kube
+        - --all kube policy services health
+        - --all rollout plugin manual
         - --all guest
         - --all build arch
         - --all first
         - --sanitized # all suites in one job, for the floors of their coverage
-        - --kubernetes=1.29 kube/stock
+        - --kubernetes=1.29 rollout/stock
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:

@@ -9,7 +9,7 @@ SCALE=$ROOT/tests/bench/policy_scale.py
 export T C KUBE_URL PYTHONDONTWRITEBYTECODE=1
 
 tenant() {
-	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
+	on api "$ROOT/tests/policy/tenant.py" "$KUBE_HOST" "$C" "$@"
 }
 
 # beside WHAT COMMAND…: measures while the command runs

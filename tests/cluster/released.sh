@@ -157,7 +157,7 @@ for n in $UPGRADED; do
 	offers "$n" >"$T/offered"
 	want_match "$n: the release has series" '^loden_peers.state="verified"' "$(cat "$T/offered")"
 	want_match "$n: and events" '^warn plan.repair first' "$(cat "$T/offered")"
-	# These lines depend on whether the first probes have ended. kube/released waits for the outcome.
+	# These lines depend on whether the first probes have ended. rollout/released waits for the outcome.
 	sed -Ei '/^outcomes\.pod_to_pod\.(age_ms|reason) |^loden_outcome_ok.outcome="pod_to_pod"/d' "$T/offered"
 	want_eq "$n: the new version has had all that" '' "$(must cat "$T/offered" | grep -vxFf "$T/offers")"
 	renew "${n}3" "${n}4"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Flow history with kube-proxy in the mode ipvs, and with wireguard: a Service's connections are recorded by their
 # endpoint, also one that was open before.
-# seldom: the rules are those of kube/flow-history, and the guest is slow
+# seldom: the rules are those of policy/flow-history, and the guest is slow
 # timeout: 900
 export KUBE_FAMILY=46
 GUEST_HELPERS=kube/policies.sh

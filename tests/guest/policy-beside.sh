@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Beside the real kube-network-policies, which needs the expression "queue" of Debian's kernel: the status names it,
 # and it enforces policies while Loden audits them. With both, the verdicts are the same.
-# seldom: kube/policy-others.sh has its table, and the guest is slow
+# seldom: policy/other-enforcers.sh has its table, and the guest is slow
 # timeout: 1200
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build.sh" netpol || exit 77
 GUEST_HELPERS=kube/policies.sh

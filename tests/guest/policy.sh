@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # NetworkPolicies with what only Debian's kernel has: the backends wireguard and ipip, SCTP, and kube-proxy in the
 # mode ipvs. Then without the module br_netfilter.
-# seldom: the rules are those of kube/policy.sh, and the guest is slow
+# seldom: the rules are those of policy/semantics.sh, and the guest is slow
 # timeout: 1800
 export KUBE_FAMILY=46
 GUEST_HELPERS=kube/policies.sh

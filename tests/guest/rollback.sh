@@ -3,8 +3,8 @@
 # With NetworkPolicies, WireGuard and the fast path on, two nodes are upgraded from the last release and rolled back,
 # and lose no ping or connection.
 # Then they are rolled back to flanneld: with wireguard, as by `kubectl rollout undo`, and with vxlan, as by
-# `helm rollback`. Where the agent was killed, doctor names its tables. The test acts as the kubelets; kube/helm and
-# kube/policy-undo run the two commands with real ones.
+# `helm rollback`. Where the agent was killed, doctor names its tables. The test acts as the kubelets; rollout/helm and
+# policy/rollout-undo run the two commands with real ones.
 # seldom: it boots a kernel of its own, which has both WireGuard and tcx
 # timeout: 2400
 # shellcheck disable=SC2154 # variables of the helpers

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A saved `nft list ruleset` with WireGuard's tables loads at boot, and the agent replaces the stale copies.
-# seldom: kube/saved-ruleset.sh has all other tables, and the guest is slow
+# seldom: policy/saved-ruleset.sh has all other tables, and the guest is slow
 # timeout: 900
 GUEST_HELPERS=kube/policies.sh
 . "$(dirname "$0")/../guest/kube.sh"

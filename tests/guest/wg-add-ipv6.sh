@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # IPv6 is added to a running cluster with WireGuard, and no packet of the old pods is lost.
-# seldom: kube/add-ipv6 does the same with the other backends
+# seldom: rollout/add-ipv6 does the same with the other backends
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/../kube/add-ipv6-cases.sh"
 PING_S=0.02

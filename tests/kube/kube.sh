@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # Shell helpers of the tests with a real Kubernetes control plane. They include the helpers of
-# tests/netns/flannel.sh, pods.sh, tests/netns/certs.sh and tests/netns/lib.sh.
+# tests/netns/flannel.sh, tests/netns/pods.sh, tests/netns/certs.sh and tests/netns/lib.sh.
 #
 #	. "$(dirname "$0")/../kube/kube.sh"
 #	kube_up

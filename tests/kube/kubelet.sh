@@ -186,7 +186,8 @@ coredns_add_() {
 	echo nameserver 192.168.77.254 >"$resolv_conf_"
 }
 
-# name_pod POD: lets in_pod and the other helpers of pods.sh find a running pod. Its name is its node's and a digit.
+# name_pod POD: lets in_pod and the other helpers of tests/netns/pods.sh find a running pod.
+# Its name is its node's and a digit.
 name_pod() {
 	kubectl get pod "$1" -o json | jq -r '.status.podIPs[].ip' >"$T/addresses"
 	sed /:/d "$T/addresses" >"$T/$1.ip"

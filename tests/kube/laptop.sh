@@ -66,7 +66,7 @@ page() {
 	echo "--- $1"
 	page_=$1 blocks_=$T/blocks/$1
 	mkdir -p "$blocks_"
-	awk -v into="$blocks_" -f "$ROOT/tests/kube/blocks.awk" "$ROOT/$1"
+	awk -v into="$blocks_" -f "$ROOT/tests/manual/blocks.awk" "$ROOT/$1"
 }
 
 # run_block REGEX [SED]: runs the block that matches; ^ is its start. It must succeed, and its output is left in $out.

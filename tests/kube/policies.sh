@@ -138,9 +138,9 @@ as_last_known() {
 	[ "$(fact "$1" '.network_policy | "\(.policies) \(.in_force)"')" = "$2 false" ] && status_has "$1" 'AS LAST KNOWN'
 }
 
-# run_tenant ARGUMENT…: runs tests/kube/tenant.py against the API server
+# run_tenant ARGUMENT…: runs tests/policy/tenant.py against the API server
 run_tenant() {
-	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
+	on api "$ROOT/tests/policy/tenant.py" "$KUBE_HOST" "$C" "$@"
 }
 
 has_flow_table() { # NODE

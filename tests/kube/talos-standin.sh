@@ -18,8 +18,8 @@ if [ -z "${LODEN_SANDBOX:-}" ]; then
 	export TALOSCTL
 fi
 KUBE_BR_NETFILTER=1 KUBE_PROXY_MODE=nftables # the defaults of Talos
-. "$(dirname "$0")/kubelet.sh"
-. "$(dirname "$0")/laptop.sh"
+. "$(dirname "$0")/../kube/kubelet.sh"
+. "$(dirname "$0")/../kube/laptop.sh"
 . "$(dirname "$0")/../netns/talos.sh"
 [ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
 PATH=$ROOT/deploy:$KUBE_BIN:$PATH
@@ -80,7 +80,7 @@ standin_talosctl_() {
 		. $ROOT/tests/netns/talos.sh
 		case \$3 in
 		patch) talos_patch $CONFIG "\$6" ;;
-		upgrade-k8s) grep -q '^ *name: none' $CONFIG || kubectl apply -f $ROOT/tests/kube/talos-flannel.yml ;;
+		upgrade-k8s) grep -q '^ *name: none' $CONFIG || kubectl apply -f $ROOT/tests/manual/talos-flannel.yml ;;
 		*) exec $TALOSCTL "\$@" ;;
 		esac
 	END

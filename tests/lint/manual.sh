@@ -1,19 +1,19 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# tests/kube/manual*.sh run or skip each block of commands on their pages. These tests run seldom, so a new block would
+# tests/manual/*.sh run or skip each block of commands on their pages. These tests run seldom, so a new block would
 # otherwise go unnoticed.
 . "$(dirname "$0")/lib.sh"
 
-sed -n 's/^page //p' tests/kube/manual*.sh | sort -u >"$work/pages"
+sed -n 's/^page //p' tests/manual/*.sh | sort -u >"$work/pages"
 while read -r page; do
 	mkdir -p "$work/$page"
-	awk -v into="$work/$page" -f "$here/../kube/blocks.awk" "$page"
+	awk -v into="$work/$page" -f "$here/../manual/blocks.awk" "$page"
 done <"$work/pages"
 
 : >"$work/known"
 awk '$1 == "page" { page = $2 }
 	$1 == "run_block" { split($0, part, "\047"); print FILENAME ":" FNR, page, "run", part[2] }
-	$1 == "skip_block" { print FILENAME ":" FNR, page, "skip", $2 }' tests/kube/manual*.sh |
+	$1 == "skip_block" { print FILENAME ":" FNR, page, "skip", $2 }' tests/manual/*.sh |
 	while read -r place page verb key; do
 		case $verb in
 		run) block=$(grep -lz -- "$key" "$work/$page"/* || :) ;;
@@ -30,7 +30,7 @@ while read -r page; do
 	done
 done <"$work/pages"
 
-# The README repeats the commands of the page about kind, which kube/manual-kind runs.
+# The README repeats the commands of the page about kind, which manual/kind runs.
 commands() {
 	awk '/^```/ { inside = /sh$/; next } inside && NF'
 }

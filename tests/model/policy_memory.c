@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Random mixes of large and many objects never take much more heap and kernel memory than the
- * budget, and never open an isolated pod. tests/kube/policy-memory.sh holds the same
+ * budget, and never open an isolated pod. tests/policy/memory.sh holds the same
  * under a cgroup's limit. */
 #include <malloc.h>
 

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Starts pods on node a that send from the moment ADD returns, for tests/kube/policy-new.sh.
+"""Starts pods on node a that send from the moment ADD returns, for tests/policy/new-pods.sh.
 
 newcomers.py DIRECTORY PLUGINS COUNT many|one
 

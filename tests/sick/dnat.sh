@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Doctor names the firewall that blocks connections after DNAT, as real connections to a Service show. kube/crio-install
-# has the real firewalld.
+# Doctor names the firewall that blocks connections after DNAT, as real connections to a Service show.
+# rollout/crio-install has the real firewalld.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/../netns/certs.sh"
 . "$(dirname "$0")/kubeadm.sh"

@@ -1,8 +1,0 @@
-#!/bin/sh
-# SPDX-License-Identifier: Apache-2.0
-# timeout: 900
-# seldom: it repeats kube/source
-# source.sh with the newest etcd. It reports progress, Debian's does not.
-KUBE_ETCD=new
-export KUBE_ETCD
-exec "$(dirname "$0")/source.sh"
