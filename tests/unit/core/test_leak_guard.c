@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* tests/guest/wg-clear.sh shows what the kernel does with these rules. */
+/* tests/guest/wg-no-leaks.sh shows what the kernel does with these rules. */
 #include "core/want/leak_guard.h"
 
 #include <setjmp.h>
