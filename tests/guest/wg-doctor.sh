@@ -62,10 +62,10 @@ why_works 'two links'
 want_exit 'why: to a node' 0 on a loden why "$a1" 192.168.77.2
 want_match 'that is not encrypted' '^ok +encryption .* not encrypted' "$out"
 switch 'ip saddr 192.168.77.1 udp dport 51820 drop'
-says 1 '\[underlay-drop].*forward path.* UDP port 51820' both "$a1" "$b1"
+want_verdict 1 '\[underlay-drop].*forward path.* UDP port 51820' both "$a1" "$b1"
 nft delete table bridge x
 rule b input 'udp dport 51820 drop'
-says 1 '\[firewall-drop].*reach node 192.168.77.2, .* chain inet x c on node 192.168.77.2' both "$a1" "$b1"
+want_verdict 1 '\[firewall-drop].*reach node 192.168.77.2, .* chain inet x c on node 192.168.77.2' both "$a1" "$b1"
 rule
 
 agent_stop a

@@ -43,7 +43,7 @@ wait_for 10 'a2 listens' in_pod a2 sh -c 'ss -Hltn | grep -q :53 && ss -Hltn | g
 
 want_exit 'a Service' 0 why a1 web:81
 want_match 'its name is looked up' '^ok +DNS +web resolves to 10.96.0.50$' "$out"
-says 0 "^www.example.org resolves to $B\. " why a1 www.example.org:81
+want_verdict 0 "^www.example.org resolves to $B\. " why a1 www.example.org:81
 finds 1 dns-no-record no.example.org why a1 no.example.org:81
 echo '10.96.0.7 old web' >"$T/hosts"
 finds 1 dns-wrong-address '10.96.0.7 .*/etc/hosts' why a1 web:81
@@ -80,7 +80,7 @@ write_resolv_conf "$B"
 
 echo "--- a pod's name under a Service"
 kubectl create service clusterip db --clusterip=None --tcp=81 >/dev/null
-says 2 'there is no Service default/a2' why a1 a2.default.svc:81
+want_verdict 2 'there is no Service default/a2' why a1 a2.default.svc:81
 want_match 'but a pod' '^a2 is a pod, and pod names alone do not resolve' "$out"
 finds 1 dns-pod-subdomain 'pod a2' why a1 a2.db:81
 kubectl run db-0 --image=i --overrides='{"spec":{"nodeName":"a","hostname":"db-0","subdomain":"db"}}' >/dev/null
@@ -96,7 +96,7 @@ finds 1 dns-pod-not-ready publishNotReadyAddresses why a1 db-0.db.default.svc.cl
 echo '--- an ExternalName'
 kubectl create service externalname far --external-name=www.example.org >/dev/null
 kubectl create service externalname short --external-name=web.default >/dev/null
-says 0 '^Service default/far is an ExternalName for www.example.org. ' why a1 far:81
+want_verdict 0 '^Service default/far is an ExternalName for www.example.org. ' why a1 far:81
 want_match 'its address is asked' "^ok +arrives +$B accepts" "$out"
 finds 1 dns-no-record 'web.default. ' why a1 svc/short:81
 kubectl create service externalname unknown --external-name=www.example.org >/dev/null
@@ -105,9 +105,9 @@ finds 3 dns-no-record unknown.default.svc why a1 unknown:81
 echo '--- a load balancer without an address'
 kubectl patch service web -p '{"spec":{"type":"LoadBalancer"}}' >/dev/null
 finds 1 service-balancer-pending default/web why 192.168.77.254 svc/web:81
-says 0 '^For external clients, the load balancer .* is pending' why a1 web:81
+want_verdict 0 '^For external clients, the load balancer .* is pending' why a1 web:81
 kubectl patch service web --subresource=status -p '{"status":{"loadBalancer":{"ingress":[{"hostname":"lb.example.org"}]}}}' >/dev/null
-says 0 '^Service default/web' why a1 web:81
+want_verdict 0 '^Service default/web' why a1 web:81
 
 echo "--- the node's own files"
 on a sh -ec "echo '192.168.77.98 a' >$T/node-hosts; mount --bind $T/node-hosts /etc/hosts"
@@ -117,7 +117,7 @@ finds 1 dns-wrong-address '192.168.77.98 .*/etc/hosts.* 192.168.77.1' why a:82
 
 on_bg a plain "$BUILD/tests/netns/tcp_probe" serve 10250
 wait_for 10 'the node listens' on a sh -c 'ss -Hltn | grep -q :10250'
-says 3 'a does not resolve.*dns-no-record' why a1 a:10250
+want_verdict 3 'a does not resolve.*dns-no-record' why a1 a:10250
 want_match 'beside a doubt about the program' '^[?] +server ' "$out"
 
 echo "--- a pod in the node's network has a resolv.conf of its own"
@@ -125,7 +125,7 @@ on_bg a hosted unshare --mount sh -ec "mount --bind $T/conf /etc/resolv.conf; to
 wait_for 10 'it runs' test -e "$T/hosted"
 kubectl run h1 --image=i --overrides='{"spec":{"nodeName":"a","hostNetwork":true,"dnsPolicy":"ClusterFirstWithHostNet"}}' >/dev/null
 kubectl patch pod h1 --subresource=status -p '{"status":{"phase":"Running","podIP":"192.168.77.1"}}' >/dev/null
-says 0 "^www.example.org resolves to $B\. " why h1 www.example.org:81
+want_verdict 0 "^www.example.org resolves to $B\. " why h1 www.example.org:81
 stop hosted
 on a sh -ec "echo 'nameserver $B' >$T/node-conf; mount --bind $T/node-conf /etc/resolv.conf"
 kubectl run h2 --image=i --overrides='{"spec":{"nodeName":"a","hostNetwork":true}}' >/dev/null
@@ -150,7 +150,7 @@ want_no_match 'its password stays out' secret "$(must_print why a3 a2:81 --facts
 
 echo '--- a wrong neighbour entry, which NAT on the bridge does not mind'
 in_pod a1 ip neigh replace 10.244.1.1 dev eth0 lladdr 02:00:00:00:00:99 nud permanent
-says 1 'permanent .*10.244.1.1 .*02:00:00:00:00:99' why a1 192.168.77.254:81
+want_verdict 1 'permanent .*10.244.1.1 .*02:00:00:00:00:99' why a1 192.168.77.254:81
 in_pod a1 ip neigh del 10.244.1.1 dev eth0
 
 echo "--- a pod whose address is not Loden's"
@@ -167,7 +167,7 @@ want_match 'and names the file' '00-podman.conflist.*cni-conf-of-others' "$(why 
 on a umount /etc
 in_pod a2 ip route add 172.30.0.5 dev eth0
 on a ip route add 172.30.0.5 dev cni0
-says 0 'default/a4 has 172.30.0.5' why a4 a2:81
+want_verdict 0 'default/a4 has 172.30.0.5' why a4 a2:81
 in_pod a1 ip route replace 10.244.1.0/24 dev eth0
 
 echo '--- two Nodes have one address'

@@ -32,7 +32,7 @@ chain() { on b nft "table ip x { chain c { type $1 hook $2 priority 0; $3; }; }"
 
 # lost PORT WORDS [UNDO…]
 lost() {
-	says 1 "^BROKEN: .*\[kernel-drop].*$2" both "$A" "$B:$1"
+	want_verdict 1 "^BROKEN: .*\[kernel-drop].*$2" both "$A" "$B:$1"
 	on b nft 'add table netdev x; delete table netdev x; add table ip x; delete table ip x'
 	shift 2
 	"$@"

@@ -25,7 +25,7 @@ on a iptables -t nat -D PREROUTING 1
 quiet on a conntrack -F
 use_all_ports b1 "$A"
 on a iptables -t nat -F PREROUTING
-says 1 "\[unexpected-dnat] conntrack entries on this node redirect the overlay packets .* to $A" why "$A" "$B:80"
+want_verdict 1 "\[unexpected-dnat] conntrack entries on this node redirect the overlay packets .* to $A" why "$A" "$B:80"
 remedy
 arrives 'without the entries' "$A" "$B"
 
@@ -34,6 +34,6 @@ on a iptables -t nat -A POSTROUTING -o eth0 -j SNAT --to 192.168.77.99
 quiet on a conntrack -F
 use_all_ports a1 "$B"
 on a iptables -t nat -F POSTROUTING
-says 1 'NAT rewrites the source of the overlay packets from 192.168.77.1 to 192.168.77.99' why "$A" "$B:80"
+want_verdict 1 'NAT rewrites the source of the overlay packets from 192.168.77.1 to 192.168.77.99' why "$A" "$B:80"
 remedy
 arrives 'with the published source' "$A" "$B"

@@ -26,7 +26,7 @@ done
 drop_large
 finds 1 follow-up-lost '1400 bytes' why "$A" "[$B]:81"
 finds 1 follow-up-lost '1400 bytes' why "$A4" "$B4:81"
-says 1 'firewall-drop.*inet x c' both "$A" "[$B]:81"
+want_verdict 1 'firewall-drop.*inet x c' both "$A" "[$B]:81"
 on a ip route del "$B"
 
 echo '--- the server learns a path MTU from its replies, and then announces a smaller MSS'

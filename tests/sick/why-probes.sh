@@ -19,7 +19,7 @@ arrives 'this node to a pod here' "$A"
 arrives 'pod to this node' "$A" 192.168.77.1
 arrives 'pod to the other node' "$A" 192.168.77.2
 arrives 'node to node' 192.168.77.2
-says 3 '\[client-elsewhere]' why "$B" "$A"
+want_verdict 3 '\[client-elsewhere]' why "$B" "$A"
 want_match 'it says where to ask' "loden why $B $A" "$out"
 
 echo '--- on this node'

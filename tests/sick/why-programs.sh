@@ -18,11 +18,11 @@ hinder() {
 has_reasons() { printf '6.8\n%s\n' "$(uname -r)" | sort -CV && why "$A" "$B:81" --facts | grep -q '^dropped/'; }
 
 if hinder b xdp eth0; then
-	says 1 '\[underlay-drop].*node 192.168.77.2.* XDP program [0-9]+ on eth0' both "$A" "$B:80"
+	want_verdict 1 '\[underlay-drop].*node 192.168.77.2.* XDP program [0-9]+ on eth0' both "$A" "$B:80"
 	stop hinder
 fi
 if hinder a tcx flannel.1; then
-	says 1 '\[lost-in-host].*ingress of flannel.1.* tcx program drop_all on flannel.1' why "$A" "$B:80"
+	want_verdict 1 '\[lost-in-host].*ingress of flannel.1.* tcx program drop_all on flannel.1' why "$A" "$B:80"
 	stop hinder
 fi
 
@@ -45,8 +45,8 @@ if group=$(mktemp -d /mnt/groups/loden-why-XXXXXX); then
 	pid_of member >"$group/cgroup.procs"
 	wait_for 10 'it is in the pod' sh -c "[ \"\$(cat /proc/$(pid_of member)/comm)\" = sleep ]"
 	if hinder a out "$group"; then
-		says 3 '\[cgroup-program].*drop_all' why "$A" "$B:80"
-		says 1 '\[lost-in-host].*in pod .* cgroup program drop_all' \
+		want_verdict 3 '\[cgroup-program].*drop_all' why "$A" "$B:80"
+		want_verdict 1 '\[lost-in-host].*in pod .* cgroup program drop_all' \
 			on a sh -c "echo 0 >$group/cgroup.procs; exec loden why $A $B:80"
 	fi
 	stop member
@@ -80,7 +80,7 @@ want_exit 'why needs no trace to see that packets arrive' 0 why "$A" "$B:80"
 want_match 'it says what it leaves out' '^\? +trace .*netfilter queue' "$out"
 want_eq 'the packet still waits' 1 "$(waiting)"
 on a iptables-legacy -I FORWARD -p tcp -j NFQUEUE --queue-num 7
-says 1 '\[kernel-drop].*on this node, .* netfilter queue' why "$A" "$B:80"
+want_verdict 1 '\[kernel-drop].*on this node, .* netfilter queue' why "$A" "$B:80"
 on a nft 'add table inet y; add chain inet y c { type filter hook forward priority 1; }'
 on a nft delete table inet y
 want_eq 'the kernel drops them with any base chain' 0 "$(waiting)"

@@ -11,15 +11,15 @@ A2=$(cat "$T/a2.ip")
 
 echo '--- rules that cannot be read'
 rule a forward 'tcp flags syn tcp dport 80 numgen inc mod 4 0 drop'
-says 1 '\[firewall-drop].*[0-9]+ of [0-9]+ .* handle 2 in chain inet x c .numgen.' why "$A" "$B:80"
+want_verdict 1 '\[firewall-drop].*[0-9]+ of [0-9]+ .* handle 2 in chain inet x c .numgen.' why "$A" "$B:80"
 rule
 for kind in nft legacy; do
 	on a iptables-$kind -t nat -A PREROUTING -p tcp --dport 80 -j REDIRECT --to-ports 8080
-	says 1 '\[unexpected-dnat].*rule 1 in chain .* nat PREROUTING .REDIRECT. .* port 8080' why "$A" "$B:80"
+	want_verdict 1 '\[unexpected-dnat].*rule 1 in chain .* nat PREROUTING .REDIRECT. .* port 8080' why "$A" "$B:80"
 	on a iptables-$kind -t nat -F
 done
 on a iptables-legacy -A FORWARD -p udp -m u32 --u32 '0>>22&0x3C@0&0xFFFF=53' -j DROP
-says 1 '\[firewall-drop].*rule 1 in chain legacy filter FORWARD .* UDP port 53' why "$A" "$B:53/udp"
+want_verdict 1 '\[firewall-drop].*rule 1 in chain legacy filter FORWARD .* UDP port 53' why "$A" "$B:53/udp"
 on a iptables-legacy -F
 
 echo '--- a DNS server'
@@ -35,15 +35,15 @@ wait_for 10 'it answers' why "$A" "$B:53/udp"
 echo '--- what is no firewall'
 on a tc qdisc add dev eth0 clsact
 on a tc filter add dev eth0 ingress u32 match ip dport 8472 0xffff action mirred egress redirect dev lo
-says 1 "\[lost-in-host].*overlay packets from .* ingress of eth0.*: tc filter u32 on eth0\$" why "$A" "$B"
+want_verdict 1 "\[lost-in-host].*overlay packets from .* ingress of eth0.*: tc filter u32 on eth0\$" why "$A" "$B"
 doctor_knows() { on a loden doctor | grep 'Candidates: tc filter u32 on eth0'; }
 wait_for 90 'doctor follows a packet to the silent node' doctor_knows
 on a tc qdisc del dev eth0 clsact
 on a tc qdisc add dev flannel.1 root pfifo limit 0
-says 1 '\[lost-in-host].*postrouting and flannel.1.* qdisc pfifo' why "$A" "$B"
+want_verdict 1 '\[lost-in-host].*postrouting and flannel.1.* qdisc pfifo' why "$A" "$B"
 on a tc qdisc del dev flannel.1 root
 if on a ip xfrm policy add dst 10.0.0.0/8 dir out tmpl src 192.168.77.1 dst 192.168.77.254 proto esp mode tunnel; then
-	says 1 '\[(lost-in-host|kernel-drop)].*on this node, .*IPsec policy "out" .* to 10.0.0.0/8' why "$A" "$B"
+	want_verdict 1 '\[(lost-in-host|kernel-drop)].*on this node, .*IPsec policy "out" .* to 10.0.0.0/8' why "$A" "$B"
 	on a ip xfrm policy flush
 fi
 
@@ -53,22 +53,22 @@ for to in "$B:80" "$B:53/udp" "$A2" 192.168.77.2; do
 done
 want_match 'it says what it does not see' '^\? +pod .*Not known: the routes and rules in the pod' "$out"
 rule a forward "iifname cni0 ip saddr $A drop"
-says 1 '\[firewall-drop].*handle 2 in chain inet x c' in_agent "$A" "$B:80"
+want_verdict 1 '\[firewall-drop].*handle 2 in chain inet x c' in_agent "$A" "$B:80"
 rule
 in_pod a1 ip route flush via "${A%.*}.1"
-says 3 "\[client-silent].*pod $A" in_agent "$A" "$B:80"
+want_verdict 3 "\[client-silent].*pod $A" in_agent "$A" "$B:80"
 in_pod a1 ip route add default via "${A%.*}.1"
 
 echo '--- at both nodes'
 want_exit 'all is well' 0 both "$A" "$B:80"
 want_match 'the story goes on there' '^ok +request +on node 192.168.77.2: eth0 .encapsulated., flannel.1, .*cni0, veth' "$out"
 rule b forward 'tcp sport 80 drop'
-says 1 "\[firewall-drop].*handle 2 in chain inet x c on node 192.168.77.2 .* replies from $B" both "$A" "$B:80"
+want_verdict 1 "\[firewall-drop].*handle 2 in chain inet x c on node 192.168.77.2 .* replies from $B" both "$A" "$B:80"
 rule
 switch 'ip saddr 192.168.77.1 udp dport 8472 drop'
-says 1 '\[underlay-drop].*forward path' both "$A" "$B:80"
+want_verdict 1 '\[underlay-drop].*forward path' both "$A" "$B:80"
 switch 'ip saddr 192.168.77.2 udp dport 8472 numgen inc mod 4 0 drop'
-says 1 '\[underlay-drop].*[0-9]+ of [0-9]+ .* return path' both "$A" "$B:80"
+want_verdict 1 '\[underlay-drop].*[0-9]+ of [0-9]+ .* return path' both "$A" "$B:80"
 nft delete table bridge x
 
 echo '--- only its own packets, and nothing stays'

@@ -66,8 +66,8 @@ watched_nodes() {
 
 FEW='--bounding-set=-all,+net_admin,+net_raw,+dac_override'
 
-# says CODE REGEX COMMAND…: its exit code, and its verdict
-says() {
+# want_verdict CODE REGEX COMMAND…: its exit code, and its verdict
+want_verdict() {
 	code=$1 regex=$2
 	shift 2
 	want_exit "$*" "$code" "$@"
@@ -127,15 +127,15 @@ why_cases() {
 		"$@"
 		echo "ms $name_ $((($(date +%s%N) - from_) / 1000000))" | tee -a "$T/times"
 	}
-	timed healthy says 0 'is a pod address' why "$A" "$B:80"
+	timed healthy want_verdict 0 'is a pod address' why "$A" "$B:80"
 	timed service want_exit 'a Service' 0 in_agent "$A" 10.96.39.250:80
 	on a iptables-nft -A FORWARD -p tcp --dport 81 -j DROP
-	timed rule says 1 'rule .* in chain ip filter FORWARD .*drops' in_agent "$A" "$B:81"
+	timed rule want_verdict 1 'rule .* in chain ip filter FORWARD .*drops' in_agent "$A" "$B:81"
 	on a iptables-nft -t mangle -P FORWARD DROP
-	timed all says 1 'chain ip mangle FORWARD drops' why "$A" "$B"
+	timed all want_verdict 1 'chain ip mangle FORWARD drops' why "$A" "$B"
 	on a iptables-nft -t mangle -P FORWARD ACCEPT
 	on b iptables-nft -t raw -P PREROUTING DROP
-	timed silent says 1 '\[peer-unreachable]' why "$A" "$B:80"
+	timed silent want_verdict 1 '\[peer-unreachable]' why "$A" "$B:80"
 	ip link set sw-b down
-	timed dead says 1 '192.168.77.2' why "$A" "$B:80"
+	timed dead want_verdict 1 '192.168.77.2' why "$A" "$B:80"
 }
