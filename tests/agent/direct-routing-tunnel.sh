@@ -16,11 +16,11 @@ etcd_peer 10.244.9.0/24 10.9.0.9 02:00:00:00:00:09
 on a ip route add 10.244.9.0/24 dev vpn # wg-quick does this for AllowedIPs
 agent_start a --iface=vpn
 wait_for 15 'ready' on a loden status
-way() { on a ip route show "$1" | sed 's/^[^ ]* //; s/ *$//'; }
-want_match 'not told of: by the overlay' 'dev flannel\.1' "$(way 10.244.8.0/24)"
-want_match 'told of: plain' 'dev vpn' "$(way 10.244.9.0/24)"
+route_to() { on a ip route show "$1" | sed 's/^[^ ]* //; s/ *$//'; }
+want_match 'not told of: by the overlay' 'dev flannel\.1' "$(route_to 10.244.8.0/24)"
+want_match 'told of: plain' 'dev vpn' "$(route_to 10.244.9.0/24)"
 sleep 2 # the agent has replaced the route with its own, and must not take that for an obstacle
-want_match 'still plain' 'via 10\.9\.0\.9 dev vpn proto 102' "$(way 10.244.9.0/24)"
+want_match 'still plain' 'via 10\.9\.0\.9 dev vpn proto 102' "$(route_to 10.244.9.0/24)"
 on a ip route add 10.244.8.0/23 dev vpn
-by_vpn() { way 10.244.8.0/24 | grep -q 'dev vpn'; }
+by_vpn() { route_to 10.244.8.0/24 | grep -q 'dev vpn'; }
 wait_for 5 'told of now, by a wider route' by_vpn

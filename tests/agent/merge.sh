@@ -28,13 +28,13 @@ want_eq 'a flow is shown once for each verdict, with the larger count' 'x y 80/t
 	"$(merge '@node a' '@flow x y 80/tcp 2 open -' '@node b' '@flow x y 80/tcp 7 open -' \
 		'@flow x y 80/tcp 0 DENIED ingress: p' | sed 1d | xargs)"
 
-with() { # FLAGS LINE…
+merge_with() { # FLAGS LINE…
 	flags=$1
 	shift
 	# shellcheck disable=SC2086 # several flags
 	printf '%s\n' "$@" @end | "$BUILD/loden" cluster merge $flags
 }
-want_eq 'a namespace selects flows by either end' 'shop/a x/b x/b shop/a' "$(with --namespace=shop '@node a' \
+want_eq 'a namespace selects flows by either end' 'shop/a x/b x/b shop/a' "$(merge_with --namespace=shop '@node a' \
 	'@flow shop/a x/b 1/tcp 1 open -' '@flow x/b shop/a 1/tcp 1 open -' '@flow shop2/a x/shop 1/tcp 1 open -' |
 	awk 'NR > 1 { print $1, $2 }' | xargs)"
 want_eq 'tables with one title are joined, and common text is printed once' 'These end:
@@ -48,12 +48,12 @@ z y 80/tcp 0 allowed p
 
 A mistake.
  Its fix.
-c: None ends.' "$(with --common \
+c: None ends.' "$(merge_with --common \
 	'@node a' 'These end:' '@flow x y 80/tcp 2 WOULD-DROP p' '' 'A mistake.' '  Its fix.' \
 	'@node b' 'These end:' '@flow x y 80/tcp 3 WOULD-DROP p' '@flow w y 80/tcp 1 WOULD-DROP p' \
 	'These begin:' '@flow z y 80/tcp 0 allowed p' '' 'A mistake.' '  Its fix.' \
 	'@node c' 'None ends.' '' 'A mistake.' '  Its fix.' | tr -s ' ')"
-json=$(with '--json --flows' before '@node a' '@exit 1' '{"x":' '[1]}' 'a "warning"' '@flow x y 80/tcp 2 open -' \
+json=$(merge_with '--json --flows' before '@node a' '@exit 1' '{"x":' '[1]}' 'a "warning"' '@flow x y 80/tcp 2 open -' \
 	'@node b' '@error no answer' '@node c' '@exit 0' "$(printf 'not UTF-8: \377')")
 want_eq 'JSON has the result, the text and the errors of each node' \
 	'["a",1,[],{"x":[1]},["a \"warning\""]] ["b",null,["no answer"],null,[]] ["c",0,[],null,["not UTF-8: \\xff"]]' \
@@ -61,7 +61,7 @@ want_eq 'JSON has the result, the text and the errors of each node' \
 want_eq 'and the rest' '[2,true,"","before"]' \
 	"$(printf '%s\n' "$json" | jq -c '[(.flows[] | .connections, .allowed, .policies), .output[]]')"
 for flags in --json --common; do
-	want_exit "malformed tags with $flags" 0 with $flags '@exit 1' '@error x' ' x' '@flow ' '@item 99' x '@flow ? x' '' ' y'
+	want_exit "malformed tags with $flags" 0 merge_with $flags '@exit 1' '@error x' ' x' '@flow ' '@item 99' x '@flow ? x' '' ' y'
 done
 want_exit 'malformed tags' 0 merge @ @item '@item ' '@item 99' x '@item 1' '@flow ' '@flow ? x' '@faults x'
 want_exit 'truncated input' 3 "$BUILD/loden" cluster merge </dev/null

@@ -55,8 +55,8 @@ wait_for 5 'the agent is ready' on a loden status
 
 conflist
 wait_for 10 'pods are to come onto our bridge: it has its address' bridges_are 'cni0 lxc0'
-named() { fact a '.notes | join("\n")' | grep -q 'Give lxc0 another network'; }
-wait_for 10 'the status says what is in the way' named
+names_other_bridge() { fact a '.notes | join("\n")' | grep -q 'Give lxc0 another network'; }
+wait_for 10 'the status says what is in the way' names_other_bridge
 on a rm /run/net.d/10-flannel.conflist
 wait_for 10 'they are not: it yields again' bridges_are lxc0
 on a ip link delete lxc0

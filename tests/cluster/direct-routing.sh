@@ -41,16 +41,16 @@ all_ping() { # WHAT
 	done
 }
 
-# way NODE NODE: how the first node reaches the second node's pods
-way() {
+# route_to NODE NODE: how the first node reaches the second node's pods
+route_to() {
 	on "$1" ip route show "$(on "$2" sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%.*}.0/24')" |
 		sed 's/^[^ ]* //; s/ *$//'
 }
 is_direct() { # NODE NODE
-	case $(way "$1" "$2") in "via 192.168."*" dev eth0 proto 102") ;; *) return 1 ;; esac
+	case $(route_to "$1" "$2") in "via 192.168."*" dev eth0 proto 102") ;; *) return 1 ;; esac
 }
 is_overlaid() { # NODE NODE
-	case $(way "$1" "$2") in *" dev flannel.1 proto 102 onlink") ;; *) return 1 ;; esac
+	case $(route_to "$1" "$2") in *" dev flannel.1 proto 102 onlink") ;; *) return 1 ;; esac
 }
 
 # encapsulated POD POD: whether the first pod's ping goes through the overlay
@@ -81,8 +81,8 @@ done
 wait_for 5 'a knows both' is_direct a b
 wait_for 5 'c knows both' is_overlaid c b
 all_ping 'at the start'
-want_eq 'the segment: as flannel writes it, but for our mark' 'via 192.168.77.2 dev eth0 proto 102' "$(way a b)"
-want_match 'beyond the router: the overlay' 'dev flannel.1 proto 102 onlink' "$(way a c)"
+want_eq 'the segment: as flannel writes it, but for our mark' 'via 192.168.77.2 dev eth0 proto 102' "$(route_to a b)"
+want_match 'beyond the router: the overlay' 'dev flannel.1 proto 102 onlink' "$(route_to a c)"
 want_eq 'a direct peer has no neighbour and no FDB entry' '1 1' \
 	"$(on a sh -c 'ip neigh show dev flannel.1 nud permanent | wc -l; bridge fdb show dev flannel.1 | grep -c dst' | xargs)"
 want_exit 'a ping within the segment is not encapsulated' 1 encapsulated a1 b1
@@ -96,14 +96,14 @@ sleep 0.3
 for i in 1 2 3; do
 	on a ip route add 192.168.77.2/32 via 192.168.77.254
 	wait_for 3 "$i: b is behind the router for a: by the overlay; b judges for itself" is_overlaid a b
-	want_eq "$i: b's view of a" 'via 192.168.77.1 dev eth0 proto 102' "$(way b a)"
+	want_eq "$i: b's view of a" 'via 192.168.77.1 dev eth0 proto 102' "$(route_to b a)"
 	sleep 0.2
 	on a ip route del 192.168.77.2/32
 	wait_for 3 "$i: and on the segment again" is_direct a b
 	sleep 0.2
 	on b ip route add 192.168.77.0/25 via 192.168.77.254
 	wait_for 3 "$i: half of b's network is behind the router" is_overlaid b a
-	want_eq "$i: a's view of b" 'via 192.168.77.2 dev eth0 proto 102' "$(way a b)"
+	want_eq "$i: a's view of b" 'via 192.168.77.2 dev eth0 proto 102' "$(route_to a b)"
 	sleep 0.2
 	on b ip route del 192.168.77.0/25
 	wait_for 3 "$i: and no longer" is_direct b a

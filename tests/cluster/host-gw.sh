@@ -11,14 +11,14 @@ put_config() { # TYPE
 	etcd_conf "{\"Network\":\"10.244.0.0/16\",\"SubnetMax\":\"10.244.90.0\",\"EnableIPv6\":true,\"IPv6Network\":\"fd00:10:244::/56\",\"Backend\":{\"Type\":\"$1\"}}"
 }
 
-# way NODE NODE FAMILY: the first one's route to the pods of the second
-way() {
+# route_to NODE NODE FAMILY: the first one's route to the pods of the second
+route_to() {
 	on "$1" ip "-$3" route show "$(on "$2" sed -n "s/^FLANNEL_$([ "$3" = 4 ] || echo IPV6_)SUBNET=//p" /run/flannel/subnet.env |
 		sed 's/1\/24$/0\/24/; s/::1\/64$/::\/64/')" | sed 's/ proto [a-z0-9]*//; s/ metric [0-9]*//; s/ pref [a-z]*//; s/ *$//'
 }
 
 is_direct() { # NODE NODE LAST_BYTE
-	way "$1" "$2" 4 | grep -q "via 192.168.77.$3 dev eth0" && way "$1" "$2" 6 | grep -q "via fd77::$3 dev eth0"
+	route_to "$1" "$2" 4 | grep -q "via 192.168.77.$3 dev eth0" && route_to "$1" "$2" 6 | grep -q "via fd77::$3 dev eth0"
 }
 
 etcd_start
@@ -49,7 +49,7 @@ want_match 'the status names the backend' '^backend +host-gw, MTU 1500' "$(on l 
 want_exit 'nothing is left to do' 0 on l loden plan
 
 echo '--- somebody deletes and replaces routes'
-net=$(way l f 4 | sed 's/ .*//')
+net=$(route_to l f 4 | sed 's/ .*//')
 on l ip route del "$net"
 wait_for 5 'back' is_direct l f 1
 on l ip route replace "$net" via 192.168.77.3 dev eth0

@@ -12,8 +12,8 @@ subnet_of() {
 	on "$1" sed -n 's/^FLANNEL_SUBNET=\(.*\)\.[0-9]*\/24$/\1.0\/24/p' /run/flannel/subnet.env
 }
 
-# way NODE NODE: the first node's route to the second node's pods
-way() {
+# route_to NODE NODE: the first node's route to the second node's pods
+route_to() {
 	on "$1" ip route show "$(subnet_of "$2")" | sed 's/ proto [a-z0-9]*//; s/ *$//'
 }
 
@@ -46,10 +46,10 @@ for i in f l g m; do pod_add "$i" "${i}1"; done
 wait_for 10 'everybody has come to everybody' quiet pings g1 m1
 all_ping 'two daemons, two segments' f1 l1 g1 m1
 
-want_eq 'Loden to flanneld, same segment' "$(subnet_of f) via 192.168.77.1 dev eth0" "$(way l f)"
-want_eq 'flanneld to Loden, same segment' "$(subnet_of l) via 192.168.77.2 dev eth0" "$(way f l)"
-want_match 'Loden to flanneld, beyond the router' 'dev flannel.1 onlink' "$(way l g)"
-want_match 'flanneld to Loden, beyond the router' 'dev flannel.1 onlink' "$(way f m)"
+want_eq 'Loden to flanneld, same segment' "$(subnet_of f) via 192.168.77.1 dev eth0" "$(route_to l f)"
+want_eq 'flanneld to Loden, same segment' "$(subnet_of l) via 192.168.77.2 dev eth0" "$(route_to f l)"
+want_match 'Loden to flanneld, beyond the router' 'dev flannel.1 onlink' "$(route_to l g)"
+want_match 'flanneld to Loden, beyond the router' 'dev flannel.1 onlink' "$(route_to f m)"
 
 # --- from one to the other and back ---------------------------------------------------------------
 
@@ -61,8 +61,8 @@ flanneld_stop f
 agent_start f --ip-masq
 wait_for 10 'flanneld to Loden: ready' settled f
 sleep 1
-want_eq 'the same way to its neighbour' "$(subnet_of l) via 192.168.77.2 dev eth0" "$(way f l)"
-want_match 'and beyond the router' 'dev flannel.1 onlink' "$(way f g)"
+want_eq 'the same way to its neighbour' "$(subnet_of l) via 192.168.77.2 dev eth0" "$(route_to f l)"
+want_match 'and beyond the router' 'dev flannel.1 onlink' "$(route_to f g)"
 for way in f1:l1 l1:f1 f1:g1 m1:f1; do ping_ended 'flanneld to Loden' "$way"; done
 want_exit 'the kernel equals the plan' 0 on f loden plan
 agent_stop f

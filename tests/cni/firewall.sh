@@ -149,8 +149,8 @@ is 'F01 CHECK without prevResult' '1 999 missing prevResult from earlier plugin'
 
 # --- F01: GC, the pod is gone, signals ------------------------------------------------------------
 
-# with NUMBER: as after, for a pod with the addresses 10.1.3.NUMBER and fd00:3::NUMBER
-with() {
+# conf_for_host NUMBER: as after, for a pod with the addresses 10.1.3.NUMBER and fd00:3::NUMBER
+conf_for_host() {
 	after | jq -c --arg n "$1" '.prevResult.ips[0].address = "10.1.3.\($n)/24" | .prevResult.ips[1].address = "fd00:3::\($n)/64"'
 }
 # sources_accepted: the last numbers of the addresses that may send
@@ -159,9 +159,9 @@ sources_accepted() {
 }
 call DEL firewall "$(after)"
 for i in 1 2 3; do
-	call ADD firewall "$(with $i)" CNI_CONTAINERID=pod-$i
+	call ADD firewall "$(conf_for_host $i)" CNI_CONTAINERID=pod-$i
 done
-call ADD firewall "$(with 4 | jq -c '.name = "net2"')" CNI_CONTAINERID=pod-4
+call ADD firewall "$(conf_for_host 4 | jq -c '.name = "net2"')" CNI_CONTAINERID=pod-4
 call GC firewall "$(conf 1.1.0)"
 is 'F01 GC without a list deletes nothing' '0 1 2 3 4' "$code$out $(sources_accepted)"
 call GC firewall "$(conf 1.1.0 '"cni.dev/valid-attachments":[{"containerID":"pod-2","ifname":"eth0"}]')"
@@ -190,7 +190,7 @@ after_stop() {
 nft flush ruleset
 for i in $(seq 20); do
 	cid=many-$i
-	invoke ADD firewall "$(with "$i")" >"$T/many.$i" 2>&1 &
+	invoke ADD firewall "$(conf_for_host "$i")" >"$T/many.$i" 2>&1 &
 done
 wait
 cid=a

@@ -3,8 +3,8 @@
 # The plugin loopback sets lo up and down, and prints its addresses.
 . "$(dirname "$0")/lib.sh"
 
-# state: whether lo of pod a is up
-state() {
+# lo_is_up: whether lo of pod a is up
+lo_is_up() {
 	link lo '.flags | contains(["UP"])' -n a
 }
 
@@ -13,7 +13,7 @@ for version in $CNI_ALL_VERSIONS; do
 		pod a
 		ifname=$name
 		call ADD loopback "$(conf "$version")"
-		is "L01 $version CNI_IFNAME=$name ADD: exit, lo is up" '0 true' "$code $(state)"
+		is "L01 $version CNI_IFNAME=$name ADD: exit, lo is up" '0 true' "$code $(lo_is_up)"
 		iface="\"interfaces\":[{\"mac\":\"00:00:00:00:00:00\",\"name\":\"lo\",\"sandbox\":\"$netns\"}]"
 		# The reference prints addresses in the form of version 1.x for every version.
 		case $version in
@@ -32,7 +32,7 @@ for version in $CNI_ALL_VERSIONS; do
 			;;
 		esac
 		call ADD loopback "$(conf "$version")"
-		is "L01 $version ADD again" '0 true' "$code $(state)"
+		is "L01 $version ADD again" '0 true' "$code $(lo_is_up)"
 		case $version in
 		0.4.0 | 1.*)
 			call CHECK loopback "$(prev)"
@@ -44,7 +44,7 @@ for version in $CNI_ALL_VERSIONS; do
 			;;
 		esac
 		call DEL loopback "$(conf "$version")"
-		is "L01 $version DEL: lo is down" '0 false' "$code$out $(state)"
+		is "L01 $version DEL: lo is down" '0 false' "$code$out $(lo_is_up)"
 		call DEL loopback "$(conf "$version")"
 		is "L01 $version DEL again" 0 "$code$out"
 	done

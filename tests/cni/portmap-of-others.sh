@@ -14,8 +14,8 @@ fi
 PREV='{"cniVersion":"1.0.0","interfaces":[{"name":"eth0","sandbox":"/run/netns/a"}],
 	"ips":[{"interface":0,"address":"10.1.2.2/24"},{"interface":0,"address":"fd00:2::2/64"}]}'
 
-# with BACKEND VERB
-with() {
+# call_backend BACKEND VERB
+call_backend() {
 	cid=$(printf '%s' "$netns" | sha256sum | cut -c1-64) # as long as in the field
 	call "$2" portmap "{\"cniVersion\":\"1.0.0\",\"name\":\"net\",\"backend\":\"$1\",\"prevResult\":$PREV,
 		\"runtimeConfig\":{\"portMappings\":[{\"hostPort\":8080,\"containerPort\":80,\"protocol\":\"tcp\"},
@@ -50,18 +50,18 @@ for how in 'iptables nf_tables' 'iptables legacy' 'nftables nf_tables'; do
 	[ "$how" != 'iptables legacy' ] || PATH=$T/legacy:$default
 	CNI_BIN=$LODEN_PEERS/cni
 	pod b
-	with "$backend" ADD
+	call_backend "$backend" ADD
 	is "$how: theirs" 0 "$code"
 	other=$(rules)
 	pod a
-	with "$backend" ADD
+	call_backend "$backend" ADD
 	like "$how: both are there" 'dnat to .*:80|DNAT' "$(rules)"
 	CNI_BIN=$ours PATH=$default
-	with "$backend" DEL
+	call_backend "$backend" DEL
 	is "$how: our DEL" 0 "$code$out"
 	is "$how: only the other pod's are left" "$other" "$(rules)"
 	pod b
-	with "$backend" DEL
+	call_backend "$backend" DEL
 	like "$how: none is left" '^0$' "$(rules | grep -cE 'CNI-DN|dnat to')"
 	nft flush ruleset
 	PATH=$default

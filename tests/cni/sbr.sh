@@ -50,8 +50,8 @@ routes() {
 		"\(.dst)>\(.gateway // "-")"] | sort | join(" ")'
 }
 
-# way SOURCE: the interface by which packets from there leave
-way() {
+# route_from SOURCE: the interface by which packets from there leave
+route_from() {
 	ip -n a -j route get 192.0.2.1 from "$1" | jq -r '.[0] | "\(.dev) \(.gateway)"'
 }
 
@@ -63,7 +63,7 @@ for version in $CNI_ALL_VERSIONS; do
 	call ADD sbr "$CONF"
 	is "$version ADD: exit" 0 "$code"
 	is "$version packets from each address leave by its interface" 'net1 10.2.2.1, eth0 10.1.2.1' \
-		"$(way 10.2.2.3), $(way 10.1.2.3)"
+		"$(route_from 10.2.2.3), $(route_from 10.1.2.3)"
 	case $version in
 	0.[12].*) is "$version rules" '10.2.2.3>100' "$(ip_rules)" ;;
 	*) is "$version rules" '10.2.2.3>100 fd00:2::3>101' "$(ip_rules)"
@@ -102,7 +102,7 @@ ifname=net1
 ip -n a rule add from 10.5.5.5 table 100
 call ADD sbr "$(with_prev 1.0.0 '"gateways":["10.2.2.9","fd00:2::9"]')"
 is 'a table in use is passed over' '10.2.2.3>101 10.5.5.5>100 fd00:2::3>102' "$(ip_rules)"
-is 'gateways' 'net1 10.2.2.9' "$(way 10.2.2.3)"
+is 'gateways' 'net1 10.2.2.9' "$(route_from 10.2.2.3)"
 ifname=eth0
 call ADD sbr "$(with_prev 1.0.0 | sed 's/10\.2\.2/10.1.2/g; s/fd00:2/fd00:1/g; s/"net1"/"eth0"/')"
 is 'a second interface' '0 10.1.2.3>103 10.2.2.3>101 10.5.5.5>100 fd00:1::3>104 fd00:2::3>102' "$code $(ip_rules)"

@@ -41,8 +41,8 @@ table() {
 	link "$1" .linkinfo.info_data.table -n a
 }
 
-# state: addresses of eth0, and its routes in the table of the VRF blue or in table main
-state() {
+# vrf_state: addresses of eth0, and its routes in the table of the VRF blue or in table main
+vrf_state() {
 	table_=$(table blue)
 	echo "$(addrs eth0 -n a) $({
 		ip -n a -j route show table "${table_:-main}" type unicast
@@ -58,7 +58,7 @@ for version in 0.3.1 0.4.0 1.0.0 1.1.0; do
 	call ADD vrf "$CONF"
 	is "$version ADD" '0 eth0' "$code $(members blue)"
 	is "$version the first table, and the VRF is up" '1 true' "$(table blue) $(link blue '.flags | index("UP") != null' -n a)"
-	is "$version addresses and routes move along" "$ALL" "$(state)"
+	is "$version addresses and routes move along" "$ALL" "$(vrf_state)"
 	is "$version result" "$(printf '%s' "$CONF" | jq -cS .prevResult.interfaces)" "$(in_out .interfaces)"
 	[ "$version" = 0.3.1 ] || {
 		call CHECK vrf "$(prev)"
@@ -66,7 +66,7 @@ for version in 0.3.1 0.4.0 1.0.0 1.1.0; do
 	}
 	call ADD vrf "$CONF"
 	is "$version ADD again" '1 999 cmdAdd failed: interface eth0 has already a master set: blue' "$(error)"
-	is "$version ADD again changes nothing" "$ALL" "$(state)"
+	is "$version ADD again changes nothing" "$ALL" "$(vrf_state)"
 	call DEL vrf "$(conf "$version" '"vrfname":"blue"')"
 	is "$version DEL: the VRF is gone" '0 null' "$code$out $(link eth0 .master -n a)$(link blue .ifname -n a)"
 	call DEL vrf "$CONF"
@@ -104,16 +104,16 @@ is 'another table' '1 999 cmdAdd failed: VRF blue already exist with different r
 fresh_pod
 in_pod sh -c 'echo 1 >/proc/sys/net/ipv6/conf/all/keep_addr_on_down'
 call ADD vrf "$BLUE"
-is 'with keep_addr_on_down' "0 $ALL" "$code $(state)"
+is 'with keep_addr_on_down' "0 $ALL" "$code $(vrf_state)"
 
 # --- errors ---------------------------------------------------------------------------------------
 
 fresh_pod
-before=$(state)
+before=$(vrf_state)
 while IFS='|' read -r what keys name want; do
 	call ADD vrf "$(conf 1.0.0 "$keys")" "CNI_IFNAME=$name"
 	is "error: $what" "1 999 $want" "$(error)"
-	better_is "error: $what: nothing has changed" "$before " "$(state) $(ip -n a -br link show type vrf)"
+	better_is "error: $what: nothing has changed" "$before " "$(vrf_state) $(ip -n a -br link show type vrf)"
 	ip -n a link del blue 2>/dev/null || :
 done <<END
 no name|$PREV|eth0|configuration is expected to have a valid vrf name

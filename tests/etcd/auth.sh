@@ -186,17 +186,17 @@ etcd --name test --data-dir "$T/etcd" --listen-client-urls https://0.0.0.0:2379 
 	--log-outputs stderr --cert-file "$C/server.pem" --key-file "$C/server.key" --client-cert-auth \
 	--trusted-ca-file "$C/ca.pem" $ETCD_FLAGS >>"$T/etcd.log" 2>&1 &
 echo $! >"$T/etcd.pid"
-# with NAME: the flags for this client certificate
-with() {
+# use_certificate NAME: the flags for this client certificate
+use_certificate() {
 	CERT="--etcd-cafile=$C/ca.pem --etcd-certfile=$C/$1.pem --etcd-keyfile=$C/$1.key"
 }
 ETCD_URL=https://$IP:2379
-with flannel
+use_certificate flannel
 want_agent_settles 'its CN is a user' $CERT
-with unknown
+use_certificate unknown
 refused 'its CN is none' "the user in the CN of $C/unknown.pem" $CERT
 want_agent_settles 'a password goes before that' $CERT $FILE
-with nocn
+use_certificate nocn
 refused 'it has none' "the CN of $C/nocn.pem access to .*The CN must be a user of etcd" $CERT
 want_agent_settles 'a password, and no CN' $CERT $FILE
 

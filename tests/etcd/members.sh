@@ -91,11 +91,11 @@ for i in 1 2 3; do
 done
 # The first message about a dead member is "the server closed the connection"; after the next round
 # it is the final one.
-named() {
+names_both_members() {
 	fact a .problem | grep -E "^peers may be out of date: .*192.168.77.1${last#e}:2379: (etcdserver: |timed out)" |
 		grep -q "192.168.77.1${leader#e}:2379: connection refused"
 }
-wait_for 60 'the cause is named, of each member' named
+wait_for 60 'the cause is named, of each member' names_both_members
 want_eq 'in one line' 1 "$(fact a .problem | wc -l)"
 want_eq '/readyz: the pods can talk' 'HTTP/1.1 200 OK flanneld is ready' "$(http /readyz 10256 a)"
 want_calm 'a is calm' agent-a 8 250

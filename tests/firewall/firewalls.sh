@@ -74,16 +74,16 @@ want_same_rules() {
 	pass "$set_: others' rules are as they were ($when_)"
 }
 
-# passes WHEN: all connections work, and the status complains about nothing
-passes() {
+# want_traffic WHEN: all connections work, and the status complains about nothing
+want_traffic() {
 	wait_for 8 "$set_: packets of pods pass ($1)" all_pass
 	for n in a b; do
 		wait_for 5 "$set_: nothing to say on $n ($1)" not_said "$n" 'may drop'
 	done
 }
 
-# named REGEX…: nothing passes between nodes, and the status of each node says why
-named() {
+# want_firewall_named REGEX…: nothing passes between nodes, and the status of each node says why
+want_firewall_named() {
 	! across || fail "$set_: passes, so there is nothing to name"
 	for n in a b; do
 		for regex_; do
@@ -126,10 +126,10 @@ wait_for 5 'packets pass without a firewall' all_pass
 
 for set in docker.iptables kube-proxy.iptables kube-proxy.nft cilium.iptables calico.iptables; do
 	begin "$set"
-	passes 'loaded before one agent and after the other'
+	want_traffic 'loaded before one agent and after the other'
 	want_same_rules 'beside our accepts' a b
 	load a "$set"
-	passes 'restarted'
+	want_traffic 'restarted'
 	want_same_rules 'after a restart' a
 	case $set in
 	kube-proxy*)
@@ -138,35 +138,35 @@ for set in docker.iptables kube-proxy.iptables kube-proxy.nft cilium.iptables ca
 		;;
 	esac
 	on a nft flush ruleset
-	passes 'nft flush ruleset'
+	want_traffic 'nft flush ruleset'
 	load a "$set"
 	on a iptables-nft -P FORWARD DROP
-	passes 'iptables -P FORWARD DROP'
+	want_traffic 'iptables -P FORWARD DROP'
 	on a iptables-nft -F
-	passes 'iptables -F'
+	want_traffic 'iptables -F'
 done
 
 # --- those that close the port of the overlay -----------------------------------------------------
 
 begin ufw.iptables
-named 'nf_tables chain ip filter INPUT .of UFW, .* may drop .*8472' 'run: ufw allow 8472/udp$'
+want_firewall_named 'nf_tables chain ip filter INPUT .of UFW, .* may drop .*8472' 'run: ufw allow 8472/udp$'
 want_same_rules 'named' a b
 # The rules that this ufw command makes.
 for n in a b; do on $n iptables-nft -A ufw-user-input -p udp -m udp --dport 8472 -j ACCEPT; done
-passes 'allowed'
+want_traffic 'allowed'
 foreign_rules a >"$T/rules"
 load a ufw.iptables
 on a iptables-nft -A ufw-user-input -p udp -m udp --dport 8472 -j ACCEPT
-passes 'restarted'
+want_traffic 'restarted'
 want_same_rules 'after a restart'
 on a iptables-nft -F
 wait_for 5 'iptables -F leaves the policy: it is named' status_line_matches a 'chain ip filter INPUT .* may drop'
 ! across || fail 'ufw.iptables: INPUT DROP does not drop'
 on a nft flush ruleset
-passes 'nft flush ruleset'
+want_traffic 'nft flush ruleset'
 
 begin firewalld.nft
-named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
+want_firewall_named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
 	'UDP port 8472: open it in the uplink.s zone, .* Try: loden doctor' \
 	'nf_tables chain inet firewalld filter_FORWARD .* may drop ' \
 	'policy=loden-pods --add-rich-rule=.* source address=10.244.0.0/16 accept.*; firewall-cmd --reload$'
@@ -185,13 +185,13 @@ on a nft flush ruleset
 wait_for 5 'firewalld.nft: packets of pods pass (flushed)' all_pass
 
 begin nftables.nft
-named 'nf_tables chain inet filter input .*policy drop.* may drop .*8472' \
+want_firewall_named 'nf_tables chain inet filter input .*policy drop.* may drop .*8472' \
 	'run: nft insert rule inet filter input udp dport 8472 accept' \
 	'nf_tables chain inet filter forward .*policy drop.* may drop '
 want_same_rules 'named' a b
 heed a
 heed b
-passes 'what the status says was run'
+want_traffic 'what the status says was run'
 
 # --- iptables-legacy: tables that nf_tables does not show ------------------------------------------
 
@@ -206,7 +206,7 @@ for n in a b; do
 	on "$n" iptables-legacy-restore <"$SETS/docker.iptables"
 	agent_start "$n" --ip-masq
 done
-named 'iptables-legacy chain filter FORWARD .policy drop. may drop ' 'run: iptables-legacy -I FORWARD '
+want_firewall_named 'iptables-legacy chain filter FORWARD .policy drop. may drop ' 'run: iptables-legacy -I FORWARD '
 heed a
 heed b
 wait_for 8 "$set_: packets of pods pass (what the status says was run)" all_pass

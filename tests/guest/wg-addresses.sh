@@ -106,8 +106,8 @@ read -r seen _ <"$T/wait.out"
 want_eq 'with its own address' "$a1" "$seen"
 quiet publish 10.244.200.9
 wait_for 20 'an address in Network that no pod has is accepted' peer_is a $KEY_E allowed-ips 10.244.9.0/24
-passes() { [ "$(forged 10.244.200.9)" = 1 ]; }
-wait_for 5 'and its packets pass' passes
+forged_arrives() { [ "$(forged 10.244.200.9)" = 1 ]; }
+wait_for 5 'and its packets pass' forged_arrives
 
 echo "--- the relay's address"
 quiet publish $RELAY

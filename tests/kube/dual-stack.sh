@@ -17,8 +17,8 @@ annotation() { # NODE NAME
 annotation_is() {
 	[ "$(annotation "$1" "$2")" = "$3" ]
 }
-# has_ways NODE COUNT COUNT6: whether it has that many routes to other nodes' pods
-has_ways() {
+# peer_routes_are NODE COUNT COUNT6: whether it has that many routes to other nodes' pods
+peer_routes_are() {
 	[ "$(on "$1" sh -c 'ip -4 route | grep -c "^10\.244\..*via"; ip -6 route | grep -c "^fd00:10:244:.*via"' |
 		paste -sd ' ')" = "$2 $3" ]
 }
@@ -55,7 +55,7 @@ for i in a c; do
 	wait_for 30 "$i: IPv6 works" works $i ipv6
 done
 wait_for 30 'b: flanneld runs' flanneld_runs b
-for i in a b c; do wait_for 30 "$i: a way to each other in both families" has_ways $i 2 2; done
+for i in a b c; do wait_for 30 "$i: a way to each other in both families" peer_routes_are $i 2 2; done
 published a 1
 published b 2
 published c 3
@@ -70,8 +70,8 @@ kube_node_add d 10.244.4.0/24
 kube_agent_start d --iface=eth0 --ip-masq
 wait_for 30 'd: published' annotation_is d public-ip 192.168.77.4
 want_eq 'd: no IPv6 published' 'null null' "$(annotation d backend-v6-data) $(annotation d public-ipv6)"
-for i in a c; do wait_for 30 "$i: a way to it over IPv4, and IPv6 to the others" has_ways $i 3 2; done
-wait_for 30 'd: ways to all others over IPv4' has_ways d 3 0
+for i in a c; do wait_for 30 "$i: a way to it over IPv4, and IPv6 to the others" peer_routes_are $i 3 2; done
+wait_for 30 'd: ways to all others over IPv4' peer_routes_are d 3 0
 pod_add d d1
 want_eq 'its pod has no IPv6' '' "$(must cat "$T/d1.ip6")"
 all_ping 'over IPv4 with it, both without it' a1 c1 d1
@@ -81,12 +81,12 @@ want_eq 'b: flanneld leaves it out' 0 "$(must on b ip -4 route show 10.244.4.0/2
 echo '--- it gets its other half, IPv6 first, in podCIDRs that flanneld never sees again, and loses it'
 agent_stop d
 kube_node_del d
-wait_for 30 'a: it is gone' has_ways a 2 2
+wait_for 30 'a: it is gone' peer_routes_are a 2 2
 on d ip addr add fd77::4/64 dev eth0 nodad
 on d ip route add default via fd77::fe
 kube_node_add d fd00:10:244:4::/64,10.244.4.0/24
 kube_agent_start d --iface=eth0 --ip-masq
-for i in a b c d; do wait_for 30 "$i: a way in both families" has_ways $i 3 3; done
+for i in a b c d; do wait_for 30 "$i: a way in both families" peer_routes_are $i 3 3; done
 published d 4
 annotate_half_away() {
 	kube -type application/strategic-merge-patch+json request PATCH "$NODES/d/status" \
@@ -95,9 +95,9 @@ annotate_half_away() {
 }
 agent_stop d
 annotate_half_away
-for i in a c; do wait_for 30 "$i: IPv4 stays" has_ways $i 3 2; done
+for i in a c; do wait_for 30 "$i: IPv4 stays" peer_routes_are $i 3 2; done
 kube_node_del d
-for i in a c; do wait_for 30 "$i: gone" has_ways $i 2 2; done
+for i in a c; do wait_for 30 "$i: gone" peer_routes_are $i 2 2; done
 
 echo '--- a Node that has but its IPv6 half; and more podCIDRs than one of each family, which nobody can have'
 kube_node_add d fd00:10:244:4::/64

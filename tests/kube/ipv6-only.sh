@@ -23,8 +23,8 @@ env_of() {
 condition_is() {
 	[ "$(kube_node "$1" '.status.conditions[] | select(.type == "NetworkUnavailable") | "\(.status) \(.reason)"')" = "$2" ]
 }
-# has_ways NODE COUNT: whether it has that many routes to other nodes' pods
-has_ways() {
+# peer_routes_are NODE COUNT: whether it has that many routes to other nodes' pods
+peer_routes_are() {
 	[ "$(on "$1" ip -6 route | grep -c '^fd00:10:244:.*via')" = "$2" ]
 }
 
@@ -46,7 +46,7 @@ KUBE_IN_POD=1 kube_agent_start c --ip-masq
 for i in a c; do wait_for 60 "$i: has its lease" settled $i; done
 wait_for 60 'b: flanneld runs' flanneld_runs b
 for i in a b c; do
-	wait_for 30 "$i: ways to both others" has_ways $i 2
+	wait_for 30 "$i: ways to both others" peer_routes_are $i 2
 	wait_for 30 "$i: the condition" condition_is $i 'False FlannelIsUp'
 done
 published a 1
@@ -82,7 +82,7 @@ echo '--- IPv6 decides about ready'
 on c ip -6 addr del fd77::3/64 dev eth0
 wait_for 30 'c: the cause' problem_is c 'no usable IPv6 address'
 want_eq 'c: is not ready' false "$(fact c .ready)"
-want_eq 'c: what stands is not touched' 0 "$(has_ways c 2; echo $?)"
+want_eq 'c: what stands is not touched' 0 "$(peer_routes_are c 2; echo $?)"
 on c ip -6 addr add fd77::3/64 dev eth0 nodad
 on c ip -6 route replace default via fd77::fe
 wait_for 60 'c: ready again' settled c
@@ -100,7 +100,7 @@ stop kube-apiserver KILL
 agent_stop a
 on a ip link del flannel-v6.1
 kube_agent_start a --iface=eth0 --ip-masq
-wait_for 30 'a: from disk' has_ways a 2
+wait_for 30 'a: from disk' peer_routes_are a 2
 all_ping 'from disk' a1 b1 c1
 kube_api_start
 wait_for 60 'a: settled' settled a

@@ -32,10 +32,10 @@ want_exit 'a pod is made' 0 kubectl run web --image=localhost/test:1 --port=80 -
 	"command": ["sh", "-c", "hostname >/tmp/index.html; exec httpd -f -p 80 -h /tmp"],
 	"ports": [{"containerPort": 80, "hostPort": 8080}]}]}}'
 want_exit 'it runs' 0 kubectl wait --for=condition=Ready pod/web --timeout=120s
-serves() {
+host_port_answers() {
 	http /index.html 8080 a 192.168.77.1 | grep '200 OK web'
 }
-wait_for 5 'its host port' serves
+wait_for 5 'its host port' host_port_answers
 want_exit 'it ends' 0 kubectl delete pod web
 want_eq 'nothing is left' '' "$(must on a nft list ruleset | sed -n '/id: /p'
 	must on a ip -br link | grep ^veth | grep -v ^vethloden)"

@@ -21,8 +21,8 @@ directories() {
 	stop "containerd-$node"
 	machine_containerd "$node"
 }
-# serves POD PORT
-serves() {
+# host_port_answers POD PORT
+host_port_answers() {
 	http /index.html "$2" api "$address" | grep "200 OK $1"
 }
 # starts POD PORT: a pod with this host port
@@ -31,7 +31,7 @@ starts() {
 		"terminationGracePeriodSeconds": 1, "containers": [{"name": "web", "image": "localhost/test:1",
 		"command": ["sh", "-c", "hostname >/tmp/index.html; exec httpd -f -p 80 -h /tmp"],
 		"ports": [{"containerPort": 80, "hostPort": '"$2"'}]}]}}'
-	wait_for 60 "$1: answers on its host port" serves "$1" "$2"
+	wait_for 60 "$1: answers on its host port" host_port_answers "$1" "$2"
 }
 # delete_pod POD
 delete_pod() {
@@ -106,7 +106,7 @@ want_exit 'kubectl delete -f k3s-prepare.yml' 0 kubectl delete -f "$T/manifests/
 want_eq 'the node was Ready all the time' "$ready" "$(readiness)"
 want_match 'the flags in the ConfigMap count' 'agent.start .*--ipv6-masq=false' \
 	"$(kubectl -n kube-flannel logs daemonset/kube-flannel-ds)"
-want_exit "flannel's pod still answers" 0 serves first 8001
+want_exit "flannel's pod still answers" 0 host_port_answers first 8001
 delete_pod between
 delete_pod first
 starts second 8001
@@ -114,7 +114,7 @@ starts second 8001
 echo '--- and back'
 loden_stops
 own_flannel
-want_exit "Loden's pod still answers" 0 serves second 8001
+want_exit "Loden's pod still answers" 0 host_port_answers second 8001
 delete_pod second
 starts third 8001
 apply k3s-remove

@@ -14,8 +14,8 @@ done
 PODS=10.77.0.0/16 REGISTRY=192.168.77.254:5000
 VERSION=$("$KUBE_BIN/kubeadm" version -o short)
 
-# named PROGRAM: the image that kubeadm wants for it
-named() {
+# image_name PROGRAM: the image that kubeadm wants for it
+image_name() {
 	grep "/$1:" "$T/names"
 }
 # kubeadm NODE ARGUMENT…
@@ -31,8 +31,8 @@ web() {
 		"command": ["sh", "-c", "hostname >/tmp/index.html; exec httpd -f -p 80 -h /tmp"],
 		"ports": [{"containerPort": 80, "hostPort": '"${3:-0}"'}]}]}}'
 }
-# serves ADDRESS PORT: the pod "two" answers node a there
-serves() {
+# service_answers ADDRESS PORT: the pod "two" answers node a there
+service_answers() {
 	# A connection that begins before kube-proxy has its rule would hang for two minutes.
 	on a curl -fsS --noproxy '*' -m 3 "http://$1:$2/index.html" | grep -x two
 }
@@ -117,9 +117,9 @@ for n in a:1 b:2; do
 		rm -f /etc/resolv.conf; echo nameserver 192.168.77.254 >/etc/resolv.conf
 		sysctl -qw net.ipv4.ip_forward=1'
 	# shellcheck disable=SC2046,SC2086 # lists
-	quiet on "$node" ctr -n k8s.io images tag localhost/parts:1 $(for part in $PARTS; do named $part; done)
-	quiet on "$node" ctr -n k8s.io images tag localhost/test:1 "$(named pause)"
-	quiet on "$node" ctr -n k8s.io images tag localhost/coredns:1 "$(named coredns)"
+	quiet on "$node" ctr -n k8s.io images tag localhost/parts:1 $(for part in $PARTS; do image_name $part; done)
+	quiet on "$node" ctr -n k8s.io images tag localhost/test:1 "$(image_name pause)"
+	quiet on "$node" ctr -n k8s.io images tag localhost/coredns:1 "$(image_name coredns)"
 done
 rm "$T/images/parts.tar"
 # podSubnet is --pod-network-cidr. kube-proxy must not change limits of the whole kernel.
@@ -162,8 +162,8 @@ want_exit "CoreDNS' pods, too" 0 kubectl -n kube-system rollout status deploymen
 two=$(kubectl get pod two -o jsonpath='{.status.podIP}')
 want_match 'in the network of --network' '^10\.77\.' "$two"
 want_exit 'a pod reaches a pod of the other node' 0 kubectl exec one -- ping -c 1 -W 5 "$two"
-wait_for 5 'a host port answers' serves 192.168.77.2 8002
-wait_for 30 'a Service answers' serves "$(kubectl get service web -o jsonpath='{.spec.clusterIP}')" 80
+wait_for 5 'a host port answers' service_answers 192.168.77.2 8002
+wait_for 30 'a Service answers' service_answers "$(kubectl get service web -o jsonpath='{.spec.clusterIP}')" 80
 for pod in one two; do
 	wait_for 30 "$pod resolves its name" kubectl exec $pod -- nslookup -type=a web.default.svc.cluster.local
 done

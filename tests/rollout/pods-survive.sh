@@ -31,10 +31,10 @@ all_reach() {
 		kubectl exec "$pod" -- sh -c 'for i; do ping -qc 1 -W 2 $i || exit 1; done' sh $addresses || return 1
 	done
 }
-# serves POD: requests of this pod to the Service reach every pod, at each of the Service's
+# service_answers POD: requests of this pod to the Service reach every pod, at each of the Service's
 # addresses
 # shellcheck disable=SC2016 # expanded in the pod
-serves() {
+service_answers() {
 	for address in $service; do
 		kubectl exec "$1" -- sh -c 'i=0; while [ $((i += 1)) -le 20 ]; do printf "GET /index.html HTTP/1.0\r\n\r\n" | nc -w 2 "$1" 80 | tail -n 1; done' \
 			sh "$address" >"$T/answers"
@@ -109,7 +109,7 @@ wait_for 30 'each reaches each' all_reach
 service=$(kubectl get service web -o 'jsonpath={.spec.clusterIPs[*]}')
 want_eq 'the Service has an address of each family' "${#KUBE_FAMILY}" "$(echo "$service" | wc -w)"
 pod=$(pods .metadata.name | head -n 1)
-wait_for 60 'the Service is each of them' serves "$pod"
+wait_for 60 'the Service is each of them' service_answers "$pod"
 logs() {
 	[ "$(kubectl logs "$pod")" = "it is $pod" ]
 }
@@ -161,7 +161,7 @@ restarted() {
 }
 wait_for 120 'b: its pod runs again' restarted
 wait_for 60 'each reaches each' all_reach
-wait_for 60 'the Service is each of them' serves "$was"
+wait_for 60 'the Service is each of them' service_answers "$was"
 
 echo '--- the agents'
 account=system:serviceaccount:kube-flannel:loden

@@ -10,7 +10,7 @@ KUBE_ETCD=new
 
 MAX_LOST=10 # pings in a row, at intervals of 10 ms
 
-has_ways() { # NODE COUNT: to so many others, in both families
+peer_routes_are() { # NODE COUNT: to so many others, in both families
 	[ "$(on "$1" sh -c 'ip -4 route | grep -c "^10\.244\..*via"; ip -6 route | grep -c "^fd00:10:244:.*via"' |
 		paste -sd ' ')" = "$2 $2" ]
 }
@@ -48,7 +48,7 @@ KUBE_IN_POD=1
 for i in a b c; do kube_flanneld_start $i --iface=eth0 --ip-masq; done
 for i in a b c; do
 	wait_for 60 "$i: flanneld runs" flanneld_runs $i
-	wait_for 60 "$i: ways to all" has_ways $i 2
+	wait_for 60 "$i: ways to all" peer_routes_are $i 2
 	wait_for 60 "$i: its rules" has_rules $i
 	pod_add $i ${i}1
 done
@@ -81,7 +81,7 @@ for i in a b c; do
 	want_exit "$i: uninstall" 0 on $i loden uninstall
 	kube_flanneld_start $i --iface=eth0 --ip-masq
 	wait_for 60 "$i: flanneld runs" flanneld_runs $i
-	wait_for 60 "$i: ways to all" has_ways $i 2
+	wait_for 60 "$i: ways to all" peer_routes_are $i 2
 	wait_for 60 "$i: its rules" has_rules $i
 	all_ping "$i: back with flanneld" a1 b1 c1
 	pairs_stop

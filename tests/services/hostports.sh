@@ -136,17 +136,17 @@ spec:
 END
 want_exit 'a Service is made' 0 kubectl apply -f "$T/dns.yml"
 services=$(kubectl get service dns -o 'jsonpath={.spec.clusterIPs[*]}')
-# serves COMMAND…: the Service answers, at both addresses and by both protocols, and none of the host
+# service_answers COMMAND…: the Service answers, at both addresses and by both protocols, and none of the host
 # ports; so does the API server
-serves() {
+service_answers() {
 	for at_ in $services; do
 		"$@" "$TCP" ask "$at_" 53 | grep ' dns-' && "$@" "$UDP" ask "$at_" 53 1054 | grep '^dns-' || return 1
 	done
 	"$@" openssl s_client -connect "$KUBE_SERVICE:443" </dev/null 2>/dev/null | grep 'subject=CN = kube-apiserver'
 }
 for i in $machines; do
-	wait_for 20 "$i: Services, from the node" serves on "$i"
-	wait_for 20 "$i: Services, from the pod with the host ports" serves in_net "$i" web
+	wait_for 20 "$i: Services, from the node" service_answers on "$i"
+	wait_for 20 "$i: Services, from the pod with the host ports" service_answers in_net "$i" web
 done
 
 # --- one port, several pods -----------------------------------------------------------------------

@@ -8,7 +8,7 @@
 ip_of() { cat "$T/$1.ip${2:-}"; }
 condition_ids() { fact "$1" '[.conditions[].id] | join(" ")'; }
 says_in_status() { on "$1" loden status | tr -s ' \n' ' ' | grep -E "$2"; }
-passes() {
+want_answer() {
 	want_exit "$*" 0 "$@"
 	want_match 'an answer came' '^ok +arrives ' "$out"
 }
@@ -57,15 +57,15 @@ says_in_status a 'fast path +OFF' || wait_for 5 'status says that the fast path 
 for family in '' 6; do
 	for to in a2 b1; do
 		for how in why in_agent; do
-			passes $how "$(ip_of a1 "$family")" "$(ip_of $to "$family")"
+			want_answer $how "$(ip_of a1 "$family")" "$(ip_of $to "$family")"
 			want_no_match 'it claims no bridge' 'bridge|cni0' "$out"
 		done
 	done
 done
 for how in why in_agent both; do
-	passes $how "$(ip_of a1)" "$(ip_of b1):80"
+	want_answer $how "$(ip_of a1)" "$(ip_of b1):80"
 done
-passes in_agent "$(ip_of a1)" "$(ip_of a2):80"
+want_answer in_agent "$(ip_of a1)" "$(ip_of a2):80"
 
 echo '--- faults'
 veth=$(veth_of a2)
@@ -111,7 +111,7 @@ for pod in a1 a2 b1; do
 done
 want_eq 'so does a node' 'a b' "$(host_ports on a)"
 want_eq 'also on localhost' 'lo' "$(on a "$ROOT/tests/netns/talk.py" try lo=127.0.0.1:8080)"
-passes in_agent "$(ip_of a1)" 192.168.77.1:8080
+want_answer in_agent "$(ip_of a1)" 192.168.77.1:8080
 
 echo '--- pods on the bridge beside them'
 want_eq 'without one there is no proxy entry' '' "$(proxies)"
@@ -122,9 +122,9 @@ export CNI_DELEGATE=ptp CNI_BIN=
 pod_add a a4
 wait_for 5 'also of a later one' has_proxies "$(sort "$T"/a[124].ip* | paste -sd ' ')"
 all_ping 'a mixed node' a1 a3 a4 b1
-passes why "$(ip_of a3)" "$(ip_of a2):80"
-passes in_agent "$(ip_of a3)" "$(ip_of a2):80"
-passes in_agent "$(ip_of a2)" "$(ip_of a3)"
+want_answer why "$(ip_of a3)" "$(ip_of a2):80"
+want_answer in_agent "$(ip_of a3)" "$(ip_of a2):80"
+want_answer in_agent "$(ip_of a2)" "$(ip_of a3)"
 pod_del a a4
 wait_for 5 "a pod's entries end with it" has_proxies "$(sort "$T"/a[12].ip* | paste -sd ' ')"
 pod_del a a3

@@ -25,7 +25,7 @@ unknown_to_doctor() { must_print on a loden doctor --all | grep '^UNKNOWN.*firew
 
 accused() { must_print on a loden doctor | grep -E '^BROKEN.*(pods-not-forwarded|vxlan-[a-z]*-closed)' || :; }
 
-passes() {
+want_arrival() {
 	ask_why
 	want_match "$1: packets arrive" '^ok +arrives' "$out"
 	want_eq 'doctor agrees' '' "$(accused)"
@@ -48,11 +48,11 @@ in_doubt() {
 echo '--- sets'
 pairs() { echo "set s { type ipv4_addr . ipv4_addr; flags interval; elements = { $1 }; }"; }
 load_table ip "$(pairs '10.0.0.0/24 . 10.244.0.0/16'; at forward 'ip saddr . ip daddr @s drop')"
-passes 'ranges of two fields'
+want_arrival 'ranges of two fields'
 load_table ip "$(pairs '10.244.0.0/16 . 10.244.0.0/16'; at forward 'ip saddr . ip daddr @s drop')"
 dropped 'ranges of two fields' 'ip t c'
 load_table inet "$(at input 'udp dport { 1-53, 8000-8471, 8473-9000 } drop; meta mark { 1-9, 20 } drop')"
-passes 'between two ranges'
+want_arrival 'between two ranges'
 load_table inet "$(at input 'meta mark set 5; udp dport { 53, 8472-9000 } meta mark { 1-9, 20 } drop')"
 dropped 'at the beginning of a range' 'inet t c'
 if load_table ip "$(echo 'map m { type ipv4_addr : verdict; elements = { 10.0.0.1 : accept, * : drop }; }'
@@ -78,7 +78,7 @@ load_table ip "$(at forward 'limit rate over 1000/second drop')"
 in_doubt 'a limit' limit
 if load_table ip "$(at forward 'queue num 7')"; then in_doubt 'a queue' queue; fi
 load_table ip "$(at forward 'limit rate 1/second counter; limit rate 1/second return')"
-passes 'limits that change nothing'
+want_arrival 'limits that change nothing'
 
 load_table ip "$(at forward 'limit rate over 1000/second drop; ip ttl 1 drop')"
 in_doubt 'two rules' 'payload and the rule with handle 2 in chain c'
@@ -123,7 +123,7 @@ if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | o
 	want_drop_in 'a MAC address' 'bridge t c'
 	on a nft 'flush chain bridge t c; add chain bridge t cni-br-iface-x { ether saddr 2:0:0:0:0:1 drop; }
 		add rule bridge t c iifname "vnet0" drop; add rule bridge t c jump cni-br-iface-x'
-	passes 'another port, and macspoofchk'
+	want_arrival 'another port, and macspoofchk'
 	on a nft delete table bridge t
 fi
 
@@ -141,7 +141,7 @@ wait_for 5 'only an unread rule may save the overlay' warns_of_chain
 
 echo '--- healthy nodes stay known'
 load_table inet "$(at prerouting 'fib saddr . mark . iif oif missing drop; meta pkttype broadcast drop')"
-passes 'the reverse path filter of firewalld'
+want_arrival 'the reverse path filter of firewalld'
 want_eq 'also to doctor' '' "$(unknown_to_doctor)"
 for set in kube-proxy.iptables docker.iptables ufw.iptables kube-proxy.nft firewalld.nft; do
 	on a nft flush ruleset

@@ -72,9 +72,9 @@ want_verdict 1 '\[underlay-drop].*[0-9]+ of [0-9]+ .* return path' both "$A" "$B
 nft delete table bridge x
 
 echo '--- only its own packets, and nothing stays'
-state() { on a sh -c 'nft -s list ruleset; ip -o link | cut -d: -f2 | sort; cat /sys/class/net/cni0/address'; }
-state >"$T/before"
-is_as_before() { state | diff - "$T/before"; }
+node_state() { on a sh -c 'nft -s list ruleset; ip -o link | cut -d: -f2 | sort; cat /sys/class/net/cni0/address'; }
+node_state >"$T/before"
+is_as_before() { node_state | diff - "$T/before"; }
 has_link() { on a ip link | grep -q vethwhy; }
 rule b forward drop
 on_bg a trace nft monitor trace
