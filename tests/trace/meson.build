@@ -72,6 +72,7 @@ foreach story : [
 	'never-in-clear',
 	'no-lockout',
 	'node-made-anew',
+	'node-renumbered',
 	'node-replaced',
 	'other-bridges',
 	'own-lease-taken',

@@ -166,11 +166,12 @@ static const char *do_own(struct story *s, const struct words *w)
 	s->rig.subnet6 = (struct cidr){0};
 	if (w->n < 2 || !cidr_parse(w->word[1], &s->rig.subnet) ||
 	    (words_after(w, "and") && !cidr_parse(words_after(w, "and"), &s->rig.subnet6)))
-		return "own CIDR [and CIDR], own taken WHY, own lost WHY";
+		return "own CIDR [and CIDR] [node N], own taken WHY, own lost WHY";
 	if (!ip_is_v4(&s->rig.subnet.ip)) {
 		s->rig.subnet6 = s->rig.subnet;
 		s->rig.subnet = (struct cidr){0};
 	}
+	s->rig.published.node = words_number(w, "node", 0);
 	if (s->rig.is_published)
 		rig_own(&s->rig);
 	return NULL;
