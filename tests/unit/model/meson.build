@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_model = [
 	'condition',
+	'equality',
 	'fw',
 	'fw_verdict',
 	'fw_walk',
@@ -10,10 +11,12 @@ unit_model = [
 	'lease',
 	'link',
 	'module',
+	'names',
 	'netconf',
 	'netstate',
 	'object',
 	'plan',
 	'port',
+	'reach',
 	'uplink',
 ]

@@ -19,7 +19,7 @@
  *	m  matches if the packet has the mark
  *
  *	a  accept   d  drop   r  return   q  queue   s  sets the mark   j1, g1  jump, goto
- *	l  log   v  looks in a map
+ *	l  log   v  looks in a map   w1 logs and jumps
  */
 struct rules {
 	struct fw_verdict_rule of[CHAINS][RULES];
@@ -79,6 +79,9 @@ static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet 
 		fw_act_hand_over(ret, "queue");
 	else if (w[1] == 'l')
 		text_copy(ret->watches, sizeof(ret->watches), "log");
+	else if (w[1] == 'w')
+		*ret = (struct fw_act){ret->meets, FW_EFFECT_JUMP, .chain = {w[2]},
+				       .watches = "log"};
 	else if (w[1] == 'v')
 		ret->any_chain = true;
 	else
@@ -250,6 +253,7 @@ static void test_watchers(void **state)
 		{"!q !l", 2},
 		{"~v !a | | | !a ~l", 32},
 		{"-v | | | !l", 0},
+		{"!w9", 1},
 	};
 	struct rules loop = {0};
 
@@ -316,12 +320,44 @@ static void test_source_ports(void **state _unused_)
 	}
 }
 
+static void test_an_unreadable_chain_may_have_a_watcher(void **state _unused_)
+{
+	struct rules r = {0};
+	const struct fw_ruleset set = {find_chain, run, &r};
+
+	parse("!j9", &r);
+	assert_int_equal(fw_verdict_watcher(&set, "0", &(struct fw_packet){0}).result,
+			 FW_NOT_KNOWN);
+}
+
+static void test_a_firewalld_policy_is_no_zone(void **state _unused_)
+{
+	struct rules r = {.name_of_1 = "filter_IN_policy_pods"};
+
+	parse("!j1 !d", &r);
+	assert_string_equal(verdict_of(&r, false, true).zone, "");
+}
+
+static void test_loopback_and_dnat_make_one_end_local(void **state _unused_)
+{
+	const struct fw_packet translated = {FW_HOOK_FORWARD, .to_node = true};
+
+	assert_true(fw_packet_is_local(&translated, false));
+	assert_false(fw_packet_is_local(&translated, true));
+	assert_true(fw_packet_is_local(&(struct fw_packet){FW_HOOK_INPUT, .iif = "lo"}, true));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_cases),	     cmocka_unit_test(test_watchers),
-		cmocka_unit_test(test_source_ports), cmocka_unit_test(test_chains_of_others),
+		cmocka_unit_test(test_cases),
+		cmocka_unit_test(test_watchers),
+		cmocka_unit_test(test_source_ports),
+		cmocka_unit_test(test_chains_of_others),
 		cmocka_unit_test(test_law),
+		cmocka_unit_test(test_an_unreadable_chain_may_have_a_watcher),
+		cmocka_unit_test(test_a_firewalld_policy_is_no_zone),
+		cmocka_unit_test(test_loopback_and_dnat_make_one_end_local),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

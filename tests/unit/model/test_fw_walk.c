@@ -123,6 +123,7 @@ static void assert_rows(const struct row *rows, size_t n)
 			&(struct fw_walk){
 				{each_rule, (void *)r->chains}, r->chains->name, networks, "ours"},
 			&w, &at);
+		assert_int_equal(at.n_handles, w.n_ours);
 		if (w.drops != r->drops || at.before != r->drop_handle ||
 		    w.drops_before_ours != r->before || w.n_before != r->n_before)
 			fail_msg("%s: drops %d at %u, before ours %d, n_before %u", r->what,

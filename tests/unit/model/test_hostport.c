@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
 #include "model/port.h"
 #include "with_arena.h"
 
@@ -167,12 +168,40 @@ static void test_is_gone(void **state)
 	assert_false(hostport_is_gone(&p, &node, &network));
 }
 
+static void test_the_longest_prefix_and_then_the_metric_lead_to_a_pod(void **state _unused_)
+{
+	const struct ip pod = as_ip("10.1.0.5");
+	struct iface_addr gateway = {as_cidr("10.1.0.1/24")};
+	struct iface links[] = {
+		{.ifindex = 2},
+		{.ifindex = 3},
+		{.ifindex = 4, .bridge = true, .overlay = true, .n_addrs = 1, .addrs = &gateway},
+	};
+	struct host_route routes[] = {
+		{.dst = as_cidr("10.1.0.0/25"), .metric = 9, .ifindex = 2, .on_link = true},
+		{.dst = as_cidr("10.1.0.0/25"), .metric = 5, .ifindex = 3, .on_link = true},
+	};
+	struct ifaces host = {links, 3, .routes = routes, .n_routes = 2};
+
+	assert_unless(hostport_link(&host, &pod) == &links[1], routes[1].metric, 10);
+	assert_unless(hostport_link(&host, &pod) == &links[1], routes[1].dst.len, 24);
+	assert_unless(hostport_link(&host, &pod) == &links[1], routes[1].on_link, false);
+	assert_unless(hostport_link(&host, &pod) == &links[1], routes[1].dst,
+		      as_cidr("10.2.0.0/25"));
+	host.n_routes = 0;
+	assert_unless(hostport_link(&host, &pod) == &links[2], links[2].bridge, false);
+	assert_unless(hostport_link(&host, &pod) == &links[2], links[2].overlay, false);
+	assert_unless(hostport_link(&host, &pod) == &links[2], gateway.cidr,
+		      as_cidr("10.2.0.1/24"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_elements_come_back),
 		cmocka_unit_test(test_misleads),
 		cmocka_unit_test(test_is_gone),
+		cmocka_unit_test(test_the_longest_prefix_and_then_the_metric_lead_to_a_pod),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

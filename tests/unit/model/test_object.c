@@ -306,6 +306,16 @@ static void test_names(void **state)
 	assert_int_equal(object_size(OBJECT_ROUTE), sizeof(struct route));
 }
 
+static void test_a_handshake_does_not_hide_a_changed_setting(void **state _unused_)
+{
+	const struct wg_peer want = {.need = WG_NEED_HANDSHAKE}, have = {.keepalive_s = 25};
+	char line[300];
+
+	object_format_change(&(struct object){OBJECT_WG_PEER, {&want}},
+			     &(struct object){OBJECT_WG_PEER, {&have}}, NULL, &TEXT(line));
+	assert_non_null(strstr(line, "25"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -315,6 +325,7 @@ int main(void)
 		cmocka_unit_test(test_each_field_is_key_or_value),
 		cmocka_unit_test(test_the_number_of_a_link_is_not_compared),
 		cmocka_unit_test(test_names),
+		cmocka_unit_test(test_a_handshake_does_not_hide_a_changed_setting),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -118,6 +118,17 @@ static void test_the_mtu_of_pods(void **state)
 	assert_int_equal(port_pods_mtu(&(struct port_summary){{1500, 1}, {1450, 2}}).bytes, 1500);
 }
 
+static void test_a_second_interface_belongs_to_the_owner_of_the_first(void **state _unused_)
+{
+	const struct port ports[] = {{.ifindex = 5, .owner = 50},
+				     {.ifindex = 7, .owner = 70, .netns = 1}};
+
+	assert_int_equal(port_older_owner(ports, 2, &(struct port){8, .netns = 1}), 70);
+	assert_int_equal(port_older_owner(ports, 2, &(struct port){6, .netns = 1}), 0);
+	assert_int_equal(port_older_owner(ports, 2, &(struct port){8, .netns = 2}), 0);
+	assert_int_equal(port_older_owner(ports, 2, &(struct port){8}), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -125,6 +136,7 @@ int main(void)
 		cmocka_unit_test(test_the_mtu_of_pods),
 		cmocka_unit_test(test_a_mark_reads_back),
 		cmocka_unit_test(test_whose_it_is),
+		cmocka_unit_test(test_a_second_interface_belongs_to_the_owner_of_the_first),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
