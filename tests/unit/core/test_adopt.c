@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
+
 static void test_accepts_in_foreign_chains(void **state)
 {
 	static const struct {
@@ -195,6 +197,41 @@ static void test_links_stay_until_uninstall(void **state)
 	assert_true(adopt_may_delete(&all, &b));
 }
 
+static bool may_delete(const struct adopt *by, enum object_kind kind, const void *have)
+{
+	return adopt_may_delete(by, &(struct object){kind, {have}});
+}
+
+static void test_only_our_exact_address_is_deleted_from_loopback(void **state _unused_)
+{
+	struct addr a = {.dev = DEV_LOOP, .cidr = as_cidr("10.244.0.0/32")};
+	const struct adopt by = {.loop_address = {a.cidr.ip}};
+
+	assert_unless(may_delete(&by, OBJECT_ADDR, &a), a.dev, DEV_UPLINK);
+	assert_unless(may_delete(&by, OBJECT_ADDR, &a), a.cidr.len, 24);
+	assert_unless(may_delete(&by, OBJECT_ADDR, &a), a.cidr.ip, as_ip("192.0.2.1"));
+}
+
+static void test_only_our_guard_of_an_earlier_network_is_deleted(void **state _unused_)
+{
+	struct route r = {.dst = as_cidr("10.9.0.0/16"),
+			  .type = ROUTE_UNREACHABLE,
+			  .proto = ROUTE_PROTO_LODEN};
+	const struct adopt by = {.earlier = {r.dst}};
+
+	assert_unless(may_delete(&by, OBJECT_ROUTE, &r), r.type, ROUTE_UNICAST);
+	assert_unless(may_delete(&by, OBJECT_ROUTE, &r), r.proto, 3);
+	assert_unless(may_delete(&by, OBJECT_ROUTE, &r), r.dst.len, 24);
+}
+
+static void test_only_permanent_fdb_entries_of_the_overlay_are_deleted(void **state _unused_)
+{
+	struct fdb f = {DEV_OVERLAY, .permanent = true};
+
+	assert_unless(may_delete(&(struct adopt){0}, OBJECT_FDB, &f), f.dev, DEV_BRIDGE);
+	assert_unless(may_delete(&(struct adopt){0}, OBJECT_FDB, &f), f.permanent, false);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +241,9 @@ int main(void)
 		cmocka_unit_test(test_routes),
 		cmocka_unit_test(test_neighbours),
 		cmocka_unit_test(test_links_stay_until_uninstall),
+		cmocka_unit_test(test_only_our_exact_address_is_deleted_from_loopback),
+		cmocka_unit_test(test_only_our_guard_of_an_earlier_network_is_deleted),
+		cmocka_unit_test(test_only_permanent_fdb_entries_of_the_overlay_are_deleted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

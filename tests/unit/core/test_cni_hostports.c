@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
 #include "core/cni/hostport_rules.h"
 #include "with_arena.h"
 
@@ -278,6 +279,16 @@ static void test_conditions_are_learnt(void **state)
 	assert_int_equal(listed(&have).rules.n, 4); /* no port opens without its conditions */
 }
 
+static void test_only_loopback_clients_of_ipv4_need_route_localnet(void **state _unused_)
+{
+	struct hostport p = {HOSTPORT_HAIRPIN, .at = as_ip("127.0.0.1"), .pod = as_ip("10.1.0.2")};
+
+	assert_unless(hostports_needs_localnet(&p), p.at, as_ip("192.0.2.1"));
+	assert_unless(hostports_needs_localnet(&p), p.pod, as_ip("fd00::1"));
+	assert_true(
+		hostports_needs_localnet(&(struct hostport){HOSTPORT_MASQUERADE, .pod = p.pod}));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -288,6 +299,7 @@ int main(void)
 		cmocka_unit_test(test_guard),
 		cmocka_unit_test(test_number_of_rules),
 		cmocka_unit_test(test_conditions_are_learnt),
+		cmocka_unit_test(test_only_loopback_clients_of_ipv4_need_route_localnet),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
 #include "backend/backend.h"
 
 enum {
@@ -212,11 +213,47 @@ static void external(void **state)
 	want(&node, LINKS_EXTERNAL, false, "-- -- -- io on");
 }
 
+static void nodes_differ_by_each_field(void **state _unused_)
+{
+	struct fast_node a = {0}, b = a;
+
+	assert_unless(links_node_eq(&a, &b), b.network[IPV6], as_cidr("fd01::/64"));
+	assert_unless(links_node_eq(&a, &b), b.subnet[IPV4], as_cidr("10.1.0.0/24"));
+	assert_unless(links_node_eq(&a, &b), b.port[IPV4], 8472);
+	assert_unless(links_node_eq(&a, &b), b.uplink_ip[IPV6], as_ip("fd00::1"));
+	assert_unless(links_node_eq(&a, &b), b.remote, true);
+	assert_unless(links_node_eq(&a, &b), b.vni, 2);
+	assert_unless(links_node_eq(&a, &b), b.audits, true);
+}
+
+static bool is_counted(const struct fast_link *l)
+{
+	struct fast_status s = {0};
+
+	links_status(l, 1, &s);
+	return s.n_links;
+}
+
+static void an_accelerated_interface_has_both_programs(void **state _unused_)
+{
+	struct fast_link l = {.role = FAST_PORT, .in_place = {true, true}};
+
+	assert_unless(is_counted(&l), l.role, FAST_BRIDGE);
+	assert_unless(is_counted(&l), l.alone, FAST_ALONE_WATCHED);
+	assert_unless(is_counted(&l), l.in_place[FAST_IN], false);
+	assert_unless(is_counted(&l), l.in_place[FAST_OUT], false);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(backends), cmocka_unit_test(obstacles), cmocka_unit_test(shortcut),
-		cmocka_unit_test(packets),  cmocka_unit_test(external),
+		cmocka_unit_test(backends),
+		cmocka_unit_test(obstacles),
+		cmocka_unit_test(shortcut),
+		cmocka_unit_test(packets),
+		cmocka_unit_test(external),
+		cmocka_unit_test(nodes_differ_by_each_field),
+		cmocka_unit_test(an_accelerated_interface_has_both_programs),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

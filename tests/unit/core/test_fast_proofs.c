@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
+
 #define ALL_PASSED ((struct shortcut_passed){true, true, true})
 
 static struct proofs proofs;
@@ -211,6 +213,25 @@ static void room_is_limited(void **state)
 	assert_int_equal(count(SHORTCUT_PROVEN), 10);
 }
 
+static bool proof_outlasts(const struct proofs_path *next)
+{
+	set_up(NULL);
+	try(1, ALL_PASSED, true, true);
+	proofs_set_path(&proofs, &table, IPV4, next);
+	return ip_is_set(&proofs.v[0].peer.public_ip);
+}
+
+static void each_part_of_the_path_belongs_to_the_proof(void **state _unused_)
+{
+	struct proofs_path next = path;
+
+	assert_unless(proof_outlasts(&next), next.uplink, 9);
+	assert_unless(proof_outlasts(&next), next.overlay, 9);
+	assert_unless(proof_outlasts(&next), next.mtu_bytes, 1300);
+	assert_unless(proof_outlasts(&next), next.mac.b[5], 9);
+	assert_unless(proof_outlasts(&next), next.address, as_ip("192.0.2.1"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -220,6 +241,7 @@ int main(void)
 		cmocka_unit_test_setup(other_answers_do_not_count, set_up),
 		cmocka_unit_test_setup(another_path_needs_another_proof, set_up),
 		cmocka_unit_test_setup(room_is_limited, set_up),
+		cmocka_unit_test(each_part_of_the_path_belongs_to_the_proof),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

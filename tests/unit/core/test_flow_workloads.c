@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "core/flows/ledger.h"
 #include "core/flows/workloads.h"
 #include "model/netpol_limits.h"
 #include "with_arena.h"
@@ -44,10 +45,35 @@ static void pods_belong_to_what_outlives_them(void **state _unused_)
 	assert_string_equal(derived("", "runner-", ""), "Pod/runner- ");
 }
 
+static void an_imported_flow_without_either_workload_becomes_a_gap(void **state _unused_)
+{
+	for (int from = 0; from < 2; from++) {
+		struct flow_line line = {FLOW_LINE_ENTRY, .entry = {.first_s = 1, .last_s = 2}};
+		_cleanup_(ledger_fini) struct ledger l = {0};
+		const uint64_t known =
+			workloads_put(&l.workloads, &(struct workload){.namespace = "shop",
+								       .kind = "Pod",
+								       .name = "web",
+								       .labels = ""})
+				->id;
+		struct flow_key *key = &line.entry.key;
+
+		l.workloads.is_full = true;
+		key->from_kind = key->to_kind = FLOW_END_WORKLOAD;
+		key->from.workload = key->to.workload = known;
+		ledger_import(&l, &line);
+		(from ? &key->from : &key->to)->workload++;
+		ledger_import(&l, &line);
+		assert_int_equal(l.entries.n, 1);
+		assert_int_equal(l.n_gaps, 1);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pods_belong_to_what_outlives_them),
+		cmocka_unit_test(an_imported_flow_without_either_workload_becomes_a_gap),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

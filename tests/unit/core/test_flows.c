@@ -740,6 +740,30 @@ static void the_rules_change_no_packet(void **state _unused_)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, with_nodes, without_nodes)
 
+static void an_egress_policy_ends_flows_too(void **state _unused_)
+{
+	static const struct workload web = {"shop", "Deployment", "web", "app web\n"};
+	static const struct netpol_profile profile = {"shop", "", ""};
+	static const struct netpol_policy policy = {"", {[NETPOL_OUT] = {true}}};
+	struct flow_record record = {{.workload = &web},
+				     {FLOW_END_OUTSIDE, .ip = ip("192.0.2.1")},
+				     6,
+				     443,
+				     .answered = true};
+	struct flow_history h = {&record, 1};
+	struct store store = {0};
+	struct review before, after;
+
+	store_put(&store, &(struct netpol_item){9, "deny", &profile, &policy});
+	after = review_begin(&store, &arena);
+	after.subnet[IPV4] = (struct cidr){ip("10.244.1.0"), 24};
+	before = after;
+	before.policies.n = 0;
+	replay_keep_ending(&h, &after, &before, &after);
+	assert_string_equal(record.deniers, "egress: deny");
+	store_fini(&store);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -767,6 +791,7 @@ int main(void)
 		TEST(other_policies_judge_workloads_with_and_without_pods),
 		TEST(a_drop_is_allowed_now_only_if_it_is_for_each_pod),
 		TEST(the_rules_change_no_packet),
+		TEST(an_egress_policy_ends_flows_too),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

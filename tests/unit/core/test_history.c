@@ -244,6 +244,21 @@ static void a_line_is_read_as_it_was_written(void **state _unused_)
 	assert_string_equal(h.v[0].text, e.text);
 }
 
+static void by_month(int64_t month, struct history_time *ret)
+{
+	*ret = (struct history_time){1970 + (int)month / 12, 1 + (int)month % 12, 1, .zone = "UTC"};
+}
+
+static void the_same_day_of_another_month_or_year_gets_a_heading(void **state _unused_)
+{
+	struct history_entry entries[] = {{0, .words = "a"}, {1, .words = "b"}, {13, .words = "c"}};
+	char text[400];
+
+	history_report(&(struct history){entries, 3}, by_month, &TEXT(text));
+	assert_non_null(strstr(text, "1970-02-01"));
+	assert_non_null(strstr(text, "1971-02-01"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -256,6 +271,7 @@ int main(void)
 		cmocka_unit_test(since_drops_what_is_over),
 		cmocka_unit_test(waiting_entries_come_in_their_order),
 		cmocka_unit_test(a_line_is_read_as_it_was_written),
+		cmocka_unit_test(the_same_day_of_another_month_or_year_gets_a_heading),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

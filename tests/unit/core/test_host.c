@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "../vary.h"
 #include "conditions.h"
 
 static struct cidr cidr(const char *text)
@@ -168,6 +169,26 @@ static void test_many(void **state)
 	host_fini(&h);
 }
 
+static bool differs(const struct iface *before, const struct iface *after)
+{
+	_cleanup_(host_fini) struct host known;
+
+	host_init(&known);
+	host_learn(&known, &(struct ifaces){before, 1}, "", NULL);
+	return host_learn(&known, &(struct ifaces){after, 1}, "", NULL);
+}
+
+static void test_another_address_state_or_name_is_a_change(void **state _unused_)
+{
+	const struct iface_addr one = {as_cidr("10.1.0.1/24")}, other = {as_cidr("10.1.0.1/16")};
+	const struct iface before = {2, "eth0", .up = true, .n_addrs = 1, .addrs = &one};
+	struct iface after = before;
+
+	assert_unless(!differs(&before, &after), after.addrs, &other);
+	assert_unless(!differs(&before, &after), after.up, false);
+	assert_unless(!differs(&before, &after), after.name[3], '1');
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -176,6 +197,7 @@ int main(void)
 		cmocka_unit_test(test_our_own_subnet),
 		cmocka_unit_test(test_the_gateway_of_ptp_is_no_conflict),
 		cmocka_unit_test(test_many),
+		cmocka_unit_test(test_another_address_state_or_name_is_a_change),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

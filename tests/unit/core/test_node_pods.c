@@ -174,6 +174,19 @@ static void test_the_limit(void **state)
 	assert_string_equal(judge(&p, 1, LATE_MS), "unknown unknown -");
 }
 
+static void test_only_a_watched_start_proves_that_pods_can_start(void **state _unused_)
+{
+	struct node_pods watch = {0};
+
+	node_pods_put(&watch, &(struct node_pod){1, NODE_POD_STARTED}, 1000);
+	watch.watched_ms = 1000;
+	node_pods_put(&watch, &(struct node_pod){2, NODE_POD_WAITING}, 2000);
+	assert_int_equal(watch.started_ms, 0);
+	node_pods_put(&watch, &(struct node_pod){2, NODE_POD_STARTED}, 3000);
+	assert_int_equal(watch.started_ms, 3000);
+	map_fini(&watch.all);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -185,6 +198,7 @@ int main(void)
 		cmocka_unit_test(test_one_address_twice),
 		cmocka_unit_test(test_an_interface_is_lost),
 		cmocka_unit_test(test_the_limit),
+		cmocka_unit_test(test_only_a_watched_start_proves_that_pods_can_start),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
