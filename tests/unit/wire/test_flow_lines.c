@@ -127,6 +127,14 @@ static void an_ended_pod_has_its_controller_and_address(void **state _unused_)
 	assert_int_equal(ip_to_v4(&pod.ip[IPV4]), 0x0af40109);
 }
 
+static void an_overlong_word_is_refused_and_not_cut(void **state _unused_)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	const char *text = arena_printf(&a, "workload shop Pod %09000d 0 -\n", 1);
+
+	assert_false(flow_lines_parse(text, &a, &(struct flow_line){0}));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -134,6 +142,7 @@ int main(void)
 		cmocka_unit_test(damaged_lines_are_refused),
 		cmocka_unit_test(the_key_is_read_as_people_type_it),
 		cmocka_unit_test(an_ended_pod_has_its_controller_and_address),
+		cmocka_unit_test(an_overlong_word_is_refused_and_not_cut),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

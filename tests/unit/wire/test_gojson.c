@@ -167,6 +167,24 @@ static void test_gojson_print(void **state)
 	json_decref(v);
 }
 
+static void test_only_unpaired_surrogates_are_replaced(void **state _unused_)
+{
+	static const char *const rows[][2] = {
+		{"\\ud800\\ndc00", "\ufffd\ndc00"}, {"\\ud800xudc00", "\ufffdxudc00"},
+		{"\\u0041\\udc00", "A\ufffd"},	    {"\\udc00\\udc00", "\ufffd\ufffd"},
+		{"\\ud800\\ue000", "\ufffd\ue000"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		json_auto_t *root = NULL;
+		char text[40];
+
+		snprintf(text, sizeof(text), "{\"a\":\"%s\"}", rows[i][0]);
+		assert_int_equal(gojson_parse(text, strlen(text), &root, NULL), 0);
+		assert_string_equal(json_string_value(json_object_get(root, "a")), rows[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -174,6 +192,7 @@ int main(void)
 		cmocka_unit_test(test_gojson_get),
 		cmocka_unit_test(test_gojson_strict),
 		cmocka_unit_test(test_gojson_print),
+		cmocka_unit_test(test_only_unpaired_surrogates_are_replaced),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "conditions.h"
+#include "vary.h"
 
 #include "backend/backend.h"
 #include "base/base64.h"
@@ -476,15 +477,60 @@ static void the_policy_fits(void **state)
 	has_not(html, "src=");
 }
 
+static void features_appear_when_they_are_on(void **state)
+{
+	struct scene *x = *state;
+
+	has(format(x), ">eth0<");
+	has(format(x), "10.244.0.0/16");
+	has(format(x), "SIGTERM");
+	has(format(x), "5.1 MB");
+	has(format(x), "other nodes answer");
+	assert_unless(!strstr(format(x), "flows: it is off"), x->s.fast.asked, true);
+	assert_unless(!strstr(format(x), "Fast path"), x->s.fast.shortcut.asked, true);
+	assert_unless(!strstr(format(x), "NetworkPolicies"), x->s.netpol.mode, NETPOL_ON);
+	assert_unless(!strstr(format(x), "Encryption"), x->s.leak_guard,
+		      STATUS_LEAK_GUARD_NONE + 1);
+	assert_unless(!strstr(format(x), "handshake never"), x->peers[0].handshake.state,
+		      REACH_HANDSHAKE_NEVER);
+	assert_unless(!strstr(format(x), "never<"), x->s.verified_at_ms, 0);
+	x->s.change = (struct status_change){"vxlan", "wireguard"};
+	has(format(x), "from vxlan to wireguard");
+	x->s.netpol.mode = NETPOL_ON;
+	assert_unless(!strstr(format(x), "Policy drops"), x->s.netpol.n_policies, 1);
+	assert_unless(!strstr(format(x), "Policy drops"), x->s.netpol.n_cluster_policies, 1);
+	assert_unless(strstr(format(x), "10.244.0.0/16"), x->s.have_config, false);
+	assert_unless(strstr(format(x), "10.244.0.0/16"), x->s.config.enabled[IPV4], false);
+	assert_unless(strstr(format(x), "10.244.1.0/24"), x->s.have_lease, false);
+}
+
+static void silent_peers_are_the_headline_only_if_the_node_is_set_up(void **state)
+{
+	struct scene *x = *state;
+
+	x->s.n_answering = 0;
+	assert_unless(!strstr(format(x), "None of the probed"), x->s.n_lossy, 1);
+	x->s.n_lossy = 1;
+	x->s.families[FAMILY_V4].works = false;
+	assert_unless(!strstr(format(x), "reaches no other"), x->s.families[FAMILY_V6].works, true);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(a_node_that_works),	 TEST(what_is_wrong_and_the_command),
-		TEST(nodes_that_do_not_answer),	 TEST(what_is_not_known_yet),
-		TEST(others_see_only_numbers),	 TEST(text_is_no_markup),
-		TEST(the_policy_fits),		 TEST(commands_get_a_box),
-		TEST(many_nodes_with_one_fault), TEST(flows_are_drawn),
+		TEST(a_node_that_works),
+		TEST(what_is_wrong_and_the_command),
+		TEST(nodes_that_do_not_answer),
+		TEST(what_is_not_known_yet),
+		TEST(others_see_only_numbers),
+		TEST(text_is_no_markup),
+		TEST(the_policy_fits),
+		TEST(commands_get_a_box),
+		TEST(many_nodes_with_one_fault),
+		TEST(flows_are_drawn),
+		TEST(features_appear_when_they_are_on),
+		TEST(silent_peers_are_the_headline_only_if_the_node_is_set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -384,6 +384,57 @@ static void sense_under_the_checksum(void **state _unused_)
 	}
 }
 
+static void each_flag_of_a_lease_is_saved_by_itself(void **state _unused_)
+{
+	const struct lease flags[] = {
+		{.changes = 1},	  {.moved = 1},		  {.held = 1},
+		{.windows = 1},	  {.relay_confirmed = 1}, {.also = BACKEND_WIREGUARD},
+		{.also_mark = 3},
+	};
+	struct buf b = encode(head(), flags, ARRAY_SIZE(flags));
+	struct peers_file f;
+	struct lease l;
+
+	assert_int_equal(decode(&b, &f, NULL), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(flags); i++) {
+		assert_true(peers_file_next(&f, &l, NULL));
+		assert_true(lease_eq(&l, &flags[i]));
+		assert_true(l.moved == flags[i].moved && l.held == flags[i].held);
+	}
+	free(b.p);
+}
+
+/* Returns whether a lease is read whose only field has these bytes, or with NULL this number. */
+static bool is_lease(uint32_t field, const char *bytes, int64_t n)
+{
+	uint8_t buf[64];
+	struct pb_out o = PB_OUT(buf);
+	const size_t begin = pb_begin(&o, 2);
+
+	if (bytes)
+		pb_put_bytes(&o, field, (struct pb_bytes){(const uint8_t *)bytes, (size_t)n});
+	else
+		pb_put_int(&o, field, n);
+	pb_end(&o, begin);
+	return peers_file_next(&(struct peers_file){.rest = {buf, o.n}}, &(struct lease){0}, NULL);
+}
+
+static void each_invalid_field_refuses_its_lease(void **state _unused_)
+{
+	static const uint32_t of_fixed_size[] = {1, 2, 3, 4, 6, 7, 11, 12}, numbers[] = {5, 13, 14};
+	const uint32_t offer_text = 15;
+
+	for (size_t i = 0; i < ARRAY_SIZE(of_fixed_size); i++)
+		assert_false(is_lease(of_fixed_size[i], "abc", 3));
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
+		assert_true(is_lease(numbers[i], NULL, 1));
+		assert_false(is_lease(numbers[i], NULL, -1));
+		assert_false(is_lease(numbers[i], NULL, 65536));
+	}
+	assert_true(is_lease(offer_text, "abc", 3));
+	assert_false(is_lease(offer_text, "a\0c", 3));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -398,6 +449,8 @@ int main(void)
 		cmocka_unit_test(more_behind_it),
 		cmocka_unit_test(a_newer_version),
 		cmocka_unit_test(sense_under_the_checksum),
+		cmocka_unit_test(each_flag_of_a_lease_is_saved_by_itself),
+		cmocka_unit_test(each_invalid_field_refuses_its_lease),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

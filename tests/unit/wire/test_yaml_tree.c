@@ -108,12 +108,19 @@ static void bounded(void **state _unused_)
 	too_much("%TAG !a! b\n", 17, "f: more than 16 %TAG directives");
 }
 
+static void a_problem_without_a_node_has_no_position(void **state _unused_)
+{
+	yaml_tree_bad(&(struct yaml_tree){"file", .err = &err}, NULL, "key", "is missing", false);
+	assert_string_equal(err.text, "file: key: is missing");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(finds_values, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(the_first_complaint_stays, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(bounded, set_up, tear_down),
+		cmocka_unit_test(a_problem_without_a_node_has_no_position),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -440,6 +440,22 @@ static void test_cni_conf_ipam_dir(void **state)
 	}
 }
 
+static bool accepts_backend(bool masquerades, const char *backend)
+{
+	json_auto_t *conf =
+		json_pack("{s:b, s:s}", "ipMasq", masquerades, "ipMasqBackend", backend);
+
+	return cni_conf_masq_backend(conf, NULL) == 0;
+}
+
+static void test_the_masquerade_backend_is_checked_only_if_it_is_used(void **state _unused_)
+{
+	assert_true(accepts_backend(true, "iptables"));
+	assert_true(accepts_backend(true, "nftables"));
+	assert_false(accepts_backend(true, "pf"));
+	assert_true(accepts_backend(false, "pf"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -455,6 +471,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_cni_conf_masq_backends, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_conf_ipam_limits, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_conf_ipam_dir, setup, teardown),
+		cmocka_unit_test(test_the_masquerade_backend_is_checked_only_if_it_is_used),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

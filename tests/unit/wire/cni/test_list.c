@@ -151,12 +151,30 @@ static void test_lacks_routes(void **state _unused_)
 	assert_false(lacks_routes(""));
 }
 
+static bool lacks_hairpin(const char *type, const char *delegate, const char *setting)
+{
+	json_auto_t *root = json_pack("{s:[{s:s, s:{s:s, s:b}}]}", "plugins", "type", type,
+				      "delegate", "type", delegate, setting, true);
+
+	return cni_list_lacks_hairpin(root);
+}
+
+static void test_only_a_plain_flannel_bridge_lacks_hairpin(void **state _unused_)
+{
+	assert_true(lacks_hairpin("flannel", "bridge", "isGateway"));
+	assert_false(lacks_hairpin("calico", "bridge", "isGateway"));
+	assert_false(lacks_hairpin("flannel", "ptp", "isGateway"));
+	assert_false(lacks_hairpin("flannel", "bridge", "hairpinMode"));
+	assert_false(lacks_hairpin("flannel", "bridge", "promiscMode"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_decode),
 		cmocka_unit_test(test_many),
 		cmocka_unit_test(test_lacks_routes),
+		cmocka_unit_test(test_only_a_plain_flannel_bridge_lacks_hairpin),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -56,6 +56,8 @@ static const struct {
 	 "first flannel sbr mesh portmap"},
 	{"flannel a b", "flannel b a", "flannel b mesh a", "flannel a b mesh"},
 	{"bridge portmap", "flannel portmap", "flannel portmap mesh", "bridge portmap mesh"},
+	/* A foreign entry stays if the entry of ours behind it is removed. */
+	{"flannel a b", "flannel old a b", "flannel mesh old a b", "flannel mesh a b"},
 	/* Others have changed or removed an entry of ours. */
 	{"flannel portmap", "flannel portmap", "flannel=9 mesh", "flannel portmap mesh"},
 	/* Two entries of one type. */

@@ -10,14 +10,21 @@
 enum {
 	EMPTY_DIR = 2,
 	CLAIM = 10,
+	DOWNWARD_API = 16,
 	CONFIG_MAP = 19,
 	PROJECTED = 26,
+};
+
+enum {
+	RUNTIME_CLASS_NAME = 29,
+	RESOURCE_CLAIMS = 39,
 };
 
 struct row {
 	const char *namespace, *name, *volume, *ip, *sandbox;
 	uint32_t source;
-	bool host_network, is_new;
+	uint32_t spec_field; /* is set, too */
+	bool host_network, is_new, is_deleted;
 	/* Expected: */
 	bool has_prerequisites;
 	enum node_pod_state state;
@@ -39,10 +46,14 @@ static void put_pod(struct pb_out *o, const struct row *row)
 
 	pb_put_text(o, 1, row->name ?: "web");
 	pb_put_text(o, 3, row->namespace ?: "shop");
+	if (row->is_deleted)
+		pb_put_text(o, 9, "\10\1");
 	pb_end(o, part);
 	part = pb_begin(o, 2);
 	if (row->source)
 		put_volume(o, row);
+	if (row->spec_field)
+		pb_put_text(o, row->spec_field, "x");
 	pb_put_int(o, 11, row->host_network);
 	pb_end(o, part);
 	part = pb_begin(o, 3);
@@ -63,6 +74,15 @@ static void test_states(void **state)
 		{.ip = "10.244.1.2", .state = NODE_POD_STARTED},
 		{.sandbox = "True", .state = NODE_POD_STARTED},
 		{.ip = "10.244.1.2", .sandbox = "False", .state = NODE_POD_WAITING},
+		{.is_deleted = true, .state = NODE_POD_OTHER},
+		{.spec_field = RUNTIME_CLASS_NAME,
+		 .state = NODE_POD_WAITING,
+		 .has_prerequisites = true},
+		{.spec_field = RESOURCE_CLAIMS,
+		 .state = NODE_POD_WAITING,
+		 .has_prerequisites = true},
+		{"kube-system", "etcd-1", .host_network = true, .state = NODE_POD_OTHER},
+		{.source = DOWNWARD_API, .state = NODE_POD_WAITING},
 		{.source = EMPTY_DIR, .state = NODE_POD_WAITING},
 		{.source = PROJECTED, .volume = "kube-api-access-x", .state = NODE_POD_WAITING},
 		{.source = CLAIM, .state = NODE_POD_WAITING, .has_prerequisites = true},

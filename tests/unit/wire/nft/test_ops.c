@@ -174,6 +174,17 @@ static void a_batch_that_does_not_fit_leaves_nothing(void **state)
 	}
 }
 
+static void a_plan_is_divided_by_set(void **state _unused_)
+{
+	const struct nft_element x = {&(struct nft_set){.name = "x"}},
+				 y = {&(struct nft_set){.name = "y"}};
+	const struct op to_x = {OP_ADD, {OBJECT_NFT_ELEMENT, {&x}}};
+	struct plan rest = {(struct op[]){to_x, to_x, {OP_ADD, {OBJECT_NFT_ELEMENT, {&y}}}}, 3};
+
+	assert_int_equal(nft_ops_next_set(&rest).n, 2);
+	assert_int_equal(nft_ops_next_set(&rest).n, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -181,6 +192,7 @@ int main(void)
 		cmocka_unit_test(accepts_replace_ours),
 		cmocka_unit_test(a_chain_of_flannel_goes_after_its_jumps),
 		cmocka_unit_test(a_batch_that_does_not_fit_leaves_nothing),
+		cmocka_unit_test(a_plan_is_divided_by_set),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -559,6 +559,148 @@ static void test_netdev(void **state)
 	assert_false(nft_msg_has_link(l.links, "eth01") || nft_msg_has_link(l.links, ""));
 }
 
+static void test_each_comparison_includes_or_excludes_its_bound(void **state _unused_)
+{
+	/* Whether the ports 79, 80 and 81 match, compared with 80. */
+	static const bool matches[][3] = {
+		[NFT_CMP_EQ] = {0, 1, 0},  [NFT_CMP_NEQ] = {1, 0, 1}, [NFT_CMP_LT] = {1, 0, 0},
+		[NFT_CMP_LTE] = {1, 1, 0}, [NFT_CMP_GT] = {0, 0, 1},  [NFT_CMP_GTE] = {0, 1, 1},
+	};
+	struct fw_packet p = packet();
+
+	for (uint32_t op = 0; op < ARRAY_SIZE(matches); op++) {
+		struct nft_expr e;
+
+		begin();
+		nft_expr_port(&b, true, NFT_REG_1);
+		e = nft_expr_begin(&b, "cmp");
+		nl_put_be32(&b, NFTA_CMP_SREG, NFT_REG_1);
+		nl_put_be32(&b, NFTA_CMP_OP, op);
+		put_data(&b, NFTA_CMP_DATA, (uint8_t[]){0, 80}, 2);
+		nft_expr_end(&b, e);
+		for (p.port = 79; p.port <= 81; p.port++)
+			assert_int_equal(run(&p, NULL).meets == FW_MEETS_YES,
+					 matches[op][p.port - 79]);
+	}
+}
+
+static void test_a_range_includes_both_ends(void **state _unused_)
+{
+	struct fw_packet p = packet();
+	struct nft_expr e;
+
+	begin();
+	nft_expr_port(&b, true, NFT_REG_1);
+	e = nft_expr_begin(&b, "range");
+	nl_put_be32(&b, NFTA_RANGE_SREG, NFT_REG_1);
+	put_data(&b, NFTA_RANGE_FROM_DATA, (uint8_t[]){0, 80}, 2);
+	put_data(&b, NFTA_RANGE_TO_DATA, (uint8_t[]){0, 81}, 2);
+	nft_expr_end(&b, e);
+	for (p.port = 79; p.port <= 82; p.port++)
+		assert_int_equal(run(&p, NULL).meets == FW_MEETS_YES, p.port == 80 || p.port == 81);
+	p.port = 0;
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
+}
+
+static struct fw_act run_one(struct fw_packet p, const char *name, int attribute, uint32_t value)
+{
+	begin();
+	put(name, attribute, value, 0);
+	return run(&p, NULL);
+}
+
+static void test_expressions_that_must_see_each_packet_are_named(void **state _unused_)
+{
+	static const struct {
+		const char *name;
+		int attribute;
+		uint32_t value;
+		const char *watches;
+	} rows[] = {
+		{"meta", NFTA_META_KEY, NFT_META_LEN, "length"},
+		{"meta", NFTA_META_KEY, NFT_META_PRANDOM, "random"},
+		{"meta", NFTA_META_KEY, NFT_META_NFTRACE, "nftrace"},
+		{"meta", NFTA_META_KEY, NFT_META_MARK, ""},
+		{"log", 0, 0, "log"},
+		{"payload", NFTA_PAYLOAD_BASE, NFT_PAYLOAD_TRANSPORT_HEADER + 1, "payload"},
+		{"ct", NFTA_CT_KEY, NFT_CT_PKTS, "ct bytes"},
+		{"ct", NFTA_CT_KEY, NFT_CT_BYTES, "ct bytes"},
+		{"ct", NFTA_CT_KEY, NFT_CT_AVGPKT, "ct bytes"},
+		{"objref", NFTA_OBJREF_IMM_TYPE, NFT_OBJECT_QUOTA, "quota"},
+		{"objref", NFTA_OBJREF_IMM_TYPE, NFT_OBJECT_LIMIT, "limit"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_string_equal(
+			run_one(packet(), rows[i].name, rows[i].attribute, rows[i].value).watches,
+			rows[i].watches);
+}
+
+static void test_named_counters_and_helpers_match_all_packets(void **state _unused_)
+{
+	const int type = NFTA_OBJREF_IMM_TYPE;
+
+	assert_int_equal(run_one(packet(), "objref", type, NFT_OBJECT_COUNTER).meets, FW_MEETS_YES);
+	assert_int_equal(run_one(packet(), "objref", type, NFT_OBJECT_CT_HELPER).meets,
+			 FW_MEETS_YES);
+}
+
+static void test_only_destination_nat_redirects(void **state _unused_)
+{
+	const struct fw_packet p = {.nat = true};
+
+	assert_string_equal(run_one(p, "nat", NFTA_NAT_TYPE, NFT_NAT_DNAT).unread, "DNAT");
+	assert_true(run_one(p, "redir", 0, 0).any_verdict);
+	assert_false(run_one(p, "nat", NFTA_NAT_TYPE, NFT_NAT_SNAT).any_verdict);
+	assert_false(run_one(packet(), "nat", NFTA_NAT_TYPE, NFT_NAT_DNAT).any_verdict);
+}
+
+static void test_an_interface_type_needs_a_known_interface(void **state _unused_)
+{
+	const uint16_t ethernet = 1;
+	struct fw_packet p = packet();
+
+	begin();
+	nft_expr_meta(&b, NFT_META_IIFTYPE, NFT_REG_1);
+	nft_expr_cmp(&b, false, &ethernet, 2);
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD);
+	p.iif_type = ethernet;
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_YES);
+	nft_expr_meta(&b, NFT_META_OIFTYPE, NFT_REG_1);
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_NO);
+}
+
+static void test_header_route_and_direction_are_known(void **state _unused_)
+{
+	struct fw_packet p = packet();
+
+	begin();
+	nft_expr_addr(&b, FW_IP, true, NFT_REG_1);
+	nft_expr_cmp(&b, false, (uint8_t[]){10, 0, 0, 2}, 4);
+	nft_expr_payload(&b, NFT_PAYLOAD_NETWORK_HEADER, 9, 1, NFT_REG_1);
+	nft_expr_cmp(&b, false, &p.protocol, 1);
+	put("ct", NFTA_CT_DREG, NFT_REG_1, NFTA_CT_KEY, NFT_CT_DIRECTION, 0);
+	nft_expr_cmp(&b, false, &(uint8_t){0}, 1);
+	nft_expr_payload(&b, NFT_PAYLOAD_NETWORK_HEADER, 6, 2, NFT_REG_1);
+	nft_expr_cmp(&b, false, (uint8_t[]){0x40, 0}, 2); /* don't fragment */
+	put("fib", NFTA_FIB_DREG, NFT_REG_1, NFTA_FIB_RESULT, NFT_FIB_RESULT_OIF, NFTA_FIB_FLAGS,
+	    NFTA_FIB_F_SADDR, 0);
+	nft_expr_cmp(&b, false, &p.iif_index, 4);
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_YES);
+	p.iif_index = 0;
+	assert_string_equal(run(&p, NULL).unread, "fib");
+}
+
+static void test_a_queue_verdict_leaves_the_decision_to_a_program(void **state _unused_)
+{
+	struct fw_packet p = packet();
+
+	begin();
+	nft_expr_put_verdict(&b, NF_QUEUE, NULL);
+	assert_true(run(&p, NULL).any_verdict);
+	assert_string_equal(run(&p, NULL).watches, "queue");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -572,6 +714,14 @@ int main(void)
 		cmocka_unit_test(test_netdev),
 		cmocka_unit_test(test_after_dnat),
 		cmocka_unit_test(test_later_packets),
+		cmocka_unit_test(test_each_comparison_includes_or_excludes_its_bound),
+		cmocka_unit_test(test_a_range_includes_both_ends),
+		cmocka_unit_test(test_expressions_that_must_see_each_packet_are_named),
+		cmocka_unit_test(test_named_counters_and_helpers_match_all_packets),
+		cmocka_unit_test(test_only_destination_nat_redirects),
+		cmocka_unit_test(test_an_interface_type_needs_a_known_interface),
+		cmocka_unit_test(test_header_route_and_direction_are_known),
+		cmocka_unit_test(test_a_queue_verdict_leaves_the_decision_to_a_program),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -114,10 +114,28 @@ static void test_udp(void **state)
 	}
 }
 
+static void test_only_a_prefix_mask_is_a_network(void **state _unused_)
+{
+	for (uint8_t extra = 0; extra < 2; extra++) {
+		struct nl_buf b = NL_REQUEST;
+		struct fw_rule rule;
+		struct fw_step step;
+
+		nft_expr_addr(&b, FW_IP, false, NFT_REG_1);
+		nft_expr_mask(&b, (uint8_t[]){255, 0, 0, extra}, 4);
+		nft_expr_cmp(&b, false, (uint8_t[]){10, 0, 0, 0}, 4);
+		nft_rule_get(FW_IP, (struct nl_bytes){b.bytes, b.len}, (struct nl_bytes){0}, &rule,
+			     &step);
+		assert_int_equal(rule.opaque, extra);
+		assert_int_equal(rule.saddr.len, extra ? 0 : 8);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_udp),
+		cmocka_unit_test(test_only_a_prefix_mask_is_a_network),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include "../../vary.h"
 #include "wire/nl/watch.h"
 
 enum {
@@ -405,6 +406,43 @@ static void test_switches(void **state)
 	}
 }
 
+static void test_cached_routes_are_no_news(void **state _unused_)
+{
+	for (int cached = 0; cached < 2; cached++) {
+		const struct rtmsg head = {AF_INET, .rtm_table = RT_TABLE_MAIN,
+					   .rtm_flags = cached ? RTM_F_CLONED : 0};
+		struct nl_buf b = NL_REQUEST;
+
+		nl_begin(&b, RTM_NEWROUTE, 0, 0, &head, sizeof(head));
+		assert_int_equal(news(&b).uplink, !cached);
+	}
+}
+
+static bool overlay_has_changed(void)
+{
+	const struct ifinfomsg head = {.ifi_index = VXLAN, .ifi_flags = IFF_UP | IFF_RUNNING};
+	struct nl_buf b = NL_REQUEST;
+
+	nl_begin(&b, RTM_NEWLINK, 0, 0, &head, sizeof(head));
+	nl_put_str(&b, IFLA_IFNAME, "flannel.1");
+	nl_put_u32(&b, IFLA_MTU, 1450);
+	return news(&b).kinds;
+}
+
+static void test_each_changed_setting_of_a_link_is_news(void **state _unused_)
+{
+	struct link *was = &seen[DEV_OVERLAY].link;
+
+	assert_unless(!overlay_has_changed(), was->name[0], 'x');
+	assert_unless(!overlay_has_changed(), was->alias[0], 'x');
+	assert_unless(!overlay_has_changed(), was->kind, LINK_BRIDGE);
+	assert_unless(!overlay_has_changed(), was->vxlan.learning, true);
+	assert_unless(!overlay_has_changed(), was->ipip.local, as_ip("192.0.2.1"));
+	assert_unless(!overlay_has_changed(), was->ipip.remote, as_ip("192.0.2.1"));
+	assert_unless(!overlay_has_changed(), was->up, false);
+	assert_unless(!overlay_has_changed(), was->mac.b[0], 2);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -416,6 +454,8 @@ int main(void)
 		cmocka_unit_test(test_neighbours),
 		cmocka_unit_test(test_neighbours_in_the_state_noarp),
 		cmocka_unit_test(test_switches),
+		cmocka_unit_test(test_cached_routes_are_no_news),
+		cmocka_unit_test(test_each_changed_setting_of_a_link_is_news),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+#include "../../vary.h"
+
 static const struct nl_wg_to to = {30, "flannel-wg", 7};
 static const struct wg_key psk = {{9}};
 
@@ -264,6 +266,30 @@ static void link_and_type(void **state _unused_)
 	assert_int_equal(nl_wg_type_decode(&m), 33);
 }
 
+static void any_surplus_allowed_address_replaces_the_list(void **state _unused_)
+{
+	struct wg_peer want = peer(1, "10.244.1.0/24", "192.168.0.2"), have = want;
+	const struct op op = op_of(OP_SET, &want, &have);
+
+	want.relays = have.relays = cidr("241.244.0.0/16");
+	assert_unless(!strstr(told(op, NULL), "replace"), have.more_allowed, true);
+	assert_unless(!strstr(told(op, NULL), "replace"), have.relays.len, 24);
+}
+
+static void a_preshared_key_of_zeros_is_none_and_any_other_is_foreign(void **state _unused_)
+{
+	const struct wg_peer a = peer(1, "10.244.1.0/24", "192.168.0.2");
+	const struct wg_peer b = peer(2, "10.244.2.0/24", "192.168.0.3");
+	struct got got = {0};
+	struct nl_wg_reader r = {.fn = on_peer, .arg = &got};
+
+	feed(&r, &a, &(struct wg_key){0});
+	feed(&r, &b, &psk);
+	nl_wg_read_end(&r);
+	assert_int_equal(got.peers[0].psk, WG_PSK_NONE);
+	assert_int_equal(got.peers[1].psk, WG_PSK_OTHER);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -274,6 +300,8 @@ int main(void)
 		cmocka_unit_test(relay_addresses_go_there_and_back),
 		cmocka_unit_test(reads_counters),
 		cmocka_unit_test(link_and_type),
+		cmocka_unit_test(any_surplus_allowed_address_replaces_the_list),
+		cmocka_unit_test(a_preshared_key_of_zeros_is_none_and_any_other_is_foreign),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
