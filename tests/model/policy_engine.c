@@ -4,6 +4,9 @@
 
 #include "policy_cases.h"
 
+#include "../unit/vary.h"
+#include "core/netpol/engine.h"
+
 static size_t ops_to_settle(void)
 {
 	n.n_ops = n.n_jobs = 0;
@@ -330,6 +333,100 @@ static void a_refusal_is_reported_and_retried(void **state)
 	assert_int_equal(n.n_repairs, 0);
 }
 
+static struct netpol_status status_now(void)
+{
+	struct netpol_status status;
+
+	netpol_status(&n.np, n.now_ms, &status);
+	return status;
+}
+
+static void policies_are_in_force_only_with_nothing_left_to_do(void **state _unused_)
+{
+	assert_unless(status_now().in_force, n.np.built, false);
+	assert_unless(status_now().in_force, n.np.dirty, true);
+	assert_unless(status_now().in_force, n.np.rules_stale, true);
+	assert_unless(status_now().in_force, n.np.unverified, 1);
+	assert_unless(status_now().in_force, n.np.stopped, true);
+	assert_unless(status_now().in_force, n.np.refused, NETPOL_BIT(NETPOL_POD));
+	assert_unless(status_now().in_force, n.np.sync.suspect, true);
+	assert_unless(status_now().in_force, n.np.sync.problem[0], 'x');
+	assert_unless(status_now().in_force, n.np.sync.backlog.exists, true);
+	assert_unless(status_now().in_force, n.np.engine->has_next, true);
+	assert_unless(status_now().in_force, n.np.engine->n_deferred, 1);
+	assert_unless(status_now().known, n.np.stopped, true);
+	assert_unless(status_now().known, n.np.listed, 0);
+	assert_unless(!status_now().stopped, n.np.stopped, true);
+	n.np.refused = NETPOL_BIT(NETPOL_POD);
+	assert_unless(!status_now().stopped, n.np.mode, NETPOL_AUDIT);
+}
+
+static void only_settled_policies_are_saved(void **state _unused_)
+{
+	assert_unless(netpol_version(&n.np), n.np.listed, 0);
+	assert_unless(netpol_version(&n.np), n.np.engine->has_own, false);
+	assert_unless(netpol_version(&n.np), n.np.sync.backlog.exists, true);
+}
+
+static void a_pod_is_found_only_in_its_namespace_and_on_its_node(void **state _unused_)
+{
+	assert_int_equal(netpol_find_pod(&n.np, &(struct netpol_pod_name){"shop", "db", ""}), db);
+	assert_int_equal(netpol_find_pod(&n.np, &(struct netpol_pod_name){"bank", "db", ""}), 0);
+	assert_int_equal(netpol_find_pod(&n.np, &(struct netpol_pod_name){"shop", "web", "web"}),
+			 0);
+}
+
+static void a_namespace_with_too_many_labels_is_named(void **state _unused_)
+{
+	const struct netpol_profile profile = {"big", NETPOL_LABELS_UNKNOWN, ""};
+	const struct netpol_item item = {7, "big", &profile, .kind = NETPOL_NAMESPACE};
+
+	node_put_policy(&n, "shop", "teams",
+			"{ingress: [{from: [{namespaceSelector: {matchLabels: {a: b}}}]}]}");
+	node_settle(&n);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_NAMESPACE, &item});
+	node_list(&n, ~0u);
+	node_settle(&n);
+	assert_has(notes(), "namespace big:");
+}
+
+static void the_order_of_ports_in_a_dump_changes_nothing(void **state _unused_)
+{
+	uint64_t version;
+	struct port first;
+
+	add_port("10.0.1.2", db);
+	add_port("10.0.1.3", node_put_pod(&n, &(struct node_pod){"shop", "b", .ip = "10.0.1.3"}));
+	node_settle(&n);
+	version = netpol_version(&n.np);
+	first = n.ports[0];
+	n.ports[0] = n.ports[1];
+	n.ports[1] = first;
+	assert_int_equal(ops_to_settle(), 0);
+	assert_int_equal(netpol_version(&n.np), version);
+}
+
+static bool is_valid_protocol(const char *json)
+{
+	const char *spec =
+		arena_printf(&arena,
+			     "{\"tier\":\"Admin\",\"priority\":1,\"subject\":{\"namespaces\":{}},"
+			     "\"egress\":[{\"action\":\"Deny\",\"to\":[{\"namespaces\":{}}],"
+			     "\"protocols\":[{\"tcp\":%s}]}]}",
+			     json);
+	const struct pb_bytes bytes = {(const uint8_t *)spec, strlen(spec)};
+
+	return !kube_netpol_policy(NETPOL_CLUSTER_POLICY, bytes, &arena)->flaw;
+}
+
+static void an_unknown_port_condition_is_not_ignored(void **state _unused_)
+{
+	assert_true(is_valid_protocol("{}"));
+	assert_false(is_valid_protocol("7"));
+	assert_true(is_valid_protocol("{\"destinationPort\":{\"number\":25}}"));
+	assert_false(is_valid_protocol("{\"destinationPort\":{\"number\":25},\"flags\":1}"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -344,6 +441,12 @@ int main(void)
 		CASE(foreign_changes_are_repaired),
 		CASE(a_list_with_duplicates_is_repeated),
 		CASE(a_refusal_is_reported_and_retried),
+		CASE(policies_are_in_force_only_with_nothing_left_to_do),
+		CASE(only_settled_policies_are_saved),
+		CASE(a_pod_is_found_only_in_its_namespace_and_on_its_node),
+		CASE(a_namespace_with_too_many_labels_is_named),
+		CASE(the_order_of_ports_in_a_dump_changes_nothing),
+		CASE(an_unknown_port_condition_is_not_ignored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
