@@ -403,7 +403,15 @@ static void the_order_of_ports_in_a_dump_changes_nothing(void **state _unused_)
 	n.ports[0] = n.ports[1];
 	n.ports[1] = first;
 	assert_int_equal(ops_to_settle(), 0);
+	assert_int_equal(n.np.ports.v[0].ifindex, first.ifindex);
 	assert_int_equal(netpol_version(&n.np), version);
+}
+
+static bool is_valid_tier(const char *spec)
+{
+	const struct pb_bytes bytes = {(const uint8_t *)spec, strlen(spec)};
+
+	return !kube_netpol_policy(NETPOL_CLUSTER_POLICY, bytes, &arena)->flaw;
 }
 
 static bool is_valid_protocol(const char *json)
@@ -414,9 +422,8 @@ static bool is_valid_protocol(const char *json)
 			     "\"egress\":[{\"action\":\"Deny\",\"to\":[{\"namespaces\":{}}],"
 			     "\"protocols\":[{\"tcp\":%s}]}]}",
 			     json);
-	const struct pb_bytes bytes = {(const uint8_t *)spec, strlen(spec)};
 
-	return !kube_netpol_policy(NETPOL_CLUSTER_POLICY, bytes, &arena)->flaw;
+	return is_valid_tier(spec);
 }
 
 static void an_unknown_port_condition_is_not_ignored(void **state _unused_)
@@ -425,6 +432,36 @@ static void an_unknown_port_condition_is_not_ignored(void **state _unused_)
 	assert_false(is_valid_protocol("7"));
 	assert_true(is_valid_protocol("{\"destinationPort\":{\"number\":25}}"));
 	assert_false(is_valid_protocol("{\"destinationPort\":{\"number\":25},\"flags\":1}"));
+}
+
+static void only_egress_rules_may_name_networks(void **state _unused_)
+{
+	for (int in = 0; in < 2; in++) {
+		const char *spec = arena_printf(
+			&arena,
+			"{\"tier\":\"Admin\",\"priority\":1,\"subject\":{\"namespaces\":{}},"
+			"\"%s\":[{\"action\":\"Accept\",\"%s\":[{\"networks\":[\"::/0\"]}]}]}",
+			in ? "ingress" : "egress", in ? "from" : "to");
+
+		assert_int_equal(is_valid_tier(spec), !in);
+	}
+}
+
+static void a_stopped_audit_cancels_its_list_of_pods(void **state _unused_)
+{
+	struct netpol_news news = {NETPOL_NEWS_PUT, NETPOL_POD};
+
+	n.np.listed = 0;
+	n.np.scope.all = false;
+	assert_unless(netpol_is_listing(&n.np, &news), n.np.stopped, true);
+	assert_unless(netpol_is_listing(&n.np, &news), n.np.audit_stopped, true);
+	assert_unless(netpol_is_listing(&n.np, &news), news.kind, NETPOL_POLICY);
+}
+
+static void rules_that_are_due_are_not_in_force(void **state _unused_)
+{
+	n.np.due_ms = 0;
+	assert_unless(status_now().in_force, n.np.publishes, true);
 }
 
 int main(void)
@@ -447,6 +484,9 @@ int main(void)
 		CASE(a_namespace_with_too_many_labels_is_named),
 		CASE(the_order_of_ports_in_a_dump_changes_nothing),
 		CASE(an_unknown_port_condition_is_not_ignored),
+		CASE(only_egress_rules_may_name_networks),
+		CASE(a_stopped_audit_cancels_its_list_of_pods),
+		CASE(rules_that_are_due_are_not_in_force),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -476,6 +476,26 @@ static void a_pod_may_have_several_interfaces(void **state)
 	}
 }
 
+static void isolated_pods_may_discover_neighbours_on_the_link(void **state _unused_)
+{
+	/* Type and hop limit: RFC 4861, 2710 and 3810. */
+	static const uint8_t rows[][2] = {{133, 255}, {135, 255}, {136, 255},
+					  {130, 1},   {132, 1},	  {143, 1}};
+
+	set_policy(0, "policyTypes: [Ingress, Egress]");
+	set_packet(&(struct netpol_flow){node_ip("fe80::1"), node_ip("ff02::1"), IPPROTO_ICMPV6},
+		   0);
+	field[NFT_FIELD_IIF] =
+		nft_value_name(local_pods_find(netpol_own(&n.np), n.ports[0].owner, 10)->port_name);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		field[NFT_FIELD_ICMP_TYPE] = nft_value_byte(rows[i][0]);
+		field[NFT_FIELD_HOP_LIMIT] = nft_value_byte(rows[i][1]);
+		assert_false(node_walk(&n, FW_BRIDGE, "from_pod", field).dropped);
+		field[NFT_FIELD_HOP_LIMIT] = nft_value_byte(64);
+		assert_true(node_walk(&n, FW_BRIDGE, "from_pod", field).dropped);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -492,6 +512,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(rules_audit_and_predicates_agree, begin_both,
 						end_both),
 		cmocka_unit_test_setup_teardown(the_log_names_cause_and_fix, begin_both, end_both),
+		cmocka_unit_test_setup_teardown(isolated_pods_may_discover_neighbours_on_the_link,
+						begin_both, end_both),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

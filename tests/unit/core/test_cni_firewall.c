@@ -96,6 +96,8 @@ static void test_cni_firewall_adds_what_is_missing(void **state)
 		assert_string_equal(added(&c), ACCEPTS);
 		assert_false(c.shared);
 		assert_int_equal(c.n_gone, 2);
+		have.v[have.n - 1].rule.action = NFT_DO_DROP; /* the address alone is not enough */
+		assert_non_null(firewall_missing(&pod, &have, &arena));
 		have.n--;
 		assert_string_equal(firewall_missing(&pod, &have, &arena)->chain, "CNI-FORWARD");
 	}

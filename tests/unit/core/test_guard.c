@@ -195,6 +195,21 @@ static void ipip_is_guarded_behind_its_link(void **state _unused_)
 	assert_want(&s, "");
 }
 
+static void pods_may_not_send_to_the_udp_backend_of_peers(void **state _unused_)
+{
+	struct scene s;
+
+	fill(&s, rows, 0);
+	backend_choose(&s.net, BACKEND_UDP);
+	s.with_rules = true;
+	assert_true(cidr_parse("10.244.0.0/16", &s.net.network[IPV4]));
+	assert_want(&s, "ip loden_peers input\n"
+			"proto 17 dport 8285 saddr != @peers counter drop "
+			"# only nodes may send through the overlay\n"
+			"proto 17 saddr != 192.168.0.1 saddr 10.244.0.0/16 daddr @peers dport 8285 "
+			"counter drop # only nodes may send through the overlay\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +219,7 @@ int main(void)
 		cmocka_unit_test(none_while_somebody_sends_from_who_knows_where),
 		cmocka_unit_test(its_name_is_no_other_table_s),
 		cmocka_unit_test(ipip_is_guarded_behind_its_link),
+		cmocka_unit_test(pods_may_not_send_to_the_udp_backend_of_peers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

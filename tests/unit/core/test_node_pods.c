@@ -83,6 +83,7 @@ static void test_a_plugin_cannot_run(void **state)
 	status_conclude(&s);
 	assert_int_equal(s.problem_id, CONDITION_PODS_WITHOUT_NETWORK);
 	assert_non_null(strstr(s.conditions.first->text, "loopback"));
+	assert_string_equal(s.conditions.first->diagnose, "loden doctor");
 }
 
 static void test_a_volume_may_be_missing(void **state)

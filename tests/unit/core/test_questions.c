@@ -277,6 +277,14 @@ static void test_only_answered_probes_refute_a_doubt_about_the_firewall(void **s
 	assert_false(doubt_is_refuted(&pl->input_doubt, 1));
 }
 
+static void test_a_new_pod_causes_no_address_dump_without_host_ports(void **state _unused_)
+{
+	_cleanup_(running_free) struct planner *pl = running_new();
+
+	running_feed(pl, (struct event){.type = EVENT_NOTICE, .notice = {OBJECT_BIT(OBJECT_PORT)}});
+	assert_int_equal(pl->learnt.host_ms, RESYNC_NEVER);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -297,6 +305,7 @@ int main(void)
 		cmocka_unit_test(test_the_port_is_known_with_a_configuration_and_an_uplink),
 		cmocka_unit_test(test_a_new_host_address_in_the_pod_subnet_is_reported_at_once),
 		cmocka_unit_test(test_only_answered_probes_refute_a_doubt_about_the_firewall),
+		cmocka_unit_test(test_a_new_pod_causes_no_address_dump_without_host_ports),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

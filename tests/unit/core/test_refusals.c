@@ -12,8 +12,8 @@ static size_t n_shown(const struct refusals *r, uint64_t now_ms)
 	size_t n = 0;
 
 	refusals_conditions(r, now_ms, &list);
-	for (const struct condition *c = list.first; c; c = c->next)
-		n++;
+	for (const struct condition *c = list.first; c; c = c->next, n++)
+		assert_true(c->remedy[0]);
 	return n;
 }
 

@@ -134,6 +134,7 @@ static void test_cases(void **state)
 		{"!j1 md | !s", false, FW_DROPS, 2},
 		{"?s md", false, FW_NOT_KNOWN, 2},
 		{"!j1 md | ?r !s", false, FW_NOT_KNOWN, 2},
+		{"!j1 md | ~r !s", false, FW_NOT_KNOWN, 2},
 		{"?s", false, FW_PASSES},
 		/* A chain that cannot be read, and a loop. */
 		{"!j9", false, FW_NOT_KNOWN, 1},

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_wire = [
+	'backend_data',
 	'command',
 	'dbus_msg',
 	'dns_query',
@@ -53,6 +54,7 @@ unit_wire = [
 	'kube/exec_credential',
 	'kube/kubeconfig',
 	'kube/lease',
+	'kube/manifest',
 	'kube/patch',
 	'kube/pod',
 	'kube/read',

@@ -130,7 +130,7 @@ static void an_ended_pod_has_its_controller_and_address(void **state _unused_)
 static void an_overlong_word_is_refused_and_not_cut(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const char *text = arena_printf(&a, "workload shop Pod %09000d 0 -\n", 1);
+	const char *text = arena_printf(&a, "gap overflow 0 %09000d\n", 1);
 
 	assert_false(flow_lines_parse(text, &a, &(struct flow_line){0}));
 }

@@ -61,6 +61,8 @@ static const struct {
 	/* Others have changed or removed an entry of ours. */
 	{"flannel portmap", "flannel portmap", "flannel=9 mesh", "flannel portmap mesh"},
 	/* Two entries of one type. */
+	{"flannel tuning=2", "flannel tuning=1", "flannel tuning=9 mesh tuning=1",
+	 "flannel tuning=9 mesh tuning=2"},
 	{"flannel tuning=2", "flannel tuning=1", "flannel tuning=9 tuning=1",
 	 "flannel tuning=9 tuning=2"},
 	{"flannel tuning=1", "flannel tuning=1", "flannel tuning=1 tuning=1",

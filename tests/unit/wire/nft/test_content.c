@@ -4,6 +4,7 @@
 
 #include "scene.h"
 #include "wire/nft/put.h"
+#include <linux/netfilter/nf_tables.h>
 
 static struct arena arena;
 static struct nft_chain chain = {.table = {.family = FW_IP, .name = "t"}, .name = "c"};
@@ -169,12 +170,34 @@ static void chains_have_their_heads(void **state)
 	}
 }
 
+static void a_source_nat_is_not_read_as_a_destination_nat(void **state _unused_)
+{
+	const struct nft_rule dnat = {NFT_MATCHES({{NFT_FIELD_DPORT}, NFT_TEST_MAP, .set = "m"}),
+				      .action = NFT_DO_DNAT};
+	struct nft_batch t = scene_begin();
+	const struct nft_msg_rule *msg;
+	struct nl_attr last = {0}, data, type;
+
+	chain.table.family = FW_IP;
+	nft_put_rule(&t, &chain, NFT_PUT_LAST, &dnat);
+	scene_end(&t);
+	msg = &scene_next()->rule;
+	assert_false(nft_content_get(msg, &arena).opaque);
+	for (struct nl_bytes rest = msg->expressions; rest.n;)
+		assert_true(nl_attr_next(&rest, &last));
+	assert_true(nl_attr_find(last.value, NFTA_EXPR_DATA, &data));
+	assert_true(nl_attr_find(data.value, NFTA_NAT_TYPE, &type));
+	((uint8_t *)type.value.p)[3] = NFT_NAT_SNAT;
+	assert_true(nft_content_get(msg, &arena).opaque);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_equals_what_was_written_and_nothing_else),
 		cmocka_unit_test(a_changed_bit_does_no_harm),
 		cmocka_unit_test(chains_have_their_heads),
+		cmocka_unit_test(a_source_nat_is_not_read_as_a_destination_nat),
 	};
 
 	return cmocka_run_group_tests(tests, make_rules, forget_rules);

@@ -443,6 +443,21 @@ static void test_each_changed_setting_of_a_link_is_news(void **state _unused_)
 	assert_unless(!overlay_has_changed(), was->mac.b[0], 2);
 }
 
+static void test_only_unicast_neighbours_of_vxlan_are_news_in_any_state(void **state _unused_)
+{
+	const struct ndmsg head = {AF_INET, .ndm_ifindex = VXLAN, .ndm_state = NUD_NOARP};
+	const struct ip ips[] = {as_ip("10.244.1.0"), as_ip("224.0.0.1"), {{0}}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(ips); i++) {
+		struct nl_buf b = NL_REQUEST;
+
+		nl_begin(&b, RTM_NEWNEIGH, 0, 0, &head, sizeof(head));
+		nl_put_ip(&b, NDA_DST, &ips[i]);
+		assert_int_equal(WITH(seen[DEV_OVERLAY].link.kind, LINK_VXLAN, news(&b).kinds),
+				 i ? 0 : NEIGH);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -456,6 +471,7 @@ int main(void)
 		cmocka_unit_test(test_switches),
 		cmocka_unit_test(test_cached_routes_are_no_news),
 		cmocka_unit_test(test_each_changed_setting_of_a_link_is_news),
+		cmocka_unit_test(test_only_unicast_neighbours_of_vxlan_are_news_in_any_state),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
