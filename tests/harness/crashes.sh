@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A test fails if a process crashes in its sandbox, although nobody reads the exit status.
-# unsanitized: a sanitizer turns most of these signals into SIGABRT
+# sanitized: a report counts as a crash
 # shellcheck disable=SC2016 # scripts
 . "$(dirname "$0")/../build/lib.sh"
 [ -z "${LODEN_PREPARE:-}" ] || exit 0
@@ -27,6 +27,18 @@ detects() {
 	inner 1 "$2"
 	says "FAIL: a process has crashed: $1"
 }
+
+# A sanitizer handles most of the signals below, and reports them.
+if [ "${BUILD##*/}" = sanitized ]; then
+	echo '--- a report of process 1 of a container'
+	detects 'loden SIG' 'agent_stop a
+		on_bg a container unshare --pid --fork loden agent
+		wait_for 10 "it answers" agent_says 1 a
+		kill -BUS "$(pgrep -P "$(pid_of container)")"
+		wait "$(pid_of container)" || :'
+	says 'ERROR: AddressSanitizer' 'agent_run at agent.c:'
+	exit
+fi
 
 inner 0 'agent_stop a; agent_start a; agent_kill a'
 inner 0 'allow_crash loden SIGSEGV; stop agent-a SEGV'

@@ -98,6 +98,7 @@ trap 'cluster_ended_ $?' EXIT
 
 # The kernel removes everything of the sandbox except control groups.
 cluster_ended_() {
+	[ "$1" != 0 ] || stop_agents_ # first, so that the logs have their last lines
 	for log_ in "$T"/disk-*/log/pods/*/*/*.log; do
 		[ ! -s "$log_" ] || cat "$log_" >>"$T/pod-$(echo "${log_#"$T"/disk-}" | sed 's,/log/pods/[^_]*_,-,; s,_.*/\(.*\)/.*,-\1,').log"
 	done

@@ -19,10 +19,10 @@
 static bool is_crash(int status)
 {
 	switch (WIFSIGNALED(status) ? WTERMSIG(status) : 0) {
-	case SIGABRT: /* also assertions and sanitizers */
+	case SIGABRT: /* also assertions */
 	case SIGBUS:
 	case SIGFPE:
-	case SIGILL:
+	case SIGILL: /* also sanitizers */
 	case SIGSEGV:
 	case SIGSYS: /* seccomp */
 	case SIGTRAP:

@@ -5,11 +5,11 @@
  * The agent keeps its seccomp filter, which also allows the system calls of the sanitizers:
  * syscalls: sigaltstack open stat getrlimit pipe sched_yield
  */
+#include <sanitizer/common_interface_defs.h>
 #include <unistd.h>
 
-/* A report ends with SIGABRT, which tests/netns/crashes.sh sees. The filter forbids what the leak
- * check and the symbolizer need: ptrace(2) and execve(2). */
-#define COMMON_OPTIONS "abort_on_error=1:detect_leaks=0:symbolize=0"
+/* The filter forbids what the leak check and the symbolizer need: ptrace(2) and execve(2). */
+#define COMMON_OPTIONS "detect_leaks=0:symbolize=0"
 
 const char *__asan_default_options(void);
 const char *__ubsan_default_options(void);
@@ -24,6 +24,18 @@ const char *__asan_default_options(void)
 const char *__ubsan_default_options(void)
 {
 	return COMMON_OPTIONS ":print_stacktrace=1";
+}
+
+/* Ends the process with a signal that tests/netns/crashes.sh sees. Process 1 of a container ignores
+ * the SIGABRT of abort_on_error, and would exit with 1. */
+static void crash(void)
+{
+	__builtin_trap();
+}
+
+__attribute__((constructor)) static void crash_after_report(void)
+{
+	__sanitizer_set_death_callback(crash);
 }
 
 /* Replaces clang's own initialization, which prints an error where the directory is missing. */
