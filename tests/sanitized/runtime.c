@@ -3,13 +3,14 @@
  * in, because plugins and pods do not get the test's environment.
  *
  * The agent keeps its seccomp filter, which also allows the system calls of the sanitizers:
- * syscalls: sigaltstack open stat getrlimit pipe sched_yield
+ * syscalls: open stat getrlimit pipe sched_yield
  */
 #include <sanitizer/common_interface_defs.h>
+#include <signal.h>
 #include <unistd.h>
 
 /* The filter forbids what the leak check and the symbolizer need: ptrace(2) and execve(2). */
-#define COMMON_OPTIONS "detect_leaks=0:symbolize=0"
+#define COMMON_OPTIONS "detect_leaks=0:symbolize=0:use_sigaltstack=0"
 
 const char *__asan_default_options(void);
 const char *__ubsan_default_options(void);
@@ -24,6 +25,16 @@ const char *__asan_default_options(void)
 const char *__ubsan_default_options(void)
 {
 	return COMMON_OPTIONS ":print_stacktrace=1";
+}
+
+/* Reports that there is no alternate signal stack. ASan asks before each _exit(), and the narrow
+ * seccomp filter of the UDP forwarder forbids the real call. */
+int sigaltstack(const stack_t *stack, stack_t *old)
+{
+	(void)stack;
+	if (old)
+		*old = (stack_t){.ss_flags = SS_DISABLE};
+	return 0;
 }
 
 /* Ends the process with a signal that tests/netns/crashes.sh sees. Process 1 of a container ignores
