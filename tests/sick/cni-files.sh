@@ -26,6 +26,7 @@ sick cni-plugin-missing 'bridge: missing in /opt/cni/bin' on a rm /opt/cni/bin/b
 cure_with_conflist cni-plugin-missing
 sick cni-plugin-damaged 'host-local: damaged /opt/cni/bin/host-local 0 bytes' on a truncate -s 0 /opt/cni/bin/host-local
 cure_with_conflist cni-plugin-damaged
+for signal in SIGSEGV SIGBUS; do allow_crash flannel $signal; done # doctor runs the truncated program
 sick cni-plugin-damaged 'flannel: damaged .* ended by signal' on a truncate -s 100000 /opt/cni/bin/flannel
 cure_with_conflist cni-plugin-damaged
 sick cni-plugin-not-executable 'mode 0644' on a chmod 0644 /opt/cni/bin/portmap
