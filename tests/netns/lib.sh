@@ -102,6 +102,7 @@ ip addr add 192.168.77.254/24 dev sw
 # --- saying what happened -------------------------------------------------------------------------
 
 ended_() {
+	[ "$1" != 0 ] || [ ! -s "$must_file_" ] || (fail 'after the last check') || set -- 1
 	[ "$1" != 0 ] || stop_agents_
 	# A system call that the agent's filter refused. The space or quote keeps out kubelet's log,
 	# which names a source file sandbox.go.
@@ -111,7 +112,6 @@ ended_() {
 		set -- 1
 	fi
 	check_crashes_ || set -- 1
-	[ "$1" != 0 ] || [ ! -s "$must_file_" ] || (fail 'after the last check') || set -- 1
 	# 130: somebody interrupted the test.
 	[ "$1" = 0 ] || [ "$1" = 77 ] || [ "$1" = 130 ] || failed_
 	exit "$1"
