@@ -71,8 +71,8 @@ bind_token() {
 }
 
 refuses_unbound_token() {
-	kubectl --kubeconfig="$KUBE_CONF/flannel.conf" patch node a --subresource=status --dry-run=server \
-		-p '{"metadata": {"labels": {"zone": "a"}}}' 2>&1 | grep loden-own-node
+	kube_as flannel -type application/strategic-merge-patch+json request PATCH '/api/v1/nodes/a/status?dryRun=All' \
+		'{"metadata": {"labels": {"zone": "a"}}}' 2>&1 | tee /dev/stderr | grep loden-own-node
 }
 
 # host_port VERB: the port 30009 of node b leads to b1
