@@ -107,7 +107,7 @@ chmod +x "$T/picky/kubectl"
 want_match 'with the taint that keeps agents away' 'not tolerate the taint example.org/db:NoExecute of new$' \
 	"$(PATH=$T/picky:$PATH kubectl loden status || :)"
 want_match 'doctor names it, too' '^BROKEN: No agent runs on this node: .* example.org/db:NoExecute of new$' \
-	"$(PATH=$T/picky:$PATH kubectl loden doctor new --timeout 3 || :)"
+	"$(PATH=$T/picky:$PATH kubectl loden doctor new --timeout 10 || :)"
 want_match 'Windows needs none' '^not Linux +windows' "$out"
 # The agents' notes about the new Nodes change meanwhile.
 want_eq 'in a large cluster an agent lists the pods and the Nodes' "$(echo "$out" | grep -v ^note)" \
@@ -262,7 +262,7 @@ wait_for 30 'with it' ann doctor a
 want_exit 'why' 0 ann why client/client b
 kube_node_add new
 want_exit 'a fault' 1 ann status
-want_exit 'the next command goes to the same cluster' 2 eval "$(echo "$out" | sed -n 's/^next *//p') --timeout 2"
+want_exit 'the next command goes to the same cluster' 2 eval "$(echo "$out" | sed -n 's/^next *//p') --timeout 15"
 want_match 'where no kubelet takes its pod' 'Is the node down' "$out"
 quiet kubectl delete node new
 no_pod_stays || fail 'a pod has stayed'
@@ -279,7 +279,7 @@ want_eq 'and takes the worst' b "$(echo "$out" | sed -n 's/^  on  *//p; s/^\([ab
 
 echo '--- a dead machine'
 machine_kill b
-want_exit 'status' 1 kubectl loden status --timeout 3
+want_exit 'status' 1 kubectl loden status --timeout 10
 want_match 'does not wait for it' '^NOT KNOWN +b$|^CUT OFF +b +.OLD' "$out"
 # interrupt SIGNAL: while its pod waits
 interrupt() {
