@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Loden accepts the spellings that flanneld accepts, in the configuration, in leases and in flags.
+# sanitized: a host name in --healthz-ip, whose lookup is freed in its callback
 . "$(dirname "$0")/../netns/lib.sh"
 
 # lease SUBNET IP TYPE MAC: writes a peer's lease

@@ -316,11 +316,13 @@ static void ask(struct dns_lookup *l)
 static void on_deadline(void *arg)
 {
 	struct dns_lookup *l = arg;
+	struct dns_lookup copy;
 
 	if (!l->answered)
 		snprintf(l->problem, sizeof(l->problem),
 			 "timed out: the servers of /etc/resolv.conf do not answer for this name");
-	l->conf.done(l->conf.arg, l->addresses, l->n, l->n ? NULL : l->problem);
+	copy = *l; /* keeps the result valid if `done` frees the lookup */
+	copy.conf.done(copy.conf.arg, copy.addresses, copy.n, copy.n ? NULL : copy.problem);
 }
 
 bool dns_lookup_timed_out(const struct dns_lookup *l)
