@@ -15,12 +15,12 @@ from typing import Any
 
 # Percent of lines and of branches, for `./dev test --sanitized`. A floor is never lowered.
 FLOORS = {
-    'agent': (0, 0),
-    'os': (0, 0),
-    'cni': (0, 0),
-    'cli': (0, 0),
-    'diag/os': (0, 0),
-    'diag/cmd': (0, 0),
+    'agent': (83, 71),
+    'os': (87, 71),
+    'cni': (87, 73),
+    'cli': (60, 50),
+    'diag/os': (91, 79),
+    'diag/cmd': (79, 66),
 }
 
 
