@@ -143,6 +143,7 @@ static void step(struct session *s, unsigned most_ms)
 		write_input(all->running[i]);
 	}
 	session_check_interrupt(s);
+	output_tick(&s->output);
 	system_wait(children, all->n_running, MIN(most_ms, (unsigned)TICK_MS));
 	session_check_interrupt(s);
 	for (size_t i = 0; i < all->n_running; i++) {

@@ -228,7 +228,7 @@ static int start(struct batch *b, enum listings_phase goal)
 
 		if (r < 0 || !is_worth_waiting(b, goal, waited_s))
 			return r;
-		output_progress(&s->output, "Waiting for the temporary pods (%u s)", waited_s);
+		output_progress(&s->output, "Waiting for the temporary pods");
 		calls_sleep(s, waited_s > EAGER_S ? PATIENT_MS : EAGER_MS);
 	}
 }

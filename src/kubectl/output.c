@@ -8,9 +8,8 @@
 #include "base/encoding.h"
 #include "kubectl/system.h"
 
-#define ERASE_LINE	 "\r\033[K"
-#define PROGRAM		 "kubectl loden"
-#define PROGRESS_COLUMNS 70
+#define ERASE_LINE "\r\033[K"
+#define PROGRAM	   "kubectl loden"
 
 /* Returns the length of the character at `s`; 0 = it is invalid, or a terminal may act on it. */
 static size_t harmless_length(const unsigned char *s, size_t n)
@@ -47,9 +46,9 @@ static const char *cleaned(struct output *o, const char *line)
 
 static void end_progress(struct output *o)
 {
-	if (o->has_progress)
+	if (*o->progress)
 		fputs(ERASE_LINE, stderr);
-	o->has_progress = false;
+	*o->progress = '\0';
 }
 
 /* Prints a line, and inserts `flags` after "kubectl loden" in it. */
@@ -108,6 +107,7 @@ void output_init(struct output *o, const struct output_conf *conf)
 		.laid_out = {.on_line = on_laid_out, .arg = o},
 		.layout = {.out = &o->laid_out},
 		.conf = *conf,
+		.began_ms = system_now_ms(),
 	};
 	o->conf.shows_progress &= system_is_terminal(stderr) && !is_dumb;
 	if (conf->lays_out && system_is_terminal(stdout)) {
@@ -128,15 +128,25 @@ void output_fini(struct output *o)
 
 void output_progress(struct output *o, const char *fmt, ...)
 {
-	char text[PROGRESS_COLUMNS + 1];
 	va_list ap;
 
 	if (!o->conf.shows_progress)
 		return;
 	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
+	vsnprintf(o->progress, sizeof(o->progress), fmt, ap);
 	va_end(ap);
 	fflush(stdout);
-	fprintf(stderr, ERASE_LINE "%s ...", cleaned(o, text));
-	o->has_progress = true;
+	fprintf(stderr, ERASE_LINE "%s ...", cleaned(o, o->progress));
+	o->progress_ms = system_now_ms();
+}
+
+void output_tick(struct output *o)
+{
+	const uint64_t now_ms = system_now_ms();
+
+	if (!*o->progress || now_ms - o->progress_ms < 1000)
+		return;
+	fprintf(stderr, ERASE_LINE "%s ... %u s", cleaned(o, o->progress),
+		(unsigned)((now_ms - o->began_ms) / 1000));
+	o->progress_ms = now_ms;
 }

@@ -6,6 +6,8 @@
 
 #include "view/layout.h"
 
+#define OUTPUT_PROGRESS_COLUMNS 62
+
 struct output_conf {
 	/* Such as " --context=lab". Printed commands get them, so that they reach this cluster. */
 	const char *cluster_flags;
@@ -23,7 +25,8 @@ struct output {
 	struct output_conf conf;
 	struct layout layout;
 	struct buffer laid_out, line;
-	bool has_progress;
+	char progress[OUTPUT_PROGRESS_COLUMNS + 1]; /* that is on the screen; "" = none */
+	uint64_t began_ms, progress_ms;		    /* of the command; of the last drawing */
 };
 
 /* `o` must not move afterwards. */
@@ -32,6 +35,8 @@ void output_fini(struct output *o);
 
 /* Shows a progress message on a terminal, until the next output. */
 void output_progress(struct output *o, const char *fmt, ...) _printf_(2, 3);
+/* Redraws that message once a second, with the command's running time. Each wait calls it. */
+void output_tick(struct output *o);
 /* Copies text without its control characters, but keeps tabs and line feeds. Of the bytes above
  * ASCII it keeps only UTF-8 from U+00A0 on, because terminals also obey the controls below that. */
 void output_clean(const char *text, struct buffer *out);

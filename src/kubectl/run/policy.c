@@ -170,6 +170,7 @@ static int print_policies(struct session *s, const char *command, const char *si
 	exports_read(s, &t, NULL, add_export, &document);
 	buffer_add_line(&document, "@end");
 	words = words_join(&s->a, WORDS(command, namespace_flag(s)), s->request.flags);
+	output_progress(&s->output, "Writing the policies");
 	answer = agents_ask_any(s, &document, SESSION_EXIT_UNKNOWN, words);
 	if (answer.is_too_old)
 		return session_fail(s, "the agent on %s is older than %s. Upgrade it", answer.node,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/output.h"
+#include "kubectl/system.h"
 
 #include <pty.h>
 #include <setjmp.h>
@@ -50,13 +51,17 @@ static const char *shown(const char *term, const char *no_colour, void (*print)(
 static void print_fault(struct output *o)
 {
 	output_progress(o, "Waiting\033 %d s", 3);
+	o->progress_ms -= 1000;
+	o->began_ms = system_now_ms() - 7000;
+	output_tick(o);
+	output_tick(o);
 	buffer_add_line(&o->text, "FAULT: \033" LONG);
 }
 
 static void a_terminal_gets_progress_colour_and_wrapped_lines(void **state _unused_)
 {
 	assert_string_equal(shown("xterm", "", print_fault),
-			    "\r\033[KWaiting 3 s ...\r\033[K"
+			    "\r\033[KWaiting 3 s ...\r\033[KWaiting 3 s ... 7 s\r\033[K"
 			    "\033[1;31mFAULT\033[0m: one two three four five six seven\n"
 			    "       eight nine\n");
 	assert_null(strstr(shown("xterm", "1", print_fault), "\033[1"));
