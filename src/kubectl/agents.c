@@ -21,32 +21,6 @@ enum {
 
 /* ---- DaemonSets ---- */
 
-/* The standard error of the first call. kubectl may have to log in, so the user must see it. */
-struct first_call {
-	struct session *s;
-	struct buffer lines, refusal;
-};
-
-static void on_error_line(void *arg, const char *line)
-{
-	struct first_call *f = arg;
-
-	if (messages_is_list_forbidden(line))
-		buffer_add_line(&f->refusal, line);
-	else if (!messages_is_log(line))
-		buffer_add_line(&f->s->output.notes, line);
-}
-
-/* Passes on a prompt such as "Password: " at once, although it has no line feed. */
-static void on_error_bytes(void *arg, const char *bytes, size_t n)
-{
-	struct first_call *f = arg;
-
-	buffer_add(&f->lines, bytes, n);
-	if (n && (bytes[n - 1] == ':' || bytes[n - 1] == ' '))
-		buffer_fini(&f->lines);
-}
-
 static void add_set(struct session *s, const struct listings_daemon_set *set)
 {
 	struct daemon_set_list *l = set->is_loden ? &s->sets.loden : &s->sets.flannel;
@@ -76,24 +50,16 @@ static void read_sets(struct session *s, const char *lines)
 static int list_sets(struct session *s, const char *namespace)
 {
 	const char *scope = namespace ? arena_printf(&s->a, "--namespace=%s", namespace) : "-A";
-	struct first_call f = {s, .lines = {.on_line = on_error_line, .arg = &f}};
-	const struct call_conf conf = {
-		.may_log_in = true, .on_bytes[SYSTEM_ERR] = on_error_bytes, .arg = &f};
-	struct kubectl_call *c = call_start(
-		s, conf, WORDS("get", "daemonsets", scope, "-o", listings_daemon_set_format));
+	const struct kubectl_call *c = call_run(
+		s, NULL, WORDS("get", "daemonsets", scope, "-o", listings_daemon_set_format));
 
-	call_wait(s, c);
-	buffer_fini(&f.lines);
-	buffer_add_text(&c->err, buffer_text(&f.refusal));
-	buffer_fini(&f.refusal);
 	if (c->code == 0) {
 		read_sets(s, buffer_text(&c->out));
 		return 0;
 	}
-	if (c->code == CALL_NOT_STARTED)
-		return session_fail(s, "this needs kubectl in the PATH");
 	if (!messages_is_list_forbidden(buffer_text(&c->err)))
-		return session_fail(s, "kubectl cannot reach the cluster");
+		return session_fail(s, "kubectl cannot reach the cluster: %s",
+				    messages_reason(c, &s->a));
 	session_fail(s,
 		     "%s. If the agents are in a namespace that you may read: " NAME_THE_NAMESPACE,
 		     messages_reason(c, &s->a));
@@ -169,8 +135,12 @@ static int search_sets(struct session *s, const char **ret_ignored)
 int agents_find_sets(struct session *s)
 {
 	const char *named = s->request.loden_namespace, *ignored = NULL;
-	const int r = named ? list_sets(s, named) : search_sets(s, &ignored);
+	int r = context_open(s);
 
+	if (r < 0)
+		return r;
+	output_progress(&s->output, "Looking for the agents");
+	r = named ? list_sets(s, named) : search_sets(s, &ignored);
 	if (r == 0 && ignored)
 		buffer_printf(
 			&s->output.notes,
@@ -373,17 +343,6 @@ int agents_list(struct session *s, const struct daemon_set_list *sets, bool may_
 int agents_find(struct session *s)
 {
 	return agents_find_loden(s) ?: agents_list(s, &s->sets.loden, true);
-}
-
-void agents_choose_namespace(struct session *s)
-{
-	const struct kubectl_call *c;
-
-	if (s->request.namespace)
-		return;
-	c = call_run(s, NULL, WORDS("config", "view", "--minify", "-o", "jsonpath={..namespace}"));
-	if (c->out.len)
-		s->request.namespace = arena_strdup(&s->lasting, c->out.text);
 }
 
 static int has_node(const void *node, const void *agent)

@@ -43,9 +43,6 @@ int agents_list(struct session *s, const struct daemon_set_list *sets, bool may_
 /* Calls agents_find_loden(), and then agents_list(). */
 int agents_find(struct session *s);
 
-/* Sets the namespace of workloads to that of kubectl's context, unless -n has. It may stay NULL. */
-void agents_choose_namespace(struct session *s);
-
 /* Returns the best agent pod of a node; NULL = it has none. */
 struct agents_pod *agents_of(const struct session *s, const char *node);
 bool agents_is_running(const struct agents_pod *agent);

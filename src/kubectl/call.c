@@ -2,6 +2,7 @@
 #include "kubectl/call.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -32,14 +33,28 @@ static void end(struct kubectl_call *c, int code)
 	c->code = code;
 }
 
-static void begin(struct session *s, struct kubectl_call *c)
+static struct system_child *start_program(const struct session *s, const struct kubectl_call *c,
+					  const char *program)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct words program = words_join(&a, WORDS("kubectl"), s->request.connection);
+	const struct words first = words_join(&a, WORDS(program), s->request.connection);
+	const bool has_input = c->conf.awaits_input || (c->conf.input && c->conf.input->len);
+
+	return system_start(words_join(&a, first, c->words).v,
+			    c->conf.waits_for_user || (s->context.needs_terminal && !has_input));
+}
+
+static void begin(struct session *s, struct kubectl_call *c)
+{
+	/* kubectl sets it for its plugins. It is the second choice, because it may name a program
+	 * that is kubectl only under that name. */
+	const char *caller = getenv("KUBECTL_PATH");
 
 	if (s->request.is_verbose)
 		log_call(s, c->words);
-	c->child = system_start(words_join(&a, program, c->words).v, c->conf.may_log_in);
+	c->child = start_program(s, c, "kubectl");
+	if (!c->child && caller)
+		c->child = start_program(s, c, caller);
 	if (!c->child) {
 		buffer_printf(&c->err, "cannot start kubectl: %s\n", strerror(errno));
 		end(c, CALL_NOT_STARTED);
@@ -73,7 +88,7 @@ static bool has_printed_too_much(const struct kubectl_call *c)
 
 static bool is_late(const struct kubectl_call *c)
 {
-	return !c->conf.may_log_in && system_now_ms() > c->deadline_ms;
+	return !c->conf.waits_for_user && system_now_ms() > c->deadline_ms;
 }
 
 /* Reads a piece of each stream. Returns whether there was any. */

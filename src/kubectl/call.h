@@ -21,7 +21,7 @@ struct call_conf {
 	const struct buffer *input; /* borrowed until the call ends; NULL = none */
 	bool awaits_input;	    /* call_send() provides the input later */
 	unsigned limit_s;	    /* 0 = that of --timeout */
-	bool may_log_in;	    /* it inherits the standard input, and has no time limit */
+	bool waits_for_user;	    /* it inherits the standard input, and has no time limit */
 	/* Each callback that is set receives its stream in place of the call's buffer. */
 	void (*on_bytes[SYSTEM_STREAM__COUNT])(void *arg, const char *bytes, size_t n);
 	void *arg;

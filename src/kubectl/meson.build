@@ -5,6 +5,7 @@ kubectl_sources = files(
 	'call.c',
 	'commands.c',
 	'complete.c',
+	'context.c',
 	'exports.c',
 	'files.c',
 	'host_pods.c',

@@ -33,12 +33,25 @@ static bool is_noise(const char *line)
 	       messages_is_log(line);
 }
 
-/* Skips what a credential plugin has printed before the error of kubectl or loden. */
+static const char *last_error_line(const char *errors)
+{
+	const char *last = errors;
+
+	for (const char *at = errors; (at = strchr(at, '\n'));) {
+		at += strspn(at, "\r\n");
+		if (!is_noise(at))
+			last = at;
+	}
+	return last;
+}
+
+/* Skips what a wrapper or a login program has printed before the error of kubectl or loden. */
 static const char *find_error(const char *errors)
 {
-	return find_line(errors, "Error from server") ?: find_line(errors, "error: ")
-						      ?: find_line(errors, "loden ")
-						      ?: errors;
+	const char *marked = find_line(errors, "Error from server") ?: find_line(errors, "error: ")
+						      ?: find_line(errors, "loden ");
+
+	return marked ?: find_line(errors, TERMINATED) ? errors : last_error_line(errors);
 }
 
 /* Skips "error: " or "Error from server (Forbidden): ", and the name of the input. */
@@ -119,6 +132,11 @@ bool messages_is_exec_forbidden(const struct kubectl_call *c)
 bool messages_is_list_forbidden(const char *errors)
 {
 	return strstr(errors, " cannot list resource ");
+}
+
+bool messages_is_unreachable(const char *line)
+{
+	return text_begins(line, "Unable to connect to the server");
 }
 
 bool messages_is_not_found(const struct kubectl_call *c)

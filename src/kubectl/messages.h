@@ -25,6 +25,7 @@ bool messages_is_exec_forbidden(const struct kubectl_call *c);
 bool messages_is_list_forbidden(const char *errors);
 /* Returns whether it is a line of client-go's log. */
 bool messages_is_log(const char *line);
+bool messages_is_unreachable(const char *line);
 bool messages_is_not_found(const struct kubectl_call *c);
 /* Returns whether the call has failed because the cluster lacks the CRD. */
 bool messages_lacks_resource(const struct kubectl_call *c);

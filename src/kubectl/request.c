@@ -16,7 +16,11 @@
 static const char connection_flags[] =
 	"--context\n--kubeconfig\n--cluster\n-s\n--server\n--user\n--as\n--as-group\n--as-uid\n"
 	"--cache-dir\n--certificate-authority\n--client-certificate\n--client-key\n"
-	"--tls-server-name\n--request-timeout\n";
+	"--tls-server-name\n--request-timeout\n--username\n--as-user-extra\n--kuberc\n"
+	"--log-flush-frequency\n--vmodule\n--profile\n--profile-output\n";
+static const char connection_switches[] =
+	"--insecure-skip-tls-verify\n--disable-compression\n--match-server-version\n"
+	"--warnings-as-errors\n";
 
 struct parser {
 	struct request *r;
@@ -156,7 +160,10 @@ static int take_value(struct parser *p, const char *name, const char *value)
 	if (names_cluster)
 		r->cluster_flags = arena_printf(p->a, "%s %s=%s", r->cluster_flags, name,
 						words_quote(p->a, value));
-	if (names_cluster || is(name, "--token")) {
+	r->names_user |= is(name, "--user");
+	if (is(name, "--kuberc")) {
+		r->kuberc = arena_printf(p->a, "%s=%s", name, value);
+	} else if (names_cluster || is(name, "--token") || is(name, "--password")) {
 		words_add(p->a, &r->connection, arena_printf(p->a, "%s=%s", name, value));
 	} else if (is(name, "-n") || is(name, "--namespace")) {
 		r->namespace = value;
@@ -232,7 +239,7 @@ static bool take_switch(struct parser *p, const char *word)
 		p->r->json = true;
 	else if (is(word, "-A") || is(word, "--all-namespaces"))
 		p->all_namespaces = true;
-	else if (text_begins(word, "--insecure-skip-tls-verify"))
+	else if (text_has_line(connection_switches, word, strcspn(word, "=")))
 		words_add(p->a, &p->r->connection, word);
 	else
 		return take_verbose(p, word);
@@ -263,6 +270,23 @@ static int take_argument(struct parser *p, const char *word)
 		return err_set(p->err, -EINVAL, "%.*s needs a value", (int)n_name, word);
 	return take_value(p, arena_printf(p->a, "%.*s", (int)n_name, word),
 			  word + n_name + (word[n_name] == '='));
+}
+
+/* Takes an argument, where a switch may also be written as --wait=true or --wait=false. */
+static int take_with_boolean(struct parser *p, const char *word)
+{
+	const char *name = arena_printf(p->a, "%.*s", (int)strcspn(word, "="), word);
+	const char *value = word + strlen(name);
+	const struct commands_flag *f =
+		find_anywhere(name) ?: commands_find_flag(commands_common_flags, name);
+
+	if (!f || f->value)
+		return take_argument(p, word);
+	if (!is(value, "=false"))
+		return take_argument(p, is(value, "=true") ? name : word);
+	if (request_has(p->r, f->name))
+		return err_set(p->err, -EINVAL, "%s is both true and false", f->name);
+	return 0;
 }
 
 /* ---- checks ---- */
@@ -399,7 +423,7 @@ int request_parse(struct words words, struct arena *a, struct request *ret, stru
 		.job_s = limit("LODEN_TEST_JOB_S", 0),
 	};
 	while (p.rest.n && !is(peek(&p), "--")) {
-		if (take_argument(&p, next(&p)) < 0)
+		if (take_with_boolean(&p, next(&p)) < 0)
 			return -EINVAL;
 	}
 	for (size_t i = 1; i < p.rest.n; i++)

@@ -16,6 +16,8 @@ struct request {
 
 	struct words connection;   /* kubectl's flags */
 	const char *cluster_flags; /* the same to print, without secrets; "" or " --context=a" */
+	const char *kuberc;	   /* "--kuberc=FILE", for kubectl/context.h; NULL = not given */
+	bool names_user;	   /* with --user */
 	const char *namespace;	   /* of workloads; NULL = not given, also in the next two */
 	const char *loden_namespace;
 	const char *maybe_loden_namespace; /* -n, which selects the agents if they are there */

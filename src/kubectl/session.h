@@ -9,6 +9,7 @@
 
 #include "kubectl/agents.h"
 #include "kubectl/call.h"
+#include "kubectl/context.h"
 #include "kubectl/output.h"
 #include "kubectl/request.h"
 
@@ -29,6 +30,7 @@ struct session {
 	struct arena lasting;
 	struct arena a; /* of a round. Most commands have only one */
 	struct calls calls;
+	struct kubectl_context context;
 	struct daemon_sets sets;
 	struct agents agents;
 	struct session_deletion *deletions; /* the latest first */

@@ -6,6 +6,7 @@
 mkdir "$T/bin" "$T/my policies"
 cat >"$T/bin/kubectl" <<'END'
 #!/bin/sh
+PATH=/usr/bin:/bin
 echo "$*" | head -n 1 >>"$T/calls"
 case $1 in --token=*) shift ;; esac
 ends() { echo "command terminated with exit code $1" >&2 && exit "$1"; }
@@ -17,7 +18,7 @@ case $* in
 *'get nodes -o name') printf 'node/%s\n' n01 n02 ;;
 *'--namespace=shop '*'get deployments -o name') echo deployment.apps/web ;;
 create*) case $* in *'-f -'*) cat >"$T/created" ;; esac ;;
-'config view'*) printf home ;;
+'config view'*) echo '{"contexts": [{"context": {"namespace": "home"}}]}' ;;
 exec*)
 	node=n${4#ds-000}
 	shift 9
@@ -66,7 +67,7 @@ want_plugin_prints 2 'Did you mean status\?' stauts
 want_plugin_prints 2 'Did you mean policy try\?' policy tyr
 want_plugin_prints 2 'unknown command xyz\. See' xyz
 want_plugin_prints 2 'Did you mean --quick\?' why a b --quik
-want_plugin_prints 2 'has no flag --password\. See' status '--password=a b'
+want_plugin_prints 2 'has no flag --passphrase\. See' status '--passphrase=a b'
 want_plugin_prints 2 'takes only json' status -o yaml
 want_plugin_prints 2 '--image needs a value' check --image
 want_plugin_prints 2 '--all takes no value' status --all=1
@@ -83,6 +84,8 @@ want_plugin_prints 0 history history n01 -n kube-flannel
 want_eq "-n with the agents' namespace looks only there" 1 "$(grep -c 'get daemonsets' "$T/calls")"
 want_plugin_prints 0 history history n01 -n shop
 want_plugin_prints 2 'in the namespace shop runs Loden' history --loden-namespace shop
+want_exit 'KUBECTL_PATH serves if the PATH has no kubectl' 0 \
+	env PATH=/nonexistent KUBECTL_PATH="$T/bin/kubectl" "$BUILD/kubectl-loden" history n01
 
 echo '--- completion'
 completes 'policy plan :4' p

@@ -52,6 +52,7 @@ wait_for 20 'the agent is ready' settled a
 mkdir "$T/bin"
 cat >"$T/bin/kubectl" <<'END'
 #!/bin/sh
+case $1 in --context=*) shift ;; esac
 echo "$*" | head -n 1 >>"$T/calls"
 case $* in
 wait*) exit 0 ;;

@@ -98,10 +98,9 @@ int run_policy_try(struct session *s)
 		r = session_fail(s,
 				 "policy try needs a file, a directory with .yaml, .yml or .json "
 				 "files, or - for standard input");
-	r = r ?: agents_find(s) ?: targets_choose_all(s, &t);
+	r = r ?: agents_find(s) ?: targets_choose_all(s, &t) ?: context_choose_namespace(s);
 	if (r < 0)
 		return r;
-	agents_choose_namespace(s);
 	words = words_join(&s->a, WORDS("policy", "try", "-", namespace_flag(s)),
 			   WORDS(since ? arena_printf(&s->a, "--since=%s", since) : NULL));
 	targets_visit(s, &t,
@@ -161,11 +160,10 @@ static int print_policies(struct session *s, const char *command, const char *si
 	struct agents_answer answer;
 	struct targets t;
 	struct words words;
-	int r = agents_find(s) ?: targets_choose_all(s, &t);
+	int r = agents_find(s) ?: targets_choose_all(s, &t) ?: context_choose_namespace(s);
 
 	if (r < 0)
 		return r;
-	agents_choose_namespace(s);
 	s->request.namespace = s->request.namespace ?: "default";
 	exports_read(s, &t, NULL, add_export, &document);
 	buffer_add_line(&document, "@end");
@@ -177,9 +175,12 @@ static int print_policies(struct session *s, const char *command, const char *si
 				    since);
 	if (answer.failure)
 		return session_fail(s, "%s", answer.failure);
-	if (answer.call->code != 0)
-		return session_fail(s, "%s",
-				    messages_without_program(messages_reason(answer.call, &s->a)));
+	if (answer.call->code != 0) {
+		/* A wrapper or a login program may have printed lines before the agent's error. */
+		const char *lines = messages_without_program(messages_warnings(answer.call, &s->a));
+
+		return session_fail(s, "%.*s", (int)strlen(lines) - 1, lines);
+	}
 	output_clean(buffer_text(&answer.call->out), &policies);
 	r = check_suggestion(s, &policies, answer.node);
 	if (r < 0)

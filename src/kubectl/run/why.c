@@ -279,10 +279,9 @@ int run_why(struct session *s)
 	if (request->operands.n < 2)
 		return session_fail(s, "why needs two pods, nodes, Services or addresses: kubectl "
 				       "loden why A B[:PORT]");
-	r = agents_find(s);
+	r = agents_find(s) ?: context_choose_namespace(s);
 	if (r < 0)
 		return r;
-	agents_choose_namespace(s);
 	q = (struct inquiry){.question = {request->operands.v[0], request->operands.v[1],
 					  request->namespace ?: "default", request->json}};
 	if (request->json) {

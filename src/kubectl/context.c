@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "kubectl/context.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "kubectl/messages.h"
+#include "kubectl/session.h"
+
+/* ---- the login ---- */
+
+/* The standard error of a login, which the user must see. */
+struct login {
+	struct session *s;
+	struct buffer lines;
+	const char *failure; /* kubectl's own error, which waits for the last attempt */
+};
+
+static void on_error_line(void *arg, const char *line)
+{
+	struct login *l = arg;
+
+	if (messages_is_unreachable(line))
+		l->failure = arena_printf(&l->s->a, ": %s", line);
+	else if (!messages_is_log(line))
+		buffer_add_line(&l->s->output.notes, line);
+}
+
+/* Passes on a prompt such as "Password: " at once, although it has no line feed. */
+static void on_error_bytes(void *arg, const char *bytes, size_t n)
+{
+	struct login *l = arg;
+
+	buffer_add(&l->lines, bytes, n);
+	if (n && (bytes[n - 1] == ':' || bytes[n - 1] == ' '))
+		buffer_fini(&l->lines);
+}
+
+/* Makes one request with the user's terminal and kuberc. kubectl limits the request, but lets the
+ * login program finish. */
+static int request_version(struct session *s)
+{
+	struct login l = {s, {.on_line = on_error_line, .arg = &l}, ""};
+	const struct call_conf conf = {
+		.waits_for_user = true, .on_bytes[SYSTEM_ERR] = on_error_bytes, .arg = &l};
+	const char *limit = arena_printf(&s->a, "--request-timeout=%us", s->request.timeout_s);
+	struct kubectl_call *c = call_start(
+		s, conf, WORDS("get", "--raw=/version", "--output=", limit, s->request.kuberc));
+
+	call_wait(s, c);
+	buffer_fini(&l.lines);
+	return c->code == 0 ? 0 : session_fail(s, "kubectl cannot reach the cluster%s", l.failure);
+}
+
+/* Lets the login program ask the user. If that outlasts the request, a second request follows. */
+static int log_in(struct session *s)
+{
+	const uint64_t outlasted_ms = system_now_ms() + (s->request.timeout_s + 1) * 1000ull;
+	const int r = request_version(s);
+
+	return r < 0 && system_now_ms() > outlasted_ms ? request_version(s) : r;
+}
+
+/* ---- the context ---- */
+
+/* Takes the output of `config view`. Returns whether its user has a login program. */
+static bool take_config(struct session *s, const char *json)
+{
+	json_auto_t *config = json_loads(json, 0, NULL);
+	const json_t *context = json_array_get(json_object_get(config, "contexts"), 0);
+	const json_t *user = json_array_get(json_object_get(config, "users"), 0);
+	const char *name = listings_text_at(context, "name");
+	const char *mode = listings_text_at(user, "user.exec.interactiveMode");
+	struct arena *a = &s->lasting;
+
+	if (*name)
+		words_add(a, &s->request.connection, arena_printf(a, "--context=%s", name));
+	s->context.namespace = arena_strdup(a, listings_text_at(context, "context.namespace"));
+	s->context.needs_terminal = strcmp(mode, "Always") == 0;
+	return listings_at(user, "user.exec");
+}
+
+int context_open(struct session *s)
+{
+	static char no_kuberc[] = "KUBERC=off";
+	const struct kubectl_call *c;
+	bool may_log_in;
+	int r;
+
+	if (s->context.namespace)
+		return 0;
+	/* This fails without a kubeconfig, as in a pod. It ignores --user. */
+	c = call_run(s, NULL, WORDS("config", "view", "--minify", "-o", "json", s->request.kuberc));
+	if (c->code == CALL_NOT_STARTED)
+		return session_fail(s,
+				    "this needs kubectl in the PATH, or its path in KUBECTL_PATH");
+	if (c->code == CALL_KILLED)
+		return session_fail(s, "cannot read the kubeconfig: %s", messages_reason(c, &s->a));
+	may_log_in = take_config(s, buffer_text(&c->out)) || s->request.names_user;
+	r = may_log_in ? log_in(s) : 0;
+	/* The defaults in a kuberc change kubectl's output. But it can also forbid a login program,
+	 * so it is turned off only if there is none, or it has allowed that one. */
+	if (r == 0 && c->code == 0)
+		putenv(no_kuberc);
+	else
+		words_add(&s->lasting, &s->request.connection, s->request.kuberc);
+	return r;
+}
+
+/* Asks kubectl in which namespace it would create a policy. */
+static int ask_for_namespace(struct session *s)
+{
+	_cleanup_(buffer_fini) struct buffer policy = {0};
+	const struct kubectl_call *c;
+
+	buffer_add_line(&policy, "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy");
+	c = call_run(s, &policy,
+		     WORDS("create", "--dry-run=client", "--validate=false", "-f", "-", "-o",
+			   "jsonpath={.metadata.namespace}"));
+	if (!words_is_name(buffer_text(&c->out)))
+		return session_fail(s, "cannot find the default namespace: %s. Name one with -n",
+				    messages_reason(c, &s->a));
+	s->request.namespace = arena_strdup(&s->lasting, c->out.text);
+	return 0;
+}
+
+int context_choose_namespace(struct session *s)
+{
+	const bool is_in_pod = getenv("KUBERNETES_SERVICE_HOST");
+
+	if (!s->request.namespace && *s->context.namespace)
+		s->request.namespace = s->context.namespace;
+	return !s->request.namespace && is_in_pod ? ask_for_namespace(s) : 0;
+}
