@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/output.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,6 +45,19 @@ static const char *cleaned(struct output *o, const char *line)
 	return buffer_text(&o->line);
 }
 
+static void note_write_error(struct output *o)
+{
+	if (!o->write_errno && ferror(stdout))
+		o->write_errno = errno ?: EIO;
+}
+
+int output_flush(struct output *o)
+{
+	fflush(stdout);
+	note_write_error(o);
+	return o->write_errno;
+}
+
 static void end_progress(struct output *o)
 {
 	if (*o->progress)
@@ -59,8 +73,9 @@ static void print(struct output *o, FILE *stream, const char *line, const char *
 
 	end_progress(o);
 	if (stream == stderr)
-		fflush(stdout);
+		output_flush(o);
 	fprintf(stream, "%.*s%s%s\n", (int)n_before, line, command ? flags : "", line + n_before);
+	note_write_error(o);
 }
 
 static void on_text(void *arg, const char *line)
@@ -135,7 +150,7 @@ void output_progress(struct output *o, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(o->progress, sizeof(o->progress), fmt, ap);
 	va_end(ap);
-	fflush(stdout);
+	output_flush(o);
 	fprintf(stderr, ERASE_LINE "%s ...", cleaned(o, o->progress));
 	o->progress_ms = system_now_ms();
 }

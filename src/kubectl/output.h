@@ -25,6 +25,7 @@ struct output {
 	struct output_conf conf;
 	struct layout layout;
 	struct buffer laid_out, line;
+	int write_errno; /* of the first failed write to standard output; 0 = none */
 	char progress[OUTPUT_PROGRESS_COLUMNS + 1]; /* that is on the screen; "" = none */
 	uint64_t began_ms, progress_ms;		    /* of the command; of the last drawing */
 };
@@ -32,6 +33,8 @@ struct output {
 /* `o` must not move afterwards. */
 void output_init(struct output *o, const struct output_conf *conf);
 void output_fini(struct output *o);
+/* Flushes standard output. Returns the errno of its first failed write; 0 = none has failed. */
+int output_flush(struct output *o);
 
 /* Shows a progress message on a terminal, until the next output. */
 void output_progress(struct output *o, const char *fmt, ...) _printf_(2, 3);

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "kubectl/messages.h"
 
@@ -84,12 +85,16 @@ static void clean_up(struct session *s)
 
 void session_check_interrupt(struct session *s)
 {
-	const bool has_reader = fflush(stdout) == 0 && !ferror(stdout);
+	const int error = output_flush(&s->output);
+	const bool has_reader_left = error == EPIPE || error == EINVAL; /* the latter on Windows */
 
-	if (s->is_ending || (has_reader && !system_is_interrupted()))
+	if (s->is_ending || (!error && !system_is_interrupted()))
 		return;
 	clean_up(s);
-	exit(SESSION_EXIT_INTERRUPTED);
+	if (!error || error == EINTR || has_reader_left)
+		exit(SESSION_EXIT_INTERRUPTED);
+	fprintf(stderr, "kubectl-loden: cannot write the output: %s\n", strerror(error));
+	exit(SESSION_EXIT_CANNOT);
 }
 
 void session_fini(struct session *s)

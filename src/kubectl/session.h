@@ -54,7 +54,7 @@ void session_delete_now(struct session *s, struct session_deletion *kept);
 
 /* Releases the calls and the arena of a round. */
 void session_end_round(struct session *s);
-/* Ends the program after Ctrl-C, or if nobody reads its output. */
+/* Ends the program after Ctrl-C, or if its output cannot be written. */
 void session_check_interrupt(struct session *s);
 /* Deletes the temporary objects, and releases everything. */
 void session_fini(struct session *s);

@@ -86,6 +86,8 @@ want_plugin_prints 0 history history n01 -n shop
 want_plugin_prints 2 'in the namespace shop runs Loden' history --loden-namespace shop
 want_exit 'KUBECTL_PATH serves if the PATH has no kubectl' 0 \
 	env PATH=/nonexistent KUBECTL_PATH="$T/bin/kubectl" "$BUILD/kubectl-loden" history n01
+want_exit 'a full disk' 2 sh -c 'kubectl-loden history n01 >/dev/full'
+want_match 'is named' 'cannot write the output: No space' "$out"
 
 echo '--- completion'
 completes 'policy plan :4' p
