@@ -121,7 +121,6 @@ static int search_sets(struct session *s, const char **ret_ignored)
 		r = list_trusted_sets(s, request->maybe_loden_namespace, ret_ignored);
 	if (r == 0 && s->sets.loden.n) {
 		request->loden_namespace = request->maybe_loden_namespace;
-		request->namespace = NULL;
 		return 0;
 	}
 	for (size_t i = 0; r >= 0 && i < ARRAY_SIZE(scopes); i++) {

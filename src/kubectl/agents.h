@@ -32,7 +32,7 @@ struct agents {
 };
 
 /* Sets s->sets. It leaves out DaemonSets that a tenant may have made. If -n is the agents'
- * namespace, -n selects the agents from then on, and no workloads. */
+ * namespace, it also selects the agents. */
 int agents_find_sets(struct session *s);
 /* Sets s->sets unless that is done, and fails unless exactly one namespace has Loden. */
 int agents_find_loden(struct session *s);
