@@ -88,6 +88,7 @@ static const struct commands_flag policy_allow_flags[] = {
 
 static const struct commands_flag policy_try_flags[] = {
 	{"--filename", "FILE", "the same as FILE", .letter = "-f"},
+	{"--recursive", NULL, "also read the subdirectories", .letter = "-R"},
 	{"--since", "DURATION", "of the flow history, judge only what was last seen in this time"},
 	{"--node", "NODE", "query only this node"},
 	{0},
@@ -224,7 +225,7 @@ const struct commands_row commands_table[] = {
 		.needs_one_namespace = true,
 		.summary = "List the connections that new NetworkPolicies would deny.",
 		.details = "It changes nothing. FILE is a manifest, a directory of manifests, or "
-			   "- for standard input.",
+			   "- for standard input. Nodes get only its policies and Namespaces.",
 		.flags = policy_try_flags,
 		.examples = "kubectl loden policy try default-deny.yml -n shop\n"
 			    "helm template shop ./chart | kubectl loden policy try -\n",

@@ -6,7 +6,8 @@
 
 #include "kubectl/messages.h"
 
-#define LIMIT_STREAM_BYTES (64u << 20) /* a chart with all its CRDs has a tenth of that */
+#define LIMIT_STREAM_BYTES (64u << 20)
+#define OBJECT_LINES	   2 /* in the stream: "---", and its JSON */
 
 void files_fini(struct files *f)
 {
@@ -15,113 +16,137 @@ void files_fini(struct files *f)
 
 /* ---- reading ---- */
 
-static void begin_part(struct session *s, struct files *f, const char *name)
+static const char *name_of(const char *path)
 {
-	if (f->stream.len) {
-		buffer_add_text(&f->stream, "\n---\n");
-		f->n_lines += 2;
-	}
-	f->v = arena_room(&s->a, f->v, f->n, &f->room, sizeof(*f->v));
-	f->v[f->n++] = (struct files_part){name, f->n_lines};
+	return strcmp(path, "-") == 0 ? "standard input" : path;
 }
 
-int files_add(struct session *s, struct files *f, const char *path)
+int files_read(struct session *s, struct files *f, const char *path)
 {
 	const bool is_input = strcmp(path, "-") == 0;
 	FILE *file = is_input ? stdin : system_open(path);
 	char piece[BUFSIZ];
 	bool has_failed = !file;
 
-	begin_part(s, f, is_input ? "standard input" : path);
+	f->name = name_of(path);
 	for (size_t n; file && f->stream.len <= LIMIT_STREAM_BYTES &&
-		       (n = fread(piece, 1, sizeof(piece), file));) {
+		       (n = fread(piece, 1, sizeof(piece), file));)
 		buffer_add(&f->stream, piece, n);
-		while (n--)
-			f->n_lines += piece[n] == '\n';
-	}
 	has_failed = has_failed || ferror(file);
 	if (file && !is_input)
 		fclose(file);
 	if (has_failed)
 		return session_fail(s, "cannot read the file %s", words_quote(&s->a, path));
 	if (f->stream.len > LIMIT_STREAM_BYTES)
-		return session_fail(s, "with %s the input exceeds %u MiB. Pass only the policies",
-				    f->v[f->n - 1].name, LIMIT_STREAM_BYTES >> 20);
+		return session_fail(s, "%s exceeds %u MiB", f->name, LIMIT_STREAM_BYTES >> 20);
 	return 0;
 }
 
-struct directory {
-	const char *path;
-	struct arena *a;
-	const char **manifests;
-	size_t n, room;
-};
+/* ---- policies ---- */
 
-static void on_name(void *arg, const char *name)
+/* Returns whether agents use this kind, or explain why they cannot (wire/kube/netpol_yaml.c). */
+static bool is_for_agents(const char *kind)
 {
-	struct directory *d = arg;
-	const bool is_manifest =
-		text_ends(name, ".yaml") || text_ends(name, ".yml") || text_ends(name, ".json");
-	const char *path;
+	static const char *const kinds[] = {"Namespace", "NetworkPolicy", "ClusterNetworkPolicy",
+					    "AdminNetworkPolicy", "BaselineAdminNetworkPolicy"};
 
-	if (!is_manifest || *name == '.')
-		return;
-	path = arena_printf(d->a, "%s%s%s", d->path, text_ends(d->path, "/") ? "" : "/", name);
-	if (system_list(path, NULL, NULL))
-		return;
-	d->manifests = arena_room(d->a, d->manifests, d->n, &d->room, sizeof(*d->manifests));
-	d->manifests[d->n++] = path;
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		if (strcasecmp(kind, kinds[i]) == 0)
+			return true;
+	}
+	return false;
 }
 
-static int by_name(const void *a, const void *b)
+/* Removes the values that agents do not read: without a "---", a policy has the data of the Secret
+ * before it. The keys stay, so that agents report misspelled ones. */
+static void strip(json_t *o)
 {
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
+	json_t *names = json_pack("{s:O*, s:O*}", "name", listings_at(o, "metadata.name"),
+				  "namespace", listings_at(o, "metadata.namespace"));
+	const char *key;
+	json_t *value;
+
+	json_object_foreach(o, key, value)
+	{
+		if (!text_has_line("apiVersion\nkind\nspec", key, strlen(key)))
+			json_object_set_new(o, key, json_null());
+	}
+	json_object_set_new(o, "metadata", names);
 }
 
-int files_add_any(struct session *s, struct files *f, const char *path)
+static void add_object(struct session *s, struct files *f, const char *file, json_t *o)
 {
-	struct directory d = {path, &s->a};
-	int r = 0;
+	char *json;
 
-	if (strcmp(path, "-") == 0 || !system_list(path, on_name, &d))
-		return files_add(s, f, path);
-	if (d.n)
-		qsort(d.manifests, d.n, sizeof(*d.manifests), by_name);
-	for (size_t i = 0; r == 0 && i < d.n; i++)
-		r = files_add(s, f, d.manifests[i]);
-	return r;
+	strip(o);
+	json = MUST(json_dumps(o, 0));
+	buffer_printf(&f->stream, "---\n%s\n", json);
+	free(json);
+	f->objects = arena_room(&s->a, f->objects, f->n_objects, &f->room, sizeof(*f->objects));
+	f->objects[f->n_objects++] =
+		arena_printf(&s->a, "%s: %s %s", file, listings_text_at(o, "kind"),
+			     listings_text_at(o, "metadata.name"));
+}
+
+int files_add_policies(struct session *s, struct files *f, const char *path)
+{
+	_cleanup_(buffer_fini) struct buffer copy = {0};
+	/* kubectl reads the value of -f as CSV. */
+	const char *field = strchr(path, ',') ? arena_printf(&s->a, "\"%s\"", path) : path;
+	/* Removing an annotation prints each object. Unlike a dry run, it needs no CRDs. */
+	struct kubectl_call *c = call_start(
+		s, (struct call_conf){.waits_for_user = true},
+		WORDS("annotate", "--local", "-f", field, "unused-", "-o", "jsonpath={@}{\"\\n\"}",
+		      request_has(&s->request, "--recursive") ? "--recursive" : NULL));
+	const char *name = name_of(path), *lines;
+
+	if (!call_wait(s, c))
+		return session_fail(s, "cannot read %s: %s", name, messages_reason(c, &s->a));
+	f->name = f->name ? "the input" : name;
+	lines = buffer_text(&c->out);
+	for (char *line; (line = buffer_next_line(&copy, &lines));) {
+		json_auto_t *o = json_loads(line, JSON_ALLOW_NUL, NULL);
+
+		/* A CRD may have integers beyond 64 bits. */
+		o = o ?: json_loads(line, JSON_ALLOW_NUL | JSON_DECODE_INT_AS_REAL, NULL);
+		if (!o)
+			return session_fail(s, "cannot read %s: kubectl prints invalid JSON", name);
+		if (is_for_agents(listings_text_at(o, "kind")))
+			add_object(s, f, name, o);
+	}
+	call_release(c);
+	return 0;
 }
 
 /* ---- errors ---- */
 
-/* Prints an agent's error with the name and line number of the user's file. `rest` is what follows
- * the stream's name in the error, and may begin with ":LINE". */
+/* Prints an agent's error with the name of the user's file or object. `rest` is what follows the
+ * stream's name in the error, and may begin with ":LINE:COLUMN". */
 static void print_error(const struct files *f, const char *rest, struct buffer *out)
 {
-	const char *after_line = rest + (*rest == ':');
-	const struct files_part *part = &f->v[f->n - 1];
-	uint32_t line;
+	const uint64_t line = *rest == ':' ? text_number(rest + 1) : 0;
+	const char *message = strstr(rest, ": ");
 
-	if (!text_take_number(&after_line, UINT32_MAX, &line) || !line) {
-		buffer_printf(out, "kubectl-loden: %s%s\n", f->n == 1 ? part->name : "the input",
-			      rest);
-		return;
-	}
-	while (part > f->v && part->n_lines_before >= line)
-		part--;
-	buffer_printf(out, "kubectl-loden: %s:%zu%s\n", part->name, line - part->n_lines_before,
-		      after_line);
+	if (message && line && line <= f->n_objects * OBJECT_LINES)
+		buffer_printf(out, "kubectl-loden: %s%s\n", f->objects[(line - 1) / OBJECT_LINES],
+			      message);
+	else
+		buffer_printf(out, "kubectl-loden: %s%s\n", f->name, rest);
 }
 
 bool files_were_refused(struct session *s, const struct files *f, const struct targets *t)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
 	_cleanup_(buffer_fini) struct buffer named = {0};
-	const char *errors = t->v->warnings;
+	const struct targets_node *n = t->v;
+	const char *errors;
 	bool is_refused = false;
 
-	if (!f->n || t->v->exit_code != SESSION_EXIT_CANNOT)
+	while (n->exit_code < 0 && n + 1 < t->v + t->n)
+		n++;
+	if (!f->name || n->exit_code != SESSION_EXIT_CANNOT)
 		return false;
+	errors = n->warnings;
 	for (char *line; (line = buffer_next_line(&copy, &errors));) {
 		const char *rest = messages_input_error(line);
 

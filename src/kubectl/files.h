@@ -1,29 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_FILES_H
 #define KUBECTL_FILES_H
-/* Reads the user's files as one stream of YAML documents, for the agents. */
+/* Reads the user's files as the input for the agents. */
 
 #include "kubectl/targets.h"
 
-/* All zero = no files. */
+/* All zero = no input. */
 struct files {
 	struct buffer stream;
-
-	struct files_part {
-		const char *name;
-		size_t n_lines_before;
-	} *v;
-
-	size_t n, room, n_lines;
+	const char *name;     /* of the whole input, for messages */
+	const char **objects; /* the name of each document, if kubectl has read them */
+	size_t n_objects, room;
 };
 
 void files_fini(struct files *f);
-/* Adds a file, or with "-" the standard input. */
-int files_add(struct session *s, struct files *f, const char *path);
-/* The same, but `path` may also be a directory with manifests. */
-int files_add_any(struct session *s, struct files *f, const char *path);
-/* Returns whether the first target has rejected the stream, as all would. If so, it prints the
- * errors with the names and line numbers of the files. */
+/* Reads one file as it is, or with "-" the standard input. */
+int files_read(struct session *s, struct files *f, const char *path);
+/* Lets kubectl read `path` as `apply -f` does, and adds only its policies and Namespaces. */
+int files_add_policies(struct session *s, struct files *f, const char *path);
+/* Returns whether the first node that has run has rejected the stream, as all would. If so, it
+ * prints the errors with the names of the files and objects. */
 bool files_were_refused(struct session *s, const struct files *f, const struct targets *t);
 
 #endif

@@ -82,7 +82,7 @@ want_exit 'in another namespace nothing ends' 0 kubectl loden policy try - <"$T/
 want_eq 'as JSON' '[["8080/tcp",false]]' "$(json '[.flows[] | [.port, .allowed]]' policy try "$T/policies/2.yml" -n shop)"
 policy_yaml wrong '{podSelectr: {}}' >"$T/policies/3.yml"
 want_exit 'an invalid file' 2 kubectl loden policy try "$T/policies"
-want_match 'is named, with its line' "^kubectl-loden: $T/policies/3.yml:4:.*podSelectr" "$out"
+want_match 'is named, with its object' "^kubectl-loden: $T/policies: NetworkPolicy wrong: .*podSelectr" "$out"
 want_eq 'nothing was applied' '' "$(must kubectl get networkpolicies -A -o name)"
 quiet kubectl -n shop apply -f "$T/policies/1.yml"
 want_eq 'the bundle has flows and policies' '[true,true]' \

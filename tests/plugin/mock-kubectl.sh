@@ -3,7 +3,7 @@
 # `kubectl loden` with a mock kubectl: the command line, completion, more nodes than a batch, and agents that fail.
 . "$(dirname "$0")/../netns/lib.sh"
 
-mkdir "$T/bin" "$T/my policies"
+mkdir "$T/bin"
 cat >"$T/bin/kubectl" <<'END'
 #!/bin/sh
 PATH=/usr/bin:/bin
@@ -19,6 +19,7 @@ case $* in
 *'--namespace=shop '*'get deployments -o name') echo deployment.apps/web ;;
 create*) case $* in *'-f -'*) cat >"$T/created" ;; esac ;;
 'config view'*) echo '{"contexts": [{"context": {"namespace": "home"}}]}' ;;
+annotate*) echo "{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"$4\"}}" ;;
 exec*)
 	node=n${4#ds-000}
 	shift 9
@@ -106,13 +107,12 @@ want_match 'a log on standard input, as JSON' CNI \
 	"$(echo 'cni plugin not initialized' | kubectl-loden explain - -o json | jq -r '.nodes[0].output[]')"
 
 echo '--- policy try leaves out no node'
-printf one >"$T/my policies/1.yml" && echo two >"$T/my policies/2.json" && echo no >"$T/my policies/README"
 MOCK_SIZE=41
-echo three | want_plugin_prints 1 '^x/a +x/b ' policy try -f "$T/my policies" -
+want_plugin_prints 1 '^x/a +x/b ' policy try -f 'my policies' -
 want_eq 'all are queried, in the namespace of the context' 41 "$(grep -c 'policy try - --namespace=home' "$T/calls")"
-want_eq 'with all manifests' 'one --- two --- three' "$(xargs <"$T/sent")"
-want_plugin_prints 2 'cannot read the file' policy try "$T/none.yml"
-want_plugin_prints 2 'needs a file' policy try "$T/bin"
+want_eq 'with all manifests' 'my policies -' "$(grep '^{' "$T/sent" | jq .metadata.name | xargs)"
+want_plugin_prints 2 'cannot read the file' plan "$T/none.yml"
+want_plugin_prints 2 'needs a file' policy try
 
 echo '--- nodes'
 want_plugin_prints 1 'try: kubectl loden why node/n01 10.0.2.0$' nodes n01

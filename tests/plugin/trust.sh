@@ -62,6 +62,7 @@ exec*)
 	while [ "$1" != /loden ]; do shift; done
 	shift
 	case $* in $(cat "$T/pattern")) exec cat "$T/answer" ;; esac
+	case $1 in policy) cat >"$T/sent" && exec <"$T/sent" ;; esac
 	nsenter --target "$(cat "$T/a.node")" --net --mount --uts loden "$@" && exit
 	code=$?
 	echo "command terminated with exit code $code" >&2
@@ -134,6 +135,17 @@ for other in "$(policy_yaml foreign)" '---
 	want_no_match '  nothing else is' foreign "$out"
 done
 fake_answer nothing </dev/null
+
+echo '--- policy try sends only policies, in whatever form kubectl reads them'
+mkdir -p "$T/chart,1/below"
+policy_yaml wide | iconv -t UTF-16 >"$T/chart,1/wide.yaml"
+{ printf '\357\273\277' && policy_yaml marked; } >"$T/chart,1/below/marked.yml"
+for kind in Secret WithoutCRD; do
+	echo "{\"apiVersion\": \"v1\", \"kind\": \"$kind\", \"stringData\": {\"key\": \"hunter2\"}}" >>"$T/chart,1/more.json"
+done
+want_plugin_exit 0 policy try -R "$T/chart,1"
+want_eq '  the agent has read both' 2 "$(echo "$out" | grep -Ec 'namespace (wide|marked) of policy')"
+want_no_match '  and got nothing else' 'hunter2|Secret|WithoutCRD' "$(must_print cat "$T/sent")"
 
 echo "--- a tenant's DaemonSet"
 quiet kubectl create namespace shop

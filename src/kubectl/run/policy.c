@@ -90,14 +90,17 @@ int run_policy_try(struct session *s)
 	const char *since = request_value(&s->request, "--since");
 	struct targets t;
 	struct words words;
-	int r = 0;
+	int r;
 
+	if (!operands.n)
+		return session_fail(
+			s, "policy try needs a file, a directory with .yaml, .yml or .json "
+			   "files, or - for standard input");
+	r = context_open(s);
 	for (size_t i = 0; r == 0 && i < operands.n; i++)
-		r = files_add_any(s, &files, operands.v[i]);
-	if (r == 0 && !files.n)
-		r = session_fail(s,
-				 "policy try needs a file, a directory with .yaml, .yml or .json "
-				 "files, or - for standard input");
+		r = files_add_policies(s, &files, operands.v[i]);
+	if (r == 0 && !files.n_objects)
+		r = session_fail(s, "%s has no NetworkPolicy", files.name);
 	r = r ?: agents_find(s) ?: targets_choose_all(s, &t) ?: context_choose_namespace(s);
 	if (r < 0)
 		return r;

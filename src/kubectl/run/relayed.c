@@ -26,13 +26,13 @@ int run_plan(struct session *s)
 	_cleanup_(files_fini) struct files files = {0};
 	const struct words operands = s->request.operands;
 	struct targets t;
-	int r = operands.n ? files_add(s, &files, operands.v[0]) : 0;
+	int r = operands.n ? files_read(s, &files, operands.v[0]) : 0;
 
 	r = r ?: agents_find(s) ?: targets_choose_all(s, &t);
 	if (r < 0)
 		return r;
 	targets_visit(s, &t,
-		      &(struct targets_visit){WORDS("plan", files.n ? "-" : NULL), &files.stream,
+		      &(struct targets_visit){WORDS("plan", files.name ? "-" : NULL), &files.stream,
 					      PLAN_MORE_S});
 	return files_were_refused(s, &files, &t) ? SESSION_EXIT_CANNOT
 						 : print_results(s, &t, false);
