@@ -708,7 +708,7 @@ static int compare(struct run *r, struct err *err)
 	n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);
 	n_ended = print_changes(r, rows, n, true);
 	if (!n_ended)
-		print_clear("current",
+		print_clear("current more",
 			    arena_printf(&r->p.arena,
 					 "No current connection would end. The pods of this node "
 					 "have %zu now.",
@@ -722,6 +722,8 @@ static int compare(struct run *r, struct err *err)
 		       "rest.\n  If a pod routes for others, " REVIEW_ROUTER_STEPS ".\n",
 		       SAMPLE_MS / 1000);
 	code = check_beyond_connections(r, err);
+	if (!n_ended && code == 0 && tags_node())
+		print_clear("all", "");
 	return n_ended ? EXIT_ENDS : code;
 }
 

@@ -8,6 +8,7 @@
 
 #include "cli/flow_input.h"
 #include "diag/cmd/policies.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
 #include "diag/core/suggest/drops.h"
 #include "diag/model/kube_facts.h"
@@ -244,8 +245,13 @@ static int run_main(int argc, char *argv[], run_fn *run)
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct asked all = {&a, .policies.profiles = true};
 	struct err err;
-	const int r = run(argc, argv, &all, &err);
+	int r;
 
+	if (tags_node())
+		puts("@begin");
+	r = run(argc, argv, &all, &err);
+	if (r == 0 && tags_node())
+		puts("@end");
 	if (r != 0)
 		fprintf(stderr, "%s\n", err.text);
 	policies_fini(&all.policies);

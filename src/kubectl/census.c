@@ -120,6 +120,12 @@ const char *census_finish_nodes(struct session *s, struct census *census, struct
 	return text ?: "";
 }
 
+void census_read_nodes(struct session *s, struct census *census)
+{
+	census_start_nodes(s, census);
+	census_finish_nodes(s, census, (struct words){0});
+}
+
 /* ---- agents ---- */
 
 static struct kubectl_call *start_status(struct session *s, const struct agents_pod *agent)

@@ -30,6 +30,8 @@ void census_start_nodes(struct session *s, struct census *census);
 /* Sets census->nodes. If kubectl has not listed them, an agent does, and also looks up `services`
  * ("NAMESPACE/NAME"). Returns that agent's output; "" = none was asked. It needs s->agents. */
 const char *census_finish_nodes(struct session *s, struct census *census, struct words services);
+/* Does both, without Services. */
+void census_read_nodes(struct session *s, struct census *census);
 
 enum census_depth {
 	CENSUS_REPORTS, /* what agents have written to their Nodes and Events */

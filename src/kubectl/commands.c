@@ -12,6 +12,7 @@ const struct commands_flag commands_common_flags[] = {
 	 "select the workloads of all namespaces, as flows does by default", .letter = "-A"},
 	{"--loden-namespace", "NAME", "the namespace of Loden's DaemonSet; -n also accepts it"},
 	{"--timeout", "DURATION", "the limit for each request, such as 30s or 2m; default 15s"},
+	{"--allow-partial", NULL, "accept a result that lacks some nodes, such as one that is off"},
 	{"-v", NULL, "print each call of kubectl"},
 	{"--context", "NAME",
 	 "as for kubectl, like --kubeconfig, --as and its other connection flags"},

@@ -13,14 +13,28 @@ struct cached_workload {
 	struct workload workload;
 };
 
-static bool is_complete(const char *lines)
+/* Turns an export without its end line into a failure. Returns false if the history is off. */
+static bool check_export(struct session *s, struct targets_node *n)
 {
-	return text_ends(lines, "\nend\n") || strcmp(lines, FLOW_QUERY_OFF "\n") == 0;
+	/* An agent before 0.4.0 has no history. */
+	const bool is_off = strcmp(n->output, FLOW_QUERY_OFF "\n") == 0 ||
+			    messages_lacks_flag(n->warnings, "--export");
+
+	if (is_off)
+		n->output = FLOW_QUERY_OFF;
+	else if (n->exit_code > 0)
+		targets_fail(s, n, messages_reason(n->call, &s->a));
+	else if (!text_ends(n->output, "\nend\n"))
+		targets_fail_truncated(s, n);
+	n->exit_code = MIN(n->exit_code, 0);
+	return !is_off;
 }
 
 void exports_read(struct session *s, struct targets *t, const char *const flags[],
 		  exports_node_fn *on_node, void *arg)
 {
+	bool *is_off = arena_array(&s->a, bool, t->n), any_records = false;
+
 	if (!flags)
 		output_progress(&s->output, "Reading the flow history");
 	for (size_t i = 0; i < t->n; i++)
@@ -31,12 +45,14 @@ void exports_read(struct session *s, struct targets *t, const char *const flags[
 		struct targets_node *n = &t->v[i];
 
 		targets_take(s, n);
-		if (n->exit_code == 0 && !is_complete(n->output))
-			targets_fail_truncated(s, n);
-		/* An agent before 0.4.0 has no history. */
-		on_node(arg, i, n->name,
-			messages_lacks_flag(n->warnings, "--export") ? FLOW_QUERY_OFF : n->output);
+		is_off[i] = !check_export(s, n);
+		any_records |= !is_off[i] && !*n->failures;
+		on_node(arg, i, n->name, n->output);
 		targets_release(n);
+	}
+	for (size_t i = 0; any_records && i < t->n; i++) {
+		if (is_off[i])
+			targets_fail(s, &t->v[i], "its flow history is off");
 	}
 }
 

@@ -9,7 +9,8 @@
 typedef void exports_node_fn(void *arg, size_t index, const char *node, const char *lines);
 
 /* Calls `on_node` with each target's export (wire/flow_lines.h), in order. A target that has a
- * result is not asked again. `flags` may have a --since, or NULL, for each target. */
+ * result is not asked again. `flags` may have a --since, or NULL, for each target. A target fails
+ * if its export is incomplete, or if only others have a history. */
 void exports_read(struct session *s, struct targets *t, const char *const flags[],
 		  exports_node_fn *on_node, void *arg);
 /* An exports_node_fn whose `arg` is a struct combine. */

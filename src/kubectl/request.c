@@ -237,6 +237,8 @@ static bool take_switch(struct parser *p, const char *word)
 		p->command = "version";
 	else if (is(word, "--json"))
 		p->r->json = true;
+	else if (is(word, "--allow-partial"))
+		p->r->allows_partial = true;
 	else if (is(word, "-A") || is(word, "--all-namespaces"))
 		p->all_namespaces = true;
 	else if (text_has_line(connection_switches, word, strcspn(word, "=")))

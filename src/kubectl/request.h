@@ -9,7 +9,7 @@
 
 struct request {
 	const struct commands_row *command; /* NULL = none is given */
-	bool wants_help, json, is_verbose;
+	bool wants_help, json, is_verbose, allows_partial;
 	struct words operands;
 	const char *node;   /* the operand NODE or --node; NULL = none */
 	struct words flags; /* the command's own, as "--all" or "--since=90m"; with --json */

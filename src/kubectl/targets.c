@@ -6,7 +6,8 @@
 #include "kubectl/answers.h"
 #include "kubectl/messages.h"
 
-#define NOT_KNOWN "NOT KNOWN: "
+#define NOT_KNOWN  "NOT KNOWN: "
+#define GAPS_SHOWN 3
 
 /* ---- choosing ---- */
 
@@ -37,7 +38,18 @@ int targets_check_node(struct session *s, const char *node)
 	return 0;
 }
 
-int targets_choose_all(struct session *s, struct targets *ret)
+static void add_without_agent(struct session *s, const struct census *census, struct targets *t)
+{
+	const struct overview all = census_judge(s, census, NULL);
+
+	for (size_t i = 0; i < all.n; i++) {
+		if (!all.v[i].os && !agents_of(s, all.v[i].name))
+			targets_add(s, t, all.v[i].name);
+	}
+	t->unlisted = census->nodes.failure;
+}
+
+int targets_choose_all(struct session *s, const struct census *census, struct targets *ret)
 {
 	const char *node = s->request.node;
 
@@ -46,7 +58,20 @@ int targets_choose_all(struct session *s, struct targets *ret)
 		return targets_add(s, ret, node)->agent ? 0 : targets_check_node(s, node);
 	for (size_t i = 0; i < s->agents.n_nodes; i++)
 		targets_add(s, ret, s->agents.by_node[i]->pod.node);
-	return ret->n ? 0 : session_fail(s, "the DaemonSet has no pod");
+	if (!ret->n)
+		return session_fail(s, "the DaemonSet has no pod");
+	add_without_agent(s, census, ret);
+	return 0;
+}
+
+int targets_find_all(struct session *s, struct targets *ret)
+{
+	_cleanup_(census_fini) struct census census = {0};
+	const int r = agents_find(s);
+
+	if (r == 0 && !s->request.node)
+		census_read_nodes(s, &census);
+	return r ?: targets_choose_all(s, &census, ret);
 }
 
 void targets_add_agents(struct session *s, struct targets *t, const char *only)
@@ -73,6 +98,7 @@ static void add_worst_first(struct session *s, const struct census *census, stru
 	}
 	if (!all.n)
 		targets_add_agents(s, t, NULL);
+	t->unlisted = census->nodes.failure;
 }
 
 int targets_choose_worst(struct session *s, enum census_depth depth, struct census *census,
@@ -84,7 +110,7 @@ int targets_choose_worst(struct session *s, enum census_depth depth, struct cens
 	int r;
 
 	if (request->node)
-		return agents_find(s) ?: targets_choose_all(s, ret);
+		return targets_find_all(s, ret);
 	r = agents_find_loden(s);
 	if (r < 0)
 		return r;
@@ -118,7 +144,8 @@ void targets_fail(struct session *s, struct targets_node *n, const char *reason)
 
 void targets_fail_truncated(struct session *s, struct targets_node *n)
 {
-	targets_fail(s, n, ANSWERS_TRUNCATED);
+	if (!*n->failures)
+		targets_fail(s, n, ANSWERS_TRUNCATED);
 	n->output = "";
 }
 
@@ -168,6 +195,8 @@ void targets_take(struct session *s, struct targets_node *n)
 	n->warnings = messages_warnings(n->call, &s->a);
 	n->exit_code = n->call->code;
 	n->agent->has_answered = true;
+	if (n->exit_code == 0 && !text_ends(n->output, "\n"))
+		targets_fail_truncated(s, n);
 }
 
 void targets_release(struct targets_node *n)
@@ -209,6 +238,41 @@ int targets_exit_code(const struct targets *t)
 		if (*t->v[i].failures)
 			worst = MAX(worst, SESSION_EXIT_CANNOT);
 	}
+	return worst;
+}
+
+/* Notes what the result lacks, and returns the number of nodes with a failure. */
+static size_t note_gaps(struct session *s, const struct targets *t)
+{
+	struct buffer *notes = &s->output.notes;
+	size_t n_failed = 0;
+
+	if (t->unlisted)
+		buffer_printf(notes, "Partial result: cannot list the Nodes: %s\n", t->unlisted);
+	for (const struct targets_node *n = t->v; n < t->v + t->n; n++) {
+		if (*n->failures && n_failed++ < GAPS_SHOWN)
+			buffer_printf(notes, "Partial result: node %s: %.*s\n", n->name,
+				      (int)strcspn(n->failures, "\n"), n->failures);
+	}
+	if (n_failed > GAPS_SHOWN)
+		buffer_printf(notes, "Partial result: and %zu more\n", n_failed - GAPS_SHOWN);
+	return n_failed;
+}
+
+int targets_conclude(struct session *s, const struct targets *t)
+{
+	const size_t n_failed = s->request.node ? 0 : note_gaps(s, t);
+	const bool is_partial = (n_failed || t->unlisted) && n_failed < t->n;
+	int worst = 0;
+
+	if (!is_partial)
+		return targets_exit_code(t);
+	if (!s->request.allows_partial) {
+		buffer_add_line(&s->output.notes, "To accept that, add --allow-partial.");
+		worst = SESSION_EXIT_CANNOT;
+	}
+	for (size_t i = 0; i < t->n; i++)
+		worst = MAX(worst, t->v[i].exit_code);
 	return worst;
 }
 

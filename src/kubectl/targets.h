@@ -22,13 +22,17 @@ struct targets_node {
 struct targets {
 	struct targets_node *v;
 	size_t n, room;
+	const char *unlisted; /* why the Nodes are unknown, so that some may be missing; or NULL */
 };
 
 struct targets_node *targets_add(struct session *s, struct targets *t, const char *node);
 /* Adds the nodes that have an agent pod, or `only` one; first those whose pod is not ready. */
 void targets_add_agents(struct session *s, struct targets *t, const char *only);
-/* Chooses the operand NODE, or each node that has an agent pod. It needs s->agents. */
-int targets_choose_all(struct session *s, struct targets *ret);
+/* Chooses the operand NODE, or else each Linux node; those without an agent pod come last. It needs
+ * s->agents, and without NODE census->nodes. */
+int targets_choose_all(struct session *s, const struct census *census, struct targets *ret);
+/* Finds the agents and the Nodes, and calls targets_choose_all(). */
+int targets_find_all(struct session *s, struct targets *ret);
 /* Finds the agents, and chooses the operand NODE. Without that it reads `census`, and chooses the
  * worst nodes. */
 int targets_choose_worst(struct session *s, enum census_depth depth, struct census *census,
@@ -63,6 +67,9 @@ void targets_fail_truncated(struct session *s, struct targets_node *n);
 void targets_expect_json(struct session *s, struct targets_node *n);
 /* Returns the worst exit code. A node with a failure counts as 2. */
 int targets_exit_code(const struct targets *t);
+/* Returns the command's exit code, and says what its result lacks. That is 0 only if each node has
+ * answered completely, or with --allow-partial at least one. */
+int targets_conclude(struct session *s, const struct targets *t);
 
 /* ---- output ---- */
 

@@ -11,6 +11,7 @@ n=${4#ds-}
 case $* in
 'get daemonsets'*) echo "kube-flannel ds agent loden:1 flannel , ,app=flannel, 1 \"/loden\" \"agent\"" ;;
 'get pods'*) seq -f %05g "$NODES" | sed 's,.*,ds-& 1/1 Running 0 1h 192.0.2.1 worker-& <none> <none> loden-part=agent,' ;;
+'get --raw /api/v1/nodes'*) echo '{"kind": "NodeList", "metadata": {"resourceVersion": "1"}, "items": []}' ;;
 annotate*) echo '{"kind": "NetworkPolicy"}' ;;
 *' flows --json')
 	printf '{"mode": "on", "flows": [{"from": "this-node", "to": "shop/web-%s", "port": "80/tcp"}' "$n"

@@ -19,6 +19,7 @@ case $* in
 *'--namespace=shop '*'get deployments -o name') echo deployment.apps/web ;;
 create*) case $* in *'-f -'*) cat >"$T/created" ;; esac ;;
 'config view'*) echo '{"contexts": [{"context": {"namespace": "home"}}]}' ;;
+'get --raw /api/v1/nodes'*) echo '{"kind": "NodeList", "metadata": {"resourceVersion": "1"}, "items": []}' ;;
 annotate*) echo "{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"$4\"}}" ;;
 exec*)
 	node=n${4#ds-000}

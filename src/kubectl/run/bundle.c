@@ -108,5 +108,5 @@ int run_bundle(struct session *s)
 		buffer_add_text(&s->output.plain, cluster.text);
 		targets_print(s, &t, &s->output.plain);
 	}
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }

@@ -130,5 +130,5 @@ int run_doctor(struct session *s)
 		targets_print(s, &t, &s->output.text);
 	else
 		run_doctor_print(s, &t, 0);
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }

@@ -223,7 +223,7 @@ static int watch(struct session *s, struct census *census, struct flow_query *q,
 	for (;; session_end_round(s)) {
 		struct flow_history h;
 		struct targets t;
-		int r = targets_choose_all(s, &t);
+		int r = targets_choose_all(s, census, &t);
 
 		if (r < 0)
 			return r;
@@ -247,7 +247,7 @@ int run_flow_history(struct session *s)
 	struct flow_query q;
 	struct targets t;
 	struct combine c;
-	int r = prepare(s, &census, &q) ?: targets_choose_all(s, &t);
+	int r = prepare(s, &census, &q) ?: targets_choose_all(s, &census, &t);
 
 	if (r != 0)
 		return r;
@@ -263,5 +263,5 @@ int run_flow_history(struct session *s)
 		flow_query_print_json(&q, &h, &s->a, &s->output.data);
 	else
 		flow_query_print(&q, &h, &s->a, &s->output.plain);
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }

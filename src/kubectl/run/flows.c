@@ -56,7 +56,7 @@ int run_flows(struct session *s)
 
 	if (r->flags.n > r->json)
 		return run_flow_history(s);
-	code = agents_find(s) ?: targets_choose_all(s, &t);
+	code = targets_find_all(s, &t);
 	if (code < 0)
 		return code;
 	targets_start(s, &t, &(struct targets_visit){WORDS("flows", "--json")});
@@ -66,5 +66,5 @@ int run_flows(struct session *s)
 	} else {
 		print_merged(s, &t);
 	}
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }

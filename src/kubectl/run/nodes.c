@@ -53,5 +53,5 @@ int run_nodes(struct session *s)
 		targets_adapt_advice(s, &t);
 		targets_print(s, &t, &s->output.text);
 	}
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }

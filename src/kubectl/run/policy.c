@@ -32,6 +32,16 @@ static void mark_unmerged(struct session *s, struct targets *t)
 	}
 }
 
+/* Fails each result that announces more checks, and lacks their end (docs/design/plugin.md). */
+static void expect_ends(struct session *s, struct targets *t)
+{
+	for (struct targets_node *n = t->v; n < t->v + t->n; n++) {
+		if (n->exit_code == 0 && strstr(n->output, "@clear current more\n") &&
+		    !strstr(n->output, "\n@clear all\n"))
+			targets_fail_truncated(s, n);
+	}
+}
+
 /* How many nodes have each result. */
 struct tally {
 	size_t n_ending, n_unknown, n_with_history;
@@ -101,7 +111,7 @@ int run_policy_try(struct session *s)
 		r = files_add_policies(s, &files, operands.v[i]);
 	if (r == 0 && !files.n_objects)
 		r = session_fail(s, "%s has no NetworkPolicy", files.name);
-	r = r ?: agents_find(s) ?: targets_choose_all(s, &t) ?: context_choose_namespace(s);
+	r = r ?: targets_find_all(s, &t) ?: context_choose_namespace(s);
 	if (r < 0)
 		return r;
 	words = words_join(&s->a, WORDS("policy", "try", "-", namespace_flag(s)),
@@ -110,11 +120,12 @@ int run_policy_try(struct session *s)
 		      &(struct targets_visit){words, &files.stream, TRY_MORE_S, .is_tagged = true});
 	if (files_were_refused(s, &files, &t))
 		return SESSION_EXIT_CANNOT;
+	expect_ends(s, &t);
 	if (s->request.json)
 		targets_print_all_json(s, &t, true, "");
 	else
 		print_tried(s, &t);
-	return targets_exit_code(&t);
+	return targets_conclude(s, &t);
 }
 
 /* ---- policy suggest and policy allow ---- */
@@ -124,6 +135,18 @@ static void add_export(void *document, size_t index _unused_, const char *node, 
 {
 	buffer_printf(document, "@node %s\n", node);
 	answers_add_untagged(lines, document);
+}
+
+/* Copies an agent's policies without their tags. Agents up to 0.5.0 mark neither end. */
+static int take_policies(struct session *s, const char *answer, struct buffer *policies)
+{
+	_cleanup_(buffer_fini) struct buffer untagged = {0};
+
+	if (!text_ends(answer, text_begins(answer, "@begin\n") ? "\n@end\n" : "\n"))
+		return session_fail(s, ANSWERS_TRUNCATED);
+	answers_add_untagged(answer, &untagged);
+	output_clean(buffer_text(&untagged), policies);
+	return 0;
 }
 
 /* Fails unless kubectl reads the text as NetworkPolicies of the namespace: the user will apply
@@ -163,14 +186,18 @@ static int print_policies(struct session *s, const char *command, const char *si
 	struct agents_answer answer;
 	struct targets t;
 	struct words words;
-	int r = agents_find(s) ?: targets_choose_all(s, &t) ?: context_choose_namespace(s);
+	int r = targets_find_all(s, &t) ?: context_choose_namespace(s);
 
 	if (r < 0)
 		return r;
 	s->request.namespace = s->request.namespace ?: "default";
 	exports_read(s, &t, NULL, add_export, &document);
+	if (targets_conclude(s, &t) != 0)
+		return session_fail(s, "no policies are printed, because they could deny the "
+				       "connections of the missing nodes");
 	buffer_add_line(&document, "@end");
 	words = words_join(&s->a, WORDS(command, namespace_flag(s)), s->request.flags);
+	words_add(&s->a, &words, "--tagged=any");
 	output_progress(&s->output, "Writing the policies");
 	answer = agents_ask_any(s, &document, SESSION_EXIT_UNKNOWN, words);
 	if (answer.is_too_old)
@@ -184,8 +211,8 @@ static int print_policies(struct session *s, const char *command, const char *si
 
 		return session_fail(s, "%.*s", (int)strlen(lines) - 1, lines);
 	}
-	output_clean(buffer_text(&answer.call->out), &policies);
-	r = check_suggestion(s, &policies, answer.node);
+	r = take_policies(s, buffer_text(&answer.call->out), &policies)
+		    ?: check_suggestion(s, &policies, answer.node);
 	if (r < 0)
 		return r;
 	buffer_add_text(&s->output.data, buffer_text(&policies));

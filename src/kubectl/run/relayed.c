@@ -18,7 +18,7 @@ static int print_results(struct session *s, struct targets *t, bool has_json)
 	} else {
 		targets_print_all_json(s, t, false, "");
 	}
-	return targets_exit_code(t);
+	return targets_conclude(s, t);
 }
 
 int run_plan(struct session *s)
@@ -28,7 +28,7 @@ int run_plan(struct session *s)
 	struct targets t;
 	int r = operands.n ? files_read(s, &files, operands.v[0]) : 0;
 
-	r = r ?: agents_find(s) ?: targets_choose_all(s, &t);
+	r = r ?: targets_find_all(s, &t);
 	if (r < 0)
 		return r;
 	targets_visit(s, &t,
@@ -64,6 +64,7 @@ int run_history(struct session *s)
 /* Only kubectl lists the agents, because none of them may decide which node gets a new key. */
 int run_rotate_key(struct session *s)
 {
+	_cleanup_(census_fini) struct census census = {0};
 	bool has_failed = false;
 	struct targets t;
 	int r;
@@ -71,7 +72,9 @@ int run_rotate_key(struct session *s)
 	if (request_has(&s->request, "--all") == (s->request.node != NULL))
 		return session_fail(s, "rotate-key needs either the name of a node or --all");
 	r = agents_find_loden(s) ?: agents_list(s, &s->sets.loden, false);
-	r = r ?: targets_choose_all(s, &t);
+	if (r == 0 && !s->request.node)
+		census_read_nodes(s, &census);
+	r = r ?: targets_choose_all(s, &census, &t);
 	if (r != 0)
 		return r;
 	for (struct targets_node *n = t.v; n < t.v + t.n; n++) {
@@ -82,7 +85,7 @@ int run_rotate_key(struct session *s)
 		output_progress(&s->output, "Rotating the key of %s", n->name);
 		n->call = agents_start(s, n->agent, (struct call_conf){0}, WORDS("rotate-key"));
 		targets_take(s, n);
-		has_failed = n->exit_code != 0;
+		has_failed = *n->failures ? !s->request.allows_partial : n->exit_code != 0;
 	}
 	return print_results(s, &t, false);
 }

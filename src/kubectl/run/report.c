@@ -35,8 +35,10 @@ static void take_records(struct session *s, const struct targets_node *n, struct
 	add_part("@status", n->name, *status ? status : messages_reason(n->call, &s->a), input);
 	add_part("@nodes", n->name, answers_read_part(n->output, "@nodes", &s->a), input);
 	for (struct targets_node *same = all->v; same < all->v + all->n; same++) {
-		if (strcmp(same->name, n->name) == 0)
-			same->output = answers_read_part(n->output, "@flows", &s->a);
+		if (strcmp(same->name, n->name) != 0)
+			continue;
+		*same = *n;
+		same->output = answers_read_part(n->output, "@flows", &s->a);
 	}
 }
 
@@ -87,6 +89,7 @@ static void add_cluster(struct session *s, const struct census *census, struct b
 
 /* ---- the command ---- */
 
+/* Fills the page, and returns the exit code. */
 static int collect(struct session *s, struct report_page *page)
 {
 	_cleanup_(census_fini) struct census census = {0};
@@ -98,7 +101,7 @@ static int collect(struct session *s, struct report_page *page)
 	struct err err;
 	int r = targets_choose_worst(s, CENSUS_REPORTS, &census, &worst);
 
-	r = r ?: targets_choose_all(s, &all) ?: exports_parse_query(s, &q);
+	r = r ?: targets_choose_all(s, &census, &all) ?: exports_parse_query(s, &q);
 	if (r != 0)
 		return r;
 	add_cluster(s, &census, &input);
@@ -113,7 +116,7 @@ static int collect(struct session *s, struct report_page *page)
 	exports_name_nodes(s, &census, &page->history);
 	page->namespace = s->request.namespace;
 	page->now_s = q.now_s;
-	return 0;
+	return targets_conclude(s, &all);
 }
 
 int run_report(struct session *s)
@@ -139,5 +142,5 @@ int run_report(struct session *s)
 		return session_fail(s, "the page exceeds %u MiB. Choose one namespace with -n",
 				    PAGE_SIZE_BYTES >> 20);
 	buffer_add_text(&s->output.data, html.buf);
-	return 0;
+	return r;
 }

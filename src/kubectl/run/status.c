@@ -113,6 +113,28 @@ static void add_notes(struct session *s, const struct census *census, const stru
 			      census->events.failure);
 }
 
+/* Returns the nodes that decide the exit code. --allow-partial leaves out those that have not
+ * answered, unless none has. */
+static struct overview deciding_nodes(struct session *s, const struct overview *all)
+{
+	struct overview rest = *all;
+	bool any_known = false;
+
+	if (!s->request.allows_partial)
+		return *all;
+	rest.v = arena_array(&s->a, struct overview_node, all->n);
+	rest.n = 0;
+	for (const struct overview_node *n = all->v; n < all->v + all->n; n++) {
+		if (n->state == OVERVIEW_NOT_KNOWN) {
+			rest.n_faults--;
+			continue;
+		}
+		rest.v[rest.n++] = *n;
+		any_known |= n->state != OVERVIEW_NOT_LINUX;
+	}
+	return any_known ? rest : *all;
+}
+
 /* Prints the status of the nodes in the census, and returns the exit code. */
 static int report_cluster(struct session *s, const struct census *census, bool json,
 			  struct buffer *out)
@@ -121,7 +143,7 @@ static int report_cluster(struct session *s, const struct census *census, bool j
 	struct text report = {.size_bytes = REPORT_SIZE +
 					    8 * (census->nodes.facts.len + census->facts.len)};
 	_cleanup_(arena_fini) struct arena a = {0};
-	struct overview all;
+	struct overview all, deciding;
 	bool is_pending;
 
 	if (census->forbidden)
@@ -134,14 +156,16 @@ static int report_cluster(struct session *s, const struct census *census, bool j
 	report.buf = arena_array(&a, char, report.size_bytes);
 	if (!json)
 		overview_report(&all, request_has(r, "--all"), &report);
-	is_pending = waits(r) && overview_pending(&all, request_value(r, "--for") ?: "", &report);
+	deciding = deciding_nodes(s, &all);
+	is_pending =
+		waits(r) && overview_pending(&deciding, request_value(r, "--for") ?: "", &report);
 	if (json) {
 		overview_json(&all, out);
 	} else {
 		messages_adapt_advice(report.buf, "NODE", out);
 		add_notes(s, census, &all, out);
 	}
-	return all.n_faults || is_pending ? EXIT_FAULT : 0;
+	return deciding.n_faults || is_pending ? EXIT_FAULT : 0;
 }
 
 void run_status_print(struct session *s, const struct census *census, struct buffer *out)
@@ -173,7 +197,7 @@ static int check_node(struct session *s, struct buffer *out)
 {
 	const bool json = s->request.json;
 	struct targets t;
-	const int r = agents_find(s) ?: targets_choose_all(s, &t);
+	const int r = targets_find_all(s, &t);
 
 	if (r < 0)
 		return r;
