@@ -86,9 +86,17 @@ static bool has_printed_too_much(const struct kubectl_call *c)
 	return c->out.len > LIMIT_CALL_OUTPUT_BYTES || c->err.len > LIMIT_CALL_ERROR_BYTES;
 }
 
-static bool is_late(const struct kubectl_call *c)
+static bool is_late(const struct session *s, const struct kubectl_call *c)
 {
-	return !c->conf.waits_for_user && system_now_ms() > c->deadline_ms;
+	const uint64_t deadline_ms = MIN(c->deadline_ms, s->deadline_ms ?: UINT64_MAX);
+
+	return !c->conf.waits_for_user && system_now_ms() > deadline_ms;
+}
+
+static void time_out(const struct session *s, struct kubectl_call *c)
+{
+	buffer_printf(&c->err, "\ntimed out; --timeout is %u s\n", s->request.timeout_s);
+	end(c, CALL_KILLED);
 }
 
 /* Reads a piece of each stream. Returns whether there was any. */
@@ -124,9 +132,8 @@ static void advance(const struct session *s, struct kubectl_call *c)
 		end(c, CALL_KILLED);
 	} else if (code >= 0 && !has_read) {
 		end(c, code);
-	} else if (code < 0 && is_late(c)) {
-		buffer_printf(&c->err, "\ntimed out; --timeout is %u s\n", s->request.timeout_s);
-		end(c, CALL_KILLED);
+	} else if (code < 0 && is_late(s, c)) {
+		time_out(s, c);
 	}
 }
 
@@ -140,6 +147,8 @@ static void begin_queued(struct session *s)
 	     all->queued = all->queued->next) {
 		struct kubectl_call *c = all->queued;
 
+		if (c->code < 0 && s->deadline_ms && system_now_ms() > s->deadline_ms)
+			time_out(s, c);
 		if (c->code < 0)
 			begin(s, c);
 		if (c->child)

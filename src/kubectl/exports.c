@@ -47,7 +47,7 @@ void exports_read(struct session *s, struct targets *t, const char *const flags[
 		targets_take(s, n);
 		is_off[i] = !check_export(s, n);
 		any_records |= !is_off[i] && !*n->failures;
-		on_node(arg, i, n->name, n->output);
+		on_node(arg, n->name, n->output);
 		targets_release(n);
 	}
 	for (size_t i = 0; any_records && i < t->n; i++) {
@@ -56,7 +56,7 @@ void exports_read(struct session *s, struct targets *t, const char *const flags[
 	}
 }
 
-void exports_combine(void *combine, size_t index _unused_, const char *node, const char *lines)
+void exports_combine(void *combine, const char *node, const char *lines)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
 

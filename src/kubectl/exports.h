@@ -6,7 +6,7 @@
 #include "kubectl/targets.h"
 #include "view/flow_query.h"
 
-typedef void exports_node_fn(void *arg, size_t index, const char *node, const char *lines);
+typedef void exports_node_fn(void *arg, const char *node, const char *lines);
 
 /* Calls `on_node` with each target's export (wire/flow_lines.h), in order. A target that has a
  * result is not asked again. `flags` may have a --since, or NULL, for each target. A target fails
@@ -14,7 +14,7 @@ typedef void exports_node_fn(void *arg, size_t index, const char *node, const ch
 void exports_read(struct session *s, struct targets *t, const char *const flags[],
 		  exports_node_fn *on_node, void *arg);
 /* An exports_node_fn whose `arg` is a struct combine. */
-void exports_combine(void *combine, size_t index, const char *node, const char *lines);
+void exports_combine(void *combine, const char *node, const char *lines);
 
 /* Reads the flags of the command as a query. Its texts are in the session's lasting arena. */
 int exports_parse_query(struct session *s, struct flow_query *ret);

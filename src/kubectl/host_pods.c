@@ -226,7 +226,8 @@ static int start(struct batch *b, enum listings_phase goal)
 		const int r = read_progress(b);
 		const unsigned waited_s = (unsigned)((system_now_ms() - began_ms) / 1000);
 
-		if (r < 0 || !is_worth_waiting(b, goal, waited_s))
+		/* After a failed poll, the pods keep their last known phase. */
+		if (!is_worth_waiting(b, goal, waited_s))
 			return r;
 		output_progress(&s->output, "Waiting for the temporary pods");
 		calls_sleep(s, waited_s > EAGER_S ? PATIENT_MS : EAGER_MS);

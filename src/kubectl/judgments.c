@@ -135,7 +135,7 @@ void judgments_apply(struct session *s, struct judgments *j, struct flow_history
 	struct question q = {.keys = arena_array(&s->a, uint64_t, h->n_records)};
 	const char *failure;
 
-	if (j->known.n > LIMIT_COMBINED_ENTRIES)
+	if (j->failure || j->known.n > LIMIT_COMBINED_ENTRIES)
 		judgments_fini(j);
 	buffer_add_line(&q.lines, "@node all");
 	for (size_t i = 0; i < h->n_records; i++) {
@@ -143,9 +143,8 @@ void judgments_apply(struct session *s, struct judgments *j, struct flow_history
 			keys[i] = look_up(j, &h->records[i], &q);
 	}
 	buffer_add_line(&q.lines, "@end");
-	failure = q.n && !j->failure ? ask(s, j, &q) : NULL;
-	if (failure)
-		j->failure = arena_strdup(&s->lasting, failure);
+	failure = q.n ? ask(s, j, &q) : NULL;
+	j->failure = failure ? arena_strdup(&s->lasting, failure) : NULL;
 	buffer_fini(&q.lines);
 	for (size_t i = 0; i < h->n_records; i++) {
 		if (can_have_deniers(&h->records[i]))

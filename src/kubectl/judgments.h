@@ -16,7 +16,7 @@ struct judgments {
 };
 
 void judgments_fini(struct judgments *j);
-/* Sets `deniers` and `is_allowed_now` of the dropped records. After a failure it asks no more. */
+/* Sets `deniers` and `is_allowed_now` of the dropped records. */
 void judgments_apply(struct session *s, struct judgments *j, struct flow_history *h);
 
 #endif

@@ -66,10 +66,14 @@ void session_delete_now(struct session *s, struct session_deletion *kept)
 
 /* ---- the end ---- */
 
-void session_end_round(struct session *s)
+void session_end_round(struct session *s, int result, unsigned pause_ms)
 {
+	if (result < 0 && !s->is_retrying)
+		buffer_printf(&s->output.notes, "Trying again after an error: %s\n", s->failure);
+	s->is_retrying = result < 0;
 	calls_fini(&s->calls);
 	arena_reset(&s->a);
+	calls_sleep(s, pause_ms);
 }
 
 static void clean_up(struct session *s)

@@ -36,7 +36,8 @@ struct session {
 	struct session_deletion *deletions; /* the latest first */
 	const char *failure;
 	bool prints_document; /* so remarks are no part of the output */
-	bool is_ending;
+	uint64_t deadline_ms; /* at which all calls time out; 0 = none */
+	bool is_retrying, is_ending;
 };
 
 /* Stores the message, and returns a negative number. */
@@ -52,8 +53,9 @@ void session_delete_later(struct session *s, struct words words, const char *war
 /* Deletes the objects that were added after `kept`; NULL = all. */
 void session_delete_now(struct session *s, struct session_deletion *kept);
 
-/* Releases the calls and the arena of a round. */
-void session_end_round(struct session *s);
+/* Ends a round of a wait or a watch: releases its calls and its arena, and pauses. If `result` is
+ * negative, it warns once for each series of such rounds. */
+void session_end_round(struct session *s, int result, unsigned pause_ms);
 /* Ends the program after Ctrl-C, or if its output cannot be written. */
 void session_check_interrupt(struct session *s);
 /* Deletes the temporary objects, and releases everything. */

@@ -96,6 +96,7 @@ static void name_policies(struct session *s, const struct flow_query *q, struct 
 /* ---- --watch ---- */
 
 struct watched_node {
+	uint64_t key; /* the hash of its name */
 	struct exports_cache cache;
 	uint64_t answered_ms; /* when the last round began in which it has answered; 0 = in none */
 };
@@ -103,28 +104,51 @@ struct watched_node {
 struct history_watch {
 	struct session *s;
 	struct flow_query *query;
-	struct watched_node *nodes;
-	size_t n_nodes;
+	struct census *census;
+	struct map nodes; /* struct watched_node */
 	struct combine combine;
 	struct judgments judgments;
 	struct map shown, shown_now; /* hashes of the rows and gaps */
 };
 
+static struct watched_node *node_in(struct map *nodes, const char *name)
+{
+	const uint64_t key = hash_text(HASH_SEED, name);
+
+	return MAP_GET(nodes, struct watched_node, &key);
+}
+
+/* Forgets the nodes that are not among the targets. */
+static void keep_nodes(struct history_watch *w, const struct targets *t)
+{
+	struct map kept = {0};
+
+	for (size_t i = 0; i < t->n; i++) {
+		struct watched_node *n = node_in(&w->nodes, t->v[i].name);
+
+		*node_in(&kept, t->v[i].name) = *n;
+		n->cache = (struct exports_cache){0};
+	}
+	for (size_t i = 0; i < w->nodes.n; i++)
+		exports_cache_fini(&((struct watched_node *)map_at(&w->nodes, i))->cache);
+	map_fini(&w->nodes);
+	w->nodes = kept;
+}
+
 static void watch_fini(struct history_watch *w)
 {
-	for (size_t i = 0; i < w->n_nodes; i++)
-		exports_cache_fini(&w->nodes[i].cache);
+	keep_nodes(w, &(struct targets){0});
 	judgments_fini(&w->judgments);
 	map_fini(&w->shown);
 	map_fini(&w->shown_now);
 }
 
-static void on_export(void *arg, size_t i, const char *node, const char *lines)
+static void on_export(void *arg, const char *node, const char *lines)
 {
 	struct history_watch *w = arg;
 
 	combine_node(&w->combine, node);
-	exports_cache_combine(&w->nodes[i].cache, lines, &w->combine);
+	exports_cache_combine(&node_in(&w->nodes, node)->cache, lines, &w->combine);
 }
 
 /* Notes `key` as shown in this round, and returns whether the previous round lacked it. */
@@ -201,39 +225,52 @@ static void read_round(struct history_watch *w, struct targets *t)
 	const uint64_t began_ms = system_now_ms();
 
 	for (size_t i = 0; i < t->n; i++) {
-		const unsigned age_s = (unsigned)((began_ms - w->nodes[i].answered_ms) / 1000);
+		const uint64_t answered_ms = node_in(&w->nodes, t->v[i].name)->answered_ms;
+		const unsigned age_s = (unsigned)((began_ms - answered_ms) / 1000);
 
-		if (w->nodes[i].answered_ms)
+		if (answered_ms)
 			flags[i] = arena_printf(&s->a, "--since=%us", age_s + LATE_S);
 	}
 	w->combine = (struct combine){&s->a, w->query->since_s, &w->query->filter};
 	exports_read(s, t, flags, on_export, w);
 	for (size_t i = 0; i < t->n; i++) {
 		if (t->v[i].exit_code == 0 && !*t->v[i].failures)
-			w->nodes[i].answered_ms = began_ms;
+			node_in(&w->nodes, t->v[i].name)->answered_ms = began_ms;
 	}
 }
 
-static int watch(struct session *s, struct census *census, struct flow_query *q, size_t n)
+static int watch_round(struct history_watch *w)
 {
-	_cleanup_(watch_fini) struct history_watch w = {
-		s, q, arena_array(&s->lasting, struct watched_node, n), n};
+	struct session *s = w->s;
+	struct flow_history h;
+	struct targets t;
+	int r = targets_choose_all(s, w->census, &t);
 
-	arena_adopt(&s->lasting, &s->a); /* it has the agents */
-	for (;; session_end_round(s)) {
-		struct flow_history h;
-		struct targets t;
-		int r = targets_choose_all(s, census, &t);
+	if (r < 0)
+		return r;
+	keep_nodes(w, &t);
+	read_round(w, &t);
+	r = finish(s, w->census, &w->combine, &h);
+	if (r < 0)
+		return r;
+	name_policies(s, w->query, &w->judgments, &h);
+	print_changes(w, &h);
+	return 0;
+}
 
-		if (r < 0)
-			return r;
-		read_round(&w, &t);
-		r = finish(s, census, &w.combine, &h);
-		if (r < 0)
-			return r;
-		name_policies(s, q, &w.judgments, &h);
-		print_changes(&w, &h);
-		calls_sleep(s, PAUSE_MS);
+/* Prints changes until an interrupt. Only a failure of the first round ends it. */
+static int watch(struct session *s, struct census *census, struct flow_query *q)
+{
+	_cleanup_(watch_fini) struct history_watch w = {s, q, census};
+	int r;
+
+	arena_adopt(&s->lasting, &s->a); /* it has parts of the census */
+	r = watch_round(&w);
+	if (r < 0)
+		return r;
+	for (;;) {
+		session_end_round(s, r, PAUSE_MS);
+		r = agents_find(s) ?: watch_round(&w);
 	}
 }
 
@@ -252,7 +289,7 @@ int run_flow_history(struct session *s)
 	if (r != 0)
 		return r;
 	if (request_has(&s->request, "--watch"))
-		return watch(s, &census, &q, t.n);
+		return watch(s, &census, &q);
 	c = (struct combine){&s->a, q.since_s, &q.filter};
 	exports_read(s, &t, NULL, exports_combine, &c);
 	r = finish(s, &census, &c, &h);

@@ -131,7 +131,7 @@ int run_policy_try(struct session *s)
 /* ---- policy suggest and policy allow ---- */
 
 /* Adds a node's part of the input of cli/flow_input.h. */
-static void add_export(void *document, size_t index _unused_, const char *node, const char *lines)
+static void add_export(void *document, const char *node, const char *lines)
 {
 	buffer_printf(document, "@node %s\n", node);
 	answers_add_untagged(lines, document);

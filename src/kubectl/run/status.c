@@ -9,12 +9,13 @@
 #include "view/overview_json.h"
 #include "view/table.h"
 
-#define WAIT_S	    300 /* without --timeout */
-#define REQUEST_S   15	/* with --wait, where --timeout is the total */
-#define PAUSE_MS    2000
-#define EXIT_FAULT  1
-#define REPORT_SIZE (64u << 10) /* in addition to a multiple of the facts */
-#define LABEL	    "%-11s "
+#define WAIT_S	      300 /* without --timeout */
+#define REQUEST_S     15  /* with --wait, where --timeout is the total */
+#define FIRST_CHECK_S 10  /* also with a shorter --timeout, so that there is a result */
+#define PAUSE_MS      2000
+#define EXIT_FAULT    1
+#define REPORT_SIZE   (64u << 10) /* in addition to a multiple of the facts */
+#define LABEL	      "%-11s "
 
 static const struct {
 	const char *name, *values;
@@ -222,32 +223,59 @@ static struct buffer *stream_for(struct session *s, int code)
 	return code == SESSION_EXIT_CANNOT ? &s->output.notes : &s->output.data;
 }
 
+static int check(struct session *s, struct buffer *out)
+{
+	return s->request.node ? check_node(s, out) : check_cluster(s, NULL, out);
+}
+
+/* Checks again until all is ready, or until s->deadline_ms. It replaces `code` and `out` with the
+ * result of each round that ends in time. */
+static int wait_until_ready(struct session *s, int code, struct buffer *out)
+{
+	for (uint64_t now_ms; code != 0 && (now_ms = system_now_ms()) < s->deadline_ms;) {
+		_cleanup_(buffer_fini) struct buffer next = {0};
+		const char *failure = s->failure;
+		int r;
+
+		output_progress(&s->output, "Waiting for all to be ready");
+		session_end_round(s, code,
+				  (unsigned)MIN(s->deadline_ms - now_ms, (uint64_t)PAUSE_MS));
+		r = check(s, &next);
+		if (system_now_ms() > s->deadline_ms) {
+			s->failure = failure;
+			break;
+		}
+		code = r;
+		buffer_clear(out);
+		buffer_add_text(out, buffer_text(&next));
+	}
+	return code;
+}
+
 int run_status(struct session *s)
 {
 	_cleanup_(buffer_fini) struct buffer out = {0};
 	struct request *r = &s->request;
 	const char *wanted = request_value(r, "--for");
 	const unsigned limit_s = waits(r) ? r->given_timeout_s ?: WAIT_S : 0;
-	const uint64_t began_ms = system_now_ms();
+	const unsigned first_s = MAX(limit_s, (unsigned)FIRST_CHECK_S);
+	uint64_t began_ms;
 	int code = wanted ? check_settings(s, wanted) : 0;
 
 	if (limit_s)
-		r->timeout_s = REQUEST_S;
-	code = code ?: agents_find_loden(s);
+		r->timeout_s = MIN(first_s, (unsigned)REQUEST_S);
+	code = code ?: context_open(s);
 	if (code < 0)
 		return code;
+	began_ms = system_now_ms();
+	if (limit_s)
+		s->deadline_ms = began_ms + first_s * 1000ull;
+	code = agents_find_loden(s);
 	output_progress(&s->output, "Reading the status");
-	for (;; session_end_round(s)) {
-		unsigned elapsed_s;
-
-		buffer_clear(&out);
-		code = r->node ? check_node(s, &out) : check_cluster(s, NULL, &out);
-		elapsed_s = (unsigned)((system_now_ms() - began_ms) / 1000);
-		if (code <= 0 || elapsed_s >= limit_s)
-			break;
-		output_progress(&s->output, "Waiting for all to be ready (%u of %u s)", elapsed_s,
-				limit_s);
-		calls_sleep(s, PAUSE_MS);
+	code = code ?: check(s, &out);
+	if (code > 0 && limit_s) {
+		s->deadline_ms = began_ms + limit_s * 1000ull;
+		code = wait_until_ready(s, code, &out);
 	}
 	buffer_add_text(stream_for(s, code), buffer_text(&out));
 	if (code > 0 && limit_s)
