@@ -24,22 +24,33 @@ static bool read_line(FILE *in, char text[FLOW_LINE_SIZE])
 	return true;
 }
 
-/* Passes on each line of the agent's history. */
-static int ask_agent(const struct opts *o, line_fn *on_line, void *arg, struct err *err)
+/* Reads the agent's whole history before any of it is used, because the agent disconnects a slow
+ * reader. */
+static int ask_agent(const struct opts *o, struct buffer *history, struct err *err)
 {
-	char text[FLOW_LINE_SIZE];
-	bool is_off = true;
+	char piece[BUFSIZ];
 	int code;
 	FILE *answer = agent_socket_ask(o->run_dir, "flow-history\n", &code, err);
 
 	if (!answer)
 		return -ENOTCONN;
-	for (; code == 0 && read_line(answer, text); is_off = false)
-		on_line(arg, text);
+	for (size_t n; code == 0 && (n = fread(piece, 1, sizeof(piece), answer));)
+		buffer_add(history, piece, n);
 	fclose(answer);
-	if (is_off) /* also an agent that is too old for it */
-		on_line(arg, FLOW_QUERY_OFF);
+	if (!history->len) /* also an agent that is too old for it */
+		buffer_add_line(history, FLOW_QUERY_OFF);
+	else if (!text_ends(history->text, "\nend\n"))
+		return err_set(err, -EPIPE, "the agent's flow history is truncated. Try again");
 	return 0;
+}
+
+static void each_line(const struct buffer *history, line_fn *on_line, void *arg)
+{
+	_cleanup_(buffer_fini) struct buffer copy = {0};
+	const char *rest = buffer_text(history);
+
+	for (const char *line; (line = buffer_next_line(&copy, &rest));)
+		on_line(arg, line);
 }
 
 /* ---- combining ---- */
@@ -94,8 +105,14 @@ static void on_own_line(void *combine, const char *line)
 int flow_input_ask_agent(const struct opts *o, struct combine *c, struct flow_history *ret,
 			 struct err *err)
 {
+	_cleanup_(buffer_fini) struct buffer history = {0};
+	const int r = ask_agent(o, &history, err);
+
+	if (r < 0)
+		return r;
 	combine_node(c, TEXT_VALUE(getenv("NODE_NAME") ?: "this-node"));
-	return ask_agent(o, on_own_line, c, err) ?: finish(o, c, ret, err);
+	each_line(&history, on_own_line, c);
+	return finish(o, c, ret, err);
 }
 
 /* ---- exporting ---- */
@@ -122,27 +139,16 @@ static void note_workloads(void *arg, const char *text)
 		MAP_GET(&r->workloads, uint64_t, &key->to.workload);
 }
 
-static bool is_noted(const struct recent *r, enum flow_end_kind kind, const union flow_id *id)
-{
-	return kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &id->workload);
-}
-
-/* Returns whether to export this line. An entry whose workload is newer than the first reading
- * waits for the next export. */
 static bool is_recent(const struct recent *r, const char *text)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct flow_line line;
-	const struct flow_key *key = &line.entry.key;
 
 	if (!flow_lines_parse(text, &a, &line))
 		return true;
 	if (line.type == FLOW_LINE_WORKLOAD)
 		return map_find(&r->workloads, &(uint64_t){flow_id_of_workload(&line.workload)});
-	if (line.type != FLOW_LINE_ENTRY)
-		return true;
-	return line.entry.last_s >= r->since_s && is_noted(r, key->from_kind, &key->from) &&
-	       is_noted(r, key->to_kind, &key->to);
+	return line.type != FLOW_LINE_ENTRY || line.entry.last_s >= r->since_s;
 }
 
 static void print_if_recent(void *arg, const char *text)
@@ -156,9 +162,14 @@ static void print_if_recent(void *arg, const char *text)
 int flow_input_export(const struct opts *o, uint32_t since_s, struct err *err)
 {
 	struct recent recent = {since_s};
-	int r = since_s ? ask_agent(o, note_workloads, &recent, err) : 0;
+	_cleanup_(buffer_fini) struct buffer history = {0};
+	const int r = ask_agent(o, &history, err);
 
-	r = r ?: ask_agent(o, print_if_recent, &recent, err);
+	if (r < 0)
+		return r;
+	if (since_s)
+		each_line(&history, note_workloads, &recent);
+	each_line(&history, print_if_recent, &recent);
 	map_fini(&recent.workloads);
-	return r;
+	return 0;
 }

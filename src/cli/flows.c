@@ -671,9 +671,13 @@ static int check_beyond_connections(struct run *r, struct err *err)
 	struct combine c = {.a = &r->p.arena, .since_s = r->query.since_s};
 	struct flow_history h = {0};
 	size_t n_ended = 0;
+	int code;
 
 	fflush(stdout);
-	if (flow_input_ask_agent(&r->o, &c, &h, err) < 0 && r->mode != NETPOL_OFF)
+	code = flow_input_ask_agent(&r->o, &c, &h, err);
+	if (code < 0 && code != -ENOTCONN)
+		return EXIT_UNKNOWN;
+	if (code < 0 && r->mode != NETPOL_OFF)
 		printf("\nThe flow history is not checked: %s\n", err->text);
 	r->p.profiles = true;
 	if (policies_load(&r->p, &r->o, err) < 0) {

@@ -167,6 +167,31 @@ has_only_recent() {
 }
 wait_for 30 'an export for --watch lacks the earlier entries and their workloads' has_only_recent
 
+echo '--- a large history, and a truncated one'
+agent_stop a
+awk -v now="$(date +%s)" 'BEGIN {
+	print "flows 1", now - 600, now
+	for (i = 0; i < 6000; i++)
+		printf "flow node/10.244.%d.0 pod/10.244.1.%d 6 7777 allowed server answered 1 %d %d\n",
+			2 + i / 200, 10 + i % 200, now, now
+	print "end"
+}' | on a sh -c 'cat >/var/lib/loden/flows'
+kube_agent_start a --ip-masq
+wait_for 20 'a has read it' eval 'on a loden flows --export | grep -q " 7777 "'
+want_eq 'a reader that pauses gets all of it' 6000 \
+	"$(on a loden flows --export | { read -r _ && sleep 3 && grep -c ' 7777 '; })"
+mkdir "$T/cut"
+on_bg a cut /usr/bin/python3 -c 'import socket, sys
+server = socket.create_server(sys.argv[1], family=socket.AF_UNIX)
+while True:
+    with server.accept()[0] as client:
+        if client.recv(100) == b"flow-history\n":
+            client.sendall(b"0\nflows 1 1 2\n")' "$T/cut/loden.sock"
+wait_for 10 'a mock agent listens' test -S "$T/cut/loden.sock"
+want_exit 'an export without its end fails' 3 on a loden flows --export --run-dir="$T/cut"
+want_eq 'and prints no record' "loden flows: the agent's flow history is truncated. Try again" "$out"
+stop cut
+
 echo '--- off again'
 set_history off
 wait_for 10 'the table is gone' lacks_table a
