@@ -398,6 +398,8 @@ int agent_run(const struct opts *o, struct err *err)
 		loop_run(a.loop);
 		if (a.removed_dir)
 			process_remounting(&a.process, a.removed_dir, is_conf_in_use(&a));
+		else if (cni_installer_needs_restart(a.cni))
+			process_replacing_writer(&a.process);
 		else
 			hand_over(&a);
 	}

@@ -245,6 +245,16 @@ void process_remounting(struct process *p, const char *dir, bool is_conf_in_use)
 	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path), record, NULL);
 }
 
+void process_replacing_writer(struct process *p)
+{
+	char path[FILE_PATH_SIZE];
+
+	log_warn("agent.child_ended",
+		 "why=\"loden-installer has ended, so the agent exits to get a new one\"");
+	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path),
+			   "ended_child=loden-installer\n", NULL);
+}
+
 void process_notify(const char *state)
 {
 	struct sockaddr_un to = {.sun_family = AF_UNIX};

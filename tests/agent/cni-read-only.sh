@@ -57,12 +57,21 @@ on a sysctl -qw net.ipv4.ip_forward=0
 wait_for 40 'the agent still repairs sysctls' on a grep -qx 1 /proc/sys/net/ipv4/ip_forward
 kill -KILL "$child"
 rm "$bin/flannel"
-wait_for 10 'status reports the end of the child' has_condition a cni-outdated
+wait_for 10 'the agent ends with its child' agent_says 2 a
 agent_stop a
 start_agent
+wait_for 10 'the next one repairs the plugin' cmp "$BUILD/loden-cni" "$bin/flannel"
+want_match 'and knows the reason' 'agent.last_exit ended_child=loden-installer' "$(agent_log a)"
 agent_kill a
 wait_for 10 'a child ends with its agent' sh -c '! pgrep -r S,R,D -x loden-installer'
 
 SANDBOX_FREE=yes
 write_through "$bin/new" --sandbox=false
 want_exit 'without the sandbox, the same write succeeds' 0 test -s "$bin/new"
+
+start_agent
+stop etcd KILL
+wait_for 30 'etcd is away' has_condition a source-unavailable
+kill -KILL "$(pgrep -r S,R,D -x loden-installer)"
+rm "$bin/flannel"
+wait_for 10 'then the agent stays, and reports the end of its child' has_condition a cni-outdated

@@ -41,6 +41,8 @@ struct cni_installer {
 	struct loop_watch *timer, *watch;
 	int fd; /* -1 = no notifications: only the timer finds changes */
 	bool is_ready, has_news;
+	bool has_worked; /* the writer has completed a pass on the ready node */
+	bool needs_restart;
 	uint64_t not_before_ms, contested_ms;
 	unsigned n_contested;
 	struct conditions problems;
@@ -91,15 +93,19 @@ static void count_contests(struct cni_installer *k, enum cni_conflist_outcome ou
 	k->n_contested += outcome == CNI_CONFLIST_REPAIRED;
 }
 
-/* Reports that the writer process has ended. A new one would inherit the agent's restrictions, so
- * none is started. */
-static void add_writer_ended(struct conditions *problems)
+/* Stops the agent, so that kubelet or systemd starts it with a new writer: one that this agent
+ * starts would inherit its restrictions. It only reports a writer that has never worked, because
+ * that would be a crash loop, and waits while the lease source is away. */
+static void on_writer_ended(struct cni_installer *k)
 {
 	struct condition *c = conditions_add(
-		problems, CONDITION_CNI_OUTDATED,
+		&k->problems, CONDITION_CNI_OUTDATED,
 		"CNI files are no longer repaired: the agent's process loden-installer has ended");
 
 	condition_advise(c, "Restart the agent");
+	k->needs_restart = k->has_worked && planner_source_is_up(k->planner);
+	if (k->needs_restart)
+		loop_stop(k->loop);
 }
 
 static void pass(void *arg)
@@ -115,8 +121,10 @@ static void pass(void *arg)
 	conditions_clear(&k->problems);
 	k->has_news = false;
 	watch_dirs(k);
-	if (!cni_writer_install(&k->writer, &order, &result, &k->problems))
-		add_writer_ended(&k->problems);
+	if (cni_writer_install(&k->writer, &order, &result, &k->problems))
+		k->has_worked = k->is_ready;
+	else
+		on_writer_ended(k);
 	count_contests(k, result.conflist, now_ms);
 	if (result.has_written) /* this may have created directories */
 		watch_dirs(k);
@@ -197,6 +205,11 @@ void cni_installer_tell(const struct cni_installer *k, struct conditions *ret)
 {
 	if (k)
 		conditions_append(ret, &k->problems);
+}
+
+bool cni_installer_needs_restart(const struct cni_installer *k)
+{
+	return k && k->needs_restart;
 }
 
 bool cni_installer_has_replaced(const struct cni_installer *k)
