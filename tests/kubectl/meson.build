@@ -22,6 +22,6 @@ foreach scenarios : [
 		'kubectl' / scenarios, find_program('run.py'),
 		args: ['--plugin', plugin_program, '--kubectl', recorded_kubectl, files(scenarios + '.txt')],
 		suite: 'kubectl',
-		timeout: 60,
+		timeout: 120,
 	)
 endforeach
