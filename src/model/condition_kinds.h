@@ -79,6 +79,7 @@
 	X(LEASES_MALFORMED, "leases-malformed", SEVERITY_FAULT) \
 	X(HOST_NETWORK_SHADOWED, "host-network-shadowed", SEVERITY_RISK) \
 	X(PEER_VNI_DIFFERS, "peer-vni-differs", SEVERITY_RISK) \
+	X(PEER_DOWN, "peer-down", SEVERITY_RISK) \
 	X(PEER_WITHOUT_AGENT, "peer-without-agent", SEVERITY_RISK) \
 	X(LEASE_DUPLICATE, "lease-duplicate", SEVERITY_RISK) \
 	X(LEASE_NOT_WRITTEN, "lease-not-written", SEVERITY_RISK) \

@@ -92,6 +92,7 @@ struct kube_node {
 	struct kube_condition network_unavailable;
 	bool windows;		    /* by the label kubernetes.io/os */
 	bool ready;		    /* the condition Ready is "True" */
+	bool not_ready;		    /* it is "False" or "Unknown" */
 	bool runtime_lacks_network; /* that condition quotes the CRI status NetworkReady=false */
 	/* status.addresses: the first InternalIP of each family, IPv4 and IPv6; unset = none. */
 	struct ip internal_ip[2];

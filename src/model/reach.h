@@ -44,6 +44,13 @@ enum reach_cause {
 	REACH_CAUSE__COUNT,
 };
 
+/* The Ready condition of a silent peer's Node. */
+enum reach_readiness {
+	REACH_READINESS_UNKNOWN, /* also if it is True, but older than the silence */
+	REACH_READY,
+	REACH_NOT_READY,
+};
+
 /* The last WireGuard handshake with a peer. */
 struct reach_handshake {
 	enum _packed_ {

@@ -116,6 +116,7 @@ struct status {
 	size_t n_peers, n_verified;
 	size_t n_refused;     /* peers that are left out; conditions say why */
 	size_t n_lossy;	      /* of the peers that are measured: packets to them get lost */
+	size_t n_lossy_down;  /* the same for nodes that are down, which no other count has */
 	size_t n_answering;   /* of the same: some packets get there and back */
 	size_t n_unanswering; /* of the same: their last probe got no answer */
 	bool all_answer;      /* all of them have answered their last probes */

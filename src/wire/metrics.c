@@ -130,7 +130,7 @@ static void peers(struct text *t, const char *name, const struct status *s)
 
 static void nodes_lossy(struct text *t, const char *name, const struct status *s)
 {
-	add_number(t, name, s->n_lossy);
+	add_number(t, name, s->n_lossy + s->n_lossy_down);
 }
 
 static void pods_cut_off(struct text *t, const char *name, const struct status *s)

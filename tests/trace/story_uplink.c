@@ -206,9 +206,12 @@ void story_on_liveness_routes(void *story)
 
 const char *story_ready(struct story *s, const struct words *w)
 {
-	for (size_t i = 1; i < w->n; i++)
+	const bool is_negated = w->n > 1 && strcmp(w->word[1], "no") == 0;
+	const enum reach_readiness readiness = is_negated ? REACH_NOT_READY : REACH_READY;
+
+	for (size_t i = 1 + is_negated; i < w->n; i++)
 		rig_feed(&s->rig, (struct event){.type = EVENT_NODE_READY,
-						 .ready_node = text_number(w->word[i])});
+						 .ready = {text_number(w->word[i]), readiness}});
 	return NULL;
 }
 

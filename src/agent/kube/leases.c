@@ -23,7 +23,9 @@
 
 struct asked {
 	uint64_t id;
-	bool ready;
+	bool has_changed; /* since it was asked for */
+	bool needs_fetch;
+	char version[KUBE_VERSION_SIZE]; /* the oldest that may be fetched */
 };
 
 struct kube_leases {
@@ -316,19 +318,52 @@ static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
 	return 0;
 }
 
-static void look_whether_ready(struct kube_leases *t, uint64_t id, const struct kube_node *n)
+/* Fetches the Nodes whose readiness is needed. It waits for an empty queue, because a request that
+ * is under way may miss the latest change. */
+static void fetch_asked(struct kube_leases *t)
 {
-	for (size_t i = 0; i < REACH_PEERS; i++) {
-		if (t->asked[i].id != id || t->asked[i].ready)
+	if (!t->watching || t->listing || kube_fetch_n(t->fetch))
+		return;
+	for (struct asked *a = t->asked; a < t->asked + REACH_PEERS; a++) {
+		const char *name = a->needs_fetch ? kube_names_ask(&t->names, a->id) : "";
+
+		if (!*name)
 			continue;
-		if (!n->metadata_only)
-			t->asked[i].ready = n->ready;
-		else if (!t->listing)
-			kube_fetch_add(t->fetch, n->name, n->resource_version, 0);
-		if (t->asked[i].ready)
-			reported_send(t->conf.reported,
-				      &(struct event){.type = EVENT_NODE_READY, .ready_node = id});
+		a->needs_fetch = false;
+		kube_fetch_add(t->fetch, name, a->version, 0);
 	}
+}
+
+static struct asked *find_asked(struct kube_leases *t, uint64_t id)
+{
+	for (struct asked *a = t->asked; a < t->asked + REACH_PEERS; a++) {
+		if (a->id == id)
+			return a;
+	}
+	return NULL;
+}
+
+static void take_readiness(struct kube_leases *t, uint64_t id, const struct kube_node *n)
+{
+	struct asked *a = find_asked(t, id);
+	struct event ev = {.type = EVENT_NODE_READY, .ready.node = id};
+
+	if (!a)
+		return;
+	if (n->metadata_only) {
+		a->has_changed |= !t->listing;
+		a->needs_fetch = true;
+		text_copy(a->version, sizeof(a->version), n->resource_version);
+		fetch_asked(t);
+		return;
+	}
+	if (a->needs_fetch) /* a newer version follows */
+		return;
+	if (n->not_ready)
+		ev.ready.readiness = REACH_NOT_READY;
+	else if (n->ready && a->has_changed)
+		ev.ready.readiness = REACH_READY;
+	reported_send(t->conf.reported, &ev);
 }
 
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n)
@@ -336,11 +371,13 @@ void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n)
 	struct asked now[REACH_PEERS] = {0};
 
 	for (size_t i = 0; i < MIN(n, (size_t)REACH_PEERS); i++) {
-		now[i].id = ids[i];
-		for (size_t j = 0; j < REACH_PEERS; j++)
-			now[i].ready |= t->asked[j].id == ids[i] && t->asked[j].ready;
+		const struct asked *known = find_asked(t, ids[i]);
+		const struct asked new = {.id = ids[i], .needs_fetch = true, .version = "0"};
+
+		now[i] = known ? *known : new;
 	}
 	memcpy(t->asked, now, sizeof(now));
+	fetch_asked(t);
 }
 
 size_t kube_leases_cluster_size(const struct kube_leases *t)
@@ -408,7 +445,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	}
 	kube_agentless_put(&t->agentless, id, NULL);
 	kube_names_put(&t->names, id, n->name);
-	look_whether_ready(t, id, n);
+	take_readiness(t, id, n);
 	k = t->nodes.known.n < LIMIT_KUBE_NODES ? kube_nodes_add(&t->nodes, id)
 						: kube_nodes_find(&t->nodes, id);
 	if (!k)
@@ -463,6 +500,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 
 static void complete(struct kube_leases *t)
 {
+	fetch_asked(t);
 	if (t->watching && !t->listing)
 		t->conf.complete(t->conf.arg);
 }
@@ -550,6 +588,7 @@ static void on_fetched(void *arg, const struct kube_node *n)
 static void on_fetched_all(void *arg)
 {
 	list_end(arg);
+	fetch_asked(arg);
 }
 
 /* Returns whether one list costs the server less than the pending requests. A Node in a list costs

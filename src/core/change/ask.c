@@ -182,7 +182,7 @@ void change_ask(struct planner *pl, struct update *ret)
 	const struct leases *t = &pl->learnt.leases;
 	struct change *c = &pl->learnt.change;
 
-	ret->remeasure = c->any_moved && pl->learnt.losses.n;
+	ret->remeasure |= c->any_moved && pl->learnt.losses.n;
 	c->any_moved = false;
 	if (!change_is_probing(c) || c->ask_ms > pl->now_ms)
 		return;

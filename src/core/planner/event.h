@@ -23,7 +23,7 @@ enum event_type {
 	EVENT_SOURCE,	     /* the source answers, or does not */
 	EVENT_STORE,	     /* which store the source is; before anything that comes from it */
 	EVENT_HINTS,	     /* what the source says about this node's addresses */
-	EVENT_NODE_READY,    /* one of planner_reference_nodes() is Ready */
+	EVENT_NODE_READY,    /* the readiness of one of planner_reference_nodes() */
 	EVENT_BRIDGE,	     /* the bridge name in the CNI configuration */
 	EVENT_SAVED,	     /* the saved state; counts only before all other events */
 	EVENT_NOTICE,	     /* something has changed in the kernel */
@@ -176,7 +176,11 @@ struct event {
 
 		const struct netpol_news *netpol;
 		const struct uplink_hints *hints;
-		uint64_t ready_node; /* its lease.node */
+
+		struct {
+			uint64_t node; /* its lease.node */
+			enum reach_readiness readiness;
+		} ready;
 
 		struct {
 			const struct op_failure *failures;

@@ -49,7 +49,10 @@ struct losses {
 	bool only_ipv6;	      /* see struct status */
 	char how_many[200];   /* the problem, up to its cause; "" = there is none */
 	struct reach_peer first;
-	struct mac duplicate; /* of another host with this node's address; unset = none */
+	/* Nodes that are down (core/reach/cut_off.h) count only here, and for `all_silent`. */
+	struct ip down;		     /* one of them */
+	size_t n_down, n_lossy_down; /* paths */
+	struct mac duplicate;	     /* of another host with this node's address; unset = none */
 };
 
 /* The last move to another interface. */

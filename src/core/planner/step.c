@@ -345,14 +345,14 @@ static void on_measured(struct planner *pl, const struct event *ev, struct updat
 {
 	struct learnt *l = &pl->learnt;
 
+	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
+		ret->flags |= UPDATE_REFERENCE_NODES;
 	status_losses(pl, ev->measured.peers, ev->measured.n, &l->losses);
 	l->losses.duplicate = ev->measured.duplicate;
 	uplink_follow_probes(pl, ret);
 	/* Answers by a plain route do not come to the overlay's port. */
 	doubt_probed(&pl->input_doubt,
 		     l->losses.all_answer && !backend_transport(&l->net).by_routes);
-	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
-		ret->flags |= UPDATE_REFERENCE_NODES;
 	if (reach_needs_eq(&l->needs, ev->measured.needs))
 		return;
 	l->needs = *ev->measured.needs;
@@ -481,7 +481,8 @@ static void learn(struct planner *pl, const struct event *ev, struct update *ret
 		on_command(pl, ev);
 		break;
 	case EVENT_NODE_READY:
-		cut_off_node_ready(&l->cut_off, ev->ready_node);
+		cut_off_set_readiness(&l->cut_off, ev->ready.node, ev->ready.readiness);
+		ret->remeasure = ev->ready.readiness == REACH_NOT_READY;
 		break;
 	case EVENT_HINTS:
 		l->version += self_learn(&l->self, ev->hints);

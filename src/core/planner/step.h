@@ -45,7 +45,7 @@ struct update {
 	const struct command *command; /* borrowed until EVENT_COMMAND */
 	const struct change_ask *asks; /* to send; borrowed */
 	size_t n_asks;
-	bool remeasure; /* peers have moved, so the losses that probes have shown may be over */
+	bool remeasure; /* peers have moved or are down, so the losses may no longer count */
 	/* What this plan repairs, and who changed it, for the log; NULL = it repairs nothing. */
 	const struct repair *repair;
 	/* Why the saved state is dropped in this step, for the log; NULL = it is not. */

@@ -13,19 +13,30 @@ static size_t find(const struct cut_off *c, uint64_t node)
 	return i;
 }
 
+static bool is_silent(const struct reach_peer *p)
+{
+	return p->state == REACH_SILENT || p->n_lost >= REACH_LOST;
+}
+
 static struct cut_off find_silent(const struct reach_peer *peers, size_t n)
 {
 	struct cut_off c = {0};
+	bool any_answers = false;
 
-	for (size_t i = 0; i < n; i++) {
-		if (peers[i].state == REACH_ANSWERS || peers[i].state == REACH_SMALL)
-			return (struct cut_off){0};
-		/* Only Loden sends requests. A node can be there twice: once for each family. */
-		if (peers[i].state == REACH_SILENT && !peers[i].walled && peers[i].heard_ms &&
-		    find(&c, peers[i].id) == c.n)
-			c.nodes[c.n++] = peers[i].id;
+	for (const struct reach_peer *p = peers; p < peers + n; p++)
+		any_answers |= p->state == REACH_ANSWERS || p->state == REACH_SMALL;
+	for (const struct reach_peer *p = peers; p < peers + n; p++) {
+		const size_t i = find(&c, p->id); /* a node has a path for each family */
+		const bool has_stopped = p->state == REACH_SILENT && !p->walled;
+		const bool runs_loden = p->heard_ms; /* flannel sends no requests */
+
+		if (!is_silent(p))
+			continue;
+		if (i == c.n)
+			c.nodes[c.n++] = p->id;
+		c.is_witness[i] |= has_stopped && runs_loden && !any_answers;
 	}
-	return c.n < CUT_OFF_NODES ? (struct cut_off){0} : c;
+	return c;
 }
 
 bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t n)
@@ -33,19 +44,28 @@ bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t 
 	const struct cut_off was = *c;
 
 	*c = find_silent(peers, n);
-	for (size_t i = 0; i < was.n; i++) {
-		if (was.ready[i])
-			cut_off_node_ready(c, was.nodes[i]);
-	}
+	for (size_t i = 0; i < was.n; i++)
+		cut_off_set_readiness(c, was.nodes[i], was.readiness[i]);
 	return memcmp(c->nodes, was.nodes, sizeof(was.nodes)) != 0;
 }
 
-void cut_off_node_ready(struct cut_off *c, uint64_t node)
+void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readiness readiness)
 {
 	const size_t i = find(c, node);
 
-	if (i < c->n)
-		c->ready[i] = true;
+	if (i == c->n)
+		return;
+	/* Ready counts only if no node has answered since. */
+	if (readiness == REACH_READY && !c->is_witness[i])
+		readiness = REACH_READINESS_UNKNOWN;
+	c->readiness[i] = readiness;
+}
+
+bool cut_off_is_peer_down(const struct cut_off *c, const struct reach_peer *peer)
+{
+	const size_t i = find(c, peer->id);
+
+	return i < c->n && c->readiness[i] == REACH_NOT_READY && is_silent(peer);
 }
 
 bool cut_off_is_proven(const struct cut_off *c)
@@ -53,6 +73,6 @@ bool cut_off_is_proven(const struct cut_off *c)
 	size_t n_ready = 0;
 
 	for (size_t i = 0; i < c->n; i++)
-		n_ready += c->ready[i];
+		n_ready += c->readiness[i] == REACH_READY;
 	return n_ready >= CUT_OFF_NODES;
 }

@@ -1,28 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_CUT_OFF_H
 #define CORE_REACH_CUT_OFF_H
-/* Is this node cut off from all others, so that no pod should come here?
+/* Decides by the Ready condition of silent nodes whether they are down, or this node is cut off.
  *
- * It is if no node answers that has answered before, and CUT_OFF_NODES of them run Loden and are
- * Ready by what Kubernetes says. So one bad node, or one closed port between two, never makes
- * others unready. Where nobody knows whether nodes are Ready, as with etcd, no node is ever cut off
- * in this sense; `loden status` says that packets get lost all the same.
+ * A silent node that is NotReady is down. That is no fault of the nodes that probe it.
+ *
+ * This node is cut off, so that no pod should come here, if no node answers that has answered
+ * before, and CUT_OFF_NODES of them run Loden and are Ready. So one bad node, or one closed port
+ * between two, never makes others unready. Without Kubernetes, neither is ever proven, and the
+ * status only says that packets get lost.
  */
 
 #include "model/reach.h"
 
 #define CUT_OFF_NODES 3
 
-/* The nodes that have to be Ready, by lease.node. Zero = none: this node is not cut off. */
+/* The silent nodes. Zero = none. */
 struct cut_off {
-	uint64_t nodes[REACH_PEERS];
-	bool ready[REACH_PEERS];
+	uint64_t nodes[REACH_PEERS]; /* lease.node */
+	enum reach_readiness readiness[REACH_PEERS];
+	bool is_witness[REACH_PEERS]; /* if it is Ready, it shows that this node is cut off */
 	size_t n;
 };
 
-/* After a round of probes. What is known of nodes that stay is kept. True: they are others now. */
+/* Takes a round of probes, and keeps the readiness of nodes that stay silent. Returns whether the
+ * silent nodes have changed. */
 bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t n);
-void cut_off_node_ready(struct cut_off *c, uint64_t node);
+void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readiness readiness);
 bool cut_off_is_proven(const struct cut_off *c);
+bool cut_off_is_peer_down(const struct cut_off *c, const struct reach_peer *peer);
 
 #endif

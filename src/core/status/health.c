@@ -113,12 +113,14 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 			"This kernel has no nf_tables, so no rule drops unencrypted pod traffic");
 }
 
-/* Returns whether all peers answer probes. These may be newer than the last dump of handshakes. */
+/* Returns whether all peers answer probes or are down. These may be newer than the last dump of handshakes. */
 static bool all_peers_answer(const struct planner *pl)
 {
 	const struct losses *probes = &pl->learnt.losses;
+	const bool are_all_down = probes->n_down && !probes->measured_ms;
 
-	return probes->all_answer && probes->n_answering >= pl->wanted.verdict.n_ok;
+	return (probes->all_answer || are_all_down) &&
+	       probes->n_answering + probes->n_down >= pl->wanted.verdict.n_ok;
 }
 
 static void add_handshakes(const struct planner *pl, struct conditions *ret)

@@ -191,6 +191,12 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		if (p->not_linux)
 			continue;
+		if (cut_off_is_peer_down(&pl->learnt.cut_off, p)) {
+			ret->down = p->node;
+			ret->n_down++;
+			ret->n_lossy_down += reach_is_lossy(p, pl->now_ms);
+			continue;
+		}
 		v6 = !ip_is_v4(&p->node);
 		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
 		ret->measured_ms = pl->now_ms;
@@ -202,7 +208,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 			of[v6].first = p;
 	}
 	ret->all_answer &= of[IPV4].n + of[IPV6].n > 0;
-	ret->all_silent &= ret->n_unanswering > 0;
+	ret->all_silent &= ret->n_unanswering > 0 || ret->n_down > 0;
 	ret->n = of[IPV4].n_lossy + of[IPV6].n_lossy;
 	ret->n_answering = of[IPV4].n_answering + of[IPV6].n_answering;
 	ret->only_ipv6 = of[IPV4].n_lossy && !of[IPV4].n_answering && of[IPV6].n_answering;
@@ -291,6 +297,16 @@ static struct condition *add_cut_off(const struct planner *pl, struct conditions
 	return c;
 }
 
+static void add_peer_down(const struct ip *node, struct conditions *ret)
+{
+	char ip[IP_STRLEN];
+	struct condition *c =
+		conditions_add(ret, CONDITION_PEER_DOWN,
+			       "node %s is NotReady, and answers no probes", ip_format(node, ip));
+
+	c->peer = *node;
+}
+
 /* Adds the conditions that probes have shown. Cut-off pods take precedence over silent nodes,
  * unless all nodes are silent. */
 static void add_probed(const struct planner *pl, struct conditions *ret)
@@ -298,6 +314,8 @@ static void add_probed(const struct planner *pl, struct conditions *ret)
 	const struct losses *losses = &pl->learnt.losses;
 	struct condition *cause = local_cause_add(pl, ret), *c = NULL;
 
+	if (losses->n_down)
+		add_peer_down(&losses->down, ret);
 	if (!losses->n || losses->n_answering)
 		c = add_cut_off(pl, ret);
 	if (!c && losses->n)
@@ -397,6 +415,8 @@ static struct outcome judge_pod_to_pod(const struct planner *pl)
 
 	if (!pl->conf.probes)
 		o.reason = "probes are off";
+	else if (!losses->measured_ms && losses->n_down)
+		o.reason = "all probed nodes are down";
 	else if (!losses->measured_ms)
 		o.reason = "no other node has been probed";
 	else if (losses->n || losses->n_unanswering || !losses->n_answering)
@@ -440,6 +460,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 		.n_greeted = handshakes.n_greeted,
 		.n_unanswered = handshakes.n_unanswered,
 		.n_lossy = l->losses.n,
+		.n_lossy_down = l->losses.n_lossy_down,
 		.forward_probe = {l->pods.forward_probe[IPV4], l->pods.forward_probe[IPV6]},
 		.n_answering = l->losses.n_answering,
 		.n_unanswering = l->losses.n_unanswering,

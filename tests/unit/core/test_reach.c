@@ -311,7 +311,10 @@ static void a_wall_is_noticed_within_a_minute_and_takes_no_readiness(void **stat
 		reach_heard(&p, &p.peers[i].to, now_ms);
 		p.peers[i].id = i + 1;
 	}
-	assert_false(cut_off_measured(&c, p.peers, p.n));
+	cut_off_measured(&c, p.peers, p.n);
+	for (size_t i = 0; i < p.n; i++)
+		cut_off_set_readiness(&c, p.peers[i].id, REACH_READY);
+	assert_false(cut_off_is_proven(&c));
 	/* A packet that this node cannot send proves nothing. */
 	reach_not_sent(&p, &(struct reach_ask){p.peers[0].to, REACH_EXPIRING});
 	reach_end(&p, now_ms);
