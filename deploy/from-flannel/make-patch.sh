@@ -354,6 +354,7 @@ def switched($maps; $nodes):
   | mount($i; "loden-run"; "/run/loden"; "/run/loden")
   | mount($i; "loden-state"; "/var/lib/loden"; "/var/lib/loden")
   | mount($i; "loden-proc-sys-net"; "/host/proc/sys/net"; "/proc/sys/net"; "Directory")
+  | mount($i; "loden-run-netns"; "/host/run/netns"; "/var/run/netns") | .containers[$i].volumeMounts[-1].readOnly = true
   | for_backend($type; $i; $agent)
   | with_second_directory($bin // "/opt/cni/bin")
   | {pod: ., type: $type, notes: [

@@ -87,6 +87,7 @@ spec:
         - {name: run-loden, mountPath: /run/loden}
         - {name: state, mountPath: /var/lib/loden}
         - {name: proc-sys-net, mountPath: /host/proc/sys/net}
+        - {name: run-netns, mountPath: /host/run/netns, readOnly: true}
       volumes:
       - name: cni-parent
         hostPath: {path: /usr/lib}
@@ -96,3 +97,5 @@ spec:
         hostPath: {path: /var/lib/loden, type: DirectoryOrCreate}
       - name: proc-sys-net
         hostPath: {path: /proc/sys/net, type: Directory}
+      - name: run-netns
+        hostPath: {path: /var/run/netns, type: DirectoryOrCreate}

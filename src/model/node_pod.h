@@ -16,8 +16,11 @@ enum node_pod_state {
 struct node_pod {
 	uint64_t id; /* kube_uid_id() */
 	enum node_pod_state state;
-	/* Its sandbox also needs a volume, a device or a RuntimeClass, which may be missing. */
-	bool has_prerequisites;
+	bool is_ready;
+	bool is_dns_server; /* of the cluster */
+	bool uses_cluster_dns;
+	/* The runtime or a meta plugin may refuse its annotations before any interface is made. */
+	bool has_network_annotation;
 	struct ip ip;
 	char link[LINK_NAME_SIZE]; /* of the node's route to `ip`; the decoder leaves it empty */
 	char name[100];		   /* "shop/web", perhaps cut; to be escaped */

@@ -6,6 +6,8 @@
 #include "model/ip.h"
 
 #define SERVICE_DNS_NAMESPACE "kube-system"
+#define SERVICE_DNS_LABEL "k8s-app" /* of the Service and its pods */
+#define SERVICE_DNS_APP "kube-dns"
 #define SERVICE_DNS_PORT      53
 #define SERVICE_NAME_SIZE     64 /* a DNS label; also of a namespace */
 

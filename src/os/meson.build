@@ -58,6 +58,7 @@ os_sources = files(
 	'net/udp_probe.c',
 	'net/veth.c',
 	'netns.c',
+	'netns_watch.c',
 	'nft/apply.c',
 	'nft/chains.c',
 	'nft/dump.c',

@@ -5,6 +5,7 @@
 
 #include "agent/kube/watch.h"
 #include "os/net/probe_veth.h"
+#include "os/netns_watch.h"
 #include "wire/kube/pod.h"
 
 struct kube_own_pods {
@@ -12,8 +13,31 @@ struct kube_own_pods {
 	struct node_pods *pods;
 	struct kube_watch_resource resource;
 	struct kube_watch *watch;
+	struct netns_watch netns;
+	struct loop_watch *created, *connected; /* NULL = `netns` is not open */
 	char selector[KUBE_NAME_SIZE + 100], newest[KUBE_VERSION_SIZE];
 };
+
+/* Reads both kinds of notifications together, so that no creation is recorded after its veth. */
+static void on_netns(void *arg, int fd _unused_)
+{
+	struct kube_own_pods *p = arg;
+	const bool was_connected = netns_watch_read_connected(&p->netns);
+
+	if (netns_watch_read_created(&p->netns))
+		node_pods_netns_created(p->pods, loop_now_ms(p->loop));
+	if (was_connected)
+		node_pods_netns_connected(p->pods);
+}
+
+/* Starts the watch. Outside a pod, its directory may exist only after the first sandbox. */
+static void watch_netns(struct kube_own_pods *p)
+{
+	if (p->created || !netns_watch_open(&p->netns))
+		return;
+	p->created = loop_readable(p->loop, p->netns.fd, on_netns, p);
+	p->connected = loop_readable(p->loop, p->netns.ids.fd, on_netns, p);
+}
 
 static void on_begin(void *arg)
 {
@@ -24,9 +48,10 @@ static void on_begin(void *arg)
 
 static void on_object(void *arg, const struct kube_read *r)
 {
-	const struct kube_own_pods *p = arg;
+	struct kube_own_pods *p = arg;
 	struct node_pod pod = kube_pod_decode(r->bytes);
 
+	watch_netns(p);
 	if (pod.state == NODE_POD_STARTED)
 		probe_veth_link_to(&pod.ip, pod.link);
 	if (r->event == KUBE_EVENT_DELETED)
@@ -115,6 +140,11 @@ void kube_own_pods_free(struct kube_own_pods *p)
 {
 	if (!p)
 		return;
+	if (p->created) {
+		loop_watch_free(p->created);
+		loop_watch_free(p->connected);
+		netns_watch_close(&p->netns);
+	}
 	kube_watch_free(p->watch);
 	node_pods_clear(p->pods);
 	free(p);

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#define ATTEMPT_MS 10000 /* for the plugins to run, or for kubelet to report a new pod */
+
 struct watched_pod {
 	struct node_pod pod;
 	uint64_t since_ms; /* of its state and address */
@@ -88,6 +90,8 @@ void node_pods_remove(struct node_pods *p, uint64_t id, uint64_t now_ms)
 
 	if (!w)
 		return;
+	if (w->pod.state == NODE_POD_WAITING && w->pod.has_network_annotation)
+		p->first_attempt_ms = p->last_attempt_ms = 0; /* they may have been its own */
 	p->n_need_port -= needs_port(p, &w->pod);
 	map_remove(&p->all, w);
 	note_lost(p, true, now_ms);
@@ -116,6 +120,17 @@ void node_pods_set_interfaces(struct node_pods *p, const struct port_summary *in
 	note_lost(p, false, now_ms);
 }
 
+void node_pods_netns_created(struct node_pods *p, uint64_t now_ms)
+{
+	p->first_attempt_ms = p->first_attempt_ms ?: now_ms;
+	p->last_attempt_ms = now_ms;
+}
+
+void node_pods_netns_connected(struct node_pods *p)
+{
+	p->first_attempt_ms = p->last_attempt_ms = 0;
+}
+
 bool node_pods_use(const struct node_pods *p, const struct ip *ip)
 {
 	for (size_t i = 0; i < p->all.n; i++) {
@@ -137,37 +152,41 @@ static bool has_lasted(const struct node_pods *p, uint64_t since_ms, uint64_t no
 	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_PATIENCE_MS;
 }
 
-/* Reports pods without a sandbox. A Pod's status does not prove that the network is the cause. */
-static void add_stuck(const struct node_pod *pod, size_t n, struct conditions *ret)
+/* Returns whether the runtime has tried in vain to set up a pod's network since `since_ms`. */
+static bool has_failed_attempt(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
 {
-	const struct condition *plugin = conditions_find(ret, CONDITION_CNI_PLUGIN_INVALID);
-	struct condition *c = conditions_add(
-		ret, CONDITION_PODS_WITHOUT_NETWORK,
-		"new pods do not start: %s%s had no sandbox for more than %d s%s%s",
-		TEXT_ESCAPED(pod->name), n > 1 ? " and others have" : " has",
-		NODE_PODS_PATIENCE_MS / 1000, plugin ? ", and " : "", plugin ? plugin->text : "");
+	const size_t n_interfaces = (size_t)p->interfaces.n_bridged + p->interfaces.n_ptp;
 
-	condition_advise(c, "The Events of that pod say whether the network is the cause");
-	text_add(&TEXT(c->diagnose), "loden doctor");
+	/* A delegate such as ipvlan leaves no interface on the node. */
+	if (!p->first_attempt_ms || n_interfaces < count(p, NODE_POD_STARTED))
+		return false;
+	for (size_t i = 0; i < p->all.n; i++) {
+		if (at(p, i)->pod.state == NODE_POD_WAITING && at(p, i)->pod.has_network_annotation)
+			return false;
+	}
+	return p->last_attempt_ms + ATTEMPT_MS >= since_ms && p->first_attempt_ms + ATTEMPT_MS <= now_ms;
 }
 
-/* Counts the interfaces that waiting pods have, so these may only be pulling their images. But a
- * plugin that cannot run also fails DEL, and its failed sandboxes keep their interfaces. */
-static size_t count_spare(size_t n_interfaces, size_t n_started, const struct status *s)
+/* Reports `n` pods without a sandbox, if the node has evidence that the network is the cause. */
+static void judge_overdue(const struct node_pods *p, const struct watched_pod *oldest, size_t n, struct status *s)
 {
-	if (conditions_find(&s->conditions, CONDITION_CNI_PLUGIN_INVALID))
-		return 0;
-	return n_interfaces - n_started;
+	const struct condition *plugin = conditions_find(&s->conditions, CONDITION_CNI_PLUGIN_INVALID);
+	struct condition *c;
+
+	if (!plugin && !has_failed_attempt(p, oldest->since_ms, s->now_ms))
+		return;
+	c = conditions_add(&s->conditions, CONDITION_PODS_WITHOUT_NETWORK,
+		"new pods do not start: %s%s had no sandbox for more than %d s, and %s",
+		TEXT_ESCAPED(oldest->pod.name), n > 1 ? " and others have" : " has",
+		NODE_PODS_PATIENCE_MS / 1000,
+		plugin ? plugin->text : "the runtime's network namespaces get no interface");
+	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
 static struct outcome judge_new_pods(const struct node_pods *p, struct status *s)
 {
-	const size_t n_interfaces = (size_t)p->interfaces.n_bridged + p->interfaces.n_ptp;
-	const size_t n_started = count(p, NODE_POD_STARTED);
-	/* A delegate such as ipvlan leaves no interface on the node. */
-	const bool has_interfaces = n_interfaces >= n_started;
-	const struct node_pod *suspect = NULL;
-	size_t n_overdue = 0, n_suspects = 0;
+	const struct watched_pod *oldest = NULL;
+	size_t n_overdue = 0;
 
 	for (size_t i = 0; i < p->all.n; i++) {
 		const struct watched_pod *w = at(p, i);
@@ -176,18 +195,16 @@ static struct outcome judge_new_pods(const struct node_pods *p, struct status *s
 		    !has_lasted(p, w->since_ms, s->now_ms))
 			continue;
 		n_overdue++;
-		if (!w->pod.has_prerequisites) {
-			suspect = &w->pod;
-			n_suspects++;
-		}
+		if (!oldest || w->since_ms < oldest->since_ms)
+			oldest = w;
 	}
-	if (suspect && has_interfaces && n_suspects > count_spare(n_interfaces, n_started, s))
-		add_stuck(suspect, n_suspects, &s->conditions);
-	if (n_overdue)
+	if (oldest) {
+		judge_overdue(p, oldest, n_overdue, s);
 		return (struct outcome){.reason = "a pod waits, perhaps for a volume or an image"};
+	}
 	if (p->unready_ms)
 		return (struct outcome){.reason = "the container runtime has no network yet"};
-	if (!n_started)
+	if (!count(p, NODE_POD_STARTED))
 		return (struct outcome){.reason = "this node has no pods"};
 	return (struct outcome){.state = OUTCOME_OK, .observed_ms = s->now_ms};
 }

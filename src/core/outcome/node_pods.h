@@ -5,8 +5,9 @@
  * interfaces, and whether their addresses are unique.
  *
  * The status of a Pod looks the same while it waits for a volume, for its network, and for its
- * first image. So a pod counts as stuck only if it needs no volume that could be missing, the node
- * has no spare pod interface, and no other pod has got a sandbox since. */
+ * first image, and any tenant can make a pod wait. So that only makes the outcome unknown. A fault
+ * also needs evidence from the node: a CNI plugin that cannot run, or a network namespace that the
+ * runtime has created and no plugin has connected. */
 
 #include "base/map.h"
 #include "model/node_pod.h"
@@ -24,6 +25,8 @@ struct node_pods {
 	uint64_t watched_ms; /* since when `all` is current; 0 = it is not */
 	uint64_t started_ms; /* when a pod last got its sandbox */
 	uint64_t unready_ms; /* since when the container runtime has no network; 0 = it has one */
+	/* When the runtime created the first and the last namespace since one was connected. */
+	uint64_t first_attempt_ms, last_attempt_ms; /* 0 = it has created none */
 	struct port_summary interfaces;
 	char bridge[LINK_NAME_SIZE]; /* "" = it has no pods */
 	size_t n_need_port;	     /* started pods that the node routes to it */
@@ -38,6 +41,9 @@ void node_pods_set_watched(struct node_pods *p, bool is_watched, uint64_t now_ms
 void node_pods_set_runtime(struct node_pods *p, bool lacks_network, uint64_t now_ms);
 void node_pods_set_interfaces(struct node_pods *p, const struct port_summary *interfaces,
 			      const char *bridge, uint64_t now_ms);
+/* Record that the runtime has created a network namespace, and that one has got an interface. */
+void node_pods_netns_created(struct node_pods *p, uint64_t now_ms);
+void node_pods_netns_connected(struct node_pods *p);
 
 bool node_pods_use(const struct node_pods *p, const struct ip *ip);
 bool node_pods_have_kube_proxy(const struct node_pods *p);

@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "model/kube.h"
+#include "model/service.h"
 #include "wire/kube/fields.h"
 
 struct raw_pod {
 	char name[KUBE_NAME_SIZE], namespace[KUBE_NAME_SIZE], uid[KUBE_UID_SIZE], pod_ip[IP_STRLEN];
-	struct pb_bytes spec, status;
-	struct pb_bytes deletion_timestamp, runtime_class_name, resource_claims, start_time;
+	char dns_policy[32];
+	struct pb_bytes metadata, spec, status;
+	struct pb_bytes deletion_timestamp, start_time;
 	int64_t host_network;
 };
 
@@ -21,15 +23,14 @@ static const struct pb_want meta_fields[] = {
 	PB_WANT_END,
 };
 static const struct pb_want pod_fields[] = {
-	PB_WANT_MESSAGE(RESOURCE_METADATA, meta_fields),
+	PB_WANT_BYTES(RESOURCE_METADATA, struct raw_pod, metadata),
 	PB_WANT_BYTES(RESOURCE_SPEC, struct raw_pod, spec),
 	PB_WANT_BYTES(RESOURCE_STATUS, struct raw_pod, status),
 	PB_WANT_END,
 };
 static const struct pb_want spec_fields[] = {
 	PB_WANT_INT(POD_SPEC_HOST_NETWORK, struct raw_pod, host_network),
-	PB_WANT_BYTES(POD_SPEC_RUNTIME_CLASS_NAME, struct raw_pod, runtime_class_name),
-	PB_WANT_BYTES(POD_SPEC_RESOURCE_CLAIMS, struct raw_pod, resource_claims),
+	PB_WANT_TEXT(POD_SPEC_DNS_POLICY, struct raw_pod, dns_policy),
 	PB_WANT_END,
 };
 static const struct pb_want status_fields[] = {
@@ -38,20 +39,13 @@ static const struct pb_want status_fields[] = {
 	PB_WANT_END,
 };
 
-struct raw_volume {
-	char name[32];
-	struct pb_bytes empty_dir, downward_api, config_map;
+struct raw_entry {
+	char key[KUBE_NAME_SIZE + 64], value[64];
 };
 
-static const struct pb_want source_fields[] = {
-	PB_WANT_BYTES(VOLUME_SOURCE_EMPTY_DIR, struct raw_volume, empty_dir),
-	PB_WANT_BYTES(VOLUME_SOURCE_DOWNWARD_API, struct raw_volume, downward_api),
-	PB_WANT_BYTES(VOLUME_SOURCE_CONFIG_MAP, struct raw_volume, config_map),
-	PB_WANT_END,
-};
-static const struct pb_want volume_fields[] = {
-	PB_WANT_TEXT(VOLUME_NAME, struct raw_volume, name),
-	PB_WANT_MESSAGE(VOLUME_VOLUME_SOURCE, source_fields),
+static const struct pb_want entry_fields[] = {
+	PB_WANT_TEXT(MAP_ENTRY_KEY, struct raw_entry, key),
+	PB_WANT_TEXT(MAP_ENTRY_VALUE, struct raw_entry, value),
 	PB_WANT_END,
 };
 
@@ -65,69 +59,76 @@ static const struct pb_want condition_fields[] = {
 	PB_WANT_END,
 };
 
-static bool is_add_on(const struct raw_pod *pod, const char *prefix)
+static bool is_dns_label(const struct raw_entry *e)
 {
-	return strcmp(pod->namespace, "kube-system") == 0 && text_begins(pod->name, prefix);
+	return strcmp(e->key, SERVICE_DNS_LABEL) == 0 && strcmp(e->value, SERVICE_DNS_APP) == 0;
 }
 
-/* Returns whether the volume cannot delay the pod. That includes the ConfigMap of CoreDNS, which is
- * the only pod of a new cluster and is installed together with it. */
-static bool is_always_there(const struct raw_pod *pod, const struct raw_volume *v)
+/* Matches keys such as kubernetes.io/ingress-bandwidth and k8s.v1.cni.cncf.io/networks. */
+static bool is_network_annotation(const struct raw_entry *e)
 {
-	if (v->config_map.p)
-		return is_add_on(pod, "coredns-");
-	return v->empty_dir.p || v->downward_api.p || text_begins(v->name, "kube-api-access-");
+	return text_ends(e->key, "-bandwidth") || strstr(e->key, "cni.");
 }
 
-static bool has_prerequisites(const struct raw_pod *pod)
+static bool has_entry(const struct raw_pod *pod, uint32_t map, bool (*matches)(const struct raw_entry *e))
 {
-	struct pb_bytes rest = pod->spec, bytes;
+	struct pb_bytes rest = pod->metadata, bytes;
 
-	while (pb_next_message(&rest, POD_SPEC_VOLUMES, &bytes)) {
-		struct raw_volume volume = {0};
+	while (pb_next_message(&rest, map, &bytes)) {
+		struct raw_entry e = {0};
 
-		if (pb_decode(volume_fields, bytes, &volume) < 0 || !is_always_there(pod, &volume))
+		if (pb_decode(entry_fields, bytes, &e) == 0 && matches(&e))
 			return true;
 	}
-	return pod->runtime_class_name.n || pod->resource_claims.n;
+	return false;
 }
 
-/* Returns whether the pod has no sandbox. podIP may be left from an old one, as after a reboot. */
-static bool lacks_sandbox(const struct raw_pod *pod)
+/* Returns whether the condition is True, or `otherwise` if the pod has no such condition. */
+static bool is_true(const struct raw_pod *pod, const char *type, bool otherwise)
 {
 	struct pb_bytes rest = pod->status, bytes;
 
 	while (pb_next_message(&rest, POD_STATUS_CONDITIONS, &bytes)) {
 		struct raw_pod_condition c = {0};
 
-		if (pb_decode(condition_fields, bytes, &c) == 0 &&
-		    strcmp(c.type, "PodReadyToStartContainers") == 0)
-			return strcmp(c.status, "True") != 0;
+		if (pb_decode(condition_fields, bytes, &c) == 0 && strcmp(c.type, type) == 0)
+			return strcmp(c.status, "True") == 0;
 	}
-	return !pod->pod_ip[0];
+	return otherwise;
+}
+
+static bool is_add_on(const struct raw_pod *pod)
+{
+	return strcmp(pod->namespace, "kube-system") == 0;
 }
 
 static enum node_pod_state state_of(const struct raw_pod *pod)
 {
+	const bool is_kube_proxy = is_add_on(pod) && text_begins(pod->name, "kube-proxy-");
+
 	if (pod->host_network)
-		return is_add_on(pod, "kube-proxy-") ? NODE_POD_KUBE_PROXY : NODE_POD_OTHER;
+		return is_kube_proxy ? NODE_POD_KUBE_PROXY : NODE_POD_OTHER;
 	if (!pod->start_time.n || pod->deletion_timestamp.n)
 		return NODE_POD_OTHER;
-	return lacks_sandbox(pod) ? NODE_POD_WAITING : NODE_POD_STARTED;
+	/* podIP may be left from an old sandbox, as after a reboot. */
+	return is_true(pod, "PodReadyToStartContainers", pod->pod_ip[0]) ? NODE_POD_STARTED : NODE_POD_WAITING;
 }
 
 struct node_pod kube_pod_decode(struct pb_bytes object)
 {
 	struct raw_pod raw = {0};
 	const bool is_valid = pb_decode(pod_fields, object, &raw) == 0 &&
-			      pb_decode(spec_fields, raw.spec, &raw) == 0 &&
+			      pb_decode(meta_fields, raw.metadata, &raw) == 0 && pb_decode(spec_fields, raw.spec, &raw) == 0 &&
 			      pb_decode(status_fields, raw.status, &raw) == 0;
 	struct node_pod pod = {.id = kube_uid_id(raw.uid)};
 
 	if (!is_valid)
 		return pod;
 	pod.state = state_of(&raw);
-	pod.has_prerequisites = has_prerequisites(&raw);
+	pod.is_ready = is_true(&raw, "Ready", false);
+	pod.is_dns_server = is_add_on(&raw) && has_entry(&raw, OBJECT_META_LABELS, is_dns_label);
+	pod.uses_cluster_dns = text_begins(raw.dns_policy, "ClusterFirst");
+	pod.has_network_annotation = has_entry(&raw, OBJECT_META_ANNOTATIONS, is_network_annotation);
 	ip_parse(raw.pod_ip, &pod.ip);
 	text_add(&TEXT(pod.name), "%s/%s", raw.namespace, raw.name);
 	return pod;

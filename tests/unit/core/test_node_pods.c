@@ -62,9 +62,14 @@ static void test_a_pod_waits(void **state)
 	(void)state;
 	put(&p, 2, NODE_POD_WAITING, 0, 2000);
 	put(&p, 2, NODE_POD_WAITING, 0, 30000);
+	assert_string_equal(judge(&p, 1, LATE_MS), "unknown ok -"); /* a volume may be missing */
+	node_pods_netns_created(&p, 2000);
+	node_pods_netns_connected(&p);
+	assert_string_equal(judge(&p, 2, LATE_MS), "unknown ok -"); /* it pulls its image */
+	node_pods_netns_created(&p, 2000);
+	node_pods_netns_created(&p, LATE_MS - 1);
 	assert_string_equal(judge(&p, 1, LATE_MS - 1), "ok ok -");
 	assert_string_equal(judge(&p, 1, LATE_MS), "failing ok pods-without-network");
-	assert_string_equal(judge(&p, 2, LATE_MS), "unknown ok -"); /* it pulls its image */
 	assert_string_equal(judge(&p, 0, LATE_MS), "unknown ok -"); /* ipvlan */
 	put(&p, 3, NODE_POD_STARTED, 3, LATE_MS);
 	assert_string_equal(judge(&p, 2, 9ull * LATE_MS), "ok ok -");
@@ -86,15 +91,32 @@ static void test_a_plugin_cannot_run(void **state)
 	assert_string_equal(s.conditions.first->diagnose, "loden doctor");
 }
 
-static void test_a_volume_may_be_missing(void **state)
+static void test_attempts_that_prove_nothing(void **state _unused_)
 {
 	_cleanup_(node_pods_clear) struct node_pods p = watched();
-	const struct node_pod pod = {.id = 2, .state = NODE_POD_WAITING, .has_prerequisites = true};
+
+	node_pods_netns_created(&p, 1000); /* long before the pod */
+	put(&p, 2, NODE_POD_WAITING, 0, 20000);
+	assert_string_equal(judge(&p, 1, 90000), "unknown ok -");
+	node_pods_netns_connected(&p);
+	node_pods_netns_created(&p, 89000); /* the plugins may still run */
+	assert_string_equal(judge(&p, 1, 90000), "unknown ok -");
+	assert_string_equal(judge(&p, 1, 99000), "failing ok pods-without-network");
+}
+
+static void test_an_annotation_may_be_refused(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+	const struct node_pod pod = {.id = 2, .state = NODE_POD_WAITING, .has_network_annotation = true};
 
 	(void)state;
 	node_pods_put(&p, &pod, 2000);
+	put(&p, 3, NODE_POD_WAITING, 0, 2000);
+	node_pods_netns_created(&p, 2000);
 	assert_string_equal(judge(&p, 1, LATE_MS), "unknown ok -");
 	node_pods_put(&p, &(struct node_pod){.id = 2, .state = NODE_POD_OTHER}, LATE_MS);
+	assert_string_equal(judge(&p, 1, LATE_MS), "unknown ok -");
+	node_pods_remove(&p, 3, LATE_MS);
 	assert_string_equal(judge(&p, 1, LATE_MS), "ok ok -");
 	node_pods_remove(&p, 1, LATE_MS);
 	assert_string_equal(judge(&p, 0, LATE_MS), "unknown ok -");
@@ -193,7 +215,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_pod_waits),
 		cmocka_unit_test(test_a_plugin_cannot_run),
-		cmocka_unit_test(test_a_volume_may_be_missing),
+		cmocka_unit_test(test_attempts_that_prove_nothing),
+cmocka_unit_test(test_an_annotation_may_be_refused),
 		cmocka_unit_test(test_time_without_the_api_server),
 		cmocka_unit_test(test_the_runtime_has_no_network),
 		cmocka_unit_test(test_one_address_twice),

@@ -7,37 +7,20 @@
 
 #include <cmocka.h>
 
-enum {
-	EMPTY_DIR = 2,
-	CLAIM = 10,
-	DOWNWARD_API = 16,
-	CONFIG_MAP = 19,
-	PROJECTED = 26,
-};
-
-enum {
-	RUNTIME_CLASS_NAME = 29,
-	RESOURCE_CLAIMS = 39,
-};
-
 struct row {
-	const char *namespace, *name, *volume, *ip, *sandbox;
-	uint32_t source;
-	uint32_t spec_field; /* is set, too */
+	const char *namespace, *name, *ip, *sandbox, *ready, *dns_policy;
+	const char *label, *annotation, *value;
 	bool host_network, is_new, is_deleted;
-	/* Expected: */
-	bool has_prerequisites;
-	enum node_pod_state state;
+	enum node_pod_state state; /* expected */
 };
 
-static void put_volume(struct pb_out *o, const struct row *row)
+static void put_entry(struct pb_out *o, uint32_t map, const char *key, const char *value)
 {
-	const size_t volume = pb_begin(o, 1), source = pb_begin(o, 2);
+	const size_t entry = pb_begin(o, map);
 
-	pb_put_text(o, row->source, "");
-	pb_end(o, source);
-	pb_put_text(o, 1, row->volume ?: "data");
-	pb_end(o, volume);
+	pb_put_text(o, 1, key ?: "app");
+	pb_put_text(o, 2, value ?: "kube-dns");
+	pb_end(o, entry);
 }
 
 static void put_pod(struct pb_out *o, const struct row *row)
@@ -46,20 +29,19 @@ static void put_pod(struct pb_out *o, const struct row *row)
 
 	pb_put_text(o, 1, row->name ?: "web");
 	pb_put_text(o, 3, row->namespace ?: "shop");
+	put_entry(o, 11, row->label, row->value);
+	put_entry(o, 12, row->annotation, row->value);
 	if (row->is_deleted)
 		pb_put_text(o, 9, "\10\1");
 	pb_end(o, part);
 	part = pb_begin(o, 2);
-	if (row->source)
-		put_volume(o, row);
-	if (row->spec_field)
-		pb_put_text(o, row->spec_field, "x");
+	pb_put_text(o, 6, row->dns_policy ?: "ClusterFirst");
 	pb_put_int(o, 11, row->host_network);
 	pb_end(o, part);
 	part = pb_begin(o, 3);
 	condition = pb_begin(o, 2);
 	pb_put_text(o, 1, row->sandbox ? "PodReadyToStartContainers" : "Ready");
-	pb_put_text(o, 2, row->sandbox ?: "False");
+	pb_put_text(o, 2, row->sandbox ?: row->ready ?: "False");
 	pb_end(o, condition);
 	pb_put_text(o, 6, row->ip ?: "");
 	if (!row->is_new)
@@ -75,20 +57,8 @@ static void test_states(void **state)
 		{.sandbox = "True", .state = NODE_POD_STARTED},
 		{.ip = "10.244.1.2", .sandbox = "False", .state = NODE_POD_WAITING},
 		{.is_deleted = true, .state = NODE_POD_OTHER},
-		{.spec_field = RUNTIME_CLASS_NAME,
-		 .state = NODE_POD_WAITING,
-		 .has_prerequisites = true},
-		{.spec_field = RESOURCE_CLAIMS,
-		 .state = NODE_POD_WAITING,
-		 .has_prerequisites = true},
 		{"kube-system", "etcd-1", .host_network = true, .state = NODE_POD_OTHER},
-		{.source = DOWNWARD_API, .state = NODE_POD_WAITING},
-		{.source = EMPTY_DIR, .state = NODE_POD_WAITING},
-		{.source = PROJECTED, .volume = "kube-api-access-x", .state = NODE_POD_WAITING},
-		{.source = CLAIM, .state = NODE_POD_WAITING, .has_prerequisites = true},
-		{"kube-system", "coredns-1", .source = CONFIG_MAP, .state = NODE_POD_WAITING},
-		{"shop", "coredns-1", .source = CONFIG_MAP, .state = NODE_POD_WAITING,
-		 .has_prerequisites = true},
+		{.state = NODE_POD_WAITING},
 		{"kube-system", "kube-proxy-1", .host_network = true, .state = NODE_POD_KUBE_PROXY},
 		{"shop", "kube-proxy-1", .host_network = true, .state = NODE_POD_OTHER},
 	};
@@ -101,7 +71,7 @@ static void test_states(void **state)
 
 		put_pod(&o, row);
 		pod = kube_pod_decode((struct pb_bytes){bytes, o.n});
-		if (pod.state != row->state || pod.has_prerequisites != row->has_prerequisites)
+		if (pod.state != row->state)
 			fail_msg("row %td", row - rows);
 		assert_int_equal(ip_is_set(&pod.ip), row->ip != NULL);
 		assert_int_equal(kube_pod_decode((struct pb_bytes){bytes, o.n - 1}).state,
@@ -109,10 +79,37 @@ static void test_states(void **state)
 	}
 }
 
+#define DECODED(...) decoded(&(struct row){__VA_ARGS__})
+
+static struct node_pod decoded(const struct row *row)
+{
+	uint8_t bytes[500];
+	struct pb_out o = PB_OUT(bytes);
+
+	put_pod(&o, row);
+	return kube_pod_decode((struct pb_bytes){bytes, o.n});
+}
+
+static void test_traits(void **state _unused_)
+{
+	assert_true(DECODED(.ready = "True").is_ready);
+	assert_false(DECODED(.sandbox = "True").is_ready);
+	assert_true(DECODED("kube-system", .label = "k8s-app").is_dns_server);
+	assert_false(DECODED("kube-system", .label = "k8s-app", .value = "x").is_dns_server);
+	assert_false(DECODED("kube-system").is_dns_server);
+	assert_false(DECODED("shop", .label = "k8s-app").is_dns_server);
+	assert_true(DECODED("shop").uses_cluster_dns);
+	assert_false(DECODED(.dns_policy = "None").uses_cluster_dns);
+	assert_true(DECODED(.annotation = "kubernetes.io/egress-bandwidth").has_network_annotation);
+	assert_true(DECODED(.annotation = "k8s.v1.cni.cncf.io/networks").has_network_annotation);
+	assert_false(DECODED(.annotation = "prometheus.io/port").has_network_annotation);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_states),
+cmocka_unit_test(test_traits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
