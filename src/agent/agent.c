@@ -168,10 +168,11 @@ static void probe_services(struct agent *a)
 			.pods = &a->own_pods,
 			.veth = &a->probe_veth,
 			.api = &a->services[SERVICE_API].check,
-			.check.id = id,
+			.check = {.id = id, .run_dir = a->opts->run_dir},
 		};
 		service_prober_open(&a->services[id]);
 	}
+	add_on_prober_open(&a->add_ons, &a->services[SERVICE_DNS]);
 }
 
 /* Starts from the saved state, before the source answers. */
@@ -274,6 +275,7 @@ static void agent_close(struct agent *a)
 		a->source_ops->close(a->source);
 	for (size_t i = 0; i < SERVICE__COUNT; i++)
 		service_prober_close(&a->services[i]);
+	add_on_prober_close(&a->add_ons);
 	kube_exec_free(a->kube_exec);
 	extension_free(a->extension);
 	tun_close();

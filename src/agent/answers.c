@@ -50,6 +50,7 @@ static void add_outcomes(const struct agent *a, struct status *s)
 		local_cause_add_runtime(a->opts->cni_conf_dir, a->own_pods.unready_ms, s);
 	for (size_t i = 0; i < SERVICE__COUNT; i++)
 		service_check_status(&a->services[i].check, s);
+	add_ons_status(&a->add_ons.add_ons, a->opts->run_dir, s);
 }
 
 static void give_status(void *arg, struct status *ret)

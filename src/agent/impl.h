@@ -15,6 +15,7 @@
 #include "agent/netpol/netpol.h"
 #include "agent/options/iface_flags.h"
 #include "agent/process.h"
+#include "agent/reach/add_on_prober.h"
 #include "agent/reach/earlier_loss.h"
 #include "agent/reach/reach.h"
 #include "agent/reach/service_prober.h"
@@ -61,6 +62,7 @@ struct agent {
 	struct reach_agent *reach;
 	struct node_pods own_pods;
 	struct service_prober services[SERVICE__COUNT];
+	struct add_on_prober add_ons;
 	struct tunnel_entries *tunnel_entries;
 	struct earlier_loss earlier_loss;
 	struct private_key key;

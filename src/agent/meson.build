@@ -70,6 +70,7 @@ agent_sources = files(
 	'options/opts_names.c',
 	'options/opts_notes.c',
 	'process.c',
+	'reach/add_on_prober.c',
 	'reach/earlier_loss.c',
 	'reach/forward_probe.c',
 	'reach/reach.c',

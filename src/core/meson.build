@@ -67,6 +67,8 @@ core_sources = files(
 	'netpol/sync.c',
 	'netpol/tables.c',
 	'netpol/tiers.c',
+	'outcome/add_ons.c',
+	'outcome/dns_denial.c',
 	'outcome/node_pods.c',
 	'outcome/service_check.c',
 	'outcome/service_suspect.c',

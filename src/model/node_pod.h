@@ -6,6 +6,8 @@
 #include "model/ip.h"
 #include "model/link.h"
 
+#define NODE_POD_NAME_SIZE 100
+
 enum node_pod_state {
 	NODE_POD_OTHER, /* it uses the host's network, is new to kubelet, or terminates */
 	NODE_POD_KUBE_PROXY,
@@ -23,7 +25,7 @@ struct node_pod {
 	bool has_network_annotation;
 	struct ip ip;
 	char link[LINK_NAME_SIZE]; /* of the node's route to `ip`; the decoder leaves it empty */
-	char name[100];		   /* "shop/web", perhaps cut; to be escaped */
+	char name[NODE_POD_NAME_SIZE];		   /* "shop/web", perhaps cut; to be escaped */
 };
 
 #endif

@@ -11,6 +11,13 @@
 #define SERVICE_DNS_PORT      53
 #define SERVICE_NAME_SIZE     64 /* a DNS label; also of a namespace */
 
+#define SERVICE_DNS_CACHE_LINK "nodelocaldns" /* of NodeLocal DNSCache */
+
+/* Empty files in the run directory, for what has worked since the node booted. */
+#define SERVICE_WORKED_PROXY "worked-kube-proxy"
+#define SERVICE_WORKED_INSIDE "worked-cluster-local"
+#define SERVICE_WORKED_OUTSIDE "worked-outside-names"
+
 /* The source ports, which take turns. The kernel chooses lower ones (PROBE_PORT_MIN). */
 #define SERVICE_PROBE_PORT  0xfed0
 #define SERVICE_PROBE_PORTS 16
@@ -24,12 +31,19 @@ enum service_id {
 
 struct service_address {
 	struct ip ip;
-	uint16_t port; /* of TCP */
+	uint16_t port;
+};
+
+/* A connection that no rule has translated, and that has got no answer. */
+struct service_attempt {
+	uint8_t protocol;
+	struct service_address from, to;
 };
 
 struct service_query {
 	enum service_id id;
 	struct service_address suspect; /* only with SERVICE_SUSPECT */
+	bool is_routine; /* nothing is known to be wrong, so an older answer will do */
 };
 
 /* What the API server reports about one of these Services. */
@@ -45,7 +59,14 @@ struct probed_service {
 	struct ip cluster_ip;
 	uint16_t port;
 	bool knows_endpoints;
-	size_t n_endpoints, n_ready;
+	size_t n_ready;
+	uint16_t target_port; /* the first UDP port of its endpoints; 0 = unknown */
+};
+
+enum service_question {
+	SERVICE_QUESTION_INSIDE, /* the Service kubernetes in the default cluster domain */
+	SERVICE_QUESTION_REVERSE, /* the name of the server's own address */
+	SERVICE_QUESTION_OUTSIDE, /* example.com, which needs an upstream server */
 };
 
 struct service_probe {
@@ -55,13 +76,17 @@ struct service_probe {
 	uint16_t from_port, to_port;
 	uint32_t number; /* the TCP sequence number, or the id of the query */
 	uint8_t hops;	 /* its TTL, if it enters the bridge */
-	bool is_reverse; /* DNS is asked for the name of `to` (wire/dns_query.h) */
+	enum service_question question; /* to DNS */
 };
 
 enum service_reply {
 	SERVICE_REPLY_UNKNOWN, /* the probe could not be sent or followed */
 	SERVICE_REPLY_ARRIVED,
 	SERVICE_REPLY_NONE,
+	SERVICE_REPLY_NO_NAME, /* DNS answers, but has no such record */
+	SERVICE_REPLY_ERROR, /* the server reports that it has failed */
+	SERVICE_REPLY_NO_LISTENER,
+	SERVICE_REPLY_WITHHELD, /* no query was sent, because a policy may deny it */
 	SERVICE_REPLY_BLOCKED, /* the firewall drops queries of the node, but not those of pods */
 	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
 	SERVICE_REPLY_LOST,    /* it has reached this node, but not the pod bridge */

@@ -292,9 +292,9 @@ static json_t *outcomes_json(const struct status *s)
 		const struct outcome *o = &s->outcomes[id];
 
 		json_object_set_new(all, outcome_kinds[id].name,
-				    json_pack("{s:s, s:o, s:s?}", "state",
+				    json_pack("{s:s, s:o, s:s?, s:b}", "state",
 					      outcome_state_names[o->state], "age_ms",
-					      age_json(s, o->observed_ms), "reason", o->reason));
+					      age_json(s, o->observed_ms), "reason", o->reason, "pending", o->is_pending));
 	}
 	return all;
 }
@@ -328,6 +328,7 @@ char *status_encode(const struct status *s)
 	set(o, "problem_id", json_pack("s?", condition_kinds[s->problem_id].name));
 	set(o, "notes", notes_json(s));
 	set(o, "conditions", conditions_json(s));
+	set(o, "has_pods", json_boolean(s->has_pods));
 	set(o, "outcomes", outcomes_json(s));
 	set(o, "network",
 	    s->have_config && s->config.enabled[IPV4] ? cidr_json(&s->config.network[IPV4])

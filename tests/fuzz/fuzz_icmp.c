@@ -39,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		must(size >= (seen.kind == REACH_SEEN_QUESTION ? 28 : 34));
 	if (arp_read_reply(data, size, &(struct mac){0}, &(struct ip){0}))
 		must(size >= ARP_BYTES);
-	if (dns_query_is_answer(data, size, ID))
+	if (dns_query_read_reply(data, size, ID) != SERVICE_REPLY_NONE)
 		must(size >= 12);
 	decode(data, size, false);
 	decode(data, size, true);

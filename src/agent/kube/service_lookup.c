@@ -6,6 +6,7 @@
 #include "wire/kube/service.h"
 
 #define REUSED_MS_PER_NODE 20
+#define ROUTINE_MS_PER_NODE 1000 /* all agents together make one such lookup a second */
 
 static void add_services_path(const struct service_query *query, struct text *path)
 {
@@ -19,7 +20,7 @@ static void add_services_path(const struct service_query *query, struct text *pa
 	case SERVICE_DNS:
 		/* kubeadm, k3s, RKE2 and Kubespray agree on the label, but not on the name. */
 		text_add(path, "/api/v1/namespaces/" SERVICE_DNS_NAMESPACE "/services"
-			       "?labelSelector=k8s-app%%3Dkube-dns");
+			       "?labelSelector=" SERVICE_DNS_LABEL "%%3D" SERVICE_DNS_APP);
 		break;
 	case SERVICE_SUSPECT:
 		/* The field needs Kubernetes 1.31. kube-proxy skips Services with the label. */
@@ -101,19 +102,21 @@ void kube_service_lookup_start(struct kube_service_lookup *l, const struct servi
 			       size_t n_nodes, uint64_t now_ms)
 {
 	const bool is_same = service_address_cmp(&query->suspect, &l->query.suspect) == 0;
+	const uint64_t ms_per_node = query->is_routine ? ROUTINE_MS_PER_NODE : REUSED_MS_PER_NODE;
+	const bool is_fresh = l->asked_ms && now_ms < l->asked_ms + n_nodes * ms_per_node;
 	char path[KUBE_PATH_SIZE];
 
 	if (l->request)
 		return;
-	if (!kube_client_is_up(l->client) || (now_ms < l->expires_ms && !is_same)) {
+	if (!kube_client_is_up(l->client) || (is_fresh && !is_same)) {
 		l->fn(l->arg, &(struct probed_service){.state = SERVICE_UNANSWERED});
 		return;
 	}
-	if (now_ms < l->expires_ms) {
+	if (is_fresh) {
 		l->fn(l->arg, &l->service);
 		return;
 	}
-	l->expires_ms = now_ms + (uint64_t)n_nodes * REUSED_MS_PER_NODE;
+	l->asked_ms = now_ms;
 	l->service = (struct probed_service){.state = SERVICE_ABSENT};
 	l->query = *query;
 	add_services_path(query, &TEXT(path));

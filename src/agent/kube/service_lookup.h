@@ -15,7 +15,7 @@ struct kube_service_lookup {
 	struct kube_request *request;
 	struct service_query query;
 	struct probed_service service;
-	uint64_t expires_ms; /* of `service` */
+	uint64_t asked_ms; /* for `service`; 0 = never */
 };
 
 /* Calls `fn` once, perhaps at once; but not if a lookup is under way. Large clusters wait

@@ -2,10 +2,13 @@
 #include "agent/reach/service_prober.h"
 
 #include <errno.h>
+#include <unistd.h>
 
 #include "core/outcome/service_suspect.h"
 #include "os/file.h"
 #include "os/net/service_probe.h"
+
+/* syscalls: access faccessat */
 
 #define CONNECT_MS	900 /* the server repeats its SYN-ACK after 1 s */
 #define QUERY_MS	2000
@@ -28,29 +31,33 @@ static void on_found(void *arg, const struct probed_service *service)
 	struct service_prober *p = arg;
 	const bool was_known = p->check.service.state == SERVICE_FOUND;
 
-	service_check_found(&p->check, service);
+	service_check_found(&p->check, service, loop_now_ms(p->loop));
 	if (p->check.service.state == SERVICE_FOUND) {
 		if (!was_known)
 			send_after(p, 0);
+		else if (p->is_routine && !service_check_is_in_doubt(&p->check))
+			loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_EVERY_MS);
 	} else if (p->check.id == SERVICE_SUSPECT) {
 		search_later(p);
 	} else if (service->state != SERVICE_UNANSWERED) {
-		send_after(p, SERVICE_CHECK_ABSENT_MS);
+		send_after(p, p->check.has_resolved_inside ? SERVICE_CHECK_EVERY_MS : SERVICE_CHECK_ABSENT_MS);
 	}
 	control_poll(p->control);
 }
 
 static void find_service(struct service_prober *p)
 {
-	const struct service_query query = {.id = p->check.id, .suspect = p->suspect};
+	struct service_query query = {.id = p->check.id, .suspect = p->suspect};
 
+	p->is_routine = p->check.id == SERVICE_DNS && p->check.service.state != SERVICE_UNANSWERED && !service_check_is_in_doubt(&p->check);
+	query.is_routine = p->is_routine;
 	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_RETRY_MS);
 	p->source_ops->find_service(p->source, &query, on_found, p);
 }
 
-static void on_untranslated(void *suspects, const struct service_address *to, uint16_t from_port)
+static void on_untranslated(void *suspects, const struct service_attempt *attempt)
 {
-	service_suspects_add(suspects, to, from_port);
+	service_suspects_add(suspects, attempt);
 }
 
 static void search_suspect(struct service_prober *p)
@@ -62,7 +69,9 @@ static void search_suspect(struct service_prober *p)
 
 	planner_networks(p->planner, networks);
 	suspects = service_suspects_begin(api, &networks[v6], &p->suspect);
+	suspects.clients = p->pods;
 	service_probe_list_untranslated(v6, on_untranslated, &suspects);
+	p->check.has_stray_query = suspects.has_stray_query;
 	p->suspect = service_suspects_choose(&suspects);
 	if (ip_is_set(&p->suspect.ip))
 		find_service(p);
@@ -70,12 +79,30 @@ static void search_suspect(struct service_prober *p)
 		search_later(p);
 }
 
+bool service_prober_has_worked(const char *run_dir, const char *name, bool works)
+{
+	char path[FILE_PATH_SIZE];
+
+	if (access(file_in_dir(run_dir, name, path), F_OK) == 0)
+		return true;
+	if (works)
+		(void)file_replace(path, "", NULL);
+	return works;
+}
+
+static void note_inside_name(struct service_prober *p, bool is_resolved)
+{
+	if (p->check.id == SERVICE_DNS)
+		p->check.has_resolved_inside = service_prober_has_worked(p->check.run_dir, SERVICE_WORKED_INSIDE, is_resolved);
+}
+
 static void take_reply(struct service_prober *p, enum service_reply reply)
 {
 	const bool has_proxy = reply == SERVICE_REPLY_ARRIVED || p->api->has_worked ||
-			       node_pods_have_kube_proxy(p->pods) ||
+			       node_pods_kube_proxy(p->pods) ||
 			       service_probe_finds_kube_proxy();
 
+	note_inside_name(p, reply == SERVICE_REPLY_ARRIVED && p->probe.question == SERVICE_QUESTION_INSIDE);
 	p->has_retried = false;
 	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_EVERY_MS);
 	if (service_check_replied(&p->check, reply, has_proxy, loop_now_ms(p->loop)))
@@ -124,11 +151,8 @@ static const char *find_obstacle(const struct service_prober *p)
 		return "this node is not set up";
 	if (!planner_has_pods(p->planner))
 		return "this node has no pods";
-	/* A query that a policy denies would fill the drop log of the DNS pod's node. */
 	if (p->check.id == SERVICE_DNS)
-		return planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)
-			       ? "a policy may deny queries from nodes"
-			       : NULL;
+		return NULL;
 	if (p->check.id == SERVICE_SUSPECT && p->api->outcome.state != OUTCOME_OK)
 		return "the Service kubernetes does not work either";
 	if (planner_ptp_pods(p->planner))
@@ -143,13 +167,15 @@ static void on_send(void *arg)
 
 	p->sent_ms = loop_now_ms(p->loop);
 	if (obstacle) {
-		service_check_skip(&p->check, obstacle);
+		service_check_pause(&p->check, obstacle);
 		loop_timer_about(p->send, p->sent_ms + SOON_MS, SERVICE_CHECK_EVERY_MS);
 	} else if (p->check.service.state != SERVICE_FOUND) {
 		if (p->check.id == SERVICE_SUSPECT)
 			search_suspect(p);
 		else
 			find_service(p);
+	} else if (p->check.id == SERVICE_DNS && planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)) {
+		take_reply(p, SERVICE_REPLY_WITHHELD);
 	} else if (send_probe(p)) {
 		loop_timer_at(p->collect,
 			      p->sent_ms + (p->check.id == SERVICE_DNS ? QUERY_MS : CONNECT_MS));
@@ -167,7 +193,8 @@ void service_prober_open(struct service_prober *p)
 	p->probe.number = (uint32_t)loop_now_ms(p->loop); /* avoids the ports of the last agent */
 	p->send = loop_timer(p->loop, on_send, p);
 	p->collect = loop_timer(p->loop, on_collect, p);
-	service_check_skip(&p->check, "not probed yet");
+	note_inside_name(p, false);
+	service_check_pause(&p->check, "not probed yet");
 	send_after(p, SOON_MS);
 }
 

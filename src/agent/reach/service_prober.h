@@ -8,7 +8,7 @@
 #include "core/outcome/service_check.h"
 #include "os/net/probe_veth.h"
 
-/* The caller sets the first members, which are borrowed, and `check.id`. */
+/* The caller sets the first members, which are borrowed, `check.id` and `check.run_dir`. */
 struct service_prober {
 	struct loop *loop;
 	struct planner *planner;
@@ -24,6 +24,7 @@ struct service_prober {
 	struct service_address suspect;
 	struct service_probe probe;
 	uint64_t sent_ms;
+	bool is_routine; /* the last lookup */
 	bool has_retried; /* after a probe that could not be sent */
 	int query;	  /* a socket; negative = none */
 };
@@ -31,5 +32,9 @@ struct service_prober {
 void service_prober_open(struct service_prober *p);
 /* Stops the prober. `p` may be all zero. */
 void service_prober_close(struct service_prober *p);
+
+/* Returns whether something has worked since the node booted, and records that it `works` now.
+ * `name` is one of SERVICE_WORKED_…. So a restart of the agent hides no outage. */
+bool service_prober_has_worked(const char *run_dir, const char *name, bool works);
 
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define ATTEMPT_MS 10000 /* for the plugins to run, or for kubelet to report a new pod */
+#define LIMIT_DNS_SERVERS 8
 
 struct watched_pod {
 	struct node_pod pod;
@@ -131,18 +132,36 @@ void node_pods_netns_connected(struct node_pods *p)
 	p->first_attempt_ms = p->last_attempt_ms = 0;
 }
 
-bool node_pods_use(const struct node_pods *p, const struct ip *ip)
+const struct node_pod *node_pods_find(const struct node_pods *p, const struct ip *ip)
 {
 	for (size_t i = 0; i < p->all.n; i++) {
 		if (ip_eq(&at(p, i)->pod.ip, ip))
-			return true;
+			return &at(p, i)->pod;
 	}
-	return false;
+	return NULL;
 }
 
-bool node_pods_have_kube_proxy(const struct node_pods *p)
+const struct node_pod *node_pods_kube_proxy(const struct node_pods *p)
 {
-	return count(p, NODE_POD_KUBE_PROXY) > 0;
+	for (size_t i = 0; i < p->all.n; i++) {
+		if (at(p, i)->pod.state == NODE_POD_KUBE_PROXY)
+			return &at(p, i)->pod;
+	}
+	return NULL;
+}
+
+const struct node_pod *node_pods_dns_server(const struct node_pods *p, unsigned turn)
+{
+	const struct node_pod *servers[LIMIT_DNS_SERVERS];
+	size_t n = 0;
+
+	for (size_t i = 0; i < p->all.n && n < ARRAY_SIZE(servers); i++) {
+		const struct node_pod *pod = &at(p, i)->pod;
+
+		if (pod->is_dns_server && pod->is_ready && pod->state == NODE_POD_STARTED)
+			servers[n++] = pod;
+	}
+	return n ? servers[turn % n] : NULL;
 }
 
 /* Returns whether a state has lasted long enough to be reported. Time without the API server does
@@ -267,6 +286,7 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 	struct outcome *addresses = &s->outcomes[OUTCOME_UNIQUE_ADDRESSES];
 	struct condition *c;
 
+	s->has_pods |= count(p, NODE_POD_WAITING) + count(p, NODE_POD_STARTED) > 0;
 	if (s->source_up && has_lasted(p, p->unready_ms, s->now_ms)) {
 		c = conditions_add(
 			&s->conditions, CONDITION_RUNTIME_WITHOUT_NETWORK,

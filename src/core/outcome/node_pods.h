@@ -45,8 +45,12 @@ void node_pods_set_interfaces(struct node_pods *p, const struct port_summary *in
 void node_pods_netns_created(struct node_pods *p, uint64_t now_ms);
 void node_pods_netns_connected(struct node_pods *p);
 
-bool node_pods_use(const struct node_pods *p, const struct ip *ip);
-bool node_pods_have_kube_proxy(const struct node_pods *p);
+/* These return a pod, or NULL. It is borrowed until the next change. */
+const struct node_pod *node_pods_find(const struct node_pods *p, const struct ip *ip);
+const struct node_pod *node_pods_kube_proxy(const struct node_pods *p);
+/* Ready DNS pods take turns as `turn` grows. */
+const struct node_pod *node_pods_dns_server(const struct node_pods *p, unsigned turn);
+
 /* Fills in both outcomes, and adds their conditions. */
 void node_pods_status(const struct node_pods *p, struct status *s);
 

@@ -23,7 +23,7 @@ static struct ip free_address(const struct cidr *subnet, const struct node_pods 
 	for (unsigned i = LAST_SOURCE; i >= FIRST_SOURCE; i--) {
 		const struct ip ip = ip_add(&sources.ip, i);
 
-		if (ip_cmp(&ip, &broadcast) < 0 && !node_pods_use(pods, &ip) && n_free++ == id)
+		if (ip_cmp(&ip, &broadcast) < 0 && !node_pods_find(pods, &ip) && n_free++ == id)
 			return ip;
 	}
 	return (struct ip){0};
@@ -38,7 +38,7 @@ struct service_probe service_check_probe(const struct service_check *c, const st
 		.to_port = c->service.port,
 		.number = number,
 		.hops = c->id == SERVICE_API ? HOPS_TO_SERVER : HOPS_TO_NEXT_NODE,
-		.is_reverse = c->is_reverse,
+		.question = c->is_reverse && !c->has_resolved_inside ? SERVICE_QUESTION_REVERSE : SERVICE_QUESTION_INSIDE,
 	};
 
 	if (cidr_is_set(subnet)) {
@@ -48,14 +48,29 @@ struct service_probe service_check_probe(const struct service_check *c, const st
 	return p;
 }
 
-void service_check_skip(struct service_check *c, const char *reason)
+static void skip(struct service_check *c, const char *reason)
 {
 	c->outcome.state = OUTCOME_UNKNOWN;
 	c->outcome.reason = reason;
+	c->outcome.is_pending = false;
 	c->reply = SERVICE_REPLY_UNKNOWN;
 	c->n_lost = 0;
 	if (c->id == SERVICE_SUSPECT)
 		c->service.state = SERVICE_ABSENT;
+}
+
+static void note_endpoints(struct service_check *c, bool is_unready, uint64_t now_ms)
+{
+	c->unready_ms = is_unready ? c->unready_ms ?: now_ms : 0;
+	c->stays_unready = is_unready && now_ms >= c->unready_ms + SERVICE_CHECK_UNREADY_MS;
+}
+
+void service_check_pause(struct service_check *c, const char *reason)
+{
+	skip(c, reason);
+	note_endpoints(c, false, 0);
+	c->outcome.is_pending = c->id == SERVICE_DNS; /* it needs only pods */
+	c->has_stray_query = false;
 }
 
 static bool is_lost(enum service_reply reply)
@@ -71,22 +86,35 @@ bool service_check_replied(struct service_check *c, enum service_reply reply, bo
 		c->is_reverse = !c->is_reverse;
 	if (c->id == SERVICE_SUSPECT && reply != SERVICE_REPLY_NO_DNAT) {
 		/* Whether it answers depends on its pods and their policies. */
-		service_check_skip(c, "its rules exist");
+		skip(c, "its rules exist");
 	} else if (reply == SERVICE_REPLY_ARRIVED) {
 		c->outcome = (struct outcome){.state = OUTCOME_OK, .observed_ms = now_ms};
 		c->has_worked = true;
+		note_endpoints(c, false, now_ms);
 		c->n_lost = 0;
 	} else if (reply == SERVICE_REPLY_UNKNOWN) {
-		service_check_skip(c, "the probe could not be sent");
+		skip(c, "the probe could not be sent");
 	} else if (reply == SERVICE_REPLY_BLOCKED) {
-		service_check_skip(c, "the firewall allows no queries from the node itself");
+		skip(c, "the firewall allows no queries from the node itself");
+	} else if (reply == SERVICE_REPLY_WITHHELD) {
+		skip(c, "a policy may deny queries from nodes");
+	} else if (reply == SERVICE_REPLY_NO_NAME && !c->has_worked && !c->has_resolved_inside) {
+		skip(c, "it answers, but has not resolved a name of the cluster");
 	} else if (!has_proxy && !c->has_worked) {
-		service_check_skip(c, "no kube-proxy is known on this node");
+		skip(c, "no kube-proxy is known on this node");
 	} else {
 		c->outcome = (struct outcome){.observed_ms = now_ms,
-					      .reason = "the last probe got no answer"};
+					      .reason = "the last probe got no answer", .is_pending = true};
 	}
-	return is_lost(c->reply);
+	if (c->id != SERVICE_DNS)
+		return is_lost(c->reply);
+	/* The last lookup may be older than the endpoints, and then lacks their port. */
+	return reply != SERVICE_REPLY_ARRIVED || (c->service.knows_endpoints && !c->service.target_port);
+}
+
+bool service_check_is_in_doubt(const struct service_check *c)
+{
+	return is_lost(c->reply) || c->unready_ms;
 }
 
 /* Returns why the Service need not answer; NULL = it should. */
@@ -104,22 +132,24 @@ static const char *find_excuse(const struct service_check *c, const struct probe
 	}
 	if (!s->knows_endpoints) /* the API server itself has just answered */
 		return c->id == SERVICE_API ? NULL : "the agent may not list EndpointSlices";
-	/* DNS pods that were ready and are no longer may be the victims of a network fault. */
-	if (s->n_ready || (s->n_endpoints && c->has_worked))
-		return NULL;
-	return "the Service has no ready endpoint";
+	return s->n_ready ? NULL : "the Service has no ready endpoint";
 }
 
-void service_check_found(struct service_check *c, const struct probed_service *service)
+void service_check_found(struct service_check *c, const struct probed_service *service, uint64_t now_ms)
 {
 	const char *excuse = find_excuse(c, service);
+	const bool is_unready = service->knows_endpoints && !service->n_ready;
 
 	if (service->state != SERVICE_UNANSWERED)
 		c->service = *service;
+	if (c->reply == SERVICE_REPLY_ARRIVED)
+		return;
 	if (excuse)
-		service_check_skip(c, excuse);
+		skip(c, excuse);
 	else if (is_lost(c->reply))
 		c->n_lost++;
+	note_endpoints(c, is_unready && c->id == SERVICE_DNS, now_ms);
+	c->outcome.is_pending |= c->unready_ms > 0;
 }
 
 static void add_unreachable(const struct service_check *check, const char *ip,
@@ -144,9 +174,17 @@ static void add_unanswered(const struct service_check *check, const char *ip,
 			   struct conditions *ret)
 {
 	struct condition *c = conditions_add(
-		ret, CONDITION_DNS_UNANSWERED, "cluster DNS at %s does not answer this node%s", ip,
-		check->service.n_ready ? "" : ": none of its pods is ready");
+		ret, CONDITION_DNS_UNANSWERED, "cluster DNS at %s does not answer", ip);
+	struct text cause = TEXT_MORE(c->text);
 
+	if (check->stays_unready) {
+		text_add(&cause, ": its Service has no ready endpoint");
+	} else if (check->reply == SERVICE_REPLY_NONE || !check->has_resolved_inside) {
+		text_add(&cause, " this node");
+	} else {
+		text_add(&cause, " with the address of kubernetes.default.svc.cluster.local");
+		condition_advise(c, "If the cluster has a new domain, delete %s/%s", TEXT_ESCAPED(check->run_dir), SERVICE_WORKED_INSIDE);
+	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
@@ -156,7 +194,9 @@ void service_check_status(const struct service_check *c, struct status *s)
 
 	if (c->id != SERVICE_SUSPECT)
 		s->outcomes[c->id == SERVICE_DNS ? OUTCOME_DNS : OUTCOME_SERVICES] = c->outcome;
-	if (c->n_lost < SERVICE_CHECK_LOSSES)
+	if (c->has_stray_query && s->outcomes[OUTCOME_DNS].state == OUTCOME_OK)
+		s->outcomes[OUTCOME_DNS] = (struct outcome){.reason = "a pod queries another name server, which does not answer"};
+	if (c->n_lost < SERVICE_CHECK_LOSSES && !c->stays_unready)
 		return;
 	ip_format(&c->service.cluster_ip, ip);
 	if (c->id == SERVICE_DNS)

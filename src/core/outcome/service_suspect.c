@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/outcome/service_suspect.h"
 
+#include <netinet/in.h>
+
 /* The largest Service networks that kube-apiserver accepts. */
 #define SHORTEST_PREFIX_V4 12
 #define SHORTEST_PREFIX_V6 64
@@ -34,11 +36,38 @@ static void keep_lower(struct service_address *kept, const struct service_addres
 		*kept = *other;
 }
 
-void service_suspects_add(struct service_suspects *s, const struct service_address *to,
-			  uint16_t from_port)
+/* Returns whether the address could be a clusterDNS. A recursive resolver in a pod always has some
+ * unanswered queries to public addresses. */
+static bool is_internal(const struct service_suspects *s, const struct ip *ip)
 {
-	if (!cidr_contains(&s->services, &to->ip) || cidr_contains(&s->pods, &to->ip) ||
-	    service_is_probe_port(from_port))
+	static const char *const private[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"};
+	struct cidr network;
+
+	for (size_t i = 0; i < ARRAY_SIZE(private); i++) {
+		if (cidr_parse(private[i], &network) && cidr_contains(&network, ip))
+			return true;
+	}
+	return ip_is_link_local(ip) || cidr_contains(&s->services, ip);
+}
+
+static bool is_stray_query(const struct service_suspects *s, const struct service_attempt *a)
+{
+	const struct node_pod *client;
+
+	if (a->protocol != IPPROTO_UDP || a->to.port != SERVICE_DNS_PORT || !is_internal(s, &a->to.ip))
+		return false;
+	client = node_pods_find(s->clients, &a->from.ip);
+	return client && client->uses_cluster_dns && !client->is_dns_server;
+}
+
+void service_suspects_add(struct service_suspects *s, const struct service_attempt *a)
+{
+	const struct service_address *to = &a->to;
+
+	if (cidr_contains(&s->pods, &to->ip) || service_is_probe_port(a->from.port))
+		return;
+	s->has_stray_query = s->has_stray_query || is_stray_query(s, a);
+	if (a->protocol != IPPROTO_TCP || !cidr_contains(&s->services, &to->ip))
 		return;
 	keep_lower(&s->lowest, to);
 	if (service_address_cmp(to, &s->previous) > 0)

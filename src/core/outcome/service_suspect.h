@@ -6,8 +6,12 @@
  *
  * A connection to such a Service leaves the node without DNAT, and gets no answer. Any pod can make
  * one, so it is only a hint: the API server and a probe must confirm it. Several addresses take
- * turns, so that the clients of a deleted Service hide no other one. */
+ * turns, so that the clients of a deleted Service hide no other one.
+ *
+ * The same search notices unanswered queries to another name server than the DNS Service, as with a
+ * wrong clusterDNS. The agent's own queries then say nothing about pods. */
 
+#include "core/outcome/node_pods.h"
 #include "model/service.h"
 
 struct service_suspects {
@@ -15,14 +19,14 @@ struct service_suspects {
 	struct service_address previous;
 	struct service_address lowest,
 		next; /* the lowest of all, and the lowest above `previous` */
+	const struct node_pods *clients; /* the caller sets it */
+	bool has_stray_query;
 };
 
 /* Begins a search. `api`: the ClusterIP of the Service kubernetes. `pods`: the pod network. */
 struct service_suspects service_suspects_begin(const struct ip *api, const struct cidr *pods,
 					       const struct service_address *previous);
-/* Adds an unanswered TCP connection without DNAT. */
-void service_suspects_add(struct service_suspects *s, const struct service_address *to,
-			  uint16_t from_port);
+void service_suspects_add(struct service_suspects *s, const struct service_attempt *a);
 /* Returns the address to check now; unset = none. */
 struct service_address service_suspects_choose(const struct service_suspects *s);
 

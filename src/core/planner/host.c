@@ -195,6 +195,15 @@ static const struct host_addr *find_foreign(const struct host *h, const struct c
 	return NULL;
 }
 
+bool host_has_link(const struct host *h, const char *name)
+{
+	for (size_t i = 0; i < h->n; i++) {
+		if (strcmp(h->links[h->addrs[i].link], name) == 0)
+			return true;
+	}
+	return false;
+}
+
 const char *host_link_in(const struct host *h, const struct cidr *subnet)
 {
 	const struct host_addr *a = find_foreign(h, subnet);

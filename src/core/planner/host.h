@@ -46,6 +46,8 @@ bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 
 /* The name of a foreign link that is up and has an address in `subnet`; NULL = none. */
 const char *host_link_in(const struct host *h, const struct cidr *subnet);
+/* Returns whether a foreign link of this name has an address. */
+bool host_has_link(const struct host *h, const char *name);
 
 /* Adds a line if a foreign link has an address in our own `subnet`. `yields`: our bridge has no
  * ports, and has left the subnet to that link. */

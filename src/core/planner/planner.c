@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "core/outcome/dns_denial.h"
+#include "model/service.h"
 #include "backend/backend.h"
 #include "core/want/names.h"
 
@@ -208,6 +210,17 @@ bool planner_may_isolate(const struct planner *pl, const char *namespace)
 	if (np->store.n_of[NETPOL_CLUSTER_POLICY] || (usage && usage->n_of[NETPOL_POLICY]))
 		return true;
 	return !(np->listed & NETPOL_BIT(NETPOL_POLICY)) && (pl->enforcers || np->tables_seen);
+}
+
+void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow *query, struct text *ret)
+{
+	const struct netpol *np = &pl->learnt.netpol;
+	const struct local_pods *own = np->mode == NETPOL_ON ? netpol_own(np) : NULL;
+	const struct local_pod *server = own ? local_pods_at(own, &query->to) : NULL;
+
+	/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+	if (server && server->pod.item && !host_has_link(&pl->learnt.host, SERVICE_DNS_CACHE_LINK))
+		dns_denial_find(&np->store, &server->pod, query, ret);
 }
 
 const struct port_summary *planner_pod_interfaces(const struct planner *pl)

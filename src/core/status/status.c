@@ -437,6 +437,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 
 	*ret = (struct status){
 		.outcomes[OUTCOME_POD_TO_POD] = judge_pod_to_pod(pl),
+		.has_pods = planner_has_pods(pl),
 		.have_config = l->have_config,
 		.config = l->net,
 		.uplink = l->uplink,

@@ -78,7 +78,7 @@ static bool is_untranslated(const struct nl_ct *ct)
 {
 	const struct connection *c = &ct->connection;
 
-	return c->proto == IPPROTO_TCP && !ct->answered && ip_eq(&c->answers, &c->to);
+	return !ct->answered && ip_eq(&c->answers, &c->to);
 }
 
 void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn, void *arg)
@@ -98,10 +98,11 @@ void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn,
 	for (int i = 0; i < LIMIT_LISTED_CONNECTIONS && nlsock_dump_next(&sock, &rest, &m) > 0;
 	     i++) {
 		if (nl_ct_decode(&m, &ct) == 0 && is_untranslated(&ct))
-			fn(arg,
-			   &(struct service_address){.ip = ct.connection.to,
-						     .port = ct.connection.to_port},
-			   ct.from_port);
+			fn(arg, &(struct service_attempt){
+				.protocol = ct.connection.proto,
+				.from = {.ip = ct.from, .port = ct.from_port},
+				.to = {.ip = ct.connection.to, .port = ct.connection.to_port},
+			});
 	}
 }
 
@@ -110,7 +111,7 @@ void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn,
 int service_probe_query(const struct service_probe *p)
 {
 	uint8_t query[DNS_QUERY_BYTES];
-	const size_t n = dns_query_write(p->is_reverse ? &p->to : NULL, (uint16_t)p->number, query);
+	const size_t n = dns_query_write(p, query);
 	union sockaddr_ip from, to;
 	const socklen_t size = sockaddr_fill(&p->gateway, p->from_port, &from);
 	int fd = socket(from.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -134,9 +135,7 @@ enum service_reply service_probe_end_query(int *fd, const struct service_probe *
 	const ssize_t n = recvfrom(*fd, answer, sizeof(answer), 0, NULL, NULL);
 
 	file_close(fd);
-	if (n < 0 || !dns_query_is_answer(answer, (size_t)n, (uint16_t)p->number))
-		return SERVICE_REPLY_NONE;
-	return SERVICE_REPLY_ARRIVED;
+	return dns_query_read_reply(answer, n < 0 ? 0 : (size_t)n, (uint16_t)p->number);
 }
 
 bool service_probe_query_as_pod(const struct probe_veth *veth, const struct service_probe *p)
@@ -159,6 +158,8 @@ enum service_reply service_probe_end_query_as_pod(const struct service_probe *p)
 	return r < 0 ? SERVICE_REPLY_UNKNOWN : SERVICE_REPLY_BLOCKED;
 }
 
+/* ---- kube-proxy ---- */
+
 /* Tries to bind the port. With SO_REUSEADDR, only a listener makes bind() fail, and a kube-proxy
  * that starts at this moment still gets its port. */
 bool service_probe_finds_kube_proxy(void)
@@ -171,4 +172,36 @@ bool service_probe_finds_kube_proxy(void)
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0)
 		return false;
 	return bind(fd, (const struct sockaddr *)&any, sizeof(any)) < 0 && errno == EADDRINUSE;
+}
+
+int service_probe_ask_kube_proxy(void)
+{
+	/* Unlike /healthz, /livez does not fail while the Node is being deleted. */
+	static const char request[] = "GET /livez HTTP/1.0\r\n\r\n";
+	const struct sockaddr_in to = {.sin_family = AF_INET,
+				       .sin_port = htons(KUBE_PROXY_HEALTHZ_PORT),
+				       .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+	if (fd < 0)
+		return -1;
+	/* On loopback, the handshake is usually complete when connect() returns. */
+	(void)connect(fd, (const struct sockaddr *)&to, sizeof(to));
+	if (sendto(fd, request, sizeof(request) - 1, MSG_NOSIGNAL, NULL, 0) < 0)
+		file_close(&fd);
+	return fd;
+}
+
+enum service_reply service_probe_end_kube_proxy(int *fd)
+{
+	char answer[1024] = "";
+	ssize_t n;
+
+	if (*fd < 0) /* it may listen on another address */
+		return service_probe_finds_kube_proxy() ? SERVICE_REPLY_ARRIVED : SERVICE_REPLY_NO_LISTENER;
+	n = recvfrom(*fd, answer, sizeof(answer) - 1, 0, NULL, NULL);
+	file_close(fd);
+	if (n <= 0)
+		return SERVICE_REPLY_NONE;
+	return text_begins(answer, "HTTP/1.0 503") ? SERVICE_REPLY_ERROR : SERVICE_REPLY_ARRIVED;
 }

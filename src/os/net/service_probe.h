@@ -15,9 +15,8 @@ bool service_probe_connect(const struct probe_veth *veth, const struct service_p
 enum service_reply service_probe_end_connect(const struct probe_veth *veth,
 					     const struct service_probe *p);
 
-/* Calls `fn` for the unanswered TCP connections without DNAT. The kernel reads its whole table. */
-typedef void service_probe_untranslated_fn(void *arg, const struct service_address *to,
-					   uint16_t from_port);
+/* Calls `fn` for the unanswered connections without DNAT. The kernel reads its whole table. */
+typedef void service_probe_untranslated_fn(void *arg, const struct service_attempt *attempt);
 void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn, void *arg);
 
 /* Sends a DNS query. Returns a socket or -errno; -EPERM = this node's firewall has dropped it. */
@@ -31,5 +30,9 @@ enum service_reply service_probe_end_query_as_pod(const struct service_probe *p)
 
 /* Returns whether a program listens on kube-proxy's health port. */
 bool service_probe_finds_kube_proxy(void);
+/* Asks kube-proxy whether it keeps its rules up to date. Returns a socket, or -1. */
+int service_probe_ask_kube_proxy(void);
+/* Returns the result of that, and closes the socket. */
+enum service_reply service_probe_end_kube_proxy(int *fd);
 
 #endif

@@ -33,6 +33,11 @@ static const struct pb_want port_fields[] = {
 	PB_WANT_INT(SERVICE_PORT_PORT, struct raw_service, port),
 	PB_WANT_END,
 };
+static const struct pb_want endpoint_port_fields[] = {
+	PB_WANT_TEXT(ENDPOINT_PORT_PROTOCOL, struct raw_service, protocol),
+	PB_WANT_INT(ENDPOINT_PORT_PORT, struct raw_service, port),
+	PB_WANT_END,
+};
 static const struct pb_want conditions_fields[] = {
 	PB_WANT_INT(ENDPOINT_CONDITIONS_READY, struct raw_service, ready),
 	PB_WANT_END,
@@ -76,12 +81,17 @@ bool kube_service_decode(struct pb_bytes object, const struct service_query *que
 
 void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 {
-	struct pb_bytes endpoint;
+	struct pb_bytes ports = object, endpoint, port;
 
+	while (!s->target_port && pb_next_message(&ports, ENDPOINT_SLICE_PORTS, &port)) {
+		struct raw_service raw = {0};
+
+		if (pb_decode(endpoint_port_fields, port, &raw) == 0 && strcmp(raw.protocol, "UDP") == 0)
+			s->target_port = (uint16_t)raw.port;
+	}
 	while (pb_next_message(&object, ENDPOINT_SLICE_ENDPOINTS, &endpoint)) {
 		struct raw_service raw = {.ready = true}; /* the API's default */
 
-		s->n_endpoints++;
 		s->n_ready += pb_decode(endpoint_fields, endpoint, &raw) == 0 && raw.ready;
 	}
 }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_core = [
+	'add_ons',
 	'adopt',
 	'announce',
 	'cni_bandwidth',
@@ -30,6 +31,7 @@ unit_core = [
 	'leases',
 	'macs',
 	'mass_delete',
+	'dns_denial',
 	'duplicate',
 	'local_cause',
 	'mtu',

@@ -210,6 +210,17 @@ static void test_only_a_watched_start_proves_that_pods_can_start(void **state _u
 	map_fini(&watch.all);
 }
 
+static void test_ready_dns_pods_take_turns(void **state _unused_)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+
+	assert_null(node_pods_dns_server(&p, 0));
+	for (uint64_t id = 2; id < 5; id++)
+		node_pods_put(&p, &(struct node_pod){.id = id, .state = NODE_POD_STARTED, .is_ready = id != 3, .is_dns_server = true}, 1000);
+	for (unsigned turn = 0; turn < 4; turn++)
+		assert_int_equal(node_pods_dns_server(&p, turn)->id, turn % 2 ? 4 : 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -223,6 +234,7 @@ cmocka_unit_test(test_an_annotation_may_be_refused),
 		cmocka_unit_test(test_an_interface_is_lost),
 		cmocka_unit_test(test_the_limit),
 		cmocka_unit_test(test_only_a_watched_start_proves_that_pods_can_start),
+cmocka_unit_test(test_ready_dns_pods_take_turns),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

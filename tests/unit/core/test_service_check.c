@@ -16,13 +16,13 @@ static struct ip ip(const char *text)
 }
 
 static const struct probed_service ready = {
-	.state = SERVICE_FOUND, .knows_endpoints = true, .n_endpoints = 1, .n_ready = 1};
+	.state = SERVICE_FOUND, .knows_endpoints = true, .n_ready = 1};
 
 static void lose(struct service_check *c, unsigned n, const struct probed_service *service)
 {
 	while (n--) {
 		assert_true(service_check_replied(c, SERVICE_REPLY_NONE, true, 1000));
-		service_check_found(c, service);
+		service_check_found(c, service, 1000);
 	}
 }
 
@@ -41,7 +41,7 @@ static void test_three_losses(void **state)
 	struct service_check c = {.id = SERVICE_API};
 
 	(void)state;
-	service_check_found(&c, &ready);
+	service_check_found(&c, &ready, 1000);
 	assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
 	for (int round = 0; round < 2; round++) {
 		lose(&c, 2, &ready);
@@ -77,7 +77,8 @@ static void test_queries(void **state)
 	assert_false(c.is_reverse);
 
 	lose(&c, 3, &ready);
-	assert_false(service_check_replied(&c, SERVICE_REPLY_BLOCKED, true, 1000));
+	assert_true(service_check_replied(&c, SERVICE_REPLY_BLOCKED, true, 1000));
+	service_check_found(&c, &ready, 1000);
 	assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
 }
 
@@ -89,7 +90,6 @@ static void test_a_service_that_need_not_answer(void **state)
 		{.state = SERVICE_ABSENT},
 		{.state = SERVICE_FOUND},
 		{.state = SERVICE_FOUND, .knows_endpoints = true},
-		{.state = SERVICE_FOUND, .knows_endpoints = true, .n_endpoints = 2},
 	};
 	struct service_check c = {.id = SERVICE_DNS};
 
@@ -99,9 +99,6 @@ static void test_a_service_that_need_not_answer(void **state)
 		lose(&c, 3, &excused[i]);
 		assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
 	}
-	service_check_replied(&c, SERVICE_REPLY_ARRIVED, true, 1000);
-	lose(&c, 3, &excused[ARRAY_SIZE(excused) - 1]);
-	assert_int_equal(judge(&c), OUTCOME_FAILING);
 }
 
 static void test_a_suspect(void **state)
@@ -109,11 +106,11 @@ static void test_a_suspect(void **state)
 	struct service_check c = {.id = SERVICE_SUSPECT};
 
 	(void)state;
-	service_check_found(&c, &ready);
+	service_check_found(&c, &ready, 1000);
 	for (int i = 0; i < SERVICE_CHECK_LOSSES; i++) {
 		assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
 		assert_true(service_check_replied(&c, SERVICE_REPLY_NO_DNAT, true, 1000));
-		service_check_found(&c, &ready);
+		service_check_found(&c, &ready, 1000);
 	}
 	assert_int_equal(judge(&c), OUTCOME_FAILING);
 
@@ -123,8 +120,7 @@ static void test_a_suspect(void **state)
 	assert_int_equal(c.service.state, SERVICE_ABSENT);
 
 	service_check_found(&c, &(struct probed_service){.state = SERVICE_FOUND,
-							 .knows_endpoints = true,
-							 .n_endpoints = 1});
+							 .knows_endpoints = true}, 1000);
 	assert_int_equal(c.service.state, SERVICE_ABSENT);
 }
 
@@ -155,6 +151,56 @@ static void test_no_pod_has_the_source(void **state)
 	assert_string_equal(source(SERVICE_API, "fd00::/112", "fd00::2"), "fd00::fffa");
 }
 
+static void test_dns_stays_without_endpoints(void **state _unused_)
+{
+	const struct probed_service none = {.state = SERVICE_FOUND, .knows_endpoints = true};
+	const enum service_reply replies[] = {SERVICE_REPLY_NONE, SERVICE_REPLY_WITHHELD};
+
+	for (size_t i = 0; i < ARRAY_SIZE(replies); i++) {
+		struct service_check c = {.id = SERVICE_DNS}, other;
+
+		assert_true(service_check_replied(&c, replies[i], true, 1000));
+		service_check_found(&c, &none, 1000);
+		service_check_found(&c, &none, 999 + SERVICE_CHECK_UNREADY_MS);
+		assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
+		assert_true(c.outcome.is_pending && service_check_is_in_doubt(&c));
+		service_check_found(&c, &none, 1000 + SERVICE_CHECK_UNREADY_MS);
+		assert_int_equal(judge(&c), OUTCOME_FAILING);
+		other = c;
+		service_check_found(&other, &ready, 90000);
+		assert_int_equal(judge(&other), OUTCOME_UNKNOWN);
+		other = c;
+		service_check_pause(&other, "no pods");
+		assert_int_equal(judge(&other), OUTCOME_UNKNOWN);
+		assert_true(service_check_replied(&c, SERVICE_REPLY_ARRIVED, true, 90000)); /* for the port */
+		service_check_found(&c, &none, 90000);
+		assert_int_equal(judge(&c), OUTCOME_OK);
+	}
+}
+
+static void test_nxdomain_is_never_ok(void **state _unused_)
+{
+	for (int has_resolved = 0; has_resolved < 2; has_resolved++) {
+		struct service_check c = {.id = SERVICE_DNS, .run_dir = "/run", .has_resolved_inside = has_resolved};
+
+		for (int i = 0; i < SERVICE_CHECK_LOSSES; i++) {
+			service_check_replied(&c, SERVICE_REPLY_NO_NAME, true, 1000);
+			service_check_found(&c, &ready, 1000);
+		}
+		assert_int_equal(judge(&c), has_resolved ? OUTCOME_FAILING : OUTCOME_UNKNOWN);
+		assert_int_equal(service_check_probe(&c, &(struct cidr){0}, NULL, 0).question, has_resolved ? SERVICE_QUESTION_INSIDE : SERVICE_QUESTION_REVERSE);
+	}
+}
+
+static void test_a_stray_query_makes_dns_unknown(void **state _unused_)
+{
+	_cleanup_(status_fini) struct status s = {.outcomes[OUTCOME_DNS].state = OUTCOME_OK};
+
+	service_check_status(&(struct service_check){.id = SERVICE_SUSPECT, .has_stray_query = true}, &s);
+	assert_int_equal(s.outcomes[OUTCOME_DNS].state, OUTCOME_UNKNOWN);
+	assert_null(s.conditions.first);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -164,6 +210,9 @@ int main(void)
 		cmocka_unit_test(test_a_service_that_need_not_answer),
 		cmocka_unit_test(test_a_suspect),
 		cmocka_unit_test(test_no_pod_has_the_source),
+cmocka_unit_test(test_dns_stays_without_endpoints),
+cmocka_unit_test(test_nxdomain_is_never_ok),
+cmocka_unit_test(test_a_stray_query_makes_dns_unknown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -19,32 +19,38 @@ static void test_ipv4(void **state)
 {
 	static const char wanted[] = "\x12\x34\1\0\0\1\0\0\0\0\0\0"
 				     "\00210\0010\00296\00210\7in-addr\4arpa\0\0\14\0\1";
-	const struct ip dns = ip("10.96.0.10");
+	struct service_probe p = {.to = ip("10.96.0.10"), .number = 0x1234, .question = SERVICE_QUESTION_REVERSE};
 	uint8_t query[DNS_QUERY_BYTES];
 
 	(void)state;
-	assert_int_equal(dns_query_write(&dns, 0x1234, query), sizeof(wanted) - 1);
+	assert_int_equal(dns_query_write(&p, query), sizeof(wanted) - 1);
 	assert_memory_equal(query, wanted, sizeof(wanted) - 1);
-	assert_false(dns_query_is_answer(query, 12, 0x1234));
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1234), SERVICE_REPLY_NONE);
 	query[2] |= 0x80;
-	assert_true(dns_query_is_answer(query, 12, 0x1234));
-	assert_false(dns_query_is_answer(query, 11, 0x1234));
-	assert_false(dns_query_is_answer(query, 12, 0x1235));
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1234), SERVICE_REPLY_NO_NAME);
+	query[7] = 1; /* a record */
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1234), SERVICE_REPLY_ARRIVED);
+	assert_int_equal(dns_query_read_reply(query, 11, 0x1234), SERVICE_REPLY_NONE);
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1235), SERVICE_REPLY_NONE);
 	query[3] = 0x83; /* NXDOMAIN */
-	assert_true(dns_query_is_answer(query, 12, 0x1234));
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1234), SERVICE_REPLY_NO_NAME);
 	query[3] = 0x82; /* SERVFAIL */
-	assert_false(dns_query_is_answer(query, 12, 0x1234));
-	assert_int_equal(dns_query_write(NULL, 1, query), 54);
+	assert_int_equal(dns_query_read_reply(query, 12, 0x1234), SERVICE_REPLY_ERROR);
+	p.question = SERVICE_QUESTION_OUTSIDE;
+	assert_int_equal(dns_query_write(&p, query), 29);
+	assert_memory_equal(query + 12, "\7example\3com\0\0\1\0\1", 17);
+	p.question = SERVICE_QUESTION_INSIDE;
+	assert_int_equal(dns_query_write(&p, query), 54);
 	assert_memory_equal(query + 43, "\5local\0\0\1\0\1", 11);
 }
 
 static void test_ipv6(void **state)
 {
-	const struct ip dns = ip("fd00::ab");
+	const struct service_probe p = {.to = ip("fd00::ab"), .question = SERVICE_QUESTION_REVERSE};
 	uint8_t query[DNS_QUERY_BYTES];
 
 	(void)state;
-	assert_int_equal(dns_query_write(&dns, 1, query), 90);
+	assert_int_equal(dns_query_write(&p, query), 90);
 	assert_memory_equal(query + 12, "\1b\1a\0010", 6);
 	assert_memory_equal(query + 72, "\1d\1f\3ip6\4arpa\0\0\14\0\1", 18);
 }
