@@ -107,6 +107,7 @@ core_sources = files(
 	'status/history.c',
 	'status/local_cause.c',
 	'status/overview.c',
+	'status/overview_outcomes.c',
 	'status/status.c',
 	'want/bridge.c',
 	'want/bridge_choose.c',

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "view/overview_json.h"
 
+#include "core/status/overview_outcomes.h"
 #include "view/json_writer.h"
 #include "wire/lines_json.h"
 
@@ -17,6 +18,29 @@ static json_t *conditions_json(const struct overview_node *n)
 		json_array_append_new(all, json_pack("{s:o, s:o, s:o}", "id", text_or_null(c->id),
 						     "severity", text_or_null(c->severity), "text",
 						     lines_json_string(c->text)));
+	return all;
+}
+
+static json_t *outcomes_json(const struct overview_node *n)
+{
+	json_t *all = json_object();
+
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++)
+		json_object_set_new(all, outcome_kinds[id].name, json_pack("{s:s, s:o}", "state", outcome_state_names[n->outcomes[id].state], "reason", text_or_null(n->outcomes[id].reason)));
+	return all;
+}
+
+static json_t *sums_json(const struct overview *o)
+{
+	json_t *all = json_object();
+
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		json_t *sums = json_object();
+
+		for (enum outcome_state s = 0; s < OUTCOME_STATE__COUNT; s++)
+			json_object_set_new(sums, outcome_state_names[s], json_integer((json_int_t)overview_outcomes_count(o, id, s)));
+		json_object_set_new(all, outcome_kinds[id].name, sums);
+	}
 	return all;
 }
 
@@ -41,6 +65,7 @@ static json_t *node_json(const struct overview_node *n)
 
 	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++)
 		json_object_set_new(o, keys[i], text_or_null(n->setting[i]));
+	json_object_set_new(o, "outcomes", outcomes_json(n));
 	return o;
 }
 
@@ -50,6 +75,7 @@ void overview_json(const struct overview *all, struct buffer *out)
 
 	json_writer_member(&w, "version", json_integer(1));
 	json_writer_member(&w, "need_attention", json_integer((json_int_t)all->n_faults));
+	json_writer_member(&w, "outcomes", sums_json(all));
 	json_writer_array(&w, "nodes");
 	for (size_t i = 0; i < all->n; i++)
 		json_writer_element(&w, node_json(&all->v[i]));

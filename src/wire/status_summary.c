@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "model/facts.h"
+#include "model/outcome.h"
 
 static const char *text_of(const json_t *o, const char *key)
 {
@@ -90,6 +91,20 @@ static void add_notes(const json_t *status, const char *node, struct text *facts
 	}
 }
 
+/* Agents report outcomes since 0.5.0, and "has_pods" and "pending" since 0.6.0. */
+static void add_outcomes(const json_t *status, const char *node, struct text *facts)
+{
+	if (json_is_false(json_object_get(status, "has_pods")))
+		facts_add(facts, FACT_NAME("idle/%s", node), "yes");
+	for (const struct outcome_kind *k = outcome_kinds; k < outcome_kinds + OUTCOME__COUNT; k++) {
+		const json_t *o = json_object_get(json_object_get(status, "outcomes"), k->name);
+		const bool is_pending = json_is_true(json_object_get(o, "pending"));
+
+		if (o)
+			facts_add(facts, FACT_NAME("outcome-%s/%s", k->name, node), "%s %s", is_pending ? "pending" : FACT_WORD(text_of(o, "state")), text_of(o, "reason"));
+	}
+}
+
 bool status_summary_read(const char *json, const char *node, struct text *facts)
 {
 	json_t *status = json_loads(json, 0, NULL);
@@ -97,6 +112,7 @@ bool status_summary_read(const char *json, const char *node, struct text *facts)
 
 	if (valid) {
 		add_settings(status, node, facts);
+		add_outcomes(status, node, facts);
 		add_notes(status, node, facts);
 	}
 	json_decref(status);

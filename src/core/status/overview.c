@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/map.h"
 #include "core/status/announce.h"
+#include "core/status/overview_outcomes.h"
 
 #define LABEL	      "%-11s "
 /* While a problem lasts, its Event is written again by then. */
@@ -131,6 +132,28 @@ static void read_settings(struct overview_node *n, struct arena *a)
 	}
 	if (!*n->setting[OVERVIEW_BACKEND])
 		n->setting[OVERVIEW_BACKEND] = *n->also ? "changing" : n->backend;
+}
+
+static void read_outcome(struct overview_outcome *o, struct arena *a)
+{
+	const char *state = first_word(o->fact ?: "", a);
+
+	o->reason = o->fact ? rest(o->fact) : "not reported";
+	o->is_pending = strcmp(state, "pending") == 0;
+	for (enum outcome_state s = 0; s < OUTCOME_STATE__COUNT; s++) {
+		if (strcmp(state, outcome_state_names[s]) == 0)
+			o->state = s;
+	}
+}
+
+static void attach_outcomes(const char *facts, struct arena *a, struct overview *o)
+{
+	attach(facts, "idle/", offsetof(struct overview_node, idle), a, o);
+	for (size_t id = 0; id < OUTCOME__COUNT; id++) {
+		attach(facts, FACT_NAME("outcome-%s/", outcome_kinds[id].name), offsetof(struct overview_node, outcomes[id].fact), a, o);
+		for (size_t i = 0; i < o->n; i++)
+			read_outcome(&o->v[i].outcomes[id], a);
+	}
 }
 
 /* ---- judging one node ---- */
@@ -296,6 +319,8 @@ static int by_fault(const struct overview_node *a, const struct overview_node *b
 {
 	if (a->state != b->state)
 		return a->state < b->state ? -1 : 1;
+	if (a->state == OVERVIEW_EARLIER) /* they share one line */
+		return 0;
 	return a->old != b->old ? a->old - b->old : strcmp(a->why, b->why);
 }
 
@@ -331,6 +356,7 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 	attach(facts, "event/", offsetof(struct overview_node, event), a, &o);
 	attach(facts, "settings/", offsetof(struct overview_node, settings), a, &o);
 	attach_notes(facts, a, &o);
+	attach_outcomes(facts, a, &o);
 	for (size_t i = 0; i < o.n; i++) {
 		read_settings(&o.v[i], a);
 		judge(&o.v[i], (int64_t)(text_number(now.value) & INT64_MAX), a);
@@ -386,12 +412,15 @@ static void add_group(const struct overview_node *v, size_t n, bool all, struct 
 	for (size_t i = 0; i < n; i++)
 		list_add(&nodes, v[i].name);
 	list_end(&nodes);
+	if (v->state == OVERVIEW_EARLIER) {
+		text_add(t, ". For the past faults: kubectl loden history %s\n", TEXT_SHELL(v->name));
+		return;
+	}
 	if (v->old)
 		add_age(v, n, t);
 	text_add(t, "\n");
 	if (*v->why)
-		text_add(t, LABEL "%s%s\n", "",
-			 v->state == OVERVIEW_EARLIER ? "earlier report: " : "", v->why);
+		text_add(t, LABEL "%s\n", "", v->why);
 }
 
 /* Returns the node's notes without its worst fault, which is shown already. */
@@ -410,6 +439,12 @@ static bool has_note(const struct overview_node *n, const char *text)
 			return true;
 	}
 	return false;
+}
+
+/* Returns whether the note only repeats the line of a node that is NotReady. */
+static bool is_about_down_node(const struct overview_note *note)
+{
+	return strcmp(note->id, condition_kinds[CONDITION_PEER_DOWN].name) == 0;
 }
 
 /* Counts the notes whose text has this hash. */
@@ -453,7 +488,7 @@ static void add_notes(const struct overview *o, bool all, struct text *t)
 
 	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
 		for (const struct overview_note *note = other_notes(v); note; note = note->next)
-			count_of(&counts, note)->n++;
+			count_of(&counts, note)->n += !is_about_down_node(note);
 	}
 	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
 		for (const struct overview_note *note = other_notes(v); note; note = note->next) {
@@ -603,9 +638,11 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	size_t n_groups = 0, n_hidden = 0;
 
 	if (o->n_faults)
-		text_add(t, "%zu of %zu nodes need attention.\n", o->n_faults, o->n);
+		text_add(t, "%zu of %zu nodes need attention.", o->n_faults, o->n);
 	else
-		text_add(t, "No fault is reported on %zu node%s.\n", o->n, o->n == 1 ? "" : "s");
+		text_add(t, "No fault is reported on %zu node%s.", o->n, o->n == 1 ? "" : "s");
+	overview_outcomes_add_unknown(o, t);
+	text_add(t, "\n");
 	for (size_t i = 0, n; i < o->n; i += n) {
 		for (n = 1; i + n < o->n && by_fault(&o->v[i], &o->v[i + n]) == 0;)
 			n++;
@@ -618,6 +655,7 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 		text_add(t, LABEL "%zu with other reports: kubectl loden status --all\n",
 			 "not shown", n_hidden);
 	add_notes(o, all, t);
+	overview_outcomes_add_table(o, t);
 	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
 		if (i != OVERVIEW_CLUSTER_POLICIES)
 			add_setting(o, i, all, t);
@@ -629,7 +667,9 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 			 LABEL
 			 "Node conditions and Events; a new fault appears after 30 s to 10 min\n",
 			 "source");
-	if (o->n_faults)
+	if (o->n_faults && o->v->state == OVERVIEW_NOT_KNOWN && !o->v->ready)
+		text_add(t, LABEL "kubectl describe node %s\n", "next", TEXT_SHELL(o->v->name));
+	else if (o->n_faults)
 		text_add(t, LABEL "kubectl loden doctor %s\n", "next", TEXT_SHELL(o->v[0].name));
 }
 
@@ -647,6 +687,11 @@ static bool lacks(const struct overview_node *n, const char *wanted)
 static bool is_changing(const struct overview_node *n, const char *wanted _unused_)
 {
 	return strcmp(n->setting[OVERVIEW_BACKEND], "changing") == 0;
+}
+
+static bool awaits_dns(const struct overview_node *n, const char *wanted _unused_)
+{
+	return !n->idle && n->outcomes[OUTCOME_DNS].is_pending;
 }
 
 static bool add_pending(const struct overview *o,
@@ -671,6 +716,8 @@ bool overview_pending(const struct overview *o, const char *wanted, struct text 
 {
 	bool pending = add_pending(o, is_changing, "the backend change", t);
 
+	if (!*wanted)
+		pending |= add_pending(o, awaits_dns, "cluster DNS", t);
 	for (size_t n; *wanted; wanted += n + (wanted[n] == ',')) {
 		n = strcspn(wanted, ",");
 		pending |= add_pending(o, lacks, FACT_NAME("%.*s", (int)n, wanted), t);

@@ -13,6 +13,8 @@
  *	said/a 1 PROBLEM		exit code of `loden status`, asked now; above 1: no answer
  *	id/a pods-cut-off		of that problem (model/condition_kinds.h)
  *	settings/a backend vxlan encryption off policies on fast-path off	if it has answered
+ *	outcome-dns/a unknown REASON	an outcome in that answer; "pending" is unknown, too
+ *	idle/a yes			it has no pods
  *	note/a risk cni-outdated TEXT	a condition in that answer; unknown severity and id: "-"
  *	event/a 2026-12-26T08:00:00Z pods-cut-off PROBLEM	without an id: "-"
  *
@@ -60,6 +62,13 @@ struct overview_note {
 	struct overview_note *next;
 };
 
+struct overview_outcome {
+	enum outcome_state state;
+	bool is_pending;
+	const char *reason; /* why it is unknown */
+	const char *fact; /* NULL = the agent has not reported it */
+};
+
 struct overview_node {
 	const char *name;
 	struct ip ip[IPV__COUNT];   /* as other nodes know it */
@@ -72,9 +81,10 @@ struct overview_node {
 	int64_t age_s;		   /* of that; -1 = not known */
 	const char *setting[OVERVIEW_SETTING__COUNT]; /* "" = not known */
 	struct overview_note *notes;		      /* the worst first */
+	struct overview_outcome outcomes[OUTCOME__COUNT];
 
 	/* The values of its facts; NULL = there is none. */
-	const char *condition, *os, *pod, *said, *id, *event, *settings;
+	const char *condition, *os, *pod, *said, *id, *event, *settings, *idle;
 	bool ready, leased, drained, changes;
 };
 
@@ -87,7 +97,7 @@ void overview(const char *facts, struct arena *a, struct overview *ret);
 /* `all`: every fault and every name, however long it gets. */
 void overview_report(const struct overview *o, bool all, struct text *t);
 /* Does a node still change its backend, or lack one of the `wanted` settings, which are written as
- * "backend=vxlan,policies=on"? Appends a line for each reason. */
+ * "backend=vxlan,policies=on"? If none is wanted, a node with pods must also have probed DNS. Appends a line for each reason. */
 bool overview_pending(const struct overview *o, const char *wanted, struct text *t);
 
 #endif

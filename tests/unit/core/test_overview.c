@@ -96,10 +96,11 @@ static const char *screen(const char *facts, bool all)
 
 static void worst_first(void **state _unused_)
 {
-	assert_string_equal(screen(NOW RUNS "said/a 0\n", false),
-			    "No fault is reported on 1 node.\n"
-			    "ok          a\n"
-			    "version     0.3.0 on 1\n");
+	assert_string_equal(
+		screen(NOW RUNS "said/a 0\n", false),
+		"No fault is reported on 1 node. Unknown: Services, DNS, new pods, addresses. Try: kubectl loden test\n"
+		"ok          a\n"
+		"version     0.3.0 on 1\n");
 	assert_string_equal(
 		screen(NOW RUNS EVENT
 		       "condition/a False packets get lost on the way to 1 of 8\n"
@@ -193,7 +194,7 @@ static void settings_of_all_nodes(void **state _unused_)
 
 	assert_string_equal(
 		screen(SETTINGS("a", "on") SETTINGS("b", "on") "node/w\nos/w other\n", false),
-		"No fault is reported on 3 nodes.\n"
+		"No fault is reported on 3 nodes. Unknown: pod traffic, Services, DNS, new pods, addresses. Try: kubectl loden test\n"
 		"ok          a, b\n"
 		"not Linux   w\n"
 		"backend     vxlan\n"
@@ -229,9 +230,44 @@ static void conditions_of_each_node(void **state _unused_)
 	assert_non_null(strstr(screen(facts, true), "text 9\nversion"));
 }
 
-static void an_earlier_report_is_marked(void **state _unused_)
+static void recovered_nodes_take_one_line(void **state _unused_)
 {
-	assert_non_null(strstr(screen(NOW FINE EVENT, false), " earlier report: lost\n"));
+	static const char two[] = NOW THREE EVENT "event/b 2024-02-29T23:58:00Z - other\n";
+
+	assert_non_null(
+		strstr(screen(two, false),
+		       "\nok again    a, b. For the past faults: kubectl loden history a\nok "));
+}
+
+#define OK(outcome, name) "outcome-" outcome "/" name " ok\n"
+#define DNS(name, state)                                                 \
+	ANSWERS(name)                                                    \
+	OK("pod_to_pod", name) OK("services", name) OK("new_pods", name) \
+		OK("unique_addresses", name) "outcome-dns/" name " " state "\n"
+
+static void unknown_is_never_ok(void **state _unused_)
+{
+	static const char idle[] = "idle/b yes\n" DNS("a", "ok") DNS("b", "unknown no pods");
+	const char *text = screen(idle, false);
+	char facts[2000];
+
+	assert_true(text_begins(text, "No fault is reported on 2 nodes.\n"));
+	assert_non_null(strstr(text, "DNS answers: ok on 1, unknown on 1 (b: no pods)\n"));
+	text_add(&TEXT(facts), "%s%s%s", idle, DNS("c", "new-word why"), DNS("d", "failing"));
+	text = screen(facts, false);
+	assert_non_null(strstr(text, "nodes. Unknown: DNS. Try: kubectl loden doctor c\n"));
+	assert_non_null(strstr(text, ": ok on 1, failing on 1, unknown on 2 (c: why)\n"));
+}
+
+static void a_node_that_is_off_appears_once(void **state _unused_)
+{
+	const char *text = screen(
+		"node/b leased\npod/b 1/1 Running\nnote/a risk peer-down b is off\n" DNS("a", "ok"),
+		false);
+
+	assert_true(text_begins(text, "1 of 2 nodes need attention.\nNOT KNOWN   b\n"));
+	assert_null(strstr(text, "b is off"));
+	assert_true(text_ends(text, "kubectl describe node b\n"));
 }
 
 static const char *pending(const char *facts, const char *wanted)
@@ -255,6 +291,10 @@ static void waits_for_settings(void **state _unused_)
 		SETTINGS("a", "on") SETTINGS("b", "on-pending") "node/w\nos/w other\n";
 
 	assert_string_equal(pending(two, ""), "");
+	assert_string_equal(pending(DNS("a", "pending") DNS("b", "pending")
+					    DNS("c", "unknown") "idle/b yes\n",
+				    ""),
+			    "waiting     for cluster DNS on a\n");
 	assert_string_equal(pending(two, "backend=vxlan,fast-path=off"), "");
 	assert_string_equal(pending(two, "backend=host-gw,policies=on"),
 			    "waiting     for backend=host-gw on a, b\n"
@@ -292,7 +332,9 @@ int main(void)
 		cmocka_unit_test(settings_of_all_nodes),
 		cmocka_unit_test(conditions_of_each_node),
 		cmocka_unit_test(conditions_of_5000_nodes_are_grouped),
-		cmocka_unit_test(an_earlier_report_is_marked),
+		cmocka_unit_test(recovered_nodes_take_one_line),
+		cmocka_unit_test(unknown_is_never_ok),
+		cmocka_unit_test(a_node_that_is_off_appears_once),
 		cmocka_unit_test(waits_for_settings),
 	};
 
