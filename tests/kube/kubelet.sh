@@ -187,6 +187,13 @@ coredns_add_() {
 	echo nameserver 192.168.77.254 >"$resolv_conf_"
 }
 
+# upstream_start: runs that upstream server, until `stop upstream`. It knows the names below example.com.
+upstream_start() {
+	dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces --local=/#/ \
+		--listen-address=192.168.77.254 --address=/example.com/203.0.113.5 >>"$T/upstream.log" 2>&1 &
+	echo $! >"$T/upstream.pid"
+}
+
 # name_pod POD: lets in_pod and the other helpers of tests/netns/pods.sh find a running pod.
 # Its name is its node's and a digit.
 name_pod() {
