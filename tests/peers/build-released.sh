@@ -21,8 +21,10 @@ build() { # COMMIT
 	tar -x -f "$new/source.tar" -C "$new"
 	static='' # the first releases have no such option, and are always static
 	! grep -q "^option('static'" "$new/meson_options.txt" || static=-Dstatic=true
+	plugin='' # it was a script before 0.5.0
+	[ ! -d "$new/src/kubectl" ] || plugin=kubectl-loden
 	{
-		CC=gcc meson setup -Ddebug=false $static "$new/build" "$new" && ninja -C "$new/build" loden loden-cni
+		CC=gcc meson setup -Ddebug=false $static "$new/build" "$new" && ninja -C "$new/build" loden loden-cni $plugin
 	} >"$log" 2>&1 || {
 		echo "skip: the release with commit $1 cannot be built here: see $log"
 		exit 77
