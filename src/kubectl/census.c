@@ -4,14 +4,19 @@
 #include <string.h>
 #include <time.h>
 
+#include "core/status/overview_outcomes.h"
 #include "kubectl/answers.h"
 #include "kubectl/messages.h"
+#include "model/service.h"
 #include "view/node_facts.h"
 
 /* From the API server's cache. */
 #define NODES_PATH "/api/v1/nodes?resourceVersion=0"
 #define EVENTS_PATH \
 	"/api/v1/namespaces/default/events?fieldSelector=source=loden,involvedObject.kind=Node"
+#define DNS_PATH                                                       \
+	("/apis/discovery.k8s.io/v1/namespaces/" SERVICE_DNS_NAMESPACE \
+	 "/endpointslices?labelSelector=" SERVICE_DNS_LABEL "=" SERVICE_DNS_APP)
 
 /* ---- lists ---- */
 
@@ -236,6 +241,37 @@ struct overview census_judge(struct session *s, const struct census *census, con
 						 .n_faults = all.v[i].state < OVERVIEW_EARLIER};
 	}
 	return all;
+}
+
+static bool has_ready_endpoint(const json_t *slice)
+{
+	const json_t *endpoints = json_object_get(slice, "endpoints");
+
+	for (size_t i = 0; i < json_array_size(endpoints); i++) {
+		if (!json_is_false(listings_at(json_array_get(endpoints, i), "conditions.ready")))
+			return true;
+	}
+	return false;
+}
+
+bool census_awaits_dns(struct session *s, const struct overview *nodes)
+{
+	json_auto_t *list = NULL;
+	const struct kubectl_call *c;
+	const json_t *slices;
+
+	if (overview_outcomes_count(nodes, OUTCOME_DNS, OUTCOME_OK))
+		return false;
+	c = call_run(s, NULL, WORDS("get", "--raw", DNS_PATH));
+	if (c->code != 0)
+		return !messages_is_list_forbidden(buffer_text(&c->err));
+	list = json_loads(buffer_text(&c->out), 0, NULL);
+	slices = json_object_get(list, "items");
+	for (size_t i = 0; i < json_array_size(slices); i++) {
+		if (has_ready_endpoint(json_array_get(slices, i)))
+			return false;
+	}
+	return json_array_size(slices) > 0;
 }
 
 struct words census_taints(struct session *s, const char *node)

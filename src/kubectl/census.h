@@ -46,5 +46,7 @@ struct overview census_judge(struct session *s, const struct census *census, con
 
 /* Returns the taints that keep the DaemonSet away from a node, as a sentence each. */
 struct words census_taints(struct session *s, const char *node);
+/* Returns whether cluster DNS exists, and has no ready pod yet. False if the user may not know. */
+bool census_awaits_dns(struct session *s, const struct overview *nodes);
 
 #endif

@@ -25,7 +25,7 @@ struct node_pod {
 	bool has_network_annotation;
 	struct ip ip;
 	char link[LINK_NAME_SIZE]; /* of the node's route to `ip`; the decoder leaves it empty */
-	char name[NODE_POD_NAME_SIZE];		   /* "shop/web", perhaps cut; to be escaped */
+	char name[NODE_POD_NAME_SIZE]; /* "shop/web", perhaps cut; to be escaped */
 };
 
 #endif

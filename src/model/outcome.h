@@ -31,7 +31,7 @@ struct outcome {
 	enum outcome_state state;
 	uint64_t observed_ms; /* 0 = never */
 	const char *reason;   /* why it is unknown; a literal, or NULL */
-	bool is_pending; /* it is unknown only until a probe that is due soon */
+	bool is_pending;      /* it is unknown only until a probe that is due soon */
 };
 
 struct outcome_kind {

@@ -6,16 +6,16 @@
 #include "model/ip.h"
 
 #define SERVICE_DNS_NAMESPACE "kube-system"
-#define SERVICE_DNS_LABEL "k8s-app" /* of the Service and its pods */
-#define SERVICE_DNS_APP "kube-dns"
+#define SERVICE_DNS_LABEL     "k8s-app" /* of the Service and its pods */
+#define SERVICE_DNS_APP	      "kube-dns"
 #define SERVICE_DNS_PORT      53
 #define SERVICE_NAME_SIZE     64 /* a DNS label; also of a namespace */
 
 #define SERVICE_DNS_CACHE_LINK "nodelocaldns" /* of NodeLocal DNSCache */
 
 /* Empty files in the run directory, for what has worked since the node booted. */
-#define SERVICE_WORKED_PROXY "worked-kube-proxy"
-#define SERVICE_WORKED_INSIDE "worked-cluster-local"
+#define SERVICE_WORKED_PROXY   "worked-kube-proxy"
+#define SERVICE_WORKED_INSIDE  "worked-cluster-local"
 #define SERVICE_WORKED_OUTSIDE "worked-outside-names"
 
 /* The source ports, which take turns. The kernel chooses lower ones (PROBE_PORT_MIN). */
@@ -64,7 +64,7 @@ struct probed_service {
 };
 
 enum service_question {
-	SERVICE_QUESTION_INSIDE, /* the Service kubernetes in the default cluster domain */
+	SERVICE_QUESTION_INSIDE,  /* the Service kubernetes in the default cluster domain */
 	SERVICE_QUESTION_REVERSE, /* the name of the server's own address */
 	SERVICE_QUESTION_OUTSIDE, /* example.com, which needs an upstream server */
 };
@@ -74,8 +74,8 @@ struct service_probe {
 	struct ip gateway; /* the source of the node's own query, so that it is routed as a pod's */
 	struct ip to;
 	uint16_t from_port, to_port;
-	uint32_t number; /* the TCP sequence number, or the id of the query */
-	uint8_t hops;	 /* its TTL, if it enters the bridge */
+	uint32_t number;		/* the TCP sequence number, or the id of the query */
+	uint8_t hops;			/* its TTL, if it enters the bridge */
 	enum service_question question; /* to DNS */
 };
 
@@ -84,12 +84,12 @@ enum service_reply {
 	SERVICE_REPLY_ARRIVED,
 	SERVICE_REPLY_NONE,
 	SERVICE_REPLY_NO_NAME, /* DNS answers, but has no such record */
-	SERVICE_REPLY_ERROR, /* the server reports that it has failed */
+	SERVICE_REPLY_ERROR,   /* the server reports that it has failed */
 	SERVICE_REPLY_NO_LISTENER,
 	SERVICE_REPLY_WITHHELD, /* no query was sent, because a policy may deny it */
-	SERVICE_REPLY_BLOCKED, /* the firewall drops queries of the node, but not those of pods */
-	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
-	SERVICE_REPLY_LOST,    /* it has reached this node, but not the pod bridge */
+	SERVICE_REPLY_BLOCKED,	/* the firewall drops queries of the node, but not those of pods */
+	SERVICE_REPLY_NO_DNAT,	/* the probe has left with the ClusterIP as its destination */
+	SERVICE_REPLY_LOST,	/* it has reached this node, but not the pod bridge */
 };
 
 static inline int service_address_cmp(const struct service_address *a,

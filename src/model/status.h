@@ -113,7 +113,7 @@ struct status {
 	uint64_t source_seen_ms; /* when it last answered; 0 = never */
 	char source[128];	 /* "etcd http://…", without secrets */
 	char saved_at[32];	 /* if the peers are from the saved state: its time; else "" */
-	bool has_pods; /* that use the pod network, or wait for it */
+	bool has_pods;		 /* that use the pod network, or wait for it */
 	size_t n_peers, n_verified;
 	size_t n_refused;     /* peers that are left out; conditions say why */
 	size_t n_lossy;	      /* of the peers that are measured: packets to them get lost */

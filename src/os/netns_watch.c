@@ -10,7 +10,7 @@
 
 /* syscalls: inotify_init1 inotify_add_watch read close */
 
-#define NETNS_DIR "/run/netns"
+#define NETNS_DIR  "/run/netns"
 #define POD_PREFIX "cni-" /* containerd, pkg/netns */
 
 static bool watch_directory(int fd)

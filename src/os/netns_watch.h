@@ -7,7 +7,7 @@
 #include "os/kernel/nlsock.h"
 
 struct netns_watch {
-	int fd; /* readable after a namespace was created */
+	int fd;		   /* readable after a namespace was created */
 	struct nlsock ids; /* readable after one was connected */
 };
 

@@ -26,7 +26,10 @@ static json_t *outcomes_json(const struct overview_node *n)
 	json_t *all = json_object();
 
 	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++)
-		json_object_set_new(all, outcome_kinds[id].name, json_pack("{s:s, s:o}", "state", outcome_state_names[n->outcomes[id].state], "reason", text_or_null(n->outcomes[id].reason)));
+		json_object_set_new(all, outcome_kinds[id].name,
+				    json_pack("{s:s, s:o}", "state",
+					      outcome_state_names[n->outcomes[id].state], "reason",
+					      text_or_null(n->outcomes[id].reason)));
 	return all;
 }
 
@@ -38,7 +41,9 @@ static json_t *sums_json(const struct overview *o)
 		json_t *sums = json_object();
 
 		for (enum outcome_state s = 0; s < OUTCOME_STATE__COUNT; s++)
-			json_object_set_new(sums, outcome_state_names[s], json_integer((json_int_t)overview_outcomes_count(o, id, s)));
+			json_object_set_new(
+				sums, outcome_state_names[s],
+				json_integer((json_int_t)overview_outcomes_count(o, id, s)));
 		json_object_set_new(all, outcome_kinds[id].name, sums);
 	}
 	return all;

@@ -8,7 +8,7 @@
 #include "wire/datagram.h"
 
 #define HEADER_BYTES	  12
-#define ANCOUNT_AT 6
+#define ANCOUNT_AT	  6
 #define RESPONSE	  0x80
 #define RECURSION_DESIRED 0x01
 #define RCODE_MASK	  0x0f
@@ -47,7 +47,8 @@ size_t dns_query_write(const struct service_probe *p, uint8_t buf[DNS_QUERY_BYTE
 	const bool is_reverse = p->question == SERVICE_QUESTION_REVERSE;
 	const uint16_t id = (uint16_t)p->number;
 	const uint8_t header[HEADER_BYTES] = {id >> 8, id & 0xff, RECURSION_DESIRED, [5] = 1};
-	const uint8_t end[] = {0 /* the root label */, 0, is_reverse ? TYPE_PTR : TYPE_A, 0, CLASS_IN};
+	const uint8_t end[] = {0 /* the root label */, 0, is_reverse ? TYPE_PTR : TYPE_A, 0,
+			       CLASS_IN};
 	struct text name = {.buf = (char *)buf + HEADER_BYTES,
 			    .size_bytes = DNS_QUERY_BYTES - HEADER_BYTES};
 
@@ -82,5 +83,6 @@ enum service_reply dns_query_read_reply(const uint8_t *message, size_t n, uint16
 		return SERVICE_REPLY_NO_NAME;
 	if (message[3] & RCODE_MASK)
 		return SERVICE_REPLY_ERROR;
-	return message[ANCOUNT_AT] | message[ANCOUNT_AT + 1] ? SERVICE_REPLY_ARRIVED : SERVICE_REPLY_NO_NAME;
+	return message[ANCOUNT_AT] | message[ANCOUNT_AT + 1] ? SERVICE_REPLY_ARRIVED
+							     : SERVICE_REPLY_NO_NAME;
 }

@@ -294,7 +294,8 @@ static json_t *outcomes_json(const struct status *s)
 		json_object_set_new(all, outcome_kinds[id].name,
 				    json_pack("{s:s, s:o, s:s?, s:b}", "state",
 					      outcome_state_names[o->state], "age_ms",
-					      age_json(s, o->observed_ms), "reason", o->reason, "pending", o->is_pending));
+					      age_json(s, o->observed_ms), "reason", o->reason,
+					      "pending", o->is_pending));
 	}
 	return all;
 }

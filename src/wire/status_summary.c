@@ -96,12 +96,15 @@ static void add_outcomes(const json_t *status, const char *node, struct text *fa
 {
 	if (json_is_false(json_object_get(status, "has_pods")))
 		facts_add(facts, FACT_NAME("idle/%s", node), "yes");
-	for (const struct outcome_kind *k = outcome_kinds; k < outcome_kinds + OUTCOME__COUNT; k++) {
+	for (const struct outcome_kind *k = outcome_kinds; k < outcome_kinds + OUTCOME__COUNT;
+	     k++) {
 		const json_t *o = json_object_get(json_object_get(status, "outcomes"), k->name);
 		const bool is_pending = json_is_true(json_object_get(o, "pending"));
 
 		if (o)
-			facts_add(facts, FACT_NAME("outcome-%s/%s", k->name, node), "%s %s", is_pending ? "pending" : FACT_WORD(text_of(o, "state")), text_of(o, "reason"));
+			facts_add(facts, FACT_NAME("outcome-%s/%s", k->name, node), "%s %s",
+				  is_pending ? "pending" : FACT_WORD(text_of(o, "state")),
+				  text_of(o, "reason"));
 	}
 }
 

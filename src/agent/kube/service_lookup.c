@@ -5,7 +5,7 @@
 
 #include "wire/kube/service.h"
 
-#define REUSED_MS_PER_NODE 20
+#define REUSED_MS_PER_NODE  20
 #define ROUTINE_MS_PER_NODE 1000 /* all agents together make one such lookup a second */
 
 static void add_services_path(const struct service_query *query, struct text *path)

@@ -7,14 +7,15 @@
 #include "os/net/service_probe.h"
 
 #define ANSWER_MS 4000 /* CoreDNS gives each upstream server 2 s */
-#define FIRST_MS 6000 /* after the first query to the DNS Service */
+#define FIRST_MS  6000 /* after the first query to the DNS Service */
 
 static void query_outside(struct add_on_prober *p, const struct ip *to, uint16_t port)
 {
 	const struct service_prober *dns = p->dns;
 	const struct cidr *subnet = &planner_own(dns->planner)->half[!ip_is_v4(to)].subnet;
 
-	p->probe = service_check_probe(&dns->check, subnet, dns->pods, dns->probe.number + SERVICE_PROBE_PORTS / 2);
+	p->probe = service_check_probe(&dns->check, subnet, dns->pods,
+				       dns->probe.number + SERVICE_PROBE_PORTS / 2);
 	p->probe.to = *to;
 	p->probe.to_port = port;
 	p->probe.question = SERVICE_QUESTION_OUTSIDE;
@@ -32,7 +33,8 @@ static void examine_dns(struct add_on_prober *p)
 	const bool is_due = add_ons_is_outside_due(&p->add_ons, pod, age_ms);
 
 	if (pod) {
-		const struct netpol_flow query = {.to = pod->ip, .protocol = IPPROTO_UDP, .port = port};
+		const struct netpol_flow query = {
+			.to = pod->ip, .protocol = IPPROTO_UDP, .port = port};
 
 		text_add(&TEXT(p->round.dns_pod), "%s", pod->name);
 		planner_find_dns_denial(p->dns->planner, &query, &TEXT(p->round.deniers));
@@ -69,10 +71,12 @@ static void on_collect(void *arg)
 
 	r->proxy = service_probe_end_kube_proxy(&p->proxy);
 	r->is_proxy_pod_unready = proxy_pod && !proxy_pod->is_ready;
-	r->has_proxy_worked = service_prober_has_worked(run_dir, SERVICE_WORKED_PROXY, r->proxy == SERVICE_REPLY_ARRIVED);
+	r->has_proxy_worked = service_prober_has_worked(run_dir, SERVICE_WORKED_PROXY,
+							r->proxy == SERVICE_REPLY_ARRIVED);
 	if (p->query >= 0)
 		r->outside = service_probe_end_query(&p->query, &p->probe);
-	r->has_outside_worked = service_prober_has_worked(run_dir, SERVICE_WORKED_OUTSIDE, add_ons_is_resolved(r->outside));
+	r->has_outside_worked = service_prober_has_worked(run_dir, SERVICE_WORKED_OUTSIDE,
+							  add_ons_is_resolved(r->outside));
 	p->turn += add_ons_is_resolved(r->outside);
 	loop_timer_at(p->send, p->sent_ms + add_ons_take(&p->add_ons, r));
 	control_poll(p->dns->control);

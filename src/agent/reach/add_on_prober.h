@@ -14,7 +14,7 @@ struct add_on_prober {
 	struct add_ons_round round;
 	struct service_probe probe;
 	uint64_t sent_ms, queried_ms;
-	unsigned turn; /* of the DNS pods; one that fails keeps it */
+	unsigned turn;	  /* of the DNS pods; one that fails keeps it */
 	int proxy, query; /* sockets; negative = none */
 };
 

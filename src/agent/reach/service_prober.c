@@ -40,7 +40,8 @@ static void on_found(void *arg, const struct probed_service *service)
 	} else if (p->check.id == SERVICE_SUSPECT) {
 		search_later(p);
 	} else if (service->state != SERVICE_UNANSWERED) {
-		send_after(p, p->check.has_resolved_inside ? SERVICE_CHECK_EVERY_MS : SERVICE_CHECK_ABSENT_MS);
+		send_after(p, p->check.has_resolved_inside ? SERVICE_CHECK_EVERY_MS
+							   : SERVICE_CHECK_ABSENT_MS);
 	}
 	control_poll(p->control);
 }
@@ -49,7 +50,9 @@ static void find_service(struct service_prober *p)
 {
 	struct service_query query = {.id = p->check.id, .suspect = p->suspect};
 
-	p->is_routine = p->check.id == SERVICE_DNS && p->check.service.state != SERVICE_UNANSWERED && !service_check_is_in_doubt(&p->check);
+	p->is_routine = p->check.id == SERVICE_DNS &&
+			p->check.service.state != SERVICE_UNANSWERED &&
+			!service_check_is_in_doubt(&p->check);
 	query.is_routine = p->is_routine;
 	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_RETRY_MS);
 	p->source_ops->find_service(p->source, &query, on_found, p);
@@ -93,16 +96,17 @@ bool service_prober_has_worked(const char *run_dir, const char *name, bool works
 static void note_inside_name(struct service_prober *p, bool is_resolved)
 {
 	if (p->check.id == SERVICE_DNS)
-		p->check.has_resolved_inside = service_prober_has_worked(p->check.run_dir, SERVICE_WORKED_INSIDE, is_resolved);
+		p->check.has_resolved_inside = service_prober_has_worked(
+			p->check.run_dir, SERVICE_WORKED_INSIDE, is_resolved);
 }
 
 static void take_reply(struct service_prober *p, enum service_reply reply)
 {
 	const bool has_proxy = reply == SERVICE_REPLY_ARRIVED || p->api->has_worked ||
-			       node_pods_kube_proxy(p->pods) ||
-			       service_probe_finds_kube_proxy();
+			       node_pods_kube_proxy(p->pods) || service_probe_finds_kube_proxy();
 
-	note_inside_name(p, reply == SERVICE_REPLY_ARRIVED && p->probe.question == SERVICE_QUESTION_INSIDE);
+	note_inside_name(p, reply == SERVICE_REPLY_ARRIVED &&
+				    p->probe.question == SERVICE_QUESTION_INSIDE);
 	p->has_retried = false;
 	loop_timer_at(p->send, p->sent_ms + SERVICE_CHECK_EVERY_MS);
 	if (service_check_replied(&p->check, reply, has_proxy, loop_now_ms(p->loop)))
@@ -174,7 +178,8 @@ static void on_send(void *arg)
 			search_suspect(p);
 		else
 			find_service(p);
-	} else if (p->check.id == SERVICE_DNS && planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)) {
+	} else if (p->check.id == SERVICE_DNS &&
+		   planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)) {
 		take_reply(p, SERVICE_REPLY_WITHHELD);
 	} else if (send_probe(p)) {
 		loop_timer_at(p->collect,

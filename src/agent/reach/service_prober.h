@@ -24,7 +24,7 @@ struct service_prober {
 	struct service_address suspect;
 	struct service_probe probe;
 	uint64_t sent_ms;
-	bool is_routine; /* the last lookup */
+	bool is_routine;  /* the last lookup */
 	bool has_retried; /* after a probe that could not be sent */
 	int query;	  /* a socket; negative = none */
 };

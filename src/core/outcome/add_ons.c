@@ -17,7 +17,8 @@ static bool has_proxy_failed(const struct add_ons_round *r)
 /* Returns whether outside names fail, and more queries are needed to confirm that, or to see its end. */
 static bool is_outside_urgent(const struct add_ons *a)
 {
-	return a->n_outside_failed && (a->last.has_outside_worked || a->n_outside_failed < SERVICE_CHECK_LOSSES);
+	return a->n_outside_failed &&
+	       (a->last.has_outside_worked || a->n_outside_failed < SERVICE_CHECK_LOSSES);
 }
 
 uint64_t add_ons_take(struct add_ons *a, const struct add_ons_round *round)
@@ -45,7 +46,8 @@ bool add_ons_is_outside_due(const struct add_ons *a, bool has_dns_pod, uint64_t 
 
 static void add_proxy(const struct add_ons_round *r, const char *run_dir, struct conditions *ret)
 {
-	struct condition *c = conditions_add(ret, CONDITION_KUBE_PROXY_DOWN, "kube-proxy does not update the rules for Services: ");
+	struct condition *c = conditions_add(ret, CONDITION_KUBE_PROXY_DOWN,
+					     "kube-proxy does not update the rules for Services: ");
 	struct text cause = TEXT_MORE(c->text);
 
 	if (r->proxy == SERVICE_REPLY_ERROR) {
@@ -56,7 +58,9 @@ static void add_proxy(const struct add_ons_round *r, const char *run_dir, struct
 		text_add(&cause, "its pod is not ready, and its health port is closed");
 	} else {
 		text_add(&cause, "its health port has closed");
-		condition_advise(c, "If you have replaced kube-proxy or moved that port, delete %s/%s", TEXT_ESCAPED(run_dir), SERVICE_WORKED_PROXY);
+		condition_advise(c,
+				 "If you have replaced kube-proxy or moved that port, delete %s/%s",
+				 TEXT_ESCAPED(run_dir), SERVICE_WORKED_PROXY);
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
@@ -66,17 +70,24 @@ static void add_outside(const struct add_ons_round *r, const char *run_dir, stru
 	struct condition *c;
 
 	if (r->has_outside_worked) {
-		c = conditions_add(ret, CONDITION_DNS_OUTSIDE_FAILING, "the DNS pod %s no longer resolves names outside the cluster", TEXT_ESCAPED(r->dns_pod));
-		condition_advise(c, "If that is intended, delete %s/%s", TEXT_ESCAPED(run_dir), SERVICE_WORKED_OUTSIDE);
+		c = conditions_add(ret, CONDITION_DNS_OUTSIDE_FAILING,
+				   "the DNS pod %s no longer resolves names outside the cluster",
+				   TEXT_ESCAPED(r->dns_pod));
+		condition_advise(c, "If that is intended, delete %s/%s", TEXT_ESCAPED(run_dir),
+				 SERVICE_WORKED_OUTSIDE);
 	} else {
-		c = conditions_add(ret, CONDITION_DNS_INSIDE_ONLY, "cluster DNS has not resolved any of the agent's queries for an outside name");
+		c = conditions_add(
+			ret, CONDITION_DNS_INSIDE_ONLY,
+			"cluster DNS has not resolved any of the agent's queries for an outside name");
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
 static void add_denial(const struct add_ons_round *r, struct conditions *ret)
 {
-	struct condition *c = conditions_add(ret, CONDITION_DNS_DENIED, "policies deny cluster DNS to all pods outside %s: %s", SERVICE_DNS_NAMESPACE, r->deniers);
+	struct condition *c = conditions_add(ret, CONDITION_DNS_DENIED,
+					     "policies deny cluster DNS to all pods outside %s: %s",
+					     SERVICE_DNS_NAMESPACE, r->deniers);
 
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
@@ -97,6 +108,7 @@ void add_ons_status(const struct add_ons *a, const char *run_dir, struct status 
 		add_proxy(&a->last, run_dir, &s->conditions);
 	if (a->n_denied >= SERVICE_CHECK_LOSSES)
 		add_denial(&a->last, &s->conditions);
-	if (a->n_outside_failed >= SERVICE_CHECK_LOSSES && !conditions_find(&s->conditions, CONDITION_DNS_UNANSWERED))
+	if (a->n_outside_failed >= SERVICE_CHECK_LOSSES &&
+	    !conditions_find(&s->conditions, CONDITION_DNS_UNANSWERED))
 		add_outside(&a->last, run_dir, &s->conditions);
 }

@@ -15,7 +15,7 @@ struct add_ons_round {
 	bool has_proxy_worked, has_outside_worked;
 	bool is_proxy_pod_unready;
 	char dns_pod[NODE_POD_NAME_SIZE]; /* the one that was asked; "" = this node has none */
-	char deniers[200]; /* core/outcome/dns_denial.h; "" = none */
+	char deniers[200];		  /* core/outcome/dns_denial.h; "" = none */
 };
 
 /* Zero is ready to use. */

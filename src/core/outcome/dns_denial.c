@@ -5,7 +5,8 @@
 
 #include "core/netpol/say.h"
 
-#define CLIENT_KINDS (NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) | NETPOL_BIT(NETPOL_POD))
+#define CLIENT_KINDS \
+	(NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) | NETPOL_BIT(NETPOL_POD))
 
 /* Returns the ClusterNetworkPolicies for judging egress. It returns none if one of them depends on
  * the labels of clients, because those of other nodes may not be known. */
@@ -25,7 +26,10 @@ static struct judge_policies egress_tiers(const struct store *s, struct arena *a
 	return all;
 }
 
-static struct judge_reason judge_client(const struct judge_policies *tiers, const struct judge_pod *server, const struct netpol_item *client, const struct netpol_flow *query)
+static struct judge_reason judge_client(const struct judge_policies *tiers,
+					const struct judge_pod *server,
+					const struct netpol_item *client,
+					const struct netpol_flow *query)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	const struct judge_peer from = judge_peer(tiers->store, &query->from, client);
@@ -36,7 +40,8 @@ static struct judge_reason judge_client(const struct judge_policies *tiers, cons
 	return judge_is_final(&out) ? out : judge_flow(server, NETPOL_IN, &from, query);
 }
 
-void dns_denial_find(const struct store *s, const struct judge_pod *server, const struct netpol_flow *query, struct text *ret)
+void dns_denial_find(const struct store *s, const struct judge_pod *server,
+		     const struct netpol_flow *query, struct text *ret)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	const struct judge_policies tiers = egress_tiers(s, &a);
@@ -44,7 +49,8 @@ void dns_denial_find(const struct store *s, const struct judge_pod *server, cons
 	const struct netpol_item *item;
 
 	for (size_t at = 0; (item = store_next(s, CLIENT_KINDS, &at));) {
-		const struct netpol_profile plain = {.namespace = item->profile->namespace, .labels = "", .ports = ""};
+		const struct netpol_profile plain = {
+			.namespace = item->profile->namespace, .labels = "", .ports = ""};
 		const struct netpol_item stand_in = {.profile = &plain, .kind = NETPOL_POD};
 		const struct ip *ip = &item->ip[!ip_is_v4(&query->to)];
 		struct netpol_flow flow = *query;
@@ -52,7 +58,8 @@ void dns_denial_find(const struct store *s, const struct judge_pod *server, cons
 		if (strcmp(plain.namespace, server->item->profile->namespace) == 0)
 			continue;
 		flow.from = ip_is_set(ip) ? *ip : query->to; /* any address of the pod network */
-		reason = judge_client(&tiers, server, item->kind == NETPOL_NAMESPACE ? &stand_in : item, &flow);
+		reason = judge_client(&tiers, server,
+				      item->kind == NETPOL_NAMESPACE ? &stand_in : item, &flow);
 		if (!judge_denies(&reason))
 			return;
 	}

@@ -10,6 +10,7 @@
 #include "core/netpol/judge.h"
 
 /* Writes the policies that deny the query to the server, or nothing if some pod may send it. Its source is not read. */
-void dns_denial_find(const struct store *s, const struct judge_pod *server, const struct netpol_flow *query, struct text *ret);
+void dns_denial_find(const struct store *s, const struct judge_pod *server,
+		     const struct netpol_flow *query, struct text *ret);
 
 #endif

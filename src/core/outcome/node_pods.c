@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define ATTEMPT_MS 10000 /* for the plugins to run, or for kubelet to report a new pod */
+#define ATTEMPT_MS	  10000 /* for the plugins to run, or for kubelet to report a new pod */
 #define LIMIT_DNS_SERVERS 8
 
 struct watched_pod {
@@ -183,22 +183,26 @@ static bool has_failed_attempt(const struct node_pods *p, uint64_t since_ms, uin
 		if (at(p, i)->pod.state == NODE_POD_WAITING && at(p, i)->pod.has_network_annotation)
 			return false;
 	}
-	return p->last_attempt_ms + ATTEMPT_MS >= since_ms && p->first_attempt_ms + ATTEMPT_MS <= now_ms;
+	return p->last_attempt_ms + ATTEMPT_MS >= since_ms &&
+	       p->first_attempt_ms + ATTEMPT_MS <= now_ms;
 }
 
 /* Reports `n` pods without a sandbox, if the node has evidence that the network is the cause. */
-static void judge_overdue(const struct node_pods *p, const struct watched_pod *oldest, size_t n, struct status *s)
+static void judge_overdue(const struct node_pods *p, const struct watched_pod *oldest, size_t n,
+			  struct status *s)
 {
-	const struct condition *plugin = conditions_find(&s->conditions, CONDITION_CNI_PLUGIN_INVALID);
+	const struct condition *plugin =
+		conditions_find(&s->conditions, CONDITION_CNI_PLUGIN_INVALID);
 	struct condition *c;
 
 	if (!plugin && !has_failed_attempt(p, oldest->since_ms, s->now_ms))
 		return;
 	c = conditions_add(&s->conditions, CONDITION_PODS_WITHOUT_NETWORK,
-		"new pods do not start: %s%s had no sandbox for more than %d s, and %s",
-		TEXT_ESCAPED(oldest->pod.name), n > 1 ? " and others have" : " has",
-		NODE_PODS_PATIENCE_MS / 1000,
-		plugin ? plugin->text : "the runtime's network namespaces get no interface");
+			   "new pods do not start: %s%s had no sandbox for more than %d s, and %s",
+			   TEXT_ESCAPED(oldest->pod.name), n > 1 ? " and others have" : " has",
+			   NODE_PODS_PATIENCE_MS / 1000,
+			   plugin ? plugin->text
+				  : "the runtime's network namespaces get no interface");
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 

@@ -38,7 +38,8 @@ struct service_probe service_check_probe(const struct service_check *c, const st
 		.to_port = c->service.port,
 		.number = number,
 		.hops = c->id == SERVICE_API ? HOPS_TO_SERVER : HOPS_TO_NEXT_NODE,
-		.question = c->is_reverse && !c->has_resolved_inside ? SERVICE_QUESTION_REVERSE : SERVICE_QUESTION_INSIDE,
+		.question = c->is_reverse && !c->has_resolved_inside ? SERVICE_QUESTION_REVERSE
+								     : SERVICE_QUESTION_INSIDE,
 	};
 
 	if (cidr_is_set(subnet)) {
@@ -104,12 +105,14 @@ bool service_check_replied(struct service_check *c, enum service_reply reply, bo
 		skip(c, "no kube-proxy is known on this node");
 	} else {
 		c->outcome = (struct outcome){.observed_ms = now_ms,
-					      .reason = "the last probe got no answer", .is_pending = true};
+					      .reason = "the last probe got no answer",
+					      .is_pending = true};
 	}
 	if (c->id != SERVICE_DNS)
 		return is_lost(c->reply);
 	/* The last lookup may be older than the endpoints, and then lacks their port. */
-	return reply != SERVICE_REPLY_ARRIVED || (c->service.knows_endpoints && !c->service.target_port);
+	return reply != SERVICE_REPLY_ARRIVED ||
+	       (c->service.knows_endpoints && !c->service.target_port);
 }
 
 bool service_check_is_in_doubt(const struct service_check *c)
@@ -135,7 +138,8 @@ static const char *find_excuse(const struct service_check *c, const struct probe
 	return s->n_ready ? NULL : "the Service has no ready endpoint";
 }
 
-void service_check_found(struct service_check *c, const struct probed_service *service, uint64_t now_ms)
+void service_check_found(struct service_check *c, const struct probed_service *service,
+			 uint64_t now_ms)
 {
 	const char *excuse = find_excuse(c, service);
 	const bool is_unready = service->knows_endpoints && !service->n_ready;
@@ -173,8 +177,8 @@ static void add_unreachable(const struct service_check *check, const char *ip,
 static void add_unanswered(const struct service_check *check, const char *ip,
 			   struct conditions *ret)
 {
-	struct condition *c = conditions_add(
-		ret, CONDITION_DNS_UNANSWERED, "cluster DNS at %s does not answer", ip);
+	struct condition *c = conditions_add(ret, CONDITION_DNS_UNANSWERED,
+					     "cluster DNS at %s does not answer", ip);
 	struct text cause = TEXT_MORE(c->text);
 
 	if (check->stays_unready) {
@@ -183,7 +187,8 @@ static void add_unanswered(const struct service_check *check, const char *ip,
 		text_add(&cause, " this node");
 	} else {
 		text_add(&cause, " with the address of kubernetes.default.svc.cluster.local");
-		condition_advise(c, "If the cluster has a new domain, delete %s/%s", TEXT_ESCAPED(check->run_dir), SERVICE_WORKED_INSIDE);
+		condition_advise(c, "If the cluster has a new domain, delete %s/%s",
+				 TEXT_ESCAPED(check->run_dir), SERVICE_WORKED_INSIDE);
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
@@ -195,7 +200,8 @@ void service_check_status(const struct service_check *c, struct status *s)
 	if (c->id != SERVICE_SUSPECT)
 		s->outcomes[c->id == SERVICE_DNS ? OUTCOME_DNS : OUTCOME_SERVICES] = c->outcome;
 	if (c->has_stray_query && s->outcomes[OUTCOME_DNS].state == OUTCOME_OK)
-		s->outcomes[OUTCOME_DNS] = (struct outcome){.reason = "a pod queries another name server, which does not answer"};
+		s->outcomes[OUTCOME_DNS] = (struct outcome){
+			.reason = "a pod queries another name server, which does not answer"};
 	if (c->n_lost < SERVICE_CHECK_LOSSES && !c->stays_unready)
 		return;
 	ip_format(&c->service.cluster_ip, ip);

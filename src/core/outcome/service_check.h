@@ -10,18 +10,18 @@
 #include "core/outcome/node_pods.h"
 #include "model/service.h"
 
-#define SERVICE_CHECK_EVERY_MS	30000
-#define SERVICE_CHECK_RETRY_MS	12000
-#define SERVICE_CHECK_ABSENT_MS 300000
-#define SERVICE_CHECK_LOSSES	3
+#define SERVICE_CHECK_EVERY_MS	 30000
+#define SERVICE_CHECK_RETRY_MS	 12000
+#define SERVICE_CHECK_ABSENT_MS	 300000
+#define SERVICE_CHECK_LOSSES	 3
 #define SERVICE_CHECK_UNREADY_MS 20000 /* two retries */
 
 /* The caller sets `id`, `run_dir`, `has_resolved_inside` and `has_stray_query`. */
 struct service_check {
 	enum service_id id;
 	const char *run_dir;
-	bool has_resolved_inside; /* SERVICE_WORKED_INSIDE exists */
-	bool has_stray_query; /* core/outcome/service_suspect.h */
+	bool has_resolved_inside;      /* SERVICE_WORKED_INSIDE exists */
+	bool has_stray_query;	       /* core/outcome/service_suspect.h */
 	struct probed_service service; /* the last answer of the API server */
 	enum service_reply reply;      /* to the last probe */
 	struct outcome outcome;
@@ -40,7 +40,8 @@ void service_check_pause(struct service_check *c, const char *reason);
 /* Records the result of a probe, and returns whether the caller must look up the Service. */
 bool service_check_replied(struct service_check *c, enum service_reply reply, bool has_proxy,
 			   uint64_t now_ms);
-void service_check_found(struct service_check *c, const struct probed_service *service, uint64_t now_ms);
+void service_check_found(struct service_check *c, const struct probed_service *service,
+			 uint64_t now_ms);
 /* Returns whether a probe was lost, or the Service has no ready endpoint. */
 bool service_check_is_in_doubt(const struct service_check *c);
 /* Fills in its outcome, and adds its condition. */

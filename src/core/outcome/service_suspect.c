@@ -40,7 +40,8 @@ static void keep_lower(struct service_address *kept, const struct service_addres
  * unanswered queries to public addresses. */
 static bool is_internal(const struct service_suspects *s, const struct ip *ip)
 {
-	static const char *const private[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"};
+	static const char *const private[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16",
+					      "fc00::/7"};
 	struct cidr network;
 
 	for (size_t i = 0; i < ARRAY_SIZE(private); i++) {
@@ -54,7 +55,8 @@ static bool is_stray_query(const struct service_suspects *s, const struct servic
 {
 	const struct node_pod *client;
 
-	if (a->protocol != IPPROTO_UDP || a->to.port != SERVICE_DNS_PORT || !is_internal(s, &a->to.ip))
+	if (a->protocol != IPPROTO_UDP || a->to.port != SERVICE_DNS_PORT ||
+	    !is_internal(s, &a->to.ip))
 		return false;
 	client = node_pods_find(s->clients, &a->from.ip);
 	return client && client->uses_cluster_dns && !client->is_dns_server;

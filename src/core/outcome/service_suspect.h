@@ -18,7 +18,7 @@ struct service_suspects {
 	struct cidr services, pods;
 	struct service_address previous;
 	struct service_address lowest,
-		next; /* the lowest of all, and the lowest above `previous` */
+		next;			 /* the lowest of all, and the lowest above `previous` */
 	const struct node_pods *clients; /* the caller sets it */
 	bool has_stray_query;
 };

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "core/outcome/dns_denial.h"
-#include "model/service.h"
 #include "backend/backend.h"
+#include "core/outcome/dns_denial.h"
 #include "core/want/names.h"
+#include "model/service.h"
 
 struct planner *planner_new(const struct planner_conf *conf)
 {
@@ -212,7 +212,8 @@ bool planner_may_isolate(const struct planner *pl, const char *namespace)
 	return !(np->listed & NETPOL_BIT(NETPOL_POLICY)) && (pl->enforcers || np->tables_seen);
 }
 
-void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow *query, struct text *ret)
+void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow *query,
+			     struct text *ret)
 {
 	const struct netpol *np = &pl->learnt.netpol;
 	const struct local_pods *own = np->mode == NETPOL_ON ? netpol_own(np) : NULL;

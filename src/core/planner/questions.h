@@ -80,7 +80,8 @@ const struct lease *planner_own(const struct planner *pl);
 bool planner_has_pods(const struct planner *pl);
 const struct port_summary *planner_pod_interfaces(const struct planner *pl);
 /* Calls dns_denial_find() for a query to a local pod, if policies are enforced. */
-void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow *query, struct text *ret);
+void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow *query,
+			     struct text *ret);
 uint32_t planner_ptp_pods(const struct planner *pl);
 /* Returns whether the second transport or a held peer (core/change/change.h) needs host routes. */
 bool planner_second_by_routes(const struct planner *pl);

@@ -150,7 +150,8 @@ static void attach_outcomes(const char *facts, struct arena *a, struct overview 
 {
 	attach(facts, "idle/", offsetof(struct overview_node, idle), a, o);
 	for (size_t id = 0; id < OUTCOME__COUNT; id++) {
-		attach(facts, FACT_NAME("outcome-%s/", outcome_kinds[id].name), offsetof(struct overview_node, outcomes[id].fact), a, o);
+		attach(facts, FACT_NAME("outcome-%s/", outcome_kinds[id].name),
+		       offsetof(struct overview_node, outcomes[id].fact), a, o);
 		for (size_t i = 0; i < o->n; i++)
 			read_outcome(&o->v[i].outcomes[id], a);
 	}
@@ -413,7 +414,8 @@ static void add_group(const struct overview_node *v, size_t n, bool all, struct 
 		list_add(&nodes, v[i].name);
 	list_end(&nodes);
 	if (v->state == OVERVIEW_EARLIER) {
-		text_add(t, ". For the past faults: kubectl loden history %s\n", TEXT_SHELL(v->name));
+		text_add(t, ". For the past faults: kubectl loden history %s\n",
+			 TEXT_SHELL(v->name));
 		return;
 	}
 	if (v->old)

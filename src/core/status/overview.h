@@ -66,7 +66,7 @@ struct overview_outcome {
 	enum outcome_state state;
 	bool is_pending;
 	const char *reason; /* why it is unknown */
-	const char *fact; /* NULL = the agent has not reported it */
+	const char *fact;   /* NULL = the agent has not reported it */
 };
 
 struct overview_node {

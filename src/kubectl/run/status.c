@@ -136,6 +136,39 @@ static struct overview deciding_nodes(struct session *s, const struct overview *
 	return any_known ? rest : *all;
 }
 
+/* Turns the commands in the nodes' problems into those of the plugin. Nodes with the same problem
+ * share a line, so they get the command for the first of them. */
+static void adapt_advice(struct overview *all, struct arena *a)
+{
+	_cleanup_(buffer_fini) struct buffer line = {0};
+	const char *original = "", *adapted = "";
+
+	for (struct overview_node *n = all->v; n < all->v + all->n; n++) {
+		if (*n->why && strcmp(n->why, original) != 0) {
+			original = n->why;
+			buffer_clear(&line);
+			messages_adapt_advice(original, n->name, &line);
+			adapted = arena_printf(a, "%.*s", (int)line.len - 1, line.text);
+		}
+		if (*n->why)
+			n->why = adapted;
+	}
+}
+
+/* Returns whether --wait must go on, and appends the reasons. */
+static bool add_pending(struct session *s, const struct overview *nodes, struct text *report)
+{
+	const char *wanted = request_value(&s->request, "--for");
+
+	if (overview_pending(nodes, wanted ?: "", report))
+		return true;
+	/* In a new cluster no node has pods yet, so no agent probes DNS. */
+	if (wanted || nodes->n_faults || !census_awaits_dns(s, nodes))
+		return false;
+	text_add(report, LABEL "for a ready pod of cluster DNS\n", "waiting");
+	return true;
+}
+
 /* Prints the status of the nodes in the census, and returns the exit code. */
 static int report_cluster(struct session *s, const struct census *census, bool json,
 			  struct buffer *out)
@@ -155,15 +188,16 @@ static int report_cluster(struct session *s, const struct census *census, bool j
 		return report_pods(s, census, out);
 	all = census_judge(s, census, r->node);
 	report.buf = arena_array(&a, char, report.size_bytes);
-	if (!json)
+	if (!json) {
+		adapt_advice(&all, &a);
 		overview_report(&all, request_has(r, "--all"), &report);
+	}
 	deciding = deciding_nodes(s, &all);
-	is_pending =
-		waits(r) && overview_pending(&deciding, request_value(r, "--for") ?: "", &report);
+	is_pending = waits(r) && add_pending(s, &deciding, &report);
 	if (json) {
 		overview_json(&all, out);
 	} else {
-		messages_adapt_advice(report.buf, "NODE", out);
+		buffer_add_text(out, report.buf);
 		add_notes(s, census, &all, out);
 	}
 	return deciding.n_faults || is_pending ? EXIT_FAULT : 0;

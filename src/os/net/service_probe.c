@@ -98,11 +98,12 @@ void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn,
 	for (int i = 0; i < LIMIT_LISTED_CONNECTIONS && nlsock_dump_next(&sock, &rest, &m) > 0;
 	     i++) {
 		if (nl_ct_decode(&m, &ct) == 0 && is_untranslated(&ct))
-			fn(arg, &(struct service_attempt){
-				.protocol = ct.connection.proto,
-				.from = {.ip = ct.from, .port = ct.from_port},
-				.to = {.ip = ct.connection.to, .port = ct.connection.to_port},
-			});
+			fn(arg,
+			   &(struct service_attempt){
+				   .protocol = ct.connection.proto,
+				   .from = {.ip = ct.from, .port = ct.from_port},
+				   .to = {.ip = ct.connection.to, .port = ct.connection.to_port},
+			   });
 	}
 }
 
@@ -198,7 +199,8 @@ enum service_reply service_probe_end_kube_proxy(int *fd)
 	ssize_t n;
 
 	if (*fd < 0) /* it may listen on another address */
-		return service_probe_finds_kube_proxy() ? SERVICE_REPLY_ARRIVED : SERVICE_REPLY_NO_LISTENER;
+		return service_probe_finds_kube_proxy() ? SERVICE_REPLY_ARRIVED
+							: SERVICE_REPLY_NO_LISTENER;
 	n = recvfrom(*fd, answer, sizeof(answer) - 1, 0, NULL, NULL);
 	file_close(fd);
 	if (n <= 0)

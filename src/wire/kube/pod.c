@@ -70,7 +70,8 @@ static bool is_network_annotation(const struct raw_entry *e)
 	return text_ends(e->key, "-bandwidth") || strstr(e->key, "cni.");
 }
 
-static bool has_entry(const struct raw_pod *pod, uint32_t map, bool (*matches)(const struct raw_entry *e))
+static bool has_entry(const struct raw_pod *pod, uint32_t map,
+		      bool (*matches)(const struct raw_entry *e))
 {
 	struct pb_bytes rest = pod->metadata, bytes;
 
@@ -111,14 +112,16 @@ static enum node_pod_state state_of(const struct raw_pod *pod)
 	if (!pod->start_time.n || pod->deletion_timestamp.n)
 		return NODE_POD_OTHER;
 	/* podIP may be left from an old sandbox, as after a reboot. */
-	return is_true(pod, "PodReadyToStartContainers", pod->pod_ip[0]) ? NODE_POD_STARTED : NODE_POD_WAITING;
+	return is_true(pod, "PodReadyToStartContainers", pod->pod_ip[0]) ? NODE_POD_STARTED
+									 : NODE_POD_WAITING;
 }
 
 struct node_pod kube_pod_decode(struct pb_bytes object)
 {
 	struct raw_pod raw = {0};
 	const bool is_valid = pb_decode(pod_fields, object, &raw) == 0 &&
-			      pb_decode(meta_fields, raw.metadata, &raw) == 0 && pb_decode(spec_fields, raw.spec, &raw) == 0 &&
+			      pb_decode(meta_fields, raw.metadata, &raw) == 0 &&
+			      pb_decode(spec_fields, raw.spec, &raw) == 0 &&
 			      pb_decode(status_fields, raw.status, &raw) == 0;
 	struct node_pod pod = {.id = kube_uid_id(raw.uid)};
 
@@ -128,7 +131,8 @@ struct node_pod kube_pod_decode(struct pb_bytes object)
 	pod.is_ready = is_true(&raw, "Ready", false);
 	pod.is_dns_server = is_add_on(&raw) && has_entry(&raw, OBJECT_META_LABELS, is_dns_label);
 	pod.uses_cluster_dns = text_begins(raw.dns_policy, "ClusterFirst");
-	pod.has_network_annotation = has_entry(&raw, OBJECT_META_ANNOTATIONS, is_network_annotation);
+	pod.has_network_annotation =
+		has_entry(&raw, OBJECT_META_ANNOTATIONS, is_network_annotation);
 	ip_parse(raw.pod_ip, &pod.ip);
 	text_add(&TEXT(pod.name), "%s/%s", raw.namespace, raw.name);
 	return pod;

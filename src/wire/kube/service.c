@@ -86,7 +86,8 @@ void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 	while (!s->target_port && pb_next_message(&ports, ENDPOINT_SLICE_PORTS, &port)) {
 		struct raw_service raw = {0};
 
-		if (pb_decode(endpoint_port_fields, port, &raw) == 0 && strcmp(raw.protocol, "UDP") == 0)
+		if (pb_decode(endpoint_port_fields, port, &raw) == 0 &&
+		    strcmp(raw.protocol, "UDP") == 0)
 			s->target_port = (uint16_t)raw.port;
 	}
 	while (pb_next_message(&object, ENDPOINT_SLICE_ENDPOINTS, &endpoint)) {

@@ -20,7 +20,9 @@ static const char *after(struct add_ons *a, int n, const struct add_ons_round *r
 	s.outcomes[OUTCOME_SERVICES].state = s.outcomes[OUTCOME_DNS].state = OUTCOME_OK;
 	add_ons_status(a, "/run", &s);
 	status_conclude(&s);
-	text_add(&TEXT(line), "%s %s %s", outcome_state_names[s.outcomes[OUTCOME_SERVICES].state], outcome_state_names[s.outcomes[OUTCOME_DNS].state], s.conditions.first ? condition_kinds[s.conditions.first->id].name : "-");
+	text_add(&TEXT(line), "%s %s %s", outcome_state_names[s.outcomes[OUTCOME_SERVICES].state],
+		 outcome_state_names[s.outcomes[OUTCOME_DNS].state],
+		 s.conditions.first ? condition_kinds[s.conditions.first->id].name : "-");
 	return line;
 }
 
@@ -34,7 +36,8 @@ static void test_kube_proxy(void **state _unused_)
 	assert_string_equal(AFTER(3, SERVICE_REPLY_ERROR), down);
 	assert_string_equal(AFTER(3, SERVICE_REPLY_NONE, .has_proxy_worked = true), down);
 	assert_string_equal(AFTER(3, SERVICE_REPLY_NO_LISTENER, .has_proxy_worked = true), down);
-	assert_string_equal(AFTER(3, SERVICE_REPLY_NO_LISTENER, .is_proxy_pod_unready = true), down);
+	assert_string_equal(AFTER(3, SERVICE_REPLY_NO_LISTENER, .is_proxy_pod_unready = true),
+			    down);
 }
 
 static void test_outside_names(void **state _unused_)
@@ -71,10 +74,10 @@ static void test_a_denial_must_last(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-cmocka_unit_test(test_kube_proxy),
-cmocka_unit_test(test_outside_names),
-cmocka_unit_test(test_a_denial_must_last),
-};
+		cmocka_unit_test(test_kube_proxy),
+		cmocka_unit_test(test_outside_names),
+		cmocka_unit_test(test_a_denial_must_last),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

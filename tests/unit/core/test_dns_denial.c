@@ -11,9 +11,14 @@
 static const struct netpol_profile dns = {"kube-system", "k8s-app kube-dns\n", ""};
 static const struct netpol_profile web = {"shop", "app web\n", ""};
 
-static void put(struct store *s, enum netpol_kind kind, const char *namespace, const struct netpol_policy *policy)
+static void put(struct store *s, enum netpol_kind kind, const char *namespace,
+		const struct netpol_policy *policy)
 {
-	store_put(s, &(struct netpol_item){.id = netpol_id(namespace, policy ? "p" : ""), .name = policy ? "p" : namespace, .profile = &(struct netpol_profile){namespace, "", ""}, .policy = policy, .kind = kind});
+	store_put(s, &(struct netpol_item){.id = netpol_id(namespace, policy ? "p" : ""),
+					   .name = policy ? "p" : namespace,
+					   .profile = &(struct netpol_profile){namespace, "", ""},
+					   .policy = policy,
+					   .kind = kind});
 }
 
 /* Returns the deniers in a cluster with this one policy. */
@@ -36,7 +41,10 @@ static const char *deniers(const char *namespace, const struct netpol_policy *po
 	all = judge_policies(&s, &a);
 	pod = judge_pod(&all, store_find(&s, server.id), &a);
 	text[0] = '\0';
-	dns_denial_find(&s, &pod, &(struct netpol_flow){.to = server.ip[IPV4], .protocol = IPPROTO_UDP, .port = 53}, &TEXT(text));
+	dns_denial_find(
+		&s, &pod,
+		&(struct netpol_flow){.to = server.ip[IPV4], .protocol = IPPROTO_UDP, .port = 53},
+		&TEXT(text));
 	return text;
 }
 
@@ -45,7 +53,8 @@ static void test_ingress(void **state _unused_)
 	struct netpol_peer peer = {.pods = ""};
 	struct netpol_port port = {IPPROTO_UDP, 53, 53};
 	const struct netpol_rule rule = {&peer, &port, 1, 1};
-	const struct netpol_policy policy = {"", {[NETPOL_IN] = {.isolates = true, .rules = &rule, .n = 1}}};
+	const struct netpol_policy policy = {
+		"", {[NETPOL_IN] = {.isolates = true, .rules = &rule, .n = 1}}};
 
 	assert_string_equal(deniers("kube-system", &policy), "p");
 	peer = (struct netpol_peer){.namespaces = "", .pods = "app In db\n"};
@@ -77,9 +86,9 @@ static void test_egress(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-cmocka_unit_test(test_ingress),
-cmocka_unit_test(test_egress),
-};
+		cmocka_unit_test(test_ingress),
+		cmocka_unit_test(test_egress),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -107,7 +107,8 @@ static void test_attempts_that_prove_nothing(void **state _unused_)
 static void test_an_annotation_may_be_refused(void **state)
 {
 	_cleanup_(node_pods_clear) struct node_pods p = watched();
-	const struct node_pod pod = {.id = 2, .state = NODE_POD_WAITING, .has_network_annotation = true};
+	const struct node_pod pod = {
+		.id = 2, .state = NODE_POD_WAITING, .has_network_annotation = true};
 
 	(void)state;
 	node_pods_put(&p, &pod, 2000);
@@ -216,7 +217,12 @@ static void test_ready_dns_pods_take_turns(void **state _unused_)
 
 	assert_null(node_pods_dns_server(&p, 0));
 	for (uint64_t id = 2; id < 5; id++)
-		node_pods_put(&p, &(struct node_pod){.id = id, .state = NODE_POD_STARTED, .is_ready = id != 3, .is_dns_server = true}, 1000);
+		node_pods_put(&p,
+			      &(struct node_pod){.id = id,
+						 .state = NODE_POD_STARTED,
+						 .is_ready = id != 3,
+						 .is_dns_server = true},
+			      1000);
 	for (unsigned turn = 0; turn < 4; turn++)
 		assert_int_equal(node_pods_dns_server(&p, turn)->id, turn % 2 ? 4 : 2);
 }
@@ -227,14 +233,14 @@ int main(void)
 		cmocka_unit_test(test_a_pod_waits),
 		cmocka_unit_test(test_a_plugin_cannot_run),
 		cmocka_unit_test(test_attempts_that_prove_nothing),
-cmocka_unit_test(test_an_annotation_may_be_refused),
+		cmocka_unit_test(test_an_annotation_may_be_refused),
 		cmocka_unit_test(test_time_without_the_api_server),
 		cmocka_unit_test(test_the_runtime_has_no_network),
 		cmocka_unit_test(test_one_address_twice),
 		cmocka_unit_test(test_an_interface_is_lost),
 		cmocka_unit_test(test_the_limit),
 		cmocka_unit_test(test_only_a_watched_start_proves_that_pods_can_start),
-cmocka_unit_test(test_ready_dns_pods_take_turns),
+		cmocka_unit_test(test_ready_dns_pods_take_turns),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -240,10 +240,11 @@ static void recovered_nodes_take_one_line(void **state _unused_)
 }
 
 #define OK(outcome, name) "outcome-" outcome "/" name " ok\n"
-#define DNS(name, state)                                                 \
-	ANSWERS(name)                                                    \
-	OK("pod_to_pod", name) OK("services", name) OK("new_pods", name) \
-		OK("unique_addresses", name) "outcome-dns/" name " " state "\n"
+#define DNS(name, state)       \
+	ANSWERS(name)          \
+	OK("pod_to_pod", name) \
+	OK("services", name)   \
+	OK("new_pods", name) OK("unique_addresses", name) "outcome-dns/" name " " state "\n"
 
 static void unknown_is_never_ok(void **state _unused_)
 {

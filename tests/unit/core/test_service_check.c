@@ -119,8 +119,9 @@ static void test_a_suspect(void **state)
 	assert_int_equal(judge(&c), OUTCOME_UNKNOWN);
 	assert_int_equal(c.service.state, SERVICE_ABSENT);
 
-	service_check_found(&c, &(struct probed_service){.state = SERVICE_FOUND,
-							 .knows_endpoints = true}, 1000);
+	service_check_found(
+		&c, &(struct probed_service){.state = SERVICE_FOUND, .knows_endpoints = true},
+		1000);
 	assert_int_equal(c.service.state, SERVICE_ABSENT);
 }
 
@@ -154,6 +155,7 @@ static void test_no_pod_has_the_source(void **state)
 static void test_dns_stays_without_endpoints(void **state _unused_)
 {
 	const struct probed_service none = {.state = SERVICE_FOUND, .knows_endpoints = true};
+
 	const enum service_reply replies[] = {SERVICE_REPLY_NONE, SERVICE_REPLY_WITHHELD};
 
 	for (size_t i = 0; i < ARRAY_SIZE(replies); i++) {
@@ -172,7 +174,8 @@ static void test_dns_stays_without_endpoints(void **state _unused_)
 		other = c;
 		service_check_pause(&other, "no pods");
 		assert_int_equal(judge(&other), OUTCOME_UNKNOWN);
-		assert_true(service_check_replied(&c, SERVICE_REPLY_ARRIVED, true, 90000)); /* for the port */
+		assert_true(service_check_replied(&c, SERVICE_REPLY_ARRIVED, true,
+						  90000)); /* for the port */
 		service_check_found(&c, &none, 90000);
 		assert_int_equal(judge(&c), OUTCOME_OK);
 	}
@@ -181,14 +184,16 @@ static void test_dns_stays_without_endpoints(void **state _unused_)
 static void test_nxdomain_is_never_ok(void **state _unused_)
 {
 	for (int has_resolved = 0; has_resolved < 2; has_resolved++) {
-		struct service_check c = {.id = SERVICE_DNS, .run_dir = "/run", .has_resolved_inside = has_resolved};
+		struct service_check c = {
+			.id = SERVICE_DNS, .run_dir = "/run", .has_resolved_inside = has_resolved};
 
 		for (int i = 0; i < SERVICE_CHECK_LOSSES; i++) {
 			service_check_replied(&c, SERVICE_REPLY_NO_NAME, true, 1000);
 			service_check_found(&c, &ready, 1000);
 		}
 		assert_int_equal(judge(&c), has_resolved ? OUTCOME_FAILING : OUTCOME_UNKNOWN);
-		assert_int_equal(service_check_probe(&c, &(struct cidr){0}, NULL, 0).question, has_resolved ? SERVICE_QUESTION_INSIDE : SERVICE_QUESTION_REVERSE);
+		assert_int_equal(service_check_probe(&c, &(struct cidr){0}, NULL, 0).question,
+				 has_resolved ? SERVICE_QUESTION_INSIDE : SERVICE_QUESTION_REVERSE);
 	}
 }
 
@@ -196,7 +201,8 @@ static void test_a_stray_query_makes_dns_unknown(void **state _unused_)
 {
 	_cleanup_(status_fini) struct status s = {.outcomes[OUTCOME_DNS].state = OUTCOME_OK};
 
-	service_check_status(&(struct service_check){.id = SERVICE_SUSPECT, .has_stray_query = true}, &s);
+	service_check_status(
+		&(struct service_check){.id = SERVICE_SUSPECT, .has_stray_query = true}, &s);
 	assert_int_equal(s.outcomes[OUTCOME_DNS].state, OUTCOME_UNKNOWN);
 	assert_null(s.conditions.first);
 }
@@ -210,9 +216,9 @@ int main(void)
 		cmocka_unit_test(test_a_service_that_need_not_answer),
 		cmocka_unit_test(test_a_suspect),
 		cmocka_unit_test(test_no_pod_has_the_source),
-cmocka_unit_test(test_dns_stays_without_endpoints),
-cmocka_unit_test(test_nxdomain_is_never_ok),
-cmocka_unit_test(test_a_stray_query_makes_dns_unknown),
+		cmocka_unit_test(test_dns_stays_without_endpoints),
+		cmocka_unit_test(test_nxdomain_is_never_ok),
+		cmocka_unit_test(test_a_stray_query_makes_dns_unknown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

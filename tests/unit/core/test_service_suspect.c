@@ -65,7 +65,8 @@ static void test_suspects_take_turns(void **state)
 		struct service_suspects s = begin("10.96.0.1", chosen);
 
 		for (size_t i = 0; i < ARRAY_SIZE(all); i++)
-			service_suspects_add(&s, &(struct service_attempt){IPPROTO_TCP, .to = all[i]});
+			service_suspects_add(&s,
+					     &(struct service_attempt){IPPROTO_TCP, .to = all[i]});
 		chosen = service_suspects_choose(&s);
 		assert_int_equal(service_address_cmp(&chosen, &all[turns[turn]]), 0);
 	}
@@ -84,7 +85,8 @@ static bool is_stray(const struct node_pod *pod, const struct service_attempt *a
 
 static void test_queries_to_another_server(void **state _unused_)
 {
-	struct service_attempt a = {IPPROTO_UDP, address("10.233.64.9", CLIENT_PORT), address("10.43.0.10", 53)};
+	struct service_attempt a = {IPPROTO_UDP, address("10.233.64.9", CLIENT_PORT),
+				    address("10.43.0.10", 53)};
 	struct node_pod pod = {.id = 1, .uses_cluster_dns = true, .ip = a.from.ip};
 
 	assert_unless(is_stray(&pod, &a), pod.uses_cluster_dns, false);
@@ -102,7 +104,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_the_service_network),
 		cmocka_unit_test(test_suspects_take_turns),
-cmocka_unit_test(test_queries_to_another_server),
+		cmocka_unit_test(test_queries_to_another_server),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

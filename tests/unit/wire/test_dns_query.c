@@ -19,7 +19,8 @@ static void test_ipv4(void **state)
 {
 	static const char wanted[] = "\x12\x34\1\0\0\1\0\0\0\0\0\0"
 				     "\00210\0010\00296\00210\7in-addr\4arpa\0\0\14\0\1";
-	struct service_probe p = {.to = ip("10.96.0.10"), .number = 0x1234, .question = SERVICE_QUESTION_REVERSE};
+	struct service_probe p = {
+		.to = ip("10.96.0.10"), .number = 0x1234, .question = SERVICE_QUESTION_REVERSE};
 	uint8_t query[DNS_QUERY_BYTES];
 
 	(void)state;

@@ -109,7 +109,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_states),
-cmocka_unit_test(test_traits),
+		cmocka_unit_test(test_traits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -77,8 +77,8 @@ static void test_an_endpoint_is_ready_unless_it_says_otherwise(void **state _unu
 static void test_the_target_port_is_the_first_of_udp(void **state _unused_)
 {
 	static const uint8_t slice[] = "\32\7\22\3TCP\30\1"
-		"\32\7\22\3UDP\30\2"
-		"\32\7\22\3UDP\30\3";
+				       "\32\7\22\3UDP\30\2"
+				       "\32\7\22\3UDP\30\3";
 	struct probed_service s = {0};
 
 	kube_service_decode_slice((struct pb_bytes){slice, sizeof(slice) - 1}, &s);
@@ -90,7 +90,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_probe_needs_valid_names_a_cluster_ip_and_its_port),
 		cmocka_unit_test(test_an_endpoint_is_ready_unless_it_says_otherwise),
-cmocka_unit_test(test_the_target_port_is_the_first_of_udp),
+		cmocka_unit_test(test_the_target_port_is_the_first_of_udp),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
