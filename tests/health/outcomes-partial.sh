@@ -34,6 +34,8 @@ want_exit 'but not where it has stopped' 1 connects b1 10.96.0.80
 want_exit 'a client of a deleted Service gets no answer either' 1 connects a1 10.96.0.81
 on c sh -c 'mv /opt/cni/bin/loopback /opt/loopback; echo "404: Not Found" >/opt/cni/bin/loopback'
 run c2
+wait_for 30 'kube-proxy is missed' has_condition b kube-proxy-down
+wait_for 30 'so is the rule' has_condition b services-unreachable
 fails b services 'the Service default/c1 at 10.96.0.80: no rule of kube-proxy translates it'
 fails c new_pods 'default/c2 has had no sandbox.*/opt/cni/bin/loopback is not an executable program'
 want_exit 'the deleted Service is no fault' 0 all_ok a
@@ -89,8 +91,12 @@ spec:
   egress: [{action: Deny, to: [{namespaces: {}}]}]
 END
 quiet kubectl -n kube-flannel delete pods --all # agents look for a new CRD only now and then
+is_dns_denied() { has_condition a dns-denied || has_condition b dns-denied || has_condition c dns-denied; }
 is_denied() { ! connects b1 10.96.0.80; }
 for n in a b c; do wait_for 60 "$n is ready" settled $n; done
 wait_for 60 'it is enforced' is_denied
-no_fault 'an Admin Deny' 70
+wait_for 30 'DNS is reported as denied' is_dns_denied
+for n in a b c; do
+	want_eq "$n has no other fault" '' "$(fact $n '.conditions[] | select(.severity != "risk" and .id != "dns-denied").id')"
+done
 want_exit 'Services are still observed' 0 outcome_is b services ok

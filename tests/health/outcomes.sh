@@ -34,10 +34,11 @@ run b2 '"volumes":[{"name":"v","secret":{"secretName":"none"}}],
 # A registry that never answers.
 on_bg c registry python3 -c 'import socket, time; s = socket.create_server(("127.0.0.1", 5000)); time.sleep(900)'
 IMAGE=127.0.0.1:5000/slow:1 run c2
-no_fault 'pods wait for a volume and for an image' 50
+run a3 '"containers":[{"name":"a3","image":"localhost/test:1","resources":{"limits":{"memory":"128m"}}}]'
+no_fault 'pods wait for a volume, for an image, and with a typo' 50
 want_exit 'new pods are not called ok meanwhile' 0 outcome_is b new_pods unknown
 stop registry
-quiet kubectl delete pods b2 c2
+quiet kubectl delete pods b2 c2 a3 --force
 must kubectl loden flows --since=1h | tee "$T/history"
 want_no_match 'the flow history has no probe' '[.]250|[ :/]53[ /]' "$(must cat "$T/history" | grep -v 192.168.77.254)"
 kubectl apply -f - <<'END'
@@ -90,6 +91,26 @@ stop containerd-a
 cp "$T/containerd.good" "$T/containerd.toml"
 machine_containerd a
 healthy 'without the faults'
+
+echo '--- add-ons fail, and the agents restart'
+began=$(date +%s)
+stop upstream
+stop kube-proxy-b KILL
+kill -STOP "$(pid_of kube-proxy-c)"
+quiet kubectl -n kube-flannel delete pods --all
+for n in a b c; do wait_for 60 "$n is ready" settled $n; done
+fails a dns 'no longer resolves names outside the cluster'
+fails b services 'its health port has closed'
+fails c services 'does not answer its health check'
+want_exit 'kubectl loden status' 1 kubectl loden status
+want_match 'it counts the nodes' 'pods reach Services: ok on 1, failing on 2$' "$out"
+want_no_match 'its commands can be pasted' NODE "$out"
+on a rm /run/loden/worked-outside-names
+on b rm /run/loden/worked-kube-proxy
+kill -CONT "$(pid_of kube-proxy-c)"
+healthy 'after the advice for intended changes'
+want_exit 'a note remains' 0 has_condition a dns-inside-only
+machine_proxy b
 
 echo '--- a cluster without DNS'
 quiet kubectl -n kube-system delete service kube-dns

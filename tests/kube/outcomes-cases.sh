@@ -35,6 +35,7 @@ no_fault() {
 
 # outcomes_up: node a has CoreDNS, b has br_netfilter, and c has kube-proxy in the mode nftables
 outcomes_up() {
+	upstream_start
 	cluster_up
 	image_test
 	image_loden
@@ -50,4 +51,5 @@ outcomes_up() {
 		run ${n}1
 	done
 	healthy 'a new cluster'
+	for n in a b c; do wait_for 30 "$n has resolved an outside name" on $n ls /run/loden/worked-outside-names; done
 }
