@@ -46,9 +46,10 @@ void kube_leases_net(struct kube_leases *t, const struct netconf *net);
 /* Sets our own lease, as our Node has it. kube_leases_conditions() reports other Nodes with the
  * same address, VTEP MAC or podCIDR. */
 void kube_leases_self(struct kube_leases *t, const struct lease *l);
-/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show it, so each is fetched
- * now, if its name is known, and at each change. Ready counts only after a change: its kubelet makes
- * one every five minutes, or else the node controller reports that the updates have stopped. */
+/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show it, so each is
+ * fetched now, if its name is known, and at each change. Ready counts only after a change: its
+ * kubelet makes one every five minutes, or else the node controller reports that the updates have
+ * stopped. */
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 /* Returns the number of Nodes, with or without an agent; 0 until the first list has ended. */
 size_t kube_leases_cluster_size(const struct kube_leases *t);

@@ -23,7 +23,8 @@ static void query_outside(struct add_on_prober *p, const struct ip *to, uint16_t
 	p->queried_ms = p->sent_ms;
 }
 
-/* Examines a DNS pod of this node, which no policy hides from it. Without one, it asks the Service. */
+/* Examines a DNS pod of this node, which no policy hides from it. Without one, it asks the
+ * Service. */
 static void examine_dns(struct add_on_prober *p)
 {
 	const struct service_check *check = &p->dns->check;

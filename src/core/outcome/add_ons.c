@@ -14,7 +14,8 @@ static bool has_proxy_failed(const struct add_ons_round *r)
 	return r->proxy == SERVICE_REPLY_ERROR || (is_known && r->proxy != SERVICE_REPLY_ARRIVED);
 }
 
-/* Returns whether outside names fail, and more queries are needed to confirm that, or to see its end. */
+/* Returns whether outside names fail, and more queries are needed to confirm that, or to see its
+ * end. */
 static bool is_outside_urgent(const struct add_ons *a)
 {
 	return a->n_outside_failed &&
@@ -76,9 +77,8 @@ static void add_outside(const struct add_ons_round *r, const char *run_dir, stru
 		condition_advise(c, "If that is intended, delete %s/%s", TEXT_ESCAPED(run_dir),
 				 SERVICE_WORKED_OUTSIDE);
 	} else {
-		c = conditions_add(
-			ret, CONDITION_DNS_INSIDE_ONLY,
-			"cluster DNS has not resolved any of the agent's queries for an outside name");
+		c = conditions_add(ret, CONDITION_DNS_INSIDE_ONLY,
+				   "cluster DNS does not resolve the outside name example.com");
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }

@@ -9,7 +9,8 @@
 
 #include "core/netpol/judge.h"
 
-/* Writes the policies that deny the query to the server, or nothing if some pod may send it. Its source is not read. */
+/* Writes the policies that deny the query to the server, or nothing if some pod may send it. Its
+ * source is not read. */
 void dns_denial_find(const struct store *s, const struct judge_pod *server,
 		     const struct netpol_flow *query, struct text *ret);
 

@@ -4,8 +4,9 @@
 /* Judges by probes whether pods reach Services, or whether cluster DNS answers.
  *
  * A lost probe counts only if the node has a service proxy, and the API server then confirms that
- * the Service should have answered. SERVICE_CHECK_LOSSES of them in a row are a fault, at most
- * 30 + 12 + 12 + 2 s after the outage began. A DNS Service that has no ready endpoint for as long is a fault, too, also where no query can be sent. */
+ * the Service should have answered. SERVICE_CHECK_LOSSES of them in a row are a fault, at most 30 +
+ * 12 + 12 + 2 s after the outage began. A DNS Service that has no ready endpoint for as long is a
+ * fault, too, also where no query can be sent. */
 
 #include "core/outcome/node_pods.h"
 #include "model/service.h"

@@ -113,7 +113,8 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 			"This kernel has no nf_tables, so no rule drops unencrypted pod traffic");
 }
 
-/* Returns whether all peers answer probes or are down. These may be newer than the last dump of handshakes. */
+/* Returns whether all peers answer probes or are down. These may be newer than the last dump of
+ * handshakes. */
 static bool all_peers_answer(const struct planner *pl)
 {
 	const struct losses *probes = &pl->learnt.losses;

@@ -97,7 +97,8 @@ void overview(const char *facts, struct arena *a, struct overview *ret);
 /* `all`: every fault and every name, however long it gets. */
 void overview_report(const struct overview *o, bool all, struct text *t);
 /* Does a node still change its backend, or lack one of the `wanted` settings, which are written as
- * "backend=vxlan,policies=on"? If none is wanted, a node with pods must also have probed DNS. Appends a line for each reason. */
+ * "backend=vxlan,policies=on"? If none is wanted, a node with pods must also have probed DNS.
+ * Appends a line for each reason. */
 bool overview_pending(const struct overview *o, const char *wanted, struct text *t);
 
 #endif

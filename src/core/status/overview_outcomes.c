@@ -30,7 +30,8 @@ static bool could_hide_outage(const struct overview_node *n)
 	return !n->idle && n->state >= OVERVIEW_EARLIER;
 }
 
-/* Returns a node on which the outcome is unknown, if possible one that could hide an outage; NULL = none. */
+/* Returns a node on which the outcome is unknown, if possible one that could hide an outage; NULL =
+ * none. */
 static const struct overview_node *find_unknown(const struct overview *o, enum outcome_id id)
 {
 	const struct overview_node *other = NULL;

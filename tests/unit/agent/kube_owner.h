@@ -73,7 +73,8 @@ static inline void on_event(void *arg, const struct event *ev)
 		scene.n_hints++;
 		break;
 	case EVENT_NODE_READY:
-		tell("ready", NULL);
+		if (ev->ready.readiness != REACH_READINESS_UNKNOWN)
+			tell(ev->ready.readiness == REACH_READY ? "ready" : "down", NULL);
 		break;
 	case EVENT_NETPOL:
 	case EVENT_FLOW_HISTORY:

@@ -277,7 +277,7 @@ static struct pb_bytes node_with(const char *ready)
 	return body_end();
 }
 
-/* A silent node counts when it changes and is Ready then. */
+/* A silent node counts as Ready only after a change. */
 static void which_nodes_are_ready(void **state)
 {
 	const uint64_t b = kube_uid_id("b");
@@ -287,18 +287,20 @@ static void which_nodes_are_ready(void **state)
 	pieces(WATCH, event_of("MODIFIED", "b", 11), 1000);
 	assert_null(find(true, "/nodes/b")); /* nobody asks */
 	source_kube.ask_ready(scene.source, &b, 1);
+	reply(asked(true, "/nodes/b"), "200", node_with("True")); /* older than the silence */
 	pieces(WATCH, event_of("MODIFIED", "b", 12), 1000);
-	reply(asked(true, "/nodes/b"), "200", node_with("Unknown"));
-	assert_null(strstr(scene.told, "ready"));
 	pieces(WATCH, event_of("MODIFIED", "b", 13), 1000);
+	reply(asked(true, "/nodes/b"), "200", node_with("True")); /* older than the last change */
+	assert_null(strstr(scene.told, "down"));
+	reply(asked(true, "/nodes/b"), "200", node_with("Unknown"));
+	assert_non_null(strstr(scene.told, "down"));
+	assert_null(strstr(scene.told, "ready"));
+	pieces(WATCH, event_of("MODIFIED", "b", 14), 1000);
 	reply(asked(true, "/nodes/b"), "200", node_with("True"));
 	assert_non_null(strstr(scene.told, "ready"));
-	pieces(WATCH, event_of("MODIFIED", "b", 14), 1000);
-	assert_null(find(true, "/nodes/b"));
 	source_kube.ask_ready(scene.source, &b, 0);
-	source_kube.ask_ready(scene.source, &b, 1); /* it is another time */
 	pieces(WATCH, event_of("MODIFIED", "b", 15), 1000);
-	assert_non_null(find(true, "/nodes/b"));
+	assert_null(find(true, "/nodes/b"));
 }
 
 int main(void)

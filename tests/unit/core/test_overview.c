@@ -96,11 +96,11 @@ static const char *screen(const char *facts, bool all)
 
 static void worst_first(void **state _unused_)
 {
-	assert_string_equal(
-		screen(NOW RUNS "said/a 0\n", false),
-		"No fault is reported on 1 node. Unknown: Services, DNS, new pods, addresses. Try: kubectl loden test\n"
-		"ok          a\n"
-		"version     0.3.0 on 1\n");
+	assert_string_equal(screen(NOW RUNS "said/a 0\n", false),
+			    "No fault is reported on 1 node. Unknown: Services, DNS, "
+			    "new pods, addresses. Try: kubectl loden test\n"
+			    "ok          a\n"
+			    "version     0.3.0 on 1\n");
 	assert_string_equal(
 		screen(NOW RUNS EVENT
 		       "condition/a False packets get lost on the way to 1 of 8\n"
@@ -194,7 +194,8 @@ static void settings_of_all_nodes(void **state _unused_)
 
 	assert_string_equal(
 		screen(SETTINGS("a", "on") SETTINGS("b", "on") "node/w\nos/w other\n", false),
-		"No fault is reported on 3 nodes. Unknown: pod traffic, Services, DNS, new pods, addresses. Try: kubectl loden test\n"
+		"No fault is reported on 3 nodes. Unknown: pod traffic, Services, "
+		"DNS, new pods, addresses. Try: kubectl loden test\n"
 		"ok          a, b\n"
 		"not Linux   w\n"
 		"backend     vxlan\n"

@@ -19,13 +19,39 @@ static const char *summary(const char *json)
 	return status_summary_read(json, "a", &TEXT(facts)) ? facts : NULL;
 }
 
+/* Returns only the lines about outcomes, or only the others. */
+static const char *part_of(const struct status *s, bool of_outcomes)
+{
+	static char part[2000];
+	struct text t = TEXT(part);
+	char *json = status_encode(s);
+
+	for (const char *line = summary(json); *line; line = strchr(line, '\n') + 1) {
+		if ((text_begins(line, "outcome-") || text_begins(line, "idle/")) == of_outcomes)
+			text_add(&t, "%.*s\n", (int)strcspn(line, "\n"), line);
+	}
+	free(json);
+	return part;
+}
+
 static const char *summary_of(const struct status *s)
 {
-	char *json = status_encode(s);
-	const char *facts = summary(json);
+	return part_of(s, false);
+}
 
-	free(json);
-	return facts;
+static void tells_the_outcomes(void **state _unused_)
+{
+	struct status s = {
+		.outcomes = {
+			{OUTCOME_OK}, {OUTCOME_FAILING}, {.is_pending = true}, {.reason = "why"}}};
+
+	assert_true(text_begins(part_of(&s, true), "idle/a yes\n"));
+	s.has_pods = true;
+	assert_string_equal(part_of(&s, true), "outcome-pod_to_pod/a ok\n"
+					       "outcome-services/a failing\n"
+					       "outcome-dns/a pending\n"
+					       "outcome-new_pods/a unknown why\n"
+					       "outcome-unique_addresses/a unknown\n");
 }
 
 static void reads_what_an_agent_writes(void **state _unused_)
@@ -95,6 +121,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reads_what_an_agent_writes),
 		cmocka_unit_test(tells_what_is_not_in_force),
+		cmocka_unit_test(tells_the_outcomes),
 		cmocka_unit_test(older_agents_tell_less),
 	};
 
