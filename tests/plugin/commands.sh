@@ -92,8 +92,9 @@ echo '--- why'
 want_exit 'a Deployment reaches a Service' 0 kubectl loden why -n shop deploy/web svc/db:8080 -v
 printf '%s\n' "$out" | grep -v '^+'
 want_match 'it is not web-api' '^Using pod shop/web-[a-z0-9]+-[a-z0-9]{5} for deploy/web\.$' "$out"
-want_match 'the verdict comes within 8 calls' '^[1-8]$' "$(echo "$out" | sed '/^OK: /q' | grep -c '^+ kubectl')"
-want_match 'then the pods are inspected' '^ok +DNS ' "$(echo "$out" | sed '1,/^From inside the pods:/d')"
+want_match 'the agents have tested within 8 calls' '^[1-8]$' "$(echo "$out" | sed '/^Starting temporary/q' | grep -c '^+ kubectl')"
+want_match 'then the pods are inspected' '^ok +DNS ' "$out"
+want_eq 'there is one verdict' 1 "$(echo "$out" | grep -c '^OK: ')"
 want_exit '--quick, from a Service' 0 kubectl loden why svc/shop/db deployment/shop/web --quick -v
 want_no_match 'creates nothing' '^\+ kubectl create' "$out"
 want_match 'and names what it cannot see' '^The agents cannot see' "$out"

@@ -197,14 +197,14 @@ want_exit 'its queries are dropped' 1 kubectl loden why client/client svc/web/dn
 want_match 'by a rule at the other end' '^BROKEN: .*other dns.* node b|^BROKEN: .*node b.* other dns' "$out"
 want_exit 'so the name of a Service does not resolve' 1 kubectl loden why client/client shop.web:80
 want_match 'it says so' '^BROKEN: shop.web does not resolve' "$out"
-want_match 'and follows the queries' '^BROKEN: .*other dns.* node b|^BROKEN: .*node b.* other dns' "$out"
+want_match 'and follows the queries' '^[a-z].*other dns.* node b|^[a-z].*node b.* other dns' "$out"
 want_exit 'IPv6 is dropped' 1 kubectl loden why "$(address6 client client)" "[$(address6 web web)]:8080"
 want_match 'by another one' '^BROKEN: .*other six.* node b|^BROKEN: .*node b.* other six' "$out"
 on b nft 'delete table inet other; table inet other { chain up { type filter hook forward priority 0;
 	ip daddr 192.168.77.254 udp dport 53 drop; }; }'
 want_exit 'the DNS pod does not reach its upstream' 1 kubectl loden why client/client www.far.example:80
 want_match 'so that pod is asked' '^Next, from pod/web/dns to www.far.example:80:' "$out"
-want_match 'and shows the rule' '^BROKEN: www.far.example .* inet other up' "$out"
+want_match 'and shows the rule' '^www.far.example .* inet other up' "$out"
 on b nft delete table inet other
 quiet kubectl -n web create service loadbalancer bare --tcp=80
 want_exit 'a load balancer without an address' 1 kubectl loden why 192.168.77.254 web/bare:80

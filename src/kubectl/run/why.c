@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/run/why.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "kubectl/host_pods.h"
@@ -8,8 +9,9 @@
 #include "kubectl/run.h"
 #include "kubectl/run/doctor.h"
 #include "kubectl/run/trace.h"
+#include "wire/lines_json.h"
 
-#define FIRST_WATCHERS 3 /* so that the first verdict takes at most 8 calls */
+#define FIRST_WATCHERS 3 /* so that the agents' test takes at most 8 calls */
 #define READ_LINES     10
 #define EVENT_LINES    8
 
@@ -24,6 +26,7 @@ struct inquiry {
 	struct trace_question question;
 	struct trace_route route;
 	struct trace_result result; /* the one that counts */
+	bool lacks_inside_view;	    /* privileged pods could tell more, and have not run */
 };
 
 /* ---- suggested commands ---- */
@@ -104,23 +107,31 @@ static void run_reads(struct session *s, const char *commands, struct buffer *ou
 
 /* ---- one connection ---- */
 
-/* Prints text, unless JSON is wanted. That is one object, so it waits for the final report. */
-static void print(struct session *s, const struct inquiry *q, const char *text)
+/* Returns the report without the label of its verdict, such as "BROKEN: ". */
+static const char *without_label(const char *report)
 {
-	if (!q->question.json)
-		buffer_add_text(&s->output.text, text);
+	const char *end = report + strspn(report, "ABCDEFGHIJKLMNOPQRSTUVWXYZ ");
+
+	return text_begins(end, ": ") ? end + strlen(": ") : report;
 }
 
-/* Returns whether the result from inside the pods replaces the first one. A sidecar or a sandbox
- * treats probes differently from programs. So after a success, a failure counts only if it has a
- * proven cause, or finds fault with the reply. */
-static bool overrules(const struct trace_result *closer, int first_code)
+/* Turns a failure into an unknown result. */
+static void make_unsure(struct session *s, struct inquiry *q, const char *reason)
 {
-	const int code = closer->exit_code;
+	const char **report = &q->result.story.report;
+	json_t *all = q->question.json ? json_loads(*report, 0, NULL) : NULL;
+	char *text;
 
-	if (first_code == EXIT_WORKS && (code == EXIT_FAILS || code == EXIT_UNKNOWN))
-		return closer->story.is_judged || !closer->story.is_open;
-	return code == EXIT_FAILS || first_code == EXIT_WORKS || first_code == EXIT_UNKNOWN;
+	q->result.exit_code = EXIT_UNKNOWN;
+	if (!all) {
+		*report = arena_printf(&s->a, "NOT SURE: %s%s\n", without_label(*report), reason);
+		return;
+	}
+	json_object_set_new(all, "result", json_string("unknown"));
+	json_array_append_new(json_object_get(all, "notes"), json_string(reason));
+	text = lines_json_print(all);
+	*report = arena_printf(&s->a, "%s\n", text);
+	free(text);
 }
 
 /* Starts privileged pods that replace the agents from here on, and returns whether any runs. Unlike
@@ -149,9 +160,12 @@ static bool start_privileged(struct session *s, struct targets *nodes)
 	return true;
 }
 
+/* Repeats the test with the pod's own packets, whose result replaces that of the agents. */
 static void look_closer(struct session *s, struct inquiry *q)
 {
-	const char *first_report = q->result.story.report;
+	const bool has_worked = q->result.exit_code == EXIT_WORKS;
+	const bool has_failed = q->result.exit_code == EXIT_FAILS;
+	const char *first = without_label(q->result.story.report);
 	struct trace_result closer;
 
 	if (!start_privileged(s, &q->route.nodes))
@@ -162,14 +176,16 @@ static void look_closer(struct session *s, struct inquiry *q)
 			      closer.story.report);
 		return;
 	}
-	if (overrules(&closer, q->result.exit_code))
-		q->result = closer;
-	if (strcmp(q->result.story.report, first_report) == 0) {
-		print(s, q, "The test from inside the pods does not change this result.\n");
-		return;
-	}
-	print(s, q, "\nFrom inside the pods:\n");
-	print(s, q, q->result.story.report);
+	q->result = closer;
+	q->lacks_inside_view = closer.story.is_blind;
+	/* A sandbox with its own network stack, such as gVisor, does not pass these probes. */
+	if (has_worked && closer.exit_code == EXIT_FAILS && closer.story.is_open &&
+	    !closer.story.is_judged)
+		make_unsure(s, q, "Probes that the node sends with the pod's address get replies.");
+	if (has_failed && closer.exit_code == EXIT_UNKNOWN && !q->question.json)
+		q->result.story.report = arena_printf(
+			&s->a, "%sProbes that the node sends with the pod's address fail: %.*s\n",
+			closer.story.report, (int)strcspn(first, "\n"), first);
 }
 
 static bool leaves_cause_open(const struct trace_result *r)
@@ -189,22 +205,23 @@ static int inquire(struct session *s, struct inquiry *q)
 	if (r != 0)
 		return r;
 	q->result = trace_send(s, &q->question, &q->route, FIRST_WATCHERS);
-	print(s, q, q->result.story.report);
-	if (!leaves_cause_open(&q->result) &&
-	    !(q->result.exit_code == EXIT_WORKS && q->result.story.is_blind))
-		return 0;
-	buffer_add_line(q->question.json ? &s->output.notes : &s->output.text,
-			"The agents cannot see the routes, rules, sockets and DNS settings inside "
-			"pods, or why the kernel drops a packet.");
-	if (!request_has(&s->request, "--quick"))
+	q->lacks_inside_view = leaves_cause_open(&q->result) || q->result.story.is_blind;
+	if (q->lacks_inside_view && !request_has(&s->request, "--quick"))
 		look_closer(s, q);
 	return 0;
+}
+
+static void print_limits(const struct inquiry *q, struct buffer *out)
+{
+	if (q->lacks_inside_view)
+		buffer_add_line(out, "The agents cannot see the routes, rules, sockets and DNS "
+				     "settings inside pods, or why the kernel drops a packet.");
 }
 
 /* ---- after the verdict ---- */
 
 /* Traces the next path that the agent has suggested: if a name does not resolve, the DNS server's
- * node can tell more. The exit code stays. */
+ * node can tell more. The verdict and the exit code stay. */
 static int inquire_next(struct session *s, struct inquiry *q)
 {
 	const struct trace_result first = q->result;
@@ -221,6 +238,8 @@ static int inquire_next(struct session *s, struct inquiry *q)
 		      q->question.to);
 	session_delete_now(s, NULL);
 	r = inquire(s, q);
+	if (r == 0)
+		buffer_add_text(&s->output.text, without_label(q->result.story.report));
 	q->result.exit_code = first.exit_code;
 	q->result.story.commands =
 		arena_printf(&s->a, "%s%s", first.story.commands, q->result.story.commands);
@@ -255,6 +274,7 @@ static int inquire_json(struct session *s, struct inquiry *q, const char **ret)
 	if (r == 0 && q->result.exit_code == EXIT_CANNOT)
 		return session_fail(s, "%.*s", (int)strlen(report) - text_ends(report, "\n"),
 				    report);
+	print_limits(q, &s->output.notes);
 	*ret = report;
 	return r ?: q->result.exit_code;
 }
@@ -290,8 +310,12 @@ int run_why(struct session *s)
 		return r;
 	}
 	r = inquire(s, &q);
-	if (r != 0 || request_has(request, "--quick"))
-		return r ?: q.result.exit_code;
+	if (r != 0)
+		return r;
+	buffer_add_text(&s->output.text, q.result.story.report);
+	print_limits(&q, &s->output.text);
+	if (request_has(request, "--quick"))
+		return q.result.exit_code;
 	r = q.result.story.has_next ? inquire_next(s, &q) : 0;
 	if (r == 0 && q.result.exit_code != EXIT_WORKS)
 		run_reads(s, q.result.story.commands, &s->output.plain);
