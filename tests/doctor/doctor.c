@@ -291,7 +291,7 @@ static void name(const char *facts, FILE *out)
 static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 {
 	const struct lookup *lookup = lookup_parse(facts, a);
-	const struct ip server = lookup_suspect(lookup, &(bool){false});
+	const struct ip server = lookup_suspect(lookup, true, &(bool){false});
 	struct why path = {.hops = {{HOP_ENDS, "", "it ends", "fix it", .cause = CAUSE_NO_REPLY,
 				     .headline = "no reply"}},
 			   .n = 1,

@@ -65,6 +65,17 @@ static int forbid(const struct why *w, const enum why_cause *causes, const char 
 	return n;
 }
 
+static int hold_open_fix(const char *fix)
+{
+	static const char *const orders[] = {"# allow ", "# add ", "# make ", "# route ", "# try "};
+
+	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
+		if (strstr(fix, orders[i]))
+			return breach("prescribes a fix for an unproven cause", fix);
+	}
+	return 0;
+}
+
 static int hold_hop(const struct hop *h)
 {
 	int n = h->result != HOP_UNKNOWN && hold_sentence(h->text);
@@ -77,6 +88,8 @@ static int hold_hop(const struct hop *h)
 		n += breach("has a headline that is too long, or incomplete", h->headline);
 	if (h->result == HOP_ENDS && !h->open && strstr(h->text, "Not known: "))
 		n += breach("leaves a question, but does not set \"open\"", h->text);
+	if (h->open)
+		n += hold_open_fix(h->remedy);
 	return n + hold_sentence(h->headline);
 }
 

@@ -5,6 +5,7 @@
  *
  * - A sentence that is ok, or ends the way, has no word of doubt before "Not known".
  * - Each other hop has a cause id, and a headline of at most WHY_HEADLINE_MAX characters.
+ * - A loss without a proven cause has no advice to allow, add, route or try something.
  * - Without what was sent and seen, nothing is ok.
  * - Without sightings, no place is blamed. Without the trace or a counter, no rule is.
  * - Rules that were only read never end a way.

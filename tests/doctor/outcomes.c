@@ -50,6 +50,8 @@ static void look_up(const char *facts, const struct fact *step, struct arena *a,
 	const struct why path = path_of(step);
 	struct lookup_name name = {LOOKUP_OUTSIDE, "www.example.org", .policy = "", .path = &path};
 
+	if (has(step, "Default"))
+		name.policy = "Default";
 	if (!has(step, "ends"))
 		name = (struct lookup_name){LOOKUP_SERVICE, "cart", true, .policy = step->value};
 	lookup_judge(lookup_parse(facts, a), &name, w);

@@ -104,7 +104,9 @@ static int print_result(struct why *w, int code, struct follow *r)
 		w->head = arena_printf(&r->arena, "%s (this node: %s)", w->head, tags_node());
 	why_report(w, &t);
 	if (tags_node() && code == EXIT_ARRIVES && r->n_words == 2 && !r->json)
-		printf("OK: %s reaches %s\n", TEXT_VALUE(r->words[0]), TEXT_VALUE(r->words[1]));
+		printf(w->blind ? "OK: a probe with the address of %s reaches %s\n"
+				: "OK: %s reaches %s\n",
+		       TEXT_VALUE(r->words[0]), TEXT_VALUE(r->words[1]));
 	if (r->json)
 		print_json(w, policies, code);
 	else
@@ -224,7 +226,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	    kube_ref_member(n.name, ends[0].kube_ref.space, &member, &service))
 		n.member = member_explain(names_member(r->names, &member, &service), &member,
 					  &service, &r->arena);
-	found = lookup_suspect(lookup, &udp);
+	found = lookup_suspect(lookup, in_pod, &udp);
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);
 		n.path = r->result;

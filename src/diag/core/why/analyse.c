@@ -73,6 +73,24 @@ static enum hop_flow note_limits(struct walk *w)
 	return CONTINUE;
 }
 
+/* Ends the analysis if the pod's packets avoid its veth, because nothing on the node applies. */
+static enum hop_flow check_client_link(struct walk *w)
+{
+	const char *link = track_other_link(w);
+
+	if (!link)
+		return CONTINUE;
+	if (step_pod_routes(w) == STOP)
+		return STOP;
+	hop_doubt(w, CAUSE_POD_PATH_UNTRACED, phrase_run_in_pod(w, &w->e.client, WALK_ROUTES),
+		  "pod %s sends %s via %s instead of %s, and %s. Not known: what happens beyond "
+		  "that interface",
+		  w->from, phrase_traffic(w), link, w->e.client.link,
+		  w->r.lossy ? "they fail" : "gets replies");
+	hop_last(w)->judged = true;
+	return STOP;
+}
+
 static enum hop_flow check_outcome(struct walk *w)
 {
 	const char *no_veth = w->e.probe.veth.unreadable;
@@ -118,6 +136,8 @@ static void summarise(const struct walk *w, struct why *ret)
 {
 	const struct sighting *egress = evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->r.dev);
 	const bool untranslated = !w->r.dnat.known && ip_eq(&egress->to, &w->q.to);
+	const bool leaves_cluster =
+		w->q.to_place == PLACE_EXTERNAL && untranslated && !track_other_link(w);
 
 	if (!ip_is_set(&ret->judged.to))
 		ret->judged = as_policies_see(w);
@@ -125,8 +145,9 @@ static void summarise(const struct walk *w, struct why *ret)
 	ret->snat = w->r.snat;
 	ret->answered = w->r.arrived;
 	ret->lossy = w->r.lossy;
-	ret->unchanged =
-		w->r.arrived && !w->r.lossy && w->q.to_place == PLACE_EXTERNAL && untranslated;
+	ret->unchanged = w->r.arrived && !w->r.lossy && leaves_cluster;
+	ret->unheld = w->e.server.api.no_service && leaves_cluster && track_is_total_loss(w) &&
+		      why_verdict(ret)->open;
 	ret->peer_traced = w->far;
 	ret->peer_is_talos = w->far && w->far->e.talos;
 	ret->only_pinged = w->e.probe.ping.known && !w->q.port && !w->e.reversed &&
@@ -148,7 +169,7 @@ void why(const char *facts, struct arena *a, struct why *ret)
 		w->peer = ADDR(w, w->q.peer);
 	}
 	flow = STEPS(w, check_tables, step_duplicate_pod_ip, note_limits, step_track, step_rules,
-		     step_duplicate_host_ip, step_service_nat, step_loss_pattern,
+		     check_client_link, step_duplicate_host_ip, step_service_nat, step_loss_pattern,
 		     step_compare_nodes, check_peer_tables, step_pod_routes, step_ndp_rules,
 		     step_arp, step_local_loss, step_between_nodes, step_inbound, check_outcome);
 	/* What could not be observed does not matter if the packets arrive. */

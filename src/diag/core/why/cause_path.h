@@ -67,6 +67,7 @@
 	X(NO_SUCH_POD, "no-such-pod", "neighbour")                         \
 	X(STALE_DNAT_RULE, "stale-dnat-rule", "address")                   \
 	X(POD_ROUTE_MISSING, "pod-route-missing", "pod")                   \
+	X(POD_PATH_UNTRACED, "pod-path-untraced", "pod")                   \
 	X(POD_ROUTE_CONFLICT, "pod-route-conflict", "pod")                 \
 	X(SOURCE_PORTS_EXHAUSTED, "source-ports-exhausted", "pod")         \
 	X(PORT_ON_OTHER_ADDRESS, "port-on-other-address", "port")          \

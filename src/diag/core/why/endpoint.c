@@ -15,7 +15,7 @@ static bool never_left_client(const struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
 
-	if (!s->known)
+	if (!s->known || track_other_link(w))
 		return true;
 	if (s->node != w || s->reply)
 		return false;
@@ -44,13 +44,17 @@ static enum hop_flow check_pod_route(struct walk *w, bool client, const struct r
 			type ? FMT(w, " except of type %s", type) : "");
 	if (!route->known || !link[0] || SAME(route->dev, link))
 		return CONTINUE;
-	hop_loss(w, CAUSE_POD_ROUTE_CONFLICT,
-		 FMT(w, "# make the pod's VPN or second network keep cluster traffic on %s:\n%s",
-		     link, show),
-		 "in pod %s, route %s%s sends %s via %s instead of %s%s", pod, route->label,
-		 route->table != ROUTING_TABLE_MAIN ? FMT(w, " of table %u", route->table) : "",
-		 phrase_packets(w, !client, false), route->dev, link,
-		 external ? ", without a reply" : "");
+	hop_loss(
+		w, CAUSE_POD_ROUTE_CONFLICT,
+		external
+			? show
+			: FMT(w,
+			      "# make the pod's VPN or second network keep cluster traffic on %s:\n%s",
+			      link, show),
+		"in pod %s, route %s%s sends %s via %s instead of %s%s", pod, route->label,
+		route->table != ROUTING_TABLE_MAIN ? FMT(w, " of table %u", route->table) : "",
+		phrase_packets(w, !client, false), route->dev, link,
+		external ? ", without a reply" : "");
 	return external ? hop_leave_open(w, "what happens beyond that interface") : STOP;
 }
 

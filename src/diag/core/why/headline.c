@@ -69,6 +69,7 @@ static const char *const templates[] = {
 	[CAUSE_NO_SUCH_POD] = "no running pod has the address of {to}",
 	[CAUSE_STALE_DNAT_RULE] = "a stale NAT rule forwards {traffic} to a missing pod",
 	[CAUSE_POD_ROUTE_MISSING] = "a route is missing inside {subject}",
+	[CAUSE_POD_PATH_UNTRACED] = "the client pod does not use the pod network for {to}",
 	[CAUSE_POD_ROUTE_CONFLICT] = "a route inside {subject} bypasses the pod network",
 	[CAUSE_SOURCE_PORTS_EXHAUSTED] = "{from} has run out of ephemeral ports",
 	[CAUSE_PORT_ON_OTHER_ADDRESS] = "{traffic} is exposed only on another address of the node",

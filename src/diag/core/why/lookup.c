@@ -100,9 +100,9 @@ struct ip lookup_stranger(const struct lookup *l, const struct ip *meant)
 	return l->last->ip;
 }
 
-struct ip lookup_suspect(const struct lookup *l, bool *ret_udp)
+struct ip lookup_suspect(const struct lookup *l, bool in_pod, bool *ret_udp)
 {
-	if (!l->last || !has_failed(l->last) || ip_is_loopback(&l->server_ip))
+	if (!l->last || !has_failed(l->last) || (in_pod && ip_is_loopback(&l->server_ip)))
 		return (struct ip){{0}};
 	*ret_udp = !l->last->tcp;
 	return l->server_ip;
@@ -205,13 +205,18 @@ static struct hop server_fails(const struct lookup *l, const struct lookup_name 
 			CAUSE_DNS_WRONG_SERVER, "the nameserver is not a DNS Service",
 			SAY(l, "%s. That is %s, which has no DNS port", seen, path->head),
 			"# set kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE);
-	if (path->unheld && l->domain[0])
+	if (path->unheld && l->domain[0] && !n->policy[0])
 		return lookup_broken(
 			CAUSE_DNS_WRONG_SERVER, "no Service has kubelet's clusterDNS address", seen,
 			"# set kubelet's clusterDNS to the address of this Service. If it is "
 			"missing, install CoreDNS:\n" WALK_DNS_SERVICE);
 	h = *why_verdict(path);
 	h.text = SAY(l, "%s%s%s", seen, h.text[0] ? "; " : "", h.text);
+	if (path->unheld && strcmp(n->policy, "Default") == 0)
+		h.remedy = SAY(l,
+			       "# check that the node still uses %s. A pod keeps its "
+			       "nameservers until it is recreated",
+			       l->server);
 	h.open |= h.result != HOP_ENDS;
 	h.result = HOP_ENDS;
 	return h;
@@ -356,14 +361,14 @@ struct ip lookup_judge(const struct lookup *l, const struct lookup_name *n, stru
 	const struct query *shadow = find_shadow(l, n);
 	struct hop h;
 
-	if (!looked_up && n->kind != LOOKUP_OUTSIDE)
+	if (!looked_up && (!n->name || !is_name_needed(l, n, &(struct hop){0})))
 		return (struct ip){{0}};
 	if (!why->head)
 		why->head = SAY(l, "DNS lookup of %s", n->name);
 	if (!looked_up)
 		h = unsure(CAUSE_DNS_NOT_TESTED,
 			   SAY(l, "cannot look up %s as the pod does", n->name),
-			   "the pod's network namespace is not accessible", "");
+			   "the pod's network namespace or its resolv.conf is not accessible", "");
 	else if (shadow)
 		h = shadowed(l, n->name, shadow);
 	else

@@ -98,7 +98,8 @@ void outcome_blame_policy(struct why *w, const char *headline, const char *reaso
 {
 	struct hop *h = &w->hops[why_verdict(w) - w->hops];
 	const bool seen = h->cause == CAUSE_POLICY_DENIED;
-	const bool lost = h->result == HOP_ENDS && h->open && !h->refused;
+	const bool avoids_policies = h->cause == CAUSE_POD_ROUTE_CONFLICT;
+	const bool lost = h->result == HOP_ENDS && h->open && !h->refused && !avoids_policies;
 
 	if (!seen && !lost && h->cause != CAUSE_CLIENT_ELSEWHERE)
 		return;

@@ -72,7 +72,7 @@ static enum hop_flow check_return_path(struct walk *w)
 	if (!symmetric && !reacts)
 		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
 				FMT(w,
-				    "# add policy routing that sends replies via %s:\n"
+				    "# check whether policy routing should send replies via %s:\n"
 				    "ip rule; ip route show table all",
 				    phrase_shell(w, w->e.inlet)),
 				FMT(w,
@@ -83,15 +83,14 @@ static enum hop_flow check_return_path(struct walk *w)
 	if (w->q.to_place == PLACE_EXTERNAL && ip_is_set(&w->e.route.own.via) &&
 	    !ip_is_set(&w->e.route.from.via))
 		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
-				"# route that address via this node on the client, or masquerade "
-				"on the router",
+				"# check whether the router drops these connections as invalid",
 				FMT(w,
 				    "%s is on-link and %s is not, so only requests pass a router",
 				    w->from, w->to),
 				"whether that router's stateful firewall drops them");
 	if (w->q.to_place == PLACE_POD)
 		return hop_open(w, CAUSE_UPSTREAM_UNTESTED,
-				FMT(w, "# on the router, route %s via this node",
+				FMT(w, "# check that the router routes %s via this node",
 				    CIDR(w, w->q.lease->subnet)),
 				FMT(w, "%s from %s get the pod's reply directly via %s",
 				    phrase_traffic(w), w->from, w->r.last.link),
@@ -184,8 +183,7 @@ static enum hop_flow check_socket(struct walk *w)
 		if (text_ends(c->counter, "InCsumErrors"))
 			return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
 					"%s, and node %s counts checksum errors", seen, w->peer);
-	return hop_open(w, CAUSE_CONNECT_FAILS,
-			FMT(w, "# try without checksum offload:\n%s", phrase_fix_offload(w)), seen,
+	return hop_open(w, CAUSE_CONNECT_FAILS, phrase_trace_both(w), seen,
 			"whether offload, a rate limit or an owner match causes it");
 }
 

@@ -130,7 +130,7 @@ static enum hop_flow report_external(struct walk *w)
 			   seen);
 	if (answers_only_pings(w))
 		return hop_open(w, CAUSE_PORT_FILTERED,
-				FMT(w, "# allow %s port %u from this node to %s",
+				FMT(w, "# check that %s port %u is open on %s",
 				    w->q.udp ? "UDP" : "TCP", w->q.port, w->to),
 				FMT(w, "%s. Only %s time out", seen, phrase_traffic(w)),
 				"whether that host or a firewall before it drops them");
@@ -145,7 +145,6 @@ static enum hop_flow report_external(struct walk *w)
 				seen, "what happens beyond this node, and whether it is a Service");
 	if (w->e.probe.gateway.answered && w->e.probe.from_node.silent &&
 	    !walk_is_off_uplink(w, link)) {
-		w->ret->unheld = true;
 		unknown = "whether that host is down or unreachable from the gateway";
 		seen = FMT(w, "nothing replies at %s: %s", w->to, seen);
 	}
@@ -180,7 +179,7 @@ enum hop_flow step_timeout(struct walk *w)
 		return report_external(w);
 	if (w->r.dnat.node == w && !w->r.last.encapsulated && w->ret->nat_rule.for_api)
 		return hop_open(w, CAUSE_API_SERVER_UNREACHABLE,
-				"# make that address reachable, or fix --advertise-address",
+				"# check the API server's --advertise-address, and the route there",
 				FMT(w, "they %s, and time out", left),
 				"whether a route is missing, or a firewall drops them");
 	return hop_open(w, answers_only_pings(w) ? CAUSE_PORT_FILTERED : CAUSE_NO_REPLY,

@@ -213,3 +213,22 @@ bool track_is_unsent(const struct walk *w)
 			return c->n >= MAX(w->r.n_lost, 1u);
 	return false;
 }
+
+const char *track_other_link(const struct walk *w)
+{
+	const bool stays_in_pod = ip_eq(&w->q.from, &w->q.to) || w->r.dnat.netns == NETNS_CLIENT;
+	const char *link = NULL;
+
+	if (!w->e.client.link[0] || stays_in_pod ||
+	    evidence_seen(&w->e, TRAFFIC_REQUEST, AT_PREROUTING, NULL)->known)
+		return NULL;
+	FOR_EACH(s, w->e.sightings) {
+		if (s->netns != NETNS_CLIENT || s->traffic != TRAFFIC_REQUEST ||
+		    s->point != AT_EGRESS)
+			continue;
+		if (SAME(s->link, w->e.client.link))
+			return NULL;
+		link = s->link;
+	}
+	return link;
+}

@@ -15,5 +15,8 @@ bool track_is_unsent(const struct walk *w);
 bool track_ends_on_node(const struct walk *w, enum trace_point points);
 /* Every initial packet timed out or got an ICMP error. */
 bool track_is_total_loss(const struct walk *w);
+/* Returns the second interface by which the client pod's packets bypass this node's netfilter
+ * hooks and its veth, or NULL. */
+const char *track_other_link(const struct walk *w);
 
 #endif

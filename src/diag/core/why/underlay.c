@@ -332,7 +332,8 @@ static enum hop_flow check_kubelet(struct walk *w)
 			      phrase_rtt(w, p));
 	if (!p->stuck) /* there may be no kubelet, or a firewall may restrict it */
 		return CONTINUE;
-	return hop_open(w, CAUSE_KUBELET_TLS_STALLS, phrase_fix_mtu(w, &w->q.peer),
+	return hop_open(w, CAUSE_KUBELET_TLS_STALLS,
+			p->large_missing ? phrase_fix_mtu(w, &w->q.peer) : "",
 			FMT(w, "%s: port 10250 accepts connections, but %s", w->peer,
 			    p->large_missing ? "large packets are lost" : "TLS times out"),
 			p->large_missing ? "which hop has a smaller MTU"
@@ -391,8 +392,7 @@ static enum hop_flow report_overlay(struct walk *w)
 	if (w->e.peer_probe_age_s[0])
 		seen = FMT(w, "%s. Its own probes arrived %s s ago, so the forward path fails",
 			   seen, w->e.peer_probe_age_s);
-	return hop_open(w, CAUSE_OVERLAY_NO_REPLY,
-			FMT(w, "%s\n%s", phrase_trace_both(w), fix_allow(w)), seen,
+	return hop_open(w, CAUSE_OVERLAY_NO_REPLY, phrase_trace_both(w), seen,
 			FMT(w, "whether the network drops %s, or %s", outer_traffic(w),
 			    hop_lacks_handshake(w) ? "that node does, or has another key or PSK"
 						   : "that node does"));
@@ -405,7 +405,7 @@ static enum hop_flow check_overlay(struct walk *w)
 
 	if (w->e.probe.overlay.outer_only && w->r.lossy)
 		return hop_open(w, CAUSE_OVERLAY_INPUT_DROPPED,
-				FMT(w, "# allow incoming %s in the firewall of this node",
+				FMT(w, "# check that the firewall of this node allows incoming %s",
 				    outer_traffic(w)),
 				FMT(w, "replies from node %s arrive, but never reach %s", w->peer,
 				    w->r.dev),
