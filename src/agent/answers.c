@@ -80,7 +80,9 @@ static void give_status(void *arg, struct status *ret)
 	add_outcomes(a, ret);
 	if (a->reach)
 		earlier_loss_update(&a->earlier_loss, ret);
-	talos_rewrite_conditions(all, is_talos());
+	talos_rewrite_conditions(
+		all, is_talos(),
+		&ret->own.half[!ip_is_set(&ret->own.half[IPV4].public_ip)].public_ip);
 	status_conclude(ret);
 }
 

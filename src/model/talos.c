@@ -6,7 +6,7 @@
 #include "model/condition.h"
 #include "model/remedy.h"
 
-#define TALOSCTL      "talosctl -n NODE "
+#define TALOSCTL      "talosctl "
 #define PATCH(yaml)   TALOSCTL "patch machineconfig --patch '" yaml "'"
 #define SYSCTLS(yaml) PATCH("{machine: {sysctls: {" yaml "}}}")
 #define MODULE	      PATCH("{machine: {kernel: {modules: [{name: $1}]}}}")
@@ -77,7 +77,7 @@ static const struct row {
 	{"vi /var/lib/kubelet/*", "# its place is kubelet's part of the machine configuration"},
 	/* Commands that only read. */
 	{"ping *", ""},
-	{"tcpdump *", TALOSCTL "pcap --interface NAME"},
+	{"tcpdump *", "# capture these packets with talosctl pcap"},
 	{"ip route*", TALOSCTL "get routes"},
 	{"ip -6 route*", TALOSCTL "get routes"},
 	{"ip address*", TALOSCTL "get addresses"},
@@ -290,25 +290,47 @@ static bool changes_talos_firewall(const char *fix)
 	return false;
 }
 
+/* Gives each command of talosctl the node's address. If that is unknown, the command becomes
+ * advice, because it would go to the default nodes of the user's talosconfig. */
+static void address_commands(char *lines, const struct ip *node, struct text *ret)
+{
+	for (const char *line; (line = strsep(&lines, "\n"));) {
+		char addressed[TALOS_FIX_SIZE] = "", ip[IP_STRLEN];
+		struct text t = TEXT(addressed);
+
+		if (!text_begins(line, TALOSCTL) || text_begins(line, TALOSCTL "-n "))
+			text_add(&t, "%s", line);
+		else if (ip_is_set(node))
+			text_add(&t, TALOSCTL "-n %s %s", ip_format(node, ip),
+				 line + strlen(TALOSCTL));
+		else
+			text_add(&t, "# with -n and the node's address: %s", line);
+		add_lines(addressed, ret);
+	}
+}
+
 bool talos_is_kernel(const char *release)
 {
 	return text_ends(release, "-talos");
 }
 
-bool talos_rewrite(const char *fix, bool is_talos, struct text *ret)
+bool talos_rewrite(const char *fix, bool is_talos, const struct ip *node, struct text *ret)
 {
+	char lines[TALOS_FIX_SIZE] = "";
+
 	if (!is_talos && !changes_talos_firewall(fix))
 		return false;
-	rewrite(fix, ret);
+	rewrite(fix, &TEXT(lines));
+	address_commands(lines, node, ret);
 	return true;
 }
 
-void talos_rewrite_conditions(struct conditions *list, bool is_talos)
+void talos_rewrite_conditions(struct conditions *list, bool is_talos, const struct ip *node)
 {
 	for (struct condition *c = list->first; c; c = c->next) {
 		char fix[sizeof(c->remedy)] = "";
 
-		if (talos_rewrite(c->remedy, is_talos, &TEXT(fix)))
+		if (talos_rewrite(c->remedy, is_talos, node, &TEXT(fix)))
 			memcpy(c->remedy, fix, sizeof(fix));
 	}
 }

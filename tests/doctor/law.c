@@ -92,13 +92,19 @@ static const struct proof pointers[] = {
 	{"why/why.c", "kubectl loden why ", "the same; the plugin goes there by itself"},
 	{"why/phrase.c", "# or on node %s: loden why", "the same, without Kubernetes"},
 	{"cmd/where.c", "loden why", "it was asked on the wrong node"},
-	{"netpol/review.c", "To ask about one port: loden why", "that is another question"},
 	{"model/reach.c", "; try: loden why %s", "a row of `loden nodes`"},
 	{"cmd/doctor.c", "loden doctor", "its help, its flags, and headings of the bundle"},
 	{"cmd/fix.c", "loden doctor --", "its flags"},
 	{"cmd/why.c", "loden why", "its help"},
 	{"cmd/follow.c", "loden why --help", "wrong usage"},
 };
+
+/* A word that the user would have to replace, alone or as an argument. */
+#define PLACEHOLDER "(NODE|NAME|NAMESPACE|POD|ADDRESS|PORT|FILE|INTERFACE|<[a-z-]+>)([ /]|$)"
+#define IN_COMMAND  "^([a-z].*[ =/:])?" PLACEHOLDER
+#define PRINTS_FIXES \
+	"^src/(new|diag/core/(doctor|why|netpol)/|diag/cmd/(target|where|follow|fix)|core/netpol/)"
+#define UNFINISHED "has a placeholder, so it fails when it is pasted"
 
 static bool quiet, used[ARRAY_SIZE(proofs)];
 
@@ -116,7 +122,7 @@ static bool matches(const char *regex, const char *line, char ret[FACT_VALUE_SIZ
 	static struct {
 		const char *text;
 		regex_t compiled;
-	} known[ARRAY_SIZE(harms) + 24];
+	} known[ARRAY_SIZE(harms) + 28];
 
 	regmatch_t groups[8];
 	size_t i = 0;
@@ -180,6 +186,8 @@ static int hold_line(const char *path, const char *line, const char *arguments)
 
 	if (matches("^\\{[a-z]+=[^}]*\\}", line, NULL))
 		line = strchr(line, '}') + 1;
+	if (matches(PRINTS_FIXES, path, NULL) && matches(IN_COMMAND, line, NULL))
+		n += breach(path, line, UNFINISHED);
 	for (size_t i = 0; i < ARRAY_SIZE(harms); i++) {
 		if (!(harms[i].as_advice && line[0] == '#') &&
 		    matches(harms[i].regex, line, NULL) && !is_proven(path, line))
@@ -366,6 +374,8 @@ static int hold_node(const char *facts, law_say_fn *say, char said[TEXT_SIZE])
 		if (matches(POINTS, line, NULL) &&
 		    !matches("^(kubectl|# or on node [^ ]*) loden why ", line, NULL))
 			n += breach("a story", line, SENDS_ON);
+		if (matches(IN_COMMAND, line, NULL))
+			n += breach("a story", line, UNFINISHED);
 		if (!is_quoted(line))
 			n += breach("a story", line, "has a name that is cut, or not quoted");
 	}
@@ -470,11 +480,12 @@ int law_hold_story(const char *facts, law_say_fn *say)
 int law_hold_talos(const char *remedy)
 {
 	static char fix[TALOS_FIX_SIZE], again[TALOS_FIX_SIZE], line[TEXT_SIZE];
+	const struct ip node = ip_from_v4(0xc0000201);
 	int n = 0;
 
 	fix[0] = again[0] = '\0';
-	talos_rewrite(remedy, true, &TEXT(fix));
-	talos_rewrite(fix, true, &TEXT(again));
+	talos_rewrite(remedy, true, &node, &TEXT(fix));
+	talos_rewrite(fix, true, &node, &TEXT(again));
 	if (remedy_needs_shell(fix))
 		n += breach("on Talos", fix, "needs a shell on the node");
 	if (remedy[strspn(remedy, "\n")] && !fix[0])
@@ -482,6 +493,8 @@ int law_hold_talos(const char *remedy)
 	if (strcmp(fix, again) != 0) /* doctor gets the agent's fixes */
 		n += breach("on Talos", fix, "changes when it is rewritten again");
 	for (const char *at = fix; remedy_needs_shell(remedy) && next_line(&at, line);) {
+		if (matches(IN_COMMAND, line, NULL))
+			n += breach("on Talos", line, UNFINISHED);
 		if (line[0] == '#' && matches(NODE_PROGRAM, line, NULL))
 			n += breach("on Talos", line, "has advice with a command for the node");
 	}
@@ -511,6 +524,8 @@ int law_selftest(void)
 		"\"ip link set {link} down\"",
 		"\"# or:\\n\"\n\t\"# ip link \"\n\t\"set dev eth0 down\"",
 		"text_add(t, \"Remove it: ip address delete %s dev %s\", a, TEXT_SHELL(b));",
+		"\"kubectl debug node/NODE -it\"",
+		"name ?: \"ADDRESS\"",
 		"\"ip %sroute del %s\"",
 		"\"ip -6 rule del priority 5\"",
 		"\"{kind=link}ip link delete {link}\"",
@@ -529,6 +544,7 @@ int law_selftest(void)
 		"\"it is silent: loden nodes says since when\"",
 	};
 	static const char *const remedies[] = {
+		"talosctl -n NODE dmesg",
 		"ip link delete bridge",
 		"ip link delete cilium_host",
 		"ip address del 10.0.0.1/24 dev cni0",

@@ -6,6 +6,7 @@
  * - takes down the uplink, or removes its address or the default route;
  * - deletes what is not proven to be a leftover, or writes into a file of others unchecked;
  * - turns on what is on;
+ * - has a placeholder such as NODE in a command of `doctor` or `why`;
  * - has a name that is cut, or not quoted.
  *
  * No text that `doctor` or `why` can print names another command of Loden as the way to the cause.

@@ -8,7 +8,7 @@
 
 # is_patch WHAT REGEX FIX: the fix has such a patch, and no other kind of command than talosctl
 is_patch() {
-	want_match "$1: a patch" "^talosctl -n NODE patch machineconfig --patch '.*$2" "$3"
+	want_match "$1: a patch" "^talosctl -n 192\.168\.77\.[0-9]+ patch machineconfig --patch '.*$2" "$3"
 	want_no_match "$1: nothing for a shell" '^[^#t]|^t[^a]' "$3"
 }
 

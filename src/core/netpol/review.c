@@ -187,8 +187,8 @@ static void add_yaml(const struct store *store, const struct netpol_flow *f,
 		text_add(&s, "    ports: [{protocol: %s, port: %u}]\n", protocol, f->port);
 	else
 		text_add(&s,
-			 "    # Only a rule without ports lets pings pass. To ask about one port: "
-			 "loden why A B:PORT\n");
+			 "    # Only a rule without ports lets pings pass. For a narrower rule, "
+			 "ask about one port.\n");
 	text_add(t,
 		 "---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: "
 		 "allow-%s-%06x, namespace: \"%s\"}\nspec:\n%s",

@@ -141,16 +141,20 @@ void target_print_debug(const char *arguments)
 {
 	const char *space = name_or(getenv("POD_NAMESPACE"), "kube-flannel");
 	const char *pod = name_or(getenv("POD_NAME"), NULL);
+	const char *node = name_or(getenv("NODE_NAME"), NULL);
 
+	if (!node) {
+		printf("  kubectl loden %s\n", arguments);
+		return;
+	}
 	if (text_begins(arguments, "doctor"))
-		printf("  kubectl loden %s %s\nor without the plugin:\n", arguments,
-		       name_or(getenv("NODE_NAME"), "NODE"));
+		printf("  kubectl loden %s %s\nor without the plugin:\n", arguments, node);
 	printf("  image=$(kubectl -n %s get %s%s -o 'jsonpath=%s')\n", space,
 	       pod ? "pod/" : "daemonset/", pod ? pod : "kube-flannel-ds",
 	       arena_printf(&arena, "{..spec.containers[%s].image}", own_container()));
 	printf("  pod=$(kubectl -n %s debug node/%s --profile=sysadmin --image=\"$image\" -- "
 	       "/loden %s | grep -o 'node-debugger-[^ ]*')\n",
-	       space, name_or(getenv("NODE_NAME"), "NODE"), arguments);
+	       space, node, arguments);
 	printf("  kubectl -n %s wait \"pod/$pod\" --timeout=2m "
 	       "--for='jsonpath={..state.terminated.reason}' >/dev/null\n",
 	       space);

@@ -230,7 +230,7 @@ static const struct check checks[] = {
 		.remedy = "# the nameservers of this node, and what they answer:\n"
 			  "cat /etc/resolv.conf\n"
 			  "getent hosts {host}\n"
-			  "# if they do not know it, add a line to /etc/hosts: ADDRESS {host}",
+			  "# if they do not know it, add {host} with its address to /etc/hosts",
 	},
 	{
 		.id = "api-refuses",

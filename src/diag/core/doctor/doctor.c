@@ -86,12 +86,21 @@ static bool is_talos(const char *facts)
 	       (facts_find(facts, "kubelet/service", &f) && strcmp(f.value, "talos") == 0);
 }
 
+/* Returns this node's public IP, or an unset address. */
+static struct ip own_address(const char *facts)
+{
+	struct fact f;
+
+	return facts_next(&facts, "network/", &f) ? fact_ip(&f, "node") : (struct ip){0};
+}
+
 static void add_finding(struct visit *v, struct finding f)
 {
 	struct findings *r = v->ret;
+	const struct ip node = own_address(v->facts);
 	char remedy[TALOS_FIX_SIZE] = "";
 
-	if (talos_rewrite(f.remedy, is_talos(v->facts), &TEXT(remedy))) {
+	if (talos_rewrite(f.remedy, is_talos(v->facts), &node, &TEXT(remedy))) {
 		f.remedy = arena_strdup(v->arena, remedy);
 		f.fix = NULL;
 	}

@@ -52,6 +52,7 @@ static enum hop_flow report_wrong_address(struct walk *w, const struct api_pod *
 		return STOP;
 	}
 	h->node = pod->node;
+	h->node_ip = pod->node_ip[!ip_is_set(&pod->node_ip[IPV4])];
 	if (ip_is_set(&w->q.from) && !w->far && !w->e.by_plugin)
 		h->remedy = FMT(w, "%s\n" WALK_BOTH, h->remedy, w->from, phrase_shell(w, pod->ref));
 	return STOP;

@@ -33,6 +33,7 @@ static enum hop_flow check_peer_tables(struct walk *w)
 	hop_last(w)->unexplained = h->unexplained;
 	hop_last(w)->headline = h->headline;
 	hop_last(w)->node = phrase_node(w, &w->q.peer);
+	hop_last(w)->node_ip = h->node_ip;
 	return STOP;
 }
 

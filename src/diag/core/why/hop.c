@@ -32,6 +32,7 @@ enum hop_flow hop_add(struct walk *w, enum hop_result result, enum why_cause cau
 	h->cause = cause;
 	h->headline = hop_headline(w, cause);
 	h->node = is_on_peer(w) ? phrase_node(w, &w->q.peer) : NULL;
+	h->node_ip = is_on_peer(w) ? w->r.site->q.own : w->q.own;
 	if (fix != FIX_BY_AGENT)
 		return STOP;
 	if (!w->e.agent_down)

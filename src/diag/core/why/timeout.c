@@ -31,7 +31,7 @@ static enum hop_flow report_delivered(struct walk *w)
 
 	FOR_EACH(socket, s->node->e.sockets)
 		if (socket->netns == s->netns && socket->ignores_ping)
-			return hop_loss(w, CAUSE_PING_IGNORED, "# test a port: B:PORT",
+			return hop_loss(w, CAUSE_PING_IGNORED, "# test a TCP port instead",
 					"echo_ignore_all is set %s", where);
 	return hop_open(w, CAUSE_DELIVERED_NO_REPLY, "",
 			FMT(w, "%s pass all rules %s", phrase_traffic(w), where),

@@ -234,13 +234,18 @@ static const char *fix_public_ip(struct walk *w)
 	/* The InternalIP does not help if the node already sends from it, as behind NAT. */
 	if (!ip_is_set(better) && !(source && ip_eq(source, &pod->internal)))
 		better = &pod->internal;
+	if (!pod->node[0] || !ip_is_set(better))
+		return FMT(w,
+			   "# if it is behind NAT or has another interface, publish that address "
+			   "with the Node annotation flannel.alpha.coreos.com/public-ip-overwrite\n"
+			   "# otherwise:\n%s",
+			   fix_allow(w));
 	return FMT(w,
 		   "# if it is behind NAT or has another interface, publish that address:\n"
 		   "kubectl annotate node %s flannel.alpha.coreos.com/public-ip-overwrite=%s\n"
 		   "# otherwise:\n"
 		   "%s",
-		   pod->node[0] ? phrase_shell(w, pod->node) : "NAME",
-		   ip_is_set(better) ? ADDR(w, *better) : "ADDRESS", fix_allow(w));
+		   phrase_shell(w, pod->node), ADDR(w, *better), fix_allow(w));
 }
 
 struct diagnosis {

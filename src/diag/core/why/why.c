@@ -52,7 +52,7 @@ void why_adapt_fixes(struct why *w, bool is_talos, struct arena *a)
 		char fix[TALOS_FIX_SIZE] = "";
 		struct text t = TEXT(fix);
 
-		if (talos_rewrite(h->remedy, on_talos, &t))
+		if (talos_rewrite(h->remedy, on_talos, &h->node_ip, &t))
 			h->remedy = arena_printf(a, "%.*s", t.len ? (int)t.len - 1 : 0, fix);
 	}
 }

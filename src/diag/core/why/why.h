@@ -55,6 +55,7 @@ struct hop {
 	bool refused; /* the packets get there, and the port is closed */
 	bool judged;  /* replies arrive; this is about their use to an application */
 	enum why_cause cause;
+	struct ip node_ip; /* of the node on which the remedy must run; unset = not known */
 	/* NULL = none, for all of these. */
 	const char *headline;	 /* the cause in one line; then `text` is the evidence */
 	const char *node;	 /* the other node on which the remedy must run */
