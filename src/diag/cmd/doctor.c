@@ -210,7 +210,7 @@ int doctor_main(int argc, char *argv[])
 	facts = collect(&arena);
 	doctor(facts, pre, &arena, &found);
 	if (!pre && !raw && !fix) {
-		path_explain_silence(&found, &arena);
+		path_explain_silence(facts, &found, &arena);
 		policies_check(&o, &found, &arena);
 	}
 	code = found.n && !raw && !found.v[0].hint ? exits[found.v[0].severity] : 0;

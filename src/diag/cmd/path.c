@@ -405,15 +405,17 @@ static const char *peers(struct arena *a)
 }
 
 /* Probes from a pod if there is one, because only the packets of pods are forwarded. */
-void path_explain_silence(struct findings *found, struct arena *a)
+void path_explain_silence(const char *facts, struct findings *found, struct arena *a)
 {
 	struct path path = {0};
-	struct finding *f =
-		found->n ? why_find_silence(peers(a), found, &path.to, &path.port) : NULL;
+	struct finding *f = why_find_dead_service(facts, found, &path.to, &path.port);
 	const struct pod_network_family *net;
 	struct text seen;
 	struct why w;
 
+	path.service = f;
+	if (!f && found->n)
+		f = why_find_silence(peers(a), found, &path.to, &path.port);
 	if (!f || geteuid() != 0)
 		return;
 	net = &pod_network()->of[!ip_is_v4(&path.to)];

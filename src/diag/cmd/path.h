@@ -28,8 +28,8 @@ void path_gather(const struct path *path, struct text *facts);
 
 /* The same for several paths, all at the same time. */
 void path_gather_all(const struct path *paths, struct text *facts, size_t n);
-/* For `loden doctor`: follows a packet to a node or a server that the agent misses. */
-void path_explain_silence(struct findings *found, struct arena *a);
+/* For `loden doctor`: follows a packet to a Service, node or server that does not answer. */
+void path_explain_silence(const char *facts, struct findings *found, struct arena *a);
 
 /* For the node of path->to: prints "watching", watches until the standard input has a line or ends,
  * and prints what it has seen. */

@@ -27,7 +27,7 @@ const struct facts_row facts_table[] = {
 	{"/proc/sys/", "none", "diag/os/doctor/kernel diag/os/doctor/collect"},
 	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
 	 "diag/os/doctor/kernel"},
-	{"kube-proxy/mode kube-proxy/module/", "none forbidden by",
+	{"kube-proxy/mode kube-proxy/pod kube-proxy/module/", "none forbidden by",
 	 "diag/os/doctor/kernel diag/os/doctor/kube_proxy"},
 	{"/lib/modules", "upgraded since the start", "diag/os/doctor/kernel", true},
 	{"sysctl.d/ sysctl.conf-unread/", "line of", "diag/os/doctor/sysctl_files", true},
@@ -73,7 +73,7 @@ const struct facts_row facts_table[] = {
 	{"api/", "answered not missing received unknown from until",
 	 "diag/os/doctor/api diag/os/doctor/api_server diag/os/doctor/certificate "
 	 "diag/os/doctor/client"},
-	{"service/ kube-proxy/healthz", "", "diag/os/doctor/service"},
+	{"service/ kube-proxy/healthz", "port", "diag/os/doctor/service"},
 	/* The path of one packet. */
 	{"way/from way/to way/port way/turned way/service way/inlet way/talos way/fast "
 	 "connect/fast pod/from pod/to pod/unseen",

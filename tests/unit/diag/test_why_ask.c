@@ -216,6 +216,7 @@ static void test_doctor(void **state)
 	char buf[IP_STRLEN];
 	uint16_t port;
 	struct ip to;
+	const char *service = "service/kubernetes 10.43.0.1 port 8443\n";
 
 	assert_true(ip_parse("192.168.0.22", &v[1].peer));
 	(void)state;
@@ -242,6 +243,10 @@ static void test_doctor(void **state)
 	v[1].remedy = "tc";
 	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
 	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
+	assert_null(why_find_dead_service(service, &found, &to, &port));
+	v[1].id = "service-address-dead";
+	assert_ptr_equal(why_find_dead_service(service, &found, &to, &port), &v[1]);
+	assert_true(port == 8443 && strcmp(ip_format(&to, buf), "10.43.0.1") == 0);
 	v[1].id = "agent-partly-ready";
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));

@@ -4,7 +4,6 @@
 
 #include "diag/core/doctor/check.h"
 #include "diag/core/doctor/cluster.h"
-#include "model/condition.h"
 
 #define PROXY_START_S 30
 
@@ -37,10 +36,17 @@ static bool service_is_dead(struct ask *a)
 	return true;
 }
 
+/* Returns whether kube-proxy is gone although this node needs it. Its old rules may still work. */
 static bool proxy_is_missing(struct ask *a)
 {
-	return service_is_dead(a) && cluster_begins(a, "kube-proxy/healthz", "refused") &&
-	       cluster_lacks(a, "kube-proxy");
+	struct fact pod;
+	const bool has_pod = facts_find(a->facts, "kube-proxy/pod", &pod);
+
+	if (has_pod)
+		ask_prove(a, &pod);
+	else if (!service_is_dead(a))
+		return false;
+	return cluster_begins(a, "kube-proxy/healthz", "refused") && cluster_lacks(a, "kube-proxy");
 }
 
 static bool dns_is_dead(struct ask *a, bool refused)
@@ -106,8 +112,8 @@ static const struct check checks[] = {
 			 "containerd-without-cri " CAUSES_OF_NO_RULES,
 		.found = proxy_is_missing,
 		.cause = "kube-proxy is not running on this node",
-		.effect = "Pods on this node reach no Service, and so neither DNS nor the API "
-			  "server",
+		.effect =
+			"Pods on this node reach no Service that is new or has new endpoints, and perhaps none",
 		.remedy = "# see why it exited:\n"
 			  "crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n "
 			  "1)\"\n"
@@ -122,7 +128,8 @@ static const struct check checks[] = {
 		.found = service_is_dead,
 		.cause = "The API server answers, but not at the Service address that pods use",
 		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
-		.remedy = CONDITION_FIX_KUBE_PROXY,
+		.remedy = "# see where the Service leads:\n"
+			  "kubectl -n default get endpointslices kubernetes",
 	},
 	{
 		.id = "cluster-dns-without-pods",

@@ -258,7 +258,7 @@ static enum hop_flow check_untranslated_service(struct walk *w)
 				"%s %s, so they leave without DNAT", rule.name,
 				notrack.name ? "exempts them from conntrack"
 					     : "accepts the packets first");
-	return hop_loss(w, CAUSE_KUBE_PROXY_RULE_MISSING, WALK_PROXY,
+	return hop_loss(w, CAUSE_KUBE_PROXY_RULE_MISSING, WALK_PROXY "\n" CONDITION_FIX_KUBE_PROXY,
 			"the packets leave via %s without DNAT",
 			w->r.left ? w->r.last.link : w->r.dev);
 }

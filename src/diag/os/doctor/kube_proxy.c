@@ -4,6 +4,7 @@
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "diag/os/doctor/program.h"
 #include "diag/wire/flags.h"
@@ -53,34 +54,43 @@ static const char *mode_of_process(const struct program *p)
 		p->a);
 }
 
-/* Reads the ConfigMap volume of kubeadm's pod. The name of its log directory has the pod's UID, and
- * proves that the pod is in kube-system. */
-static const char *mode_of_pod(struct arena *a)
+/* Returns kubelet's directory for the pod of kube-proxy, or NULL. The name of its log directory has
+ * the pod's UID, and proves that the pod is in kube-system. */
+static const char *find_pod(struct arena *a)
 {
-	const char *mode = NULL;
+	const char *found = NULL;
 	glob_t logs = {0};
 
 	glob("/var/log/pods/kube-system_kube-proxy-*_*", 0, NULL, &logs);
-	for (size_t i = 0; i < logs.gl_pathc && !mode; i++) {
+	for (size_t i = 0; i < logs.gl_pathc && !found; i++) {
 		const char *uid = strrchr(logs.gl_pathv[i], '_') + 1;
-		const char *volumes = arena_printf(a, "/var/lib/kubelet/pods/%s/volumes", uid);
+		const char *dir = arena_printf(a, "/var/lib/kubelet/pods/%s", uid);
 
-		mode = mode_in_file(
-			arena_printf(a, "%s/kubernetes.io~configmap/kube-proxy/config.conf",
-				     volumes),
-			a);
+		if (access(dir, F_OK) == 0)
+			found = dir;
 	}
 	globfree(&logs);
-	return mode;
+	return found;
+}
+
+/* Reads the ConfigMap volume of kubeadm's pod. */
+static const char *mode_of_pod(const char *dir, struct arena *a)
+{
+	static const char file[] = "volumes/kubernetes.io~configmap/kube-proxy/config.conf";
+
+	return dir ? mode_in_file(arena_printf(a, "%s/%s", dir, file), a) : NULL;
 }
 
 const char *const *kube_proxy_add_mode(struct text *facts)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
+	const char *pod = find_pod(&a);
 	struct program p;
 	const char *mode =
-		program_find("kube-proxy", &a, &p) ? mode_of_process(&p) : mode_of_pod(&a);
+		program_find("kube-proxy", &a, &p) ? mode_of_process(&p) : mode_of_pod(pod, &a);
 
+	if (pod)
+		facts_add(facts, "kube-proxy/pod", "%s", pod);
 	for (size_t i = 0; mode && i < ARRAY_SIZE(modes); i++) {
 		if (!*mode || strcmp(mode, modes[i].name) == 0) {
 			facts_add(facts, "kube-proxy/mode", "%s", modes[i].name);
