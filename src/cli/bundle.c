@@ -64,7 +64,7 @@ int bundle_main(int argc, char *argv[])
 	if (uname(&u) == 0)
 		printf("loden %s on %s, %s %s %s\n", LODEN_VERSION, u.nodename, u.sysname,
 		       u.release, u.machine);
-	doctor_bundle();
+	doctor_bundle(&o);
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
 		run(parts[i], &o);
 	return 0;

@@ -157,6 +157,7 @@ static const struct grammar {
 	{"peer/", "by\nto"},
 	{"udp/", "program\nlink\nwireguard"},
 	{"firewall/", "chain\nof\nzone\ntable", "text"},
+	{"dns/", "search"},
 	{"host-port-left/", "table\nset"},
 	{"/etc/", "", "tables"},
 	{"cni/conf/", "", "invalid:"},

@@ -7,6 +7,7 @@
 
 #include "agent/options/opts.h"
 #include "base/hash.h"
+#include "diag/cmd/doctor_dns.h"
 #include "diag/cmd/fix.h"
 #include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"
@@ -95,6 +96,7 @@ static void print_report(const struct findings *f, bool all, struct arena *a)
 
 struct look {
 	bool pre;
+	const struct opts *opts;
 	struct arena *arena;
 };
 
@@ -102,17 +104,17 @@ static void look_again(void *arg, struct findings *ret)
 {
 	const struct look *l = arg;
 
-	doctor(collect(l->arena), l->pre, l->arena, ret);
+	doctor(doctor_dns_explain(collect(l->arena), l->opts, l->arena), l->pre, l->arena, ret);
 }
 
-void doctor_bundle(void)
+void doctor_bundle(const struct opts *o)
 {
 	struct findings found;
 	struct arena arena;
 	const char *facts;
 
 	arena_init(&arena, 0);
-	facts = collect(&arena);
+	facts = doctor_dns_explain(collect(&arena), o, &arena);
 	doctor(facts, false, &arena, &found);
 	puts("\n==== loden doctor --all");
 	print_report(&found, true, &arena);
@@ -207,7 +209,7 @@ int doctor_main(int argc, char *argv[])
 	target_choose(&o);
 	agent_place.pre = pre;
 	arena_init(&arena, 0);
-	facts = collect(&arena);
+	facts = doctor_dns_explain(collect(&arena), &o, &arena);
 	doctor(facts, pre, &arena, &found);
 	if (!pre && !raw && !fix) {
 		path_explain_silence(facts, &found, &arena);
@@ -219,7 +221,8 @@ int doctor_main(int argc, char *argv[])
 	} else if (json) {
 		print_json(&found);
 	} else if (fix) {
-		code = do_fix(&found, yes, allowed ?: "", &(struct look){pre, &arena}, same_flags);
+		code = do_fix(&found, yes, allowed ?: "", &(struct look){pre, &o, &arena},
+			      same_flags);
 	} else {
 		print_report(&found, all, &arena);
 		offer_fix(&found, same_flags);

@@ -4,8 +4,10 @@
 /* `loden doctor`: collects facts about this node (diag/os/doctor), and prints what is wrong
  * (diag/core/doctor). */
 
+#include "agent/options/opts.h"
+
 int doctor_main(int argc, char *argv[]);
 /* Prints what --all and --facts print, of the same facts. */
-void doctor_bundle(void);
+void doctor_bundle(const struct opts *o);
 
 #endif

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 diag_cmd_sources = files(
 	'doctor.c',
+	'doctor_dns.c',
 	'edit.c',
 	'edit_rules.c',
 	'edit_settings.c',

@@ -10,6 +10,7 @@ diag_core_sources = files(
 	'doctor/cluster.c',
 	'doctor/cni.c',
 	'doctor/disks.c',
+	'doctor/dns.c',
 	'doctor/doctor.c',
 	'doctor/firewall.c',
 	'doctor/kernel.c',

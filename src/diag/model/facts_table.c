@@ -74,6 +74,8 @@ const struct facts_row facts_table[] = {
 	 "diag/os/doctor/api diag/os/doctor/api_server diag/os/doctor/certificate "
 	 "diag/os/doctor/client"},
 	{"service/ kube-proxy/healthz", "port", "diag/os/doctor/service"},
+	{"service/dns dns/", "rcode address search silent refused ingress",
+	 "diag/os/doctor/dns diag/os/why/lookup diag/cmd/doctor_dns"},
 	/* The path of one packet. */
 	{"way/from way/to way/port way/turned way/service way/inlet way/talos way/fast "
 	 "connect/fast pod/from pod/to pod/unseen",

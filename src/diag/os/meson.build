@@ -11,6 +11,7 @@ diag_os_sources = files(
 	'doctor/cni.c',
 	'doctor/collect.c',
 	'doctor/distribution.c',
+	'doctor/dns.c',
 	'doctor/dns_cache.c',
 	'doctor/firewall.c',
 	'doctor/firewall_files.c',

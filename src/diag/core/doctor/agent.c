@@ -251,7 +251,7 @@ static const struct check checks[] = {
 		.id = "dns-unanswered",
 		.severity = SEVERITY_FAULT,
 		.after = "services-unreachable cluster-dns-silent cluster-dns-without-pods "
-			 "cluster-dns-refused agent-partly-ready",
+			 "cluster-dns-refused cluster-dns-denied agent-partly-ready",
 		.fact = "agent/condition/",
 		.cause = "Cluster DNS does not answer the agent's queries",
 		.effect = "Pods on this node may not resolve any name",

@@ -9,7 +9,7 @@ static bool is_unknown(const struct fact *f)
 	return f->value[0] == '?' && f->value[1] == ' ';
 }
 
-static void miss(struct ask *a, const char *name, const char *why)
+void ask_miss(struct ask *a, const char *name, const char *why)
 {
 	char fact[FACT_NAME_SIZE + FACT_VALUE_SIZE + 4];
 
@@ -22,12 +22,12 @@ bool ask_fact(struct ask *a, const char *name, struct fact *ret)
 {
 	if (!facts_find(a->facts, name, ret)) {
 		*ret = (struct fact){0};
-		miss(a, name, "");
+		ask_miss(a, name, "");
 		return false;
 	}
 	if (!is_unknown(ret))
 		return true;
-	miss(a, name, ret->value + 2);
+	ask_miss(a, name, ret->value + 2);
 	return false;
 }
 
@@ -42,7 +42,7 @@ bool ask_next(struct ask *a, const char **at, const char *prefix, struct fact *r
 	while (facts_next(at, prefix, ret)) {
 		if (!is_unknown(ret))
 			return true;
-		miss(a, ret->name, ret->value + 2);
+		ask_miss(a, ret->name, ret->value + 2);
 	}
 	return false;
 }

@@ -29,6 +29,8 @@ struct ask {
 
 /* Reads a fact. Returns false, and records it as missing, if it is not known. */
 bool ask_fact(struct ask *a, const char *name, struct fact *ret);
+/* Makes the check unknown, because this fact proves nothing. */
+void ask_miss(struct ask *a, const char *name, const char *why);
 /* Reads the next member of the list that is named `prefix`. Start with *at = NULL. */
 bool ask_next(struct ask *a, const char **at, const char *prefix, struct fact *ret);
 /* Returns the fact's number, or 0 if the fact is not known or no number. */

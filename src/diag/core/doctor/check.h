@@ -15,6 +15,8 @@ struct check {
 	/* Two or three words that name what is wrong: "forwarding-off". It never changes. */
 	const char *id;
 	enum severity severity;
+	/* It is a risk that is often intended, and leaves the exit code alone. */
+	bool hint;
 	/* Also for a machine that is not in a cluster yet. */
 	bool pre;
 	/* It checks the configured overlay. During a change, pods still have the old one. */
@@ -50,13 +52,14 @@ struct check_group {
 };
 
 /* The groups, in the order in which a packet or a person meets them. */
-#define CHECK_GROUPS 14
+#define CHECK_GROUPS 15
 extern const struct check_group *const doctor_groups[CHECK_GROUPS];
 
 /* A file each. */
 extern const struct check_group doctor_kernel_checks, doctor_load_checks, doctor_links_checks,
 	doctor_routing_checks, doctor_managers_checks, doctor_leftovers_checks,
 	doctor_firewall_checks, doctor_disks_checks, doctor_cni_checks, doctor_pods_checks,
-	doctor_cluster_checks, doctor_api_checks, doctor_service_checks, doctor_agent_checks;
+	doctor_cluster_checks, doctor_api_checks, doctor_service_checks, doctor_dns_checks,
+	doctor_agent_checks;
 
 #endif

@@ -28,4 +28,8 @@ const char *cluster_word(struct ask *a, const char *name, const char *word,
 #define CLUSTER_RESTART \
 	"{init=systemd}systemctl restart {service}\n{init=talos}talosctl service kubelet restart"
 
+/* These keep kube-proxy from writing its rules. */
+#define CAUSES_OF_NO_RULES \
+	"kube-proxy-modules-missing kube-proxy-modules-forbidden kube-proxy-modules-locked"
+
 #endif

@@ -17,7 +17,7 @@ const struct check_group *const doctor_groups[] = {
 	&doctor_routing_checks,	 &doctor_managers_checks, &doctor_leftovers_checks,
 	&doctor_firewall_checks, &doctor_disks_checks,	  &doctor_cni_checks,
 	&doctor_pods_checks,	 &doctor_cluster_checks,  &doctor_api_checks,
-	&doctor_service_checks,	 &doctor_agent_checks,
+	&doctor_service_checks,	 &doctor_dns_checks,	  &doctor_agent_checks,
 };
 
 /* ---- words ---- */
@@ -171,6 +171,7 @@ static void make_check(struct visit *v, const struct check *c)
 			.effect = fill(spare ? SPARE_EFFECT : c->effect, &ask, v->arena),
 			.remedy = fill_remedy(remedy_of(c), &ask, v->arena),
 			.fix = c->fix,
+			.hint = c->hint,
 		};
 
 		add_finding(v, f);
@@ -227,15 +228,20 @@ static void link_causes(struct findings *all)
 	}
 }
 
+static int rank_of(const struct finding *f)
+{
+	return f->hint ? -1 : (int)f->severity;
+}
+
 /* Sorts causes by severity, and then by check. Each is followed by its consequences. */
 static void sort(struct findings *all, struct arena *a)
 {
 	struct finding *sorted = arena_array(a, struct finding, all->n);
 	size_t n = 0;
 
-	for (int s = SEVERITY__COUNT - 1; s >= 0; s--) {
+	for (int s = SEVERITY__COUNT - 1; s >= -1; s--) {
 		for (size_t i = 0; i < all->n; i++) {
-			if (all->v[i].after || (int)all->v[i].severity != s)
+			if (all->v[i].after || rank_of(&all->v[i]) != s)
 				continue;
 			sorted[n++] = all->v[i];
 			/* Of findings with one id, the first is the cause. */

@@ -44,17 +44,16 @@ static enum hop_flow check_pod_route(struct walk *w, bool client, const struct r
 			type ? FMT(w, " except of type %s", type) : "");
 	if (!route->known || !link[0] || SAME(route->dev, link))
 		return CONTINUE;
-	hop_loss(
-		w, CAUSE_POD_ROUTE_CONFLICT,
-		external
-			? show
-			: FMT(w,
-			      "# make the pod's VPN or second network keep cluster traffic on %s:\n%s",
-			      link, show),
-		"in pod %s, route %s%s sends %s via %s instead of %s%s", pod, route->label,
-		route->table != ROUTING_TABLE_MAIN ? FMT(w, " of table %u", route->table) : "",
-		phrase_packets(w, !client, false), route->dev, link,
-		external ? ", without a reply" : "");
+	hop_loss(w, CAUSE_POD_ROUTE_CONFLICT,
+		 external ? show
+			  : FMT(w,
+				"# make the pod's VPN or second network keep "
+				"cluster traffic on %s:\n%s",
+				link, show),
+		 "in pod %s, route %s%s sends %s via %s instead of %s%s", pod, route->label,
+		 route->table != ROUTING_TABLE_MAIN ? FMT(w, " of table %u", route->table) : "",
+		 phrase_packets(w, !client, false), route->dev, link,
+		 external ? ", without a reply" : "");
 	return external ? hop_leave_open(w, "what happens beyond that interface") : STOP;
 }
 

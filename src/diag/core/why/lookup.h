@@ -30,7 +30,8 @@ const struct lookup *lookup_parse(const char *facts, struct arena *a);
 /* Does the server say that there is no address? */
 bool lookup_is_unknown(const struct lookup *l);
 
-/* The server, if it is silent or fails: the path there may tell why. Else unset. No path leads to a loopback address `in_pod`. */
+/* The server, if it is silent or fails: the path there may tell why. Else unset.
+ * No path leads to a loopback address `in_pod`. */
 struct ip lookup_suspect(const struct lookup *l, bool in_pod, bool *ret_udp);
 
 /* The address that is found, if it is not the one that is meant. Else unset. */
@@ -40,7 +41,8 @@ struct ip lookup_stranger(const struct lookup *l, const struct ip *meant);
 struct hop lookup_broken(enum why_cause cause, const char *headline, const char *evidence,
 			 const char *fix);
 
-/* Adds a hop, unless the name was neither looked up nor asked for. Returns the address; unset = it is not ok. */
+/* Adds a hop, unless the name was neither looked up nor asked for.
+ * Returns the address; unset = it is not ok. */
 struct ip lookup_judge(const struct lookup *l, const struct lookup_name *n, struct why *why);
 
 #endif

@@ -4,10 +4,10 @@
 /* Collects the facts about this node that `loden doctor` judges (model/facts.h).
  *
  * Each collector runs in a process of its own, at the same time as the others. One that hangs or
- * crashes costs only its own facts. It waits for an answer from others for at most 1.5 s in all, so
- * doctor answers in less than two; only a slow node, or a disk that hangs, needs up to COLLECT_MS.
- * Collectors only read: they load no module, write no file, and send packets only to this node and
- * to the cluster's own machines. They start programs only to ask for a version or for defaults
+ * crashes costs only its own facts. It waits for answers from others for about 2 s in all; only a
+ * slow node, or a disk that hangs, needs up to COLLECT_MS. Collectors only read: they load no
+ * module, write no file, and send packets only to this node, its nameservers and the cluster's own
+ * machines. They start programs only to ask for a version or for defaults
  * (diag/os/doctor/runnable.h).
  */
 
@@ -41,7 +41,8 @@ void collect_processes(struct text *facts);
 /* ---- the collectors: a file each ---- */
 
 collect_fn collect_kernel, collect_links, collect_firewall, collect_cni, collect_cluster,
-	collect_api, collect_service, collect_agent, collect_host_ports;
+	collect_api, collect_service, collect_agent, collect_host_ports, collect_dns,
+	collect_pod_dns;
 
 /* Parts of collect_kernel(), which calls them. */
 collect_fn collect_sysctl_files, collect_load, collect_kernel_log;

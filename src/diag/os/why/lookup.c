@@ -19,12 +19,11 @@
 #include "os/file.h"
 #include "os/proc.h"
 
-#define QUERY_MS    450
-#define FILE_SIZE   8192
-#define CUT	    2 /* the bit TC */
-#define SILENT	    (-1)
-#define CLOSED	    (-2)
-#define SERVERS_MAX 3 /* MAXNS */
+#define QUERY_MS  450
+#define FILE_SIZE 8192
+#define CUT	  2 /* the bit TC */
+#define SILENT	  (-1)
+#define CLOSED	  (-2)
 
 struct asker {
 	struct ip server;
@@ -167,13 +166,13 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 }
 
 /* The servers behind the first one. */
-static void ask_spares(const struct lookup_ask *a, char servers[SERVERS_MAX][IP_STRLEN],
+static void ask_spares(const struct lookup_ask *a, const char servers[][IP_STRLEN],
 		       const char *name, struct text *facts)
 {
 	struct asker asker = {.pod_fd = a->pod_fd};
 	char words[FACT_VALUE_SIZE];
 
-	for (size_t i = 1; i < SERVERS_MAX; i++) {
+	for (size_t i = 1; i < LOOKUP_SERVERS_MAX; i++) {
 		if (ip_parse(servers[i], &asker.server) &&
 		    ask(&asker, name, a->v6, &TEXT(words)) < 0) {
 			facts_add(facts, "lookup/spare", "%s %s", servers[i], words);
@@ -182,42 +181,43 @@ static void ask_spares(const struct lookup_ask *a, char servers[SERVERS_MAX][IP_
 	}
 }
 
-/* resolv.conf(5) */
-void lookup_name(const struct lookup_ask *a, struct text *facts)
+void lookup_parse_conf(char *text, struct lookup_conf *ret)
 {
-	const int own = find_process(a), pid = own ? own : getpid();
-	char text[FILE_SIZE], search[2048] = "", domain[256] = "";
-	char servers[SERVERS_MAX][IP_STRLEN] = {""}, *server = servers[0];
-	char order[sizeof(search) + 4] = "", *rest = text;
-	struct asker asker = {.pod_fd = a->pod_fd};
-	bool found = false;
-	unsigned dots = 0, ndots = 1, n = 0, n_servers = 0;
+	unsigned n = 0;
 
-	if ((!own && !a->any) || is_in_hosts(pid, a, facts))
-		return;
-	read_etc(pid, "resolv.conf", text);
-	for (const char *line; (line = strsep(&rest, "\n"));) {
-		if (n_servers < SERVERS_MAX)
-			n_servers += sscanf(line, "nameserver %45[0-9a-fA-F.:]",
-					    servers[n_servers]) == 1;
-		sscanf(line, "search %2047[-A-Za-z0-9._ ]", search);
+	*ret = (struct lookup_conf){.ndots = 1};
+	for (const char *line; (line = strsep(&text, "\n"));) {
+		if (n < LOOKUP_SERVERS_MAX)
+			n += sscanf(line, "nameserver %45[0-9a-fA-F.:]", ret->servers[n]) == 1;
+		sscanf(line, "search %2047[-A-Za-z0-9._ ]", ret->search);
 		if (text_begins(line, "options") && strstr(line, "ndots:"))
-			ndots = (unsigned)text_number(strstr(line, "ndots:") + strlen("ndots:"));
+			ret->ndots =
+				(unsigned)text_number(strstr(line, "ndots:") + strlen("ndots:"));
 	}
-	if (!ip_parse(server, &asker.server))
-		ip_parse(strcpy(server, "127.0.0.1"), &asker.server);
-	sscanf(search, "%*s svc.%255s", domain);
-	facts_add(facts, "lookup/conf", "server %s%s%s", server, domain[0] ? " domain " : "",
-		  domain);
-	if (!domain[0] && search[0])
-		facts_add(facts, "lookup/search", "%s", search);
+	ip_parse(ret->servers[0], &ret->server);
+	sscanf(ret->search, "%*s svc.%255s", ret->domain);
+}
+
+void lookup_read_conf(int pid, struct lookup_conf *ret)
+{
+	char text[FILE_SIZE];
+
+	read_etc(pid, "resolv.conf", text);
+	lookup_parse_conf(text, ret);
+}
+
+void lookup_with(const struct lookup_ask *a, const struct lookup_conf *conf, struct text *facts)
+{
+	char order[sizeof(conf->search) + 4] = "", *rest = order;
+	struct asker asker = {.server = conf->server, .pod_fd = a->pod_fd};
+	bool found = false;
+	unsigned dots = 0, n = 0;
 
 	for (const char *c = a->name; *c; c++)
 		dots += *c == '.';
-	text_add(&TEXT(order), dots >= ndots ? ". %s" : "%s .",
-		 text_ends(a->name, ".") ? "" : search);
+	text_add(&TEXT(order), dots >= conf->ndots ? ". %s" : "%s .",
+		 text_ends(a->name, ".") ? "" : conf->search);
 
-	rest = order;
 	for (const char *d; (a->all || !found) && (d = strsep(&rest, " "));) {
 		const char *name =
 			FACT_NAME("%s%s%s", a->name, *d == '.' ? "" : ".", *d == '.' ? "" : d);
@@ -232,8 +232,25 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 			continue;
 		found = true;
 		if (a->spares)
-			ask_spares(a, servers, name, facts);
+			ask_spares(a, conf->servers, name, facts);
 		if (ask(&asker, name, !a->v6, &TEXT(words)) != 0)
 			facts_add(facts, "lookup/other", "%s %s", name, words);
 	}
+}
+
+void lookup_name(const struct lookup_ask *a, struct text *facts)
+{
+	const int own = find_process(a), pid = own ? own : getpid();
+	struct lookup_conf conf;
+
+	if ((!own && !a->any) || is_in_hosts(pid, a, facts))
+		return;
+	lookup_read_conf(pid, &conf);
+	if (!ip_is_set(&conf.server))
+		ip_parse(strcpy(conf.servers[0], "127.0.0.1"), &conf.server);
+	facts_add(facts, "lookup/conf", "server %s%s%s", conf.servers[0],
+		  conf.domain[0] ? " domain " : "", conf.domain);
+	if (!conf.domain[0] && conf.search[0])
+		facts_add(facts, "lookup/search", "%s", conf.search);
+	lookup_with(a, &conf, facts);
 }

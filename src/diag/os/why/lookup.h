@@ -18,6 +18,19 @@
 #include "model/facts.h"
 
 #define LOOKUP_NAME_OUTSIDE "a.root-servers.net" /* all resolvers know it */
+#define LOOKUP_SERVERS_MAX  3			 /* MAXNS */
+
+/* The settings of a resolv.conf(5). */
+struct lookup_conf {
+	char servers[LOOKUP_SERVERS_MAX][IP_STRLEN];
+	struct ip server; /* the first one; unset = none */
+	char search[2048], domain[256];
+	unsigned ndots;
+};
+
+void lookup_parse_conf(char *text, struct lookup_conf *ret);
+/* Reads the resolv.conf of a process. */
+void lookup_read_conf(int pid, struct lookup_conf *ret);
 
 struct lookup_ask {
 	const char *name;
@@ -31,6 +44,8 @@ struct lookup_ask {
 };
 
 void lookup_name(const struct lookup_ask *ask, struct text *facts);
+/* Sends only the queries of lookup_name(), with the given settings. */
+void lookup_with(const struct lookup_ask *ask, const struct lookup_conf *conf, struct text *facts);
 
 /* Asks one server for a name outside of the cluster: "connect/outside rcode 2", or "silent". */
 void lookup_outside(const struct ip *server, int pod_fd, struct text *facts);

@@ -1,0 +1,360 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether pods resolve names. A tenant controls its pod, so one pod alone proves no fault while
+ * another client succeeds. The node is such a client, and the only one if it has no usable pod. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+#include "diag/core/doctor/cluster.h"
+
+#define INSIDE	 "dns/inside/"
+#define DNS_PODS "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide"
+#define DNS_LOG	 "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20"
+#define COREFILE "kubectl -n kube-system get configmap coredns -o yaml"
+#define NO_NAMES "Pods on this node cannot resolve any name"
+
+/* ---- the cluster name ---- */
+
+enum inside {
+	INSIDE_NO_FINDING,
+	INSIDE_DENIED,	/* by the ingress policy of the DNS pods */
+	INSIDE_ONE_POD, /* fails, while the node succeeds */
+	INSIDE_SILENT,
+	INSIDE_REFUSED,
+	INSIDE_NO_RECORD,
+};
+
+static enum inside failure_of(const struct fact *lookup)
+{
+	if (fact_has(lookup, "rcode"))
+		return fact_number(lookup, "rcode") ? INSIDE_NO_RECORD : INSIDE_NO_FINDING;
+	return fact_has(lookup, "refused") ? INSIDE_REFUSED : INSIDE_SILENT;
+}
+
+/* Judges the lookups of all clients. One that a policy denies is no evidence against the server. */
+static enum inside judge_inside(struct ask *a)
+{
+	enum inside worst = INSIDE_NO_FINDING;
+	bool node_works = false, is_denied = false;
+	size_t n_failed_pods = 0, n_denied = 0;
+	struct fact f, denial;
+
+	if (!cluster_joined(a) || !ask_fact(a, "service/dns", &f))
+		return INSIDE_NO_FINDING;
+	ask_prove(a, &f);
+	ask_word(a, "dns", f.value);
+	for (const char *at = a->facts; facts_next(&at, INSIDE, &f);) {
+		const char *client = f.name + strlen(INSIDE);
+		const bool is_pod = strcmp(client, "node") != 0;
+		const enum inside failure = failure_of(&f);
+
+		ask_prove(a, &f);
+		if (failure == INSIDE_NO_FINDING && is_pod)
+			return INSIDE_NO_FINDING;
+		if (failure == INSIDE_NO_FINDING) {
+			node_works = true;
+		} else if (facts_find(a->facts, FACT_NAME("dns/denied/%s", client), &denial)) {
+			ask_prove(a, &denial);
+			n_denied++;
+			is_denied |= is_pod && text_begins(denial.value, "ingress ");
+		} else {
+			n_failed_pods += is_pod;
+			worst = MAX(worst, failure);
+		}
+	}
+	if (is_denied && !n_failed_pods)
+		return INSIDE_DENIED;
+	if (!ask_fact(a, INSIDE "node", &f))
+		return INSIDE_NO_FINDING;
+	if (worst == INSIDE_NO_FINDING && n_denied)
+		ask_miss(a, INSIDE, "policies may deny the queries of the clients that were tried");
+	return node_works && n_failed_pods == 1 ? INSIDE_ONE_POD : worst;
+}
+
+static bool is_unanswered(struct ask *a)
+{
+	const enum inside verdict = judge_inside(a);
+
+	return verdict == INSIDE_SILENT || verdict == INSIDE_REFUSED;
+}
+
+static bool has_cache(const struct ask *a)
+{
+	return facts_find(a->facts, "dns/cache", &(struct fact){0});
+}
+
+static bool cache_is_dead(struct ask *a)
+{
+	return has_cache(a) && is_unanswered(a);
+}
+
+static bool address_is_wrong(struct ask *a)
+{
+	struct fact service;
+
+	if (has_cache(a) || !facts_find(a->facts, "dns/other-service", &service) ||
+	    judge_inside(a) < INSIDE_SILENT)
+		return false;
+	ask_prove(a, &service);
+	ask_word(a, "right", service.value);
+	return true;
+}
+
+/* Returns whether a DNS query ends in a chain where kube-proxy rejects packets to a Service without
+ * endpoints. All rules that drop the query become proofs. */
+static bool proxy_rejects_dns(struct ask *a)
+{
+	bool found = false;
+	struct fact f;
+
+	for (const char *at = a->facts; facts_next(&at, "firewall/dns/", &f);) {
+		if (!text_begins(f.value, "drops"))
+			continue;
+		ask_prove(a, &f);
+		found |= fact_says(&f, "chain", "KUBE-SERVICES") ||
+			 (strstr(f.name, "/kube-proxy/") && fact_says(&f, "chain", "reject-chain"));
+	}
+	return found;
+}
+
+static bool has_no_pods(struct ask *a)
+{
+	return is_unanswered(a) && proxy_rejects_dns(a);
+}
+
+static bool is_refused(struct ask *a)
+{
+	return judge_inside(a) == INSIDE_REFUSED && !proxy_rejects_dns(a);
+}
+
+static bool is_silent(struct ask *a)
+{
+	return judge_inside(a) == INSIDE_SILENT && !proxy_rejects_dns(a);
+}
+
+static bool policy_denies(struct ask *a)
+{
+	return judge_inside(a) == INSIDE_DENIED;
+}
+
+static bool lacks_record(struct ask *a)
+{
+	return judge_inside(a) == INSIDE_NO_RECORD;
+}
+
+static bool one_pod_fails(struct ask *a)
+{
+	return judge_inside(a) == INSIDE_ONE_POD;
+}
+
+/* ---- the external name ---- */
+
+/* Returns whether the server has failed. NXDOMAIN and REFUSED are deliberate answers. */
+static bool has_failed(const struct fact *lookup)
+{
+	return !fact_has(lookup, "rcode") || fact_says(lookup, "rcode", "2" /* SERVFAIL */);
+}
+
+static bool is_hijacked(const struct fact *lookup)
+{
+	return fact_has(lookup, "address") && fact_has(lookup, "search");
+}
+
+/* Returns whether some client has looked up the external name, and `holds` is true for all. */
+static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struct fact *ret_last)
+{
+	bool found = false;
+	struct fact f;
+
+	if (!cluster_joined(a) || !ask_fact(a, "service/dns", &f))
+		return false;
+	for (const char *at = a->facts; facts_next(&at, "dns/outside/", &f); found = true) {
+		if (!holds(&f))
+			return false;
+		ask_prove(a, &f);
+		*ret_last = f;
+	}
+	return found;
+}
+
+/* Returns whether external names fail, and reads what the node's own nameserver says. */
+static bool outside_fails(struct ask *a, struct fact *ret_upstream)
+{
+	struct fact f;
+
+	if (!all_outside(a, has_failed, &f) || !ask_fact(a, "dns/upstream", ret_upstream) ||
+	    !ask_fact(a, "kubelet/nameserver/1", &f))
+		return false;
+	ask_prove(a, ret_upstream);
+	ask_word(a, "server", f.value);
+	return true;
+}
+
+static bool forwarding_fails(struct ask *a)
+{
+	struct fact upstream;
+
+	return outside_fails(a, &upstream) && !has_failed(&upstream);
+}
+
+static bool upstream_is_dead(struct ask *a)
+{
+	struct fact upstream;
+
+	return outside_fails(a, &upstream) && has_failed(&upstream);
+}
+
+static bool has_wildcard(struct ask *a)
+{
+	char domain[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (!all_outside(a, is_hijacked, &f))
+		return false;
+	ask_word(a, "domain", fact_after(&f, "search", domain));
+	return true;
+}
+
+/* Returns whether the node's local resolver fails, although its upstream server answers. */
+static bool stub_is_dead(struct ask *a)
+{
+	struct fact f;
+
+	if (!facts_find(a->facts, "dns/stub", &f) || fact_has(&f, "rcode"))
+		return false;
+	ask_prove(a, &f);
+	return cluster_begins(a, "dns/upstream", "rcode");
+}
+
+/* These cut this node off from pods on other nodes. */
+#define CAUSES_OF_CUT_PODS                                                         \
+	"forwarding-off port-held-by-link port-held-by-program vxlan-port-closed " \
+	"vxlan-sending-closed ipip-closed ipip-sending-closed pods-not-forwarded " \
+	"node-to-pods-closed no-handshake"
+#define CAUSES_OF_NO_ANSWER \
+	"cluster-dns-wrong-address dns-cache-dead kube-proxy-missing dnat-dropped "
+
+static const struct check checks[] = {
+	{
+		.id = "cluster-dns-wrong-address",
+		.severity = SEVERITY_BROKEN,
+		.found = address_is_wrong,
+		.cause = "kubelet's clusterDNS is {dns}, but the Service kube-dns has {right}",
+		.effect = "Pods on this node cannot resolve cluster names",
+		.remedy = "# set kubelet's clusterDNS to {right}, restart it, and "
+			  "recreate this node's pods",
+	},
+	{
+		.id = "dns-cache-dead",
+		.severity = SEVERITY_BROKEN,
+		.found = cache_is_dead,
+		.cause = "The node-local DNS cache at {dns} does not answer",
+		.effect = NO_NAMES,
+		.remedy = "# check its pod on this node:\n"
+			  "kubectl get pods -A -l k8s-app=node-local-dns -o wide",
+	},
+	{
+		.id = "cluster-dns-denied",
+		.severity = SEVERITY_BROKEN,
+		.found = policy_denies,
+		.cause = "A policy of the DNS pods denies the queries of pods on this node",
+		.effect = "These pods cannot resolve any name",
+		.remedy = "# allow ingress to the DNS pods' port from all namespaces, "
+			  "for UDP and TCP",
+	},
+	{
+		.id = "cluster-dns-without-pods",
+		.severity = SEVERITY_BROKEN,
+		.after = CAUSES_OF_NO_ANSWER "kubelet-not-running dns-asks-itself",
+		.found = has_no_pods,
+		.cause = "The cluster DNS Service has no ready endpoints",
+		.effect = "Pods cannot resolve any name",
+		.remedy = "# on a machine with kubectl:\n" DNS_PODS "\n" DNS_LOG,
+	},
+	{
+		.id = "cluster-dns-refused",
+		.severity = SEVERITY_BROKEN,
+		.after = CAUSES_OF_NO_ANSWER
+		"kubelet-not-running dns-asks-itself service-address-dead " CAUSES_OF_CUT_PODS,
+		.found = is_refused,
+		.cause = "This node's queries to cluster DNS are refused",
+		.effect = "Pods on this node may not resolve any name",
+		.remedy = "# if a firewall or VPN client rejects port 53, allow it for the "
+			  "Service and pod networks.\n"
+			  "# Otherwise check that a DNS pod is ready:\n" DNS_PODS,
+	},
+	{
+		.id = "cluster-dns-silent",
+		.severity = SEVERITY_BROKEN,
+		.after = CAUSES_OF_NO_ANSWER CAUSES_OF_NO_RULES
+		" " CAUSES_OF_CUT_PODS " agent-not-ready service-address-dead services-unreachable "
+		"agent-partly-ready pods-not-isolated",
+		.found = is_silent,
+		.cause = "Cluster DNS does not answer this node",
+		.effect = NO_NAMES,
+		.remedy =
+			"# find the nodes of the DNS pods, and check those nodes, too:\n" DNS_PODS,
+	},
+	{
+		.id = "cluster-dns-no-record",
+		.severity = SEVERITY_FAULT,
+		.after = "cluster-dns-wrong-address service-address-dead",
+		.found = lacks_record,
+		.cause = "Cluster DNS at {dns} returns an error for the Service kubernetes",
+		.effect = "Pods on this node may not resolve cluster names",
+		.remedy = "# compare kubelet's clusterDomain with the Corefile, and "
+			  "read the log:\n" COREFILE "\n" DNS_LOG,
+	},
+	{
+		.id = "cluster-dns-upstream",
+		.severity = SEVERITY_FAULT,
+		.found = forwarding_fails,
+		.cause = "Cluster DNS fails for an external name, although the node's "
+			 "nameserver {server} answers",
+		.effect = "Pods cannot resolve external names",
+		.remedy = "# see which server it asks. Its pods keep their nameservers "
+			  "until they are recreated:\n" DNS_LOG,
+	},
+	{
+		.id = "dns-search-wildcard",
+		.severity = SEVERITY_FAULT,
+		.found = has_wildcard,
+		.cause = "The search domain {domain} has a wildcard record",
+		.effect = "Pods on this node get a wrong address for external names",
+		.remedy = "# remove {domain} from the file in kubelet's resolvConf, "
+			  "and recreate the pods",
+	},
+	{
+		.id = "node-resolver-dead",
+		.severity = SEVERITY_FAULT,
+		.found = stub_is_dead,
+		.cause = "The loopback nameserver in this node's /etc/resolv.conf does not answer",
+		.effect = "Image pulls and hostNetwork pods may fail to resolve names",
+		.remedy = "# check that it listens, and that no pod has the hostPort 53 "
+			  "without a hostIP:\n"
+			  "ss -ltun",
+	},
+	{
+		.id = "dns-upstream-dead",
+		.severity = SEVERITY_RISK,
+		.hint = true,
+		.found = upstream_is_dead,
+		.cause = "Neither cluster DNS nor the node's nameserver {server} "
+			 "resolves an external name",
+		.effect = "Pods cannot resolve external names, which is normal in an "
+			  "air-gapped cluster",
+		.remedy = "# check that nameserver, and the route to it",
+	},
+	{
+		.id = "pod-dns-fails",
+		.severity = SEVERITY_RISK,
+		.hint = true,
+		.after = CAUSES_OF_CUT_PODS " pods-not-isolated",
+		.found = one_pod_fails,
+		.cause = "One pod gets no address from cluster DNS, although this node does",
+		.effect = "That pod cannot resolve names. No other pod has confirmed this",
+		.remedy = "# check the rules in that pod, and this node's rules for "
+			  "forwarded packets",
+	},
+};
+
+const struct check_group doctor_dns_checks = {"DNS", checks, ARRAY_SIZE(checks)};

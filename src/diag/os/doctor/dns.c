@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lookups at the cluster DNS. A fact has the last query of a lookup, and is named after its client:
+ *
+ *	dns/inside/10.244.1.5 rcode 0 address 10.96.0.1
+ *	dns/outside/node rcode 0 address 203.0.113.9 search lan
+ *
+ * Only the node's files choose the servers and the names. A pod with other settings is skipped. */
+#include <net/if.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/os/doctor/client.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/dns_cache.h"
+#include "diag/os/doctor/firewall.h"
+#include "diag/os/doctor/kubelet.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "diag/os/why/lookup.h"
+#include "diag/os/why/watch.h"
+#include "os/file.h"
+#include "os/netns.h"
+#include "os/proc.h"
+#include "os/sockaddr.h"
+
+#define DNS_PORT	53
+#define PODS_MAX	2 /* each may take a second */
+#define POD_NDOTS	5 /* kubelet's default */
+#define CLUSTER_DOMAINS 3 /* with which kubelet begins the search list */
+
+static void read_conf(const char *path, struct lookup_conf *ret)
+{
+	char text[8192] = "";
+
+	file_read(path ?: "", text, sizeof(text), NULL);
+	lookup_parse_conf(text, ret);
+}
+
+/* Derives what kubelet gives to pods, without the cluster's own search domains. Returns false if it
+ * has no clusterDNS. */
+static bool read_defaults(const struct kubelet *k, struct lookup_conf *ret)
+{
+	const char *domain = k->settings.of[KUBELET_CONFIG_DOMAIN].text;
+
+	read_conf(k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text, ret);
+	text_add(&TEXT(ret->domain), "%s", domain && *domain ? domain : "cluster.local");
+	if (text_ends(ret->domain, "."))
+		ret->domain[strlen(ret->domain) - 1] = '\0';
+	ret->ndots = POD_NDOTS;
+	return ip_parse(k->settings.of[KUBELET_CONFIG_DNS].text ?: "", &ret->server);
+}
+
+/* Looks up a name, and writes the fact. Returns whether the last query has succeeded. */
+static bool add_lookup(struct text *facts, const char *fact, const char *name, int pod_fd,
+		       const struct lookup_conf *conf)
+{
+	char queries[16 << 10] = "", *result;
+	const char *at = queries, *suffix;
+	struct fact f, last = {0};
+
+	lookup_with(&(struct lookup_ask){.name = name, .pod_fd = pod_fd}, conf, &TEXT(queries));
+	while (facts_next(&at, "lookup/asked/", &f))
+		last = f;
+	result = last.value;
+	suffix = strsep(&result, " ") + strlen(name);
+	if (!result)
+		return false;
+	if (*suffix)
+		facts_add(facts, fact, "%s search %s", result, suffix + 1);
+	else
+		facts_add(facts, fact, "%s", result);
+	return text_begins(result, "rcode 0");
+}
+
+/* Looks up a cluster name, and if that resolves, an external one. Returns whether it does. */
+static bool add_client(struct text *facts, const char *client, int pod_fd,
+		       const struct lookup_conf *conf)
+{
+	if (!add_lookup(facts, FACT_NAME("dns/inside/%s", client),
+			FACT_NAME("kubernetes.default.svc.%s.", conf->domain), pod_fd, conf))
+		return false;
+	add_lookup(facts, FACT_NAME("dns/outside/%s", client), LOOKUP_NAME_OUTSIDE, pod_fd, conf);
+	return true;
+}
+
+/* ---- from pods ---- */
+
+/* Returns whether a pod has only the nameserver and the search domains that kubelet gives it. */
+static bool has_defaults(const struct lookup_conf *pod, const struct lookup_conf *defaults)
+{
+	char search[sizeof(pod->search)], of_node[sizeof(search) + 2], *rest = search;
+	size_t n = 0;
+
+	if (!ip_eq(&pod->server, &defaults->server) || strcmp(pod->domain, defaults->domain) != 0)
+		return false;
+	memcpy(search, pod->search, sizeof(search));
+	snprintf(of_node, sizeof(of_node), " %s ", defaults->search);
+	for (const char *d; (d = strsep(&rest, " "));) {
+		const bool is_of_cluster =
+			n++ < CLUSTER_DOMAINS &&
+			text_ends(FACT_NAME(".%s", d), FACT_NAME(".%s", pod->domain));
+
+		if (!is_of_cluster && !strstr(of_node, FACT_NAME(" %s ", d)) &&
+		    !strstr(of_node, FACT_NAME(" %s. ", d)))
+			return false;
+	}
+	return true;
+}
+
+/* Finds the source of the queries from a namespace, without sending one. Returns whether it is a
+ * pod address of this node. */
+static bool find_source(int pod_fd, const struct ip *server, struct ip *ret)
+{
+	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(server)].subnet;
+	_cleanup_(file_close) int fd = watch_enter(pod_fd) ? client_udp(server, DNS_PORT) : -1;
+	union sockaddr_ip own;
+
+	watch_enter(-1);
+	if (fd < 0 || getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) < 0)
+		return false;
+	*ret = sockaddr_address(&own);
+	return cidr_is_set(subnet) && cidr_contains(subnet, ret) && !route_link_with(ret);
+}
+
+/* Tries pods of different namespaces, until one resolves the cluster name. */
+void collect_pod_dns(struct text *facts)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	_cleanup_(proc_end) DIR *at = NULL;
+	struct lookup_conf defaults, conf, previous = {0};
+	struct kubelet k;
+	size_t n = 0;
+
+	if (kubelet_read(&a, &k, &(struct err){""}) == KUBELET_NONE ||
+	    !read_defaults(&k, &defaults))
+		return;
+	for (int pid; n < PODS_MAX && proc_next(&at, "/proc", &pid);) {
+		_cleanup_(file_close) int fd = -1;
+		struct ip ip;
+
+		lookup_read_conf(pid, &conf);
+		if (!has_defaults(&conf, &defaults) ||
+		    strncmp(conf.search, previous.search, strcspn(conf.search, ".") + 1) == 0)
+			continue;
+		if (netns_open(FACT_NAME("/proc/%d/ns/net", pid), &fd, NULL) != 0 ||
+		    !find_source(fd, &conf.server, &ip))
+			continue;
+		if (add_client(facts, ip_format(&ip, (char[IP_STRLEN]){""}), fd, &conf))
+			return;
+		previous = conf;
+		n++;
+	}
+}
+
+/* ---- from the node, for comparison ---- */
+
+/* Finds the rules of this node that refuse the query. */
+static void add_dns_rules(struct text *facts, const struct ip *to)
+{
+	static struct firewall fw;
+	struct firewall_list l = {facts, "dns", .skips_leak_guard = true};
+	struct fw_packet p = {.hook = FW_HOOK_OUTPUT,
+			      .v6 = !ip_is_v4(to),
+			      .daddr = *to,
+			      .protocol = IPPROTO_UDP,
+			      .port = DNS_PORT};
+
+	if_indextoname(route_to(to).oif, p.oif);
+	firewall_open(&fw);
+	firewall_follow(&fw, &p, &l);
+	facts_end(facts, "firewall/dns/", l.n, fw.unknown);
+}
+
+/* Returns whether the address is one of NodeLocal DNSCache, also while its interface is missing. */
+static bool is_cache(const struct ip *server)
+{
+	return ip_is_link_local(server) ||
+	       (if_nametoindex(DNS_CACHE_INTERFACE) &&
+		route_link_with(server) == if_nametoindex(DNS_CACHE_INTERFACE));
+}
+
+void collect_dns(struct text *facts)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct lookup_conf defaults, upstream, own;
+	struct kubelet k;
+
+	if (kubelet_read(&a, &k, &(struct err){""}) == KUBELET_NONE)
+		return;
+	if (!read_defaults(&k, &defaults)) {
+		facts_unknown(facts, "service/dns",
+			      k.settings.of[KUBELET_CONFIG_DNS].text
+				      ? "kubelet's configuration names none"
+				      : k.err.text);
+		return;
+	}
+	facts_add(facts, "service/dns", "%s", k.settings.of[KUBELET_CONFIG_DNS].text);
+	if (is_cache(&defaults.server))
+		facts_add(facts, "dns/cache", "yes");
+	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
+	read_conf(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
+	if (ip_is_set(&upstream.server))
+		add_lookup(facts, "dns/upstream", LOOKUP_NAME_OUTSIDE ".", -1, &upstream);
+	if (!add_client(facts, "node", -1, &defaults))
+		add_dns_rules(facts, &defaults.server);
+	read_conf("/etc/resolv.conf", &own);
+	if (ip_is_loopback(&own.server))
+		add_lookup(facts, "dns/stub", "localhost.", -1, &own);
+}
