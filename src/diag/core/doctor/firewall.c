@@ -212,6 +212,16 @@ static bool is_dropped(const struct ask *a, const char *packets)
 	return false;
 }
 
+/* Returns whether the agent reports that the node at this address is NotReady and silent. */
+static bool is_peer_down(const char *facts, const char *address)
+{
+	for (struct fact f; facts_next(&facts, "agent/condition/", &f);) {
+		if (fact_says(&f, "id", "peer-down") && fact_says(&f, "peer", address))
+			return true;
+	}
+	return false;
+}
+
 /* Returns whether a WireGuard peer lacks a handshake. Idle peers need none, so it counts only if
  * one went unanswered, or if a firewall drops the overlay's packets. */
 static bool handshake_is_missing(struct ask *a)
@@ -227,6 +237,8 @@ static bool handshake_is_missing(struct ask *a)
 		encrypted = true;
 	for (at = NULL; encrypted && ask_next(a, &at, "handshake/", &f);) {
 		if (!closed && !fact_has(&f, "unanswered"))
+			continue;
+		if (is_peer_down(a->facts, fact_after(&f, "at", word)))
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "node", fact_after(&f, "at", word));
