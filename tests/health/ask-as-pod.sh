@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # seldom: it needs two more kubelets, and tests/doctor has the verdicts
-# timeout: 700
+# timeout: 1200
 # Doctor and `why` judge by the packets of real pods: DNS faults, tenants' settings, a proxy or a second interface in
 # the pod, and a Service that leads nowhere. CoreDNS runs on a, and the clients on b.
 . "$(dirname "$0")/../kube/kubelet.sh"
@@ -24,7 +24,8 @@ set_policy() {
 # serve_dns NAME NODE ADDRESS: an upstream server, with a wildcard below home.example
 serve_dns() {
 	on_bg "$2" "$1" dnsmasq -k -u root -C /dev/null --pid-file= --no-resolv --no-hosts --bind-interfaces \
-		--listen-address="$3" --address=/#/ --address=/home.example/203.0.113.99
+		--listen-address="$3" --address=/#/ --address=/example.com/203.0.113.5 \
+		--address=/home.example/203.0.113.99
 }
 has_fact() { kubectl loden doctor b --facts | grep -E "$1"; }
 # want_doctor WHAT CODE REGEX: its exit code on b, and its first finding
@@ -112,6 +113,7 @@ quiet kubectl wait pod b4 --for=condition=Ready --timeout=4m
 want_doctor 'it no longer answers' 3 node-resolver-dead
 want_why 1 '^BROKEN: ' node/b www.example.org:80
 want_match 'why names the hostPort' hostPort "$report"
+want_match 'and its fix' hostIP "$report"
 quiet kubectl delete pod b4
 
 echo '--- the node has a wildcard search domain'

@@ -58,6 +58,9 @@ enum hop_flow step_dnat(struct walk *w)
 	text = describe_dnat(w, rule);
 	if (w->q.service || !(w->q.to_place & PLACE_ANY_POD)) {
 		w->r.nat_text = text;
+		if (w->r.shadows_listener && ip_is_loopback(&w->q.to))
+			w->r.nat_fix =
+				"# keep that rule away from loopback: a hostPort needs a hostIP";
 		if (w->q.service && rule->name && !rule->foreign)
 			w->r.nat_text = FMT(w, "kube-proxy sends the packets to %s port %u",
 					    ADDR(w, s->to), s->port);
