@@ -118,6 +118,7 @@ static void add_condition(struct visit *v, const struct check *c, const struct c
 			    .severity = reported->severity,
 			    .effect = c->effect,
 			    .fix = c->fix,
+			    .hint = c->hint,
 			    .condition = id,
 			    .peer = reported->peer};
 	struct fact fact;
