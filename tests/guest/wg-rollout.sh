@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # seldom: real kubelets in the guest need many minutes
 # timeout: 3600
 # flannel's release runs with wireguard on real kubelets. The script of deploy/from-flannel replaces it by Loden, and

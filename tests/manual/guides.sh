@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # timeout: 3600
 # seldom: it waits for a dozen rollouts
 # The manual works as written. The commands of six pages are taken from the pages, and run on a laptop without loden

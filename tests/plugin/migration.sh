@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # timeout: 600
 # seldom: it takes a minute, and needs a cluster of its own
 # `kubectl loden` on two machines with real kubelets, before a switch from flannel and in the midst of it.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # `kubectl rollout undo` to release 0.2.0, and to flannel, without any preparation, while a policy closes all pods.
 # The agents remove their tables. New pods start and are open, also at the address of a pod that was closed.
 # seldom: rollback-after-kill.sh does the same without kubelets

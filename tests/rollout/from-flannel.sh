@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # timeout: 2400
 # In a running cluster flannel's release is replaced by Loden as the README says, node by node, and
 # `kubectl rollout undo` goes back. Pods on all three machines keep running, and between them pings

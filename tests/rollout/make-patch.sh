@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # timeout: 600
 # seldom: it rolls out many DaemonSets; rollout/flannel-manifests and rollout/from-flannel have the usual ones
 # deploy/from-flannel/make-patch.sh takes over DaemonSets of many shapes, and goes back without the revision
