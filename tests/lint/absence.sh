@@ -33,7 +33,7 @@ sub(/\\$/, "", text) || /(\||\$\(|\$\(for .*do)$/ { next }
 	gsub(/[ \t]+/, " ", text)
 	if (text ~ / want_no_match | (want_eq|is|better_is) .* (\047\047 "|0 ".*\| (grep -[A-Za-z]*c|wc ))/)
 		match(text, /\$\(.*/)
-	else
+	else if (!match(text, / ! grep [^|]*\|\| fail| if [^!;]*grep [^;]*; then fail| grep [^;]*&& fail/))
 		match(text, /\[ -z "\$\(.*|[ \047]! [^|]*\| grep ([^|]|\|[^|])*($|\|\| fail)/)
 	text = RSTART ? substr(text, RSTART) : ""
 	if (text != "" && text !~ /^(\$\(|.! )(echo|printf) / && !is_checked(text))

@@ -9,7 +9,7 @@
 # shellcheck disable=SC2016 # what scripts say
 outline() {
 	awk -v q='"' '
-	/^\. / { print; next }
+	/^\. |^set -eu$/ { print; next }
 	/^[A-Za-z_][A-Za-z0-9_]*=[A-Za-z0-9_.\/:-]*$/ { print; known[substr($0, 1, index($0, "=") - 1)] = 1 }
 	{
 		for (s = $0; match(s, /[A-Za-z_][A-Za-z0-9_]*=/); s = substr(s, RSTART + RLENGTH))

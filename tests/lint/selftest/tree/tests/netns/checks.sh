@@ -11,3 +11,6 @@ is_empty() { [ -z "$(ip route)" ]; }
 wait_for 5 'unchecked' sh -c '! ip link | grep cni0'
 ! ip link | grep cni0 || skip 'a condition is no check'
 want_eq 'an argument is no call' '' "$(ls links)"
+! grep cni0 missing || fail 'unchecked'
+if grep cni0 missing; then fail 'unchecked'; fi
+ip link | grep cni0 && fail 'unchecked'
