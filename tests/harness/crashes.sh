@@ -45,6 +45,12 @@ inner 0 'allow_crash loden SIGSEGV; stop agent-a SEGV'
 detects 'loden SIGABRT' 'allow_crash loden SIGSEGV; stop agent-a ABRT'
 detects 'loden SIGSEGV' 'stop agent-a SEGV; skip "a skip hides nothing"'
 
+echo '--- a kill that the test has not declared, and records that are lost'
+inner 1 'kill -KILL "$(pid_of agent-a)"; agent_stop a'
+says 'the agent of a had been killed'
+detects 'the records cannot be read' 'CRASHES_=false'
+detects 'process accounting has stopped' 'touch "$T/elsewhere"; "$CRASHES_" record "$T/elsewhere"'
+
 echo '--- a child of the agent'
 detects 'loden-installer SIGBUS' 'child=$(pgrep -x loden-installer)
 	kill -BUS "$child"

@@ -20,6 +20,7 @@ DOCKER_ROOT=$(mktemp -d)
 trap 'docker_ended_ $?' EXIT
 
 docker_ended_() {
+	[ "$1" != 0 ] || stop_agents_
 	[ ! -e "$T/dockerd.pid" ] || [ "$1" = 0 ] || docker_logs_
 	cgroup_kill "$KUBELET_CGROUP"
 	stop dockerd KILL

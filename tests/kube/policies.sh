@@ -165,6 +165,7 @@ memory_group() {
 }
 
 memory_ended_() {
+	[ "$1" != 0 ] || stop_agents_
 	for _ in $(seq 25); do
 		xargs -r kill -KILL <"$MEMORY_GROUP/cgroup.procs" || :
 		! rmdir "$MEMORY_GROUP" 2>/dev/null || break

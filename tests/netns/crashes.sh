@@ -23,21 +23,35 @@ record_crashes_() {
 }
 
 # stop_agents_: sends SIGTERM to the agents that still run, also in pods, so that a crash at the stop is seen.
-# It waits five seconds at most. Only a sandbox with its own PID namespace has started all agents that it sees.
+# It waits 30 seconds at most. Only a sandbox with its own PID namespace has started all agents that it sees.
 stop_agents_() {
 	[ $$ = 1 ] || return 0
 	agents_=$(pgrep -x 'loden|flanneld' --runstates R,S,D) || return 0
 	# shellcheck disable=SC2086 # a list
 	kill -TERM $agents_ 2>/dev/null || :
-	tries_=$((100 * ${SLOW:-1}))
+	tries_=$((600 * ${SLOW:-1}))
 	for pid_ in $agents_; do
 		while grep -qs '^State:.[^Z]' "/proc/$pid_/status" && [ $((tries_ -= 1)) -gt 0 ]; do sleep 0.05; done
 	done
 }
 
+# list_oom_kills_: the agents' containers that have exceeded their memory limit
+list_oom_kills_() {
+	cat "$T"/containerd-*.log 2>/dev/null | awk '
+		{ id = $0; sub(/.*(returns container id|container_id|ContainerID)[^0-9a-f]*/, "", id); id = substr(id, 1, 64) }
+		/[Nn]ame:[\\"]*kube-flannel[,\\].*returns container id/ { is_agent[id] = 1 }
+		/TaskOOM/ && is_agent[id] { print "loden OOM", id }'
+}
+
 # list_crashes_: those of the sandbox, and those on the consoles of its virtual machines
 list_crashes_() {
-	"$CRASHES_" list "$T/accounting" 2>&1 | grep -vf "$T/allowed-crashes" || :
+	{
+		"$CRASHES_" list "$T/accounting" 2>&1 || echo 'the records cannot be read'
+		list_oom_kills_
+	} | grep -vf "$T/allowed-crashes" || :
+	# The kernel drops records silently if the file system is nearly full.
+	size_=$(stat -c %s "$T/accounting")
+	[ "$(stat -c %s "$T/accounting")" -gt "$size_" ] || echo "process accounting has stopped. Is $T full?"
 	grep -asH -A 1 'unexpected fatal signal' "$T"/console*.log || :
 }
 

@@ -419,6 +419,7 @@ agent_start() {
 
 agent_stop() {
 	stop "agent-$1" TERM
+	[ "$code" != 137 ] || fail "the agent of $1 had been killed, perhaps for its memory"
 }
 
 agent_kill() {
