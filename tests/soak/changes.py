@@ -82,7 +82,7 @@ def object_changes() -> Iterator[Change]:
 def created(name: str, kind: str, namespace: str, spec: Any, **metadata: Any) -> Change:
     document = {"apiVersion": "networking.k8s.io/v1" if kind == "NetworkPolicy" else "v1", "kind": kind,
                 "metadata": {"name": name.replace(" ", "-"), "namespace": namespace, **metadata}, "spec": spec}
-    return Change(name, piped(document, "create"), piped(document, "delete --grace-period=1"))
+    return Change(name, piped(document, "create"), piped(document, "delete --force"))
 
 
 def policy_changes() -> Iterator[Change]:

@@ -27,6 +27,7 @@ OPEN_PORT, FORBIDDEN_PORT, SSH_PORT = 80, 81, 22
 PODS = "/api/v1/namespaces/default/pods"
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 RESTART_DELAY_S = 3
+IDLE_S = 60  # the API server closes a connection after 90 s
 SIOCGIFMTU = 0x8921
 
 ConfigMap = dict[str, str]
@@ -45,9 +46,13 @@ class Api:
         tls = ssl.create_default_context(cafile=WORK / "certs/ca.pem")
         tls.load_cert_chain(WORK / "certs/admin.pem", WORK / "certs/admin.key")
         self.connection = http.client.HTTPSConnection(os.environ["KUBE_HOST"], 6443, context=tls)
+        self.used_at = 0.0
 
     def __call__(self, method: str, path: str, body: Any = None) -> Any:
         media = "application/merge-patch+json" if method == "PATCH" else "application/json"
+        if time.monotonic() - self.used_at > IDLE_S:
+            self.connection.close()
+        self.used_at = time.monotonic()
         self.connection.request(method, path, body and json.dumps(body), {"Content-Type": media})
         response = self.connection.getresponse()
         answer = json.load(response)
