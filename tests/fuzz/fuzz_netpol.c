@@ -39,6 +39,7 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 	kube_netpol_replaced_by(object, &TEXT((char[300]){0}));
 	kube_netpol_makes_others(object);
 	kube_pod_decode(object);
+	kube_service_is_proxy_unsynced(object);
 	kube_service_decode(object, &(struct service_query){.id = SERVICE_DNS},
 			    &(struct probed_service){0});
 	kube_service_decode_slice(object, &(struct probed_service){0});

@@ -9,6 +9,7 @@
 #include "os/kernel/conntrack.h"
 #include "os/sockaddr.h"
 #include "wire/dns_query.h"
+#include "wire/kube/service.h"
 
 /* syscalls: socket setsockopt bind connect sendto recvfrom close */
 
@@ -195,15 +196,17 @@ int service_probe_ask_kube_proxy(void)
 
 enum service_reply service_probe_end_kube_proxy(int *fd)
 {
-	char answer[1024] = "";
+	uint8_t answer[1024];
 	ssize_t n;
 
 	if (*fd < 0) /* it may listen on another address */
 		return service_probe_finds_kube_proxy() ? SERVICE_REPLY_ARRIVED
 							: SERVICE_REPLY_NO_LISTENER;
-	n = recvfrom(*fd, answer, sizeof(answer) - 1, 0, NULL, NULL);
+	n = recvfrom(*fd, answer, sizeof(answer), 0, NULL, NULL);
 	file_close(fd);
 	if (n <= 0)
 		return SERVICE_REPLY_NONE;
-	return text_begins(answer, "HTTP/1.0 503") ? SERVICE_REPLY_ERROR : SERVICE_REPLY_ARRIVED;
+	return kube_service_is_proxy_unsynced((struct pb_bytes){answer, (size_t)n})
+		       ? SERVICE_REPLY_ERROR
+		       : SERVICE_REPLY_ARRIVED;
 }

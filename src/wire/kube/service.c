@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/kube/service.h"
 
+#include <jansson.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -95,4 +96,22 @@ void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 
 		s->n_ready += pb_decode(endpoint_fields, endpoint, &raw) == 0 && raw.ready;
 	}
+}
+
+bool kube_service_is_proxy_unsynced(struct pb_bytes response)
+{
+	static const char unavailable[] = "HTTP/1.0 503";
+	const char *text = (const char *)response.p, *body;
+	json_auto_t *health = NULL;
+
+	if (response.n < sizeof(unavailable))
+		return false;
+	if (memcmp(text, unavailable, sizeof(unavailable) - 1) == 0)
+		return true;
+	body = memchr(text, '{', response.n);
+	if (body)
+		health = json_loadb(body, response.n - (size_t)(body - text), 0, NULL);
+	/* Before its first sync it is "healthy", but has no IP family in "status". Older versions
+	 * have neither member (pkg/proxy/healthcheck/proxy_health.go). */
+	return json_object_get(health, "healthy") && !json_object_get(health, "status");
 }

@@ -85,12 +85,27 @@ static void test_the_target_port_is_the_first_of_udp(void **state _unused_)
 	assert_int_equal(s.target_port, 2);
 }
 
+#define UNSYNCED(text) \
+	kube_service_is_proxy_unsynced((struct pb_bytes){(const uint8_t *)(text), sizeof(text) - 1})
+
+static void test_the_health_of_kube_proxy(void **state _unused_)
+{
+	assert_true(UNSYNCED("HTTP/1.0 503 Service Unavailable\r\n\r\n"));
+	assert_true(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true}"));
+	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true,\"status\":{}}"));
+	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true,"));
+	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"lastUpdated\":\"\"}"));
+	assert_false(UNSYNCED("HTTP/1.0 404 Not Found\r\n\r\n"));
+	assert_false(UNSYNCED("HTTP"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_probe_needs_valid_names_a_cluster_ip_and_its_port),
 		cmocka_unit_test(test_an_endpoint_is_ready_unless_it_says_otherwise),
 		cmocka_unit_test(test_the_target_port_is_the_first_of_udp),
+		cmocka_unit_test(test_the_health_of_kube_proxy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
