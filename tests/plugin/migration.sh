@@ -1,6 +1,5 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# unsanitized: the sanitizers do not fit the migration patch's memory limit of 32 MiB
 # timeout: 600
 # seldom: it takes a minute, and needs a cluster of its own
 # `kubectl loden` on two machines with real kubelets, before a switch from flannel and in the midst of it.
@@ -48,6 +47,8 @@ from_template '.containers[0].args += ["--frobnicate"]'
 want_exit 'a flag that Loden does not have' 1 kubectl loden check --image "$image"
 want_match 'is named' '^STOPS .*frobnicate' "$out"
 want_no_match 'no pod stays' /loden- "$(must kubectl get pods,jobs -A -o name)"
+
+! is_sanitized || exit 0 # the sanitizers do not fit the patch's memory limit of 32 MiB
 
 echo '--- in the midst of the switch'
 from_template .

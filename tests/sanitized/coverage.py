@@ -15,12 +15,12 @@ from typing import Any
 
 # Percent of lines and of branches, for `./dev test --sanitized`. A floor is never lowered.
 FLOORS = {
-    'agent': (83, 71),
-    'os': (87, 71),
-    'cni': (87, 73),
-    'cli': (60, 50),
-    'diag/os': (91, 79),
-    'diag/cmd': (79, 66),
+    'agent': (89, 78),
+    'os': (91, 77),
+    'cni': (88, 75),
+    'cli': (73, 60),
+    'diag/os': (91, 80),
+    'diag/cmd': (90, 78),
 }
 
 
