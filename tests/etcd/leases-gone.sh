@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# unsanitized: the agent must read 2,500 deletions within MASS_DELETE_BURST_MAX_MS
 # timeout: 360
 # 5,000 leases disappear at once. No route is removed until a second list, ten seconds later,
 # confirms it. If the leases come back before that, no packet is lost. A lease that changes
