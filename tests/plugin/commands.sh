@@ -55,6 +55,7 @@ want_eq 'as JSON' '[["a","ok","vxlan","on"],["b","ok","vxlan","on"]]' "$(json '[
 want_eq 'one node' true "$(json .ready status a --wait)"
 want_exit 'a wait in vain' 1 kubectl loden status --for fast-path=on --timeout 1s
 want_match 'names the nodes' '^waiting +for fast-path=on on a, b$' "$out"
+quiet kubectl -n kube-flannel wait pods -l loden-part=agent --for=condition=Ready --timeout=2m
 want_match 'in a large cluster, one agent tells its settings' '^policies +on \(a\), unknown \(b\)$' \
 	"$(LODEN_TEST_NODES_MAX=0 kubectl loden status)"
 want_eq 'kubectl finds the completion' 'a b :4' "$(kubectl __complete loden doctor '' 2>/dev/null | xargs)"
