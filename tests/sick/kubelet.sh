@@ -98,6 +98,12 @@ well swap-stops-kubelet 'it is the cause of nothing'
 wait_for 60 'the Node is there again' is_well node-deleted
 
 stop kube-proxy-a
+stop kubelet-a # it would remove the directories of an unknown pod
+sick kube-proxy-missing '^kube-proxy/pod: ' \
+	on a mkdir -p /var/log/pods/kube-system_kube-proxy-x7k2p_7d9f /var/lib/kubelet/pods/7d9f
+well service-address-dead 'although its old rules work'
+on a rmdir /var/lib/kubelet/pods/7d9f
+kubelet_start
 on a nft flush ruleset
 want_match 'kube-proxy is missing' '10.96.0.1 port 443' "$(finding kube-proxy-missing | jq -r '.proof[]')"
 
