@@ -149,3 +149,6 @@ on b nft 'table ip vpn { chain out { type nat hook output priority -110; ip dadd
 want_doctor 'it is dead' 4 service-address-dead
 want_match 'doctor names the address' 203.0.113.9 "$out"
 want_no_match 'and no restart' crictl "$out"
+out=$(must_print kubectl loden why b6 svc/kubernetes:443)
+printf '%s\n' "$out"
+want_match 'so does why, although it cannot ask the API server there' 203.0.113.9 "$out"

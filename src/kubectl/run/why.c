@@ -247,12 +247,15 @@ static int inquire_next(struct session *s, struct inquiry *q)
 }
 
 /* Runs doctor on the nodes of the path, if that can add to the result. If the client's agent has
- * not answered, doctor runs in temporary pods. */
+ * not even begun to trace, doctor runs in temporary pods. */
 static int ask_doctor(struct session *s, struct inquiry *q)
 {
 	const struct trace_result *result = &q->result;
 	const bool works = result->exit_code == EXIT_WORKS;
-	const bool on_hosts = result->exit_code == EXIT_CANNOT && result->is_unreachable;
+	const bool lacks_ends = result->exit_code == EXIT_UNKNOWN && !result->story.is_tagged &&
+				!result->story.is_open;
+	const bool on_hosts =
+		lacks_ends || (result->exit_code == EXIT_CANNOT && result->is_unreachable);
 	int r;
 
 	if (!on_hosts && !leaves_cause_open(result) && !(works && result->story.is_tagged))
