@@ -6,10 +6,10 @@
 size_t nft_type_bytes(enum nft_type type)
 {
 	static const uint8_t bytes[NFT_TYPE__COUNT] = {
-		[NFT_TYPE_IP4] = 4,   [NFT_TYPE_IP6] = 16, [NFT_TYPE_PROTO] = 1,
-		[NFT_TYPE_PORT] = 2,  [NFT_TYPE_VNI] = 3,  [NFT_TYPE_NUMBER] = 4,
-		[NFT_TYPE_NAME] = 16, [NFT_TYPE_MAC] = 6,  [NFT_TYPE_INDEX] = 4,
-		[NFT_TYPE_CLASS] = 4,
+		[NFT_TYPE_IP4] = 4,   [NFT_TYPE_IP6] = 16,    [NFT_TYPE_PROTO] = 1,
+		[NFT_TYPE_PORT] = 2,  [NFT_TYPE_VNI] = 3,     [NFT_TYPE_NUMBER] = 4,
+		[NFT_TYPE_NAME] = 16, [NFT_TYPE_MAC] = 6,     [NFT_TYPE_INDEX] = 4,
+		[NFT_TYPE_CLASS] = 4, [NFT_TYPE_LABELS] = 16,
 	};
 
 	return bytes[type];
@@ -51,6 +51,8 @@ enum nft_type nft_field_type(enum nft_field field)
 		[NFT_FIELD_DADDR4_HEAD] = NFT_TYPE_PROTO,
 		[NFT_FIELD_SADDR6_HEAD] = NFT_TYPE_PORT,
 		[NFT_FIELD_DADDR6_HEAD] = NFT_TYPE_PORT,
+		[NFT_FIELD_TTL] = NFT_TYPE_PROTO,
+		[NFT_FIELD_CT_LABELS] = NFT_TYPE_LABELS,
 	};
 
 	return types[field];

@@ -28,8 +28,9 @@ enum _packed_ nft_type {
 	NFT_TYPE_NUMBER, /* 32 bits, in host order */
 	NFT_TYPE_NAME,	 /* of a link */
 	NFT_TYPE_MAC,
-	NFT_TYPE_INDEX, /* of a link; as a number */
-	NFT_TYPE_CLASS, /* a packet's priority; as a number */
+	NFT_TYPE_INDEX,	 /* of a link; as a number */
+	NFT_TYPE_CLASS,	 /* a packet's priority; as a number */
+	NFT_TYPE_LABELS, /* of conntrack: 128 bits */
 	NFT_TYPE__COUNT,
 };
 
@@ -85,6 +86,8 @@ enum _packed_ nft_field {
 	NFT_FIELD_SADDR6_HEAD,
 	NFT_FIELD_DADDR6_HEAD,
 	NFT_FIELD_REALM, /* of the packet's route; no match holds for a packet without a route */
+	NFT_FIELD_TTL,
+	NFT_FIELD_CT_LABELS, /* to set it adds bits, and clears none */
 	NFT_FIELD__COUNT,
 };
 

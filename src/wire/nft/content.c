@@ -25,7 +25,7 @@ static const struct loader payload = {"payload",
 				      {NFTA_PAYLOAD_BASE, NFTA_PAYLOAD_OFFSET, NFTA_PAYLOAD_LEN}},
 			   meta = {"meta", NFTA_META_DREG, NFTA_META_SREG, {NFTA_META_KEY}},
 			   fib = {"fib", NFTA_FIB_DREG, 0, {NFTA_FIB_RESULT, NFTA_FIB_FLAGS}},
-			   ct = {"ct", NFTA_CT_DREG, 0, {NFTA_CT_KEY}};
+			   ct = {"ct", NFTA_CT_DREG, NFTA_CT_SREG, {NFTA_CT_KEY}};
 
 /* Offsets: RFC 791, 8200, 768, 9293, 4443, 7348, IEEE 802.3. */
 static const struct field {
@@ -65,7 +65,11 @@ static const struct field {
 	[NFT_FIELD_SADDR6_HEAD] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 8, 2}},
 	[NFT_FIELD_DADDR6_HEAD] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 24, 2}},
 	[NFT_FIELD_REALM] = {&meta, {NFT_META_RTCLASSID}},
+	[NFT_FIELD_TTL] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 8, 1}},
+	[NFT_FIELD_CT_LABELS] = {&ct, {NFT_CT_LABELS}},
 };
+
+#define IP4_CHECKSUM_AT 10
 
 static const int32_t verdicts[] = {
 	[NFT_DO_ACCEPT] = NF_ACCEPT, [NFT_DO_DROP] = NF_DROP,  [NFT_DO_RETURN] = NFT_RETURN,
@@ -144,6 +148,10 @@ static void put_field(struct nl_buf *b, enum nft_field field, bool set, uint32_t
 	nl_put_be32(b, set ? f->by->from_reg : f->by->reg, reg);
 	for (size_t i = 0; i < ARRAY_SIZE(f->which) && f->by->which[i]; i++)
 		nl_put_be32(b, f->by->which[i], f->which[i]);
+	if (set && field == NFT_FIELD_TTL) {
+		nl_put_be32(b, NFTA_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
+		nl_put_be32(b, NFTA_PAYLOAD_CSUM_OFFSET, IP4_CHECKSUM_AT);
+	}
 	end(b, e);
 }
 
@@ -413,6 +421,8 @@ static size_t loads(const struct reader *r, enum nft_field field)
 		else if (is != f->which[i])
 			return 0;
 	}
+	if (field == NFT_FIELD_SADDR6 && bytes == 1 && r->family == FW_IP)
+		return 0; /* IPv4 has its TTL there */
 	return bytes;
 }
 

@@ -29,6 +29,8 @@ static int make_rules(void **state)
 	(void)state;
 	map.test = NFT_TEST_MAP;
 	for (enum nft_field f = NFT_FIELD_NONE + 1; f < NFT_FIELD__COUNT; f++) {
+		if (f == NFT_FIELD_TTL) /* only one family has it */
+			continue;
 		if (f >= NFT_FIELD_SADDR4_HEAD && f <= NFT_FIELD_DADDR6_HEAD) {
 			add(&(struct nft_rule){.action = NFT_DO_SET, .field = f, .value = {{7}}});
 			continue;
@@ -104,6 +106,19 @@ static void a_rule_equals_what_was_written_and_nothing_else(void **state)
 				assert_int_equal(nft_rule_eq(&got, &chain.rules[k]), i == k);
 		}
 	}
+}
+
+static void the_ttl_is_no_part_of_an_ipv6_address(void **state _unused_)
+{
+	struct nft_rule rule = {NFT_MATCHES(nft_match_is(NFT_FIELD_TTL, nft_value_byte(254))),
+				.action = NFT_DO_SET, .field = NFT_FIELD_TTL, .value = {{255}}};
+	struct nft_batch t = scene_begin();
+	struct nft_rule got;
+
+	nft_put_rule(&t, &(struct nft_chain){{FW_IP, "t"}, "c"}, NFT_PUT_LAST, &rule);
+	scene_end(&t);
+	got = nft_content_get(&scene_next()->rule, &arena);
+	assert_true(nft_rule_eq(&got, &rule));
 }
 
 /* Each bit of the expressions is turned over. The rule is then another one, unless the bit has no
@@ -195,6 +210,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_equals_what_was_written_and_nothing_else),
+		cmocka_unit_test(the_ttl_is_no_part_of_an_ipv6_address),
 		cmocka_unit_test(a_changed_bit_does_no_harm),
 		cmocka_unit_test(chains_have_their_heads),
 		cmocka_unit_test(a_source_nat_is_not_read_as_a_destination_nat),
