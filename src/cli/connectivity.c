@@ -8,11 +8,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "diag/cmd/target.h"
 #include "diag/core/conntest/plan.h"
 #include "diag/core/conntest/report.h"
 #include "diag/os/conntest/probe.h"
 #include "diag/os/conntest/serve.h"
 #include "diag/os/doctor/client.h"
+#include "diag/os/why/declare.h"
 #include "diag/wire/conntest/input.h"
 #include "diag/wire/conntest/output.h"
 
@@ -66,6 +68,21 @@ static int report(const struct conntest *test, bool json, struct arena *a)
 	return test->result == CONNTEST_UNKNOWN ? EXIT_UNKNOWN : test->result == CONNTEST_BROKEN;
 }
 
+/* Declares the addresses of a client pod. This step runs in the agent's pod. */
+static int declare(char *addresses[])
+{
+	struct opts o;
+	struct ip ip;
+
+	opts_parse(1, (char *[]){(char[]){"loden"}, NULL}, &o, NULL);
+	target_choose(&o);
+	for (; *addresses && ip_parse(*addresses, &ip); addresses++)
+		declare_test_pod(&ip);
+	if (*addresses)
+		fprintf(stderr, "\"%s\" is no IP address\n", TEXT_ESCAPED(*addresses));
+	return *addresses ? EXIT_USAGE : 0;
+}
+
 int connectivity_main(int argc, char *argv[])
 {
 	const char *step = argc > 1 ? argv[1] : "", *word = argc > 2 ? argv[2] : "";
@@ -74,6 +91,8 @@ int connectivity_main(int argc, char *argv[])
 	struct conntest test;
 	struct err err = {"this command is for the plugin. Run: kubectl loden test"};
 
+	if (strcmp(step, "declare") == 0)
+		return declare(argv + 2);
 	if (strcmp(step, "serve") == 0)
 		conntest_serve(word, &err);
 	if (!text_has_line("nodes\nmanifests\nprobe\nfailures\nreport", step, strlen(step)) ||

@@ -45,7 +45,7 @@ static const char flows_usage[] =
 	"Lists the connections of this node's pods, with their NetworkPolicy verdicts: those in\n"
 	"conntrack, which covers about two minutes, and those denied in the last ten minutes.\n"
 	"Verdicts reflect the current policies and pods; ENDED means allowed earlier, denied now.\n"
-	"COUNT is 0 if packets were seen but no connection. Probes of loden why are not counted.\n"
+	"COUNT is 0 if packets were seen but no connection. Loden's own probes are not counted.\n"
 	"(N fast) is the number of connections on the fast path.\n"
 	"With any of these flags it lists this node's flow history instead, by workload. That\n"
 	"needs the key flow-history in the ConfigMap.\n"
@@ -164,6 +164,8 @@ static int load(struct run *r, bool samples, struct err *err)
 	while ((code = flows_next(&walk, &c, err)) > 0) {
 		const struct cidr *subnet = &p->subnet[!ip_is_v4(&c.flow.to)];
 
+		if (c.is_own)
+			continue;
 		r->n_connections +=
 			cidr_contains(subnet, &c.flow.from) || cidr_contains(subnet, &c.flow.to);
 		policies_need(p, &c.flow);

@@ -119,6 +119,7 @@ core_sources = files(
 	'want/hostports.c',
 	'want/leak_guard.c',
 	'want/names.c',
+	'want/own_rules.c',
 	'want/proxies.c',
 	'want/sysctls.c',
 	'want/want.c',

@@ -26,8 +26,6 @@
 #include "model/link.h"
 
 #define PORT_ALIAS_SIZE 256 /* IFALIASZ */
-/* Begins the name of the agent's own port (os/net/probe_veth.h), which does not count. */
-#define PORT_PROBE_VETH "vethloden"
 #define PORT_ROUTED	" routed"
 #define PORT_VLANS	" vlan"
 

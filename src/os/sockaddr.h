@@ -39,4 +39,11 @@ static inline struct ip sockaddr_address(const union sockaddr_ip *a)
 					   : ip_from_bytes(&a->v6.sin6_addr, 16);
 }
 
+/* Sets the TTL or hop limit of a socket of either IP family. */
+static inline void sockaddr_set_hops(int fd, int hops)
+{
+	setsockopt(fd, IPPROTO_IP, IP_TTL, &hops, sizeof(hops));
+	setsockopt(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, &hops, sizeof(hops));
+}
+
 #endif

@@ -4,6 +4,8 @@
 #include <linux/virtio_net.h>
 #include <string.h>
 
+#include "model/own_traffic.h"
+
 static_assert(sizeof(struct virtio_net_hdr) == TUNNEL_HEAD_BYTES, "");
 
 /* Offsets and bits of headers: RFC 791, 3.1; RFC 9293, 3.1. */
@@ -112,6 +114,13 @@ static uint16_t tcp_sum(const uint8_t *packet, size_t n)
 
 /* ---- headers ---- */
 
+/* Decrements the TTL as flannel does, except that of Loden's probes. */
+static void count_hop(uint8_t *packet)
+{
+	if (packet[IP_TTL] != OWN_TRAFFIC_HOPS)
+		packet[IP_TTL]--;
+}
+
 /* The size of the IPv4 packet with which the bytes begin, if it may make one more hop; else 0. */
 static size_t ip_size(const uint8_t *p, size_t n)
 {
@@ -208,7 +217,7 @@ size_t tunnel_cut_next(struct tunnel_cut *c, uint8_t *ret_datagram)
 	if (c->at == c->n)
 		return 0;
 	n = c->step_bytes ? segment(c, ret_datagram) : whole(c, ret_datagram);
-	ret_datagram[IP_TTL]--;
+	count_hop(ret_datagram);
 	ip_leak_guard(ret_datagram);
 	return n;
 }
@@ -220,7 +229,7 @@ size_t tunnel_datagram_decode(uint8_t *datagram, size_t n)
 	n = ip_size(datagram, n);
 	if (!n || sum_fold(sum_add(0, datagram, ip_header_bytes(datagram))) != UINT16_MAX)
 		return 0;
-	datagram[IP_TTL]--;
+	count_hop(datagram);
 	ip_leak_guard(datagram);
 	return n;
 }

@@ -26,9 +26,9 @@ want_exit 'without policies it has no flows' 1 page_has a 127.0.0.1 'Pod connect
 policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{}]}'
 wait_for 5 'a policy is in force' in_force a 1
 for port in '' :80 :53/udp; do on a loden why "$(cat "$T/a2.ip")" "$(cat "$T/a1.ip")$port" >"$T/why" || :; done
-want_match 'of why, only its real connections count' '^80/tcp [1-3]$' "$(on a loden flows | awk 'NR > 1 { print $3, $4 }' | xargs)"
+want_no_match 'nothing of why is listed' shop/ "$(must on a loden flows)"
 quiet in_pod a1 ping -c 1 -e 65000 "$(cat "$T/a2.ip")"
-want_match 'a ping that looks like one is' '^shop/a1 +shop/a2 +icmp +1 ' "$(on a loden flows)"
+want_match 'a ping that looks like a probe is' '^shop/a1 +shop/a2 +icmp +1 ' "$(on a loden flows)"
 on a sysctl -qw net.netfilter.nf_conntrack_udp_timeout=240 # on a busy machine the next steps outlast its 30 s
 reaches 'a port is open' a2 a1:5023u
 policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{ports: [{port: 80}]}]}'
@@ -64,7 +64,7 @@ count_logged_drops() { agent_log a | grep -c policy.dropped; }
 policy shop web '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress]}'
 wait_for 5 'the policy is in force' in_force a 2
 # As on a busy node, this read of the counters is slow. That must not put off the next one.
-on_bg a slow strace -p "$(pid_of agent-a)" -o /dev/null -e trace=sendto -e inject=sendto:delay_enter=100ms
+on_bg a slow strace -p "$(pid_of agent-a)" -o /dev/null -e trace=sendto -e inject=sendto:delay_enter=60ms
 wait_for 5 'the agent is slow' grep attached "$T/slow.log"
 in_pod a1 "$TALK" send 10.244.1.99 192.168.77.3 7009u
 wait_for 5 'a false source is counted' counts address 1

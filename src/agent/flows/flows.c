@@ -258,7 +258,7 @@ static int walk_slice(struct flows_agent *f, uint64_t end_us)
 	int r;
 
 	while ((r = flows_next(&f->walk, &c, &f->problem)) > 0) {
-		if (c.answered && !c.like_probe && !c.ended && !may_be_swapped(&c))
+		if (c.answered && !c.is_own && !c.ended && !may_be_swapped(&c))
 			tracks_see(&f->tracks, &c.flow, c.open);
 		if (clock_us() >= end_us)
 			return 1;

@@ -103,7 +103,7 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 	bool ends;
 	int r;
 
-	if (netpol_audits_tiers(n->np))
+	if (netpol_audits_tiers(n->np) && !c->is_own)
 		audit_tiers(n, own, c);
 	if (!packets_has_isolated_end(own, &c->flow))
 		return 0;
@@ -111,13 +111,13 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 		judged = packets_judge_established(own, &c->flow, c->from_port, c->picked_up);
 	ends = judged.verdict.denied && !flows_walk_is_local(n->walk, &c->flow.from);
 	/* The rules themselves count the packets of a connection without an answer. */
-	if (n->np->mode == NETPOL_AUDIT && ends && c->answered)
+	if (n->np->mode == NETPOL_AUDIT && ends && c->answered && !c->is_own)
 		netpol_log_established(n->log, &(struct netpol_packet){c->flow, c->from_port},
 				       &judged.flow);
 	if (n->np->mode != NETPOL_ON || ends == c->ended)
 		return 0;
 	r = flows_set_ended(n->walk, ends, &n->problem);
-	n->n_ended += r > 0 && ends;
+	n->n_ended += r > 0 && ends && !c->is_own;
 	return MIN(r, 0);
 }
 

@@ -7,12 +7,10 @@
 
 #include "base/hash.h"
 #include "core/netpol/packets.h"
-#include "model/service.h"
 #include "os/clock.h"
 #include "os/kernel/flows.h"
 
 #define DENIED_S      600 /* how long a denied connection is shown */
-#define PROBES_MIN    3	  /* `loden why` sends at least this many, and one from the node */
 #define PICTURE_SHARE 20  /* the next picture waits this multiple of the last one's CPU time */
 #define PICTURE_FLOWS 2000
 #define PICTURE_MS    50 /* the event loop waits meanwhile */
@@ -199,38 +197,27 @@ static struct review_flow flow_of(const struct traffic *t, const struct flows_co
 int traffic_read(struct traffic *t, struct err *err)
 {
 	_cleanup_(flows_stop) struct flows_walk *walk = NULL;
-	struct traffic likely = *t;
-	struct reading probes = {&likely}, reading = {t};
+	struct reading reading = {t};
 	bool matched[LIMIT_TRAFFIC_PACKETS] = {false};
 	struct fast_agent_flow fast;
 	struct flows_connection c;
 	int r;
 
-	likely.limit = LIMIT_TRAFFIC_PACKETS;
 	while ((r = flows_next(&walk, &c, err)) > 0 &&
 	       (!t->deadline_ms || clock_ms() < t->deadline_ms)) {
 		const struct review_flow f = flow_of(t, &c, matched);
+		const bool is_past = !c.open && t->is_past && t->is_past(t->arg, &f);
 
-		if (c.like_probe && service_is_probe_port(c.from_port))
-			continue;
-		if (!c.open && t->is_past && t->is_past(t->arg, &f))
-			continue;
-		if (!c.like_probe || packets_is_multicast(t->review->subnet, &c.flow.to) ||
-		    !keep(&probes, f))
+		if (!c.is_own && !is_past)
 			see(&reading, &f);
 	}
 	t->n_left_out += r > 0;
-	for (size_t i = 0; i < likely.n; i++) {
-		if (likely.v[i].n < PROBES_MIN && !likely.v[i].from_node)
-			see(&reading, &likely.v[i]);
-	}
 	for (size_t i = 0; i < t->packets->n; i++) {
 		if (!matched[i])
 			see(&reading, &t->packets->v[i]);
 	}
 	while (t->fast && fast_agent_next_flow(t->fast, &fast))
 		keep(&reading, (struct review_flow){fast.flow, .n_fast = 1});
-	index_fini(&probes.by_flow);
 	index_fini(&reading.by_flow);
 	return MIN(r, 0);
 }

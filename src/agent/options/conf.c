@@ -102,6 +102,7 @@ int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *e
 		.blackhole_route = o->ip_blackhole_route,
 		.bridge = strcmp(o->bridge, "none") != 0,
 		.vxlan_guard = o->vxlan_guard,
+		.kubernetes = o->kube_subnet_mgr,
 		.allow_commands = o->allow_extension,
 		.spread_threshold = (uint32_t)o->spread_threshold,
 		.source_ports =

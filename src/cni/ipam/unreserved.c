@@ -6,6 +6,7 @@
 
 #include "cni/pod.h"
 #include "core/cni/ipam.h"
+#include "model/own_traffic.h"
 #include "wire/nl/port.h"
 
 /* This directory has an entry for each interface, and is much cheaper than a netlink dump. */
@@ -44,7 +45,7 @@ static bool is_unknown_veth(const struct veths *known, const char *name)
 		if (strcmp(known->names[i], name) == 0)
 			return false;
 	}
-	return text_begins(name, "veth") && !text_begins(name, PORT_PROBE_VETH);
+	return text_begins(name, "veth") && !own_traffic_is_link(name);
 }
 
 /* Reads the pod's first address in the set. Further ones do not count: a pod may be able to add all

@@ -6,7 +6,7 @@
 
 #include "backend/node_of.h"
 #include "core/want/flows.h"
-#include "model/service.h"
+#include "model/own_traffic.h"
 
 #define SLACK_S	    2  /* times are rounded, and a list takes a while */
 #define SETTLE_S    3  /* the status of a new pod can be newer than its first connection */
@@ -66,17 +66,6 @@ static bool is_probe(const struct tracks_round *r, const struct ip *to)
 	return kind_of(r, to) == FLOW_END_POD && ip_eq(to, &last);
 }
 
-/* Returns whether this is an agent's DNS probe. These come from the bridge's address, while other
- * programs on a node send from the node's own. */
-static bool is_dns_probe(const struct tracks_round *r, const struct netpol_flow *f)
-{
-	const struct cidr subnet =
-		cidr_masked(&(struct cidr){f->from, r->subnet[!ip_is_v4(&f->from)].len});
-
-	return f->protocol == IPPROTO_UDP && f->port == SERVICE_DNS_PORT &&
-	       kind_of(r, &f->from) == FLOW_END_NODE && !ip_eq(&f->from, &subnet.ip);
-}
-
 static enum flow_side side_of(const struct tracks_round *r, const struct track_key *k)
 {
 	if (kind_of(r, &k->from) == FLOW_END_POD && !is_local_pod(r, &k->from))
@@ -113,7 +102,7 @@ static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_
 
 	if (!is_local_pod(&t->round, &f->from) && !is_local_pod(&t->round, &f->to))
 		return NULL;
-	if (is_probe(&t->round, &f->to) || is_dns_probe(&t->round, f))
+	if (is_probe(&t->round, &f->to))
 		return NULL;
 	if (t->all.n >= (t->most_tracks ?: LIMIT_TRACKS) && !map_find(&t->all, &key)) {
 		t->has_missed = true;
@@ -273,11 +262,12 @@ static enum flow_verdict verdict_of(const struct track *track)
 									     : FLOW_ALLOWED;
 }
 
-static void refresh(struct ledger *l, const struct track *track, struct flow_entry *e)
+/* Adds the entry's connections. Without any, it refreshes the entry of an open connection. */
+static void record(struct ledger *l, const struct track *track, struct flow_entry *e)
 {
-	if (ledger_refresh(l, &e->key, e->last_s) || !track->is_unseen)
+	if (!e->count && (ledger_refresh(l, &e->key, e->last_s) || !track->is_unseen))
 		return;
-	e->count = 1;
+	e->count = e->count ?: 1;
 	ledger_add(l, e);
 }
 
@@ -287,6 +277,17 @@ static bool is_denied_for_lack_of_pod(const struct ledger *l, const struct track
 {
 	return verdict_of(track) != FLOW_ALLOWED && !track->answered &&
 	       workloads_is_gone(&l->workloads, &track->key.to, track->first_s);
+}
+
+/* Returns whether a host has connected to a pod of `kubectl loden test`. Its NodePort checks look
+ * like that, because they lose their label at the node that has the port. */
+static bool is_node_port_check(const struct ledger *l, const struct flow_key *k)
+{
+	const struct known_workload *to = map_find(&l->workloads.by_id, &k->to.workload);
+	const bool is_from_host = k->from_kind == FLOW_END_NODE || k->from_kind == FLOW_END_OUTSIDE;
+
+	return is_from_host && k->to_kind == FLOW_END_WORKLOAD &&
+	       own_traffic_is_namespace(to->workload->namespace);
 }
 
 static void commit(const struct tracks *t, struct ledger *l, struct track *track, bool may_wait)
@@ -314,10 +315,8 @@ static void commit(const struct tracks *t, struct ledger *l, struct track *track
 	e.answered = track->answered;
 	e.first_s = wall_of(r, track->first_s);
 	e.last_s = wall_of(r, track->is_open ? r->now_s : track->last_s);
-	if (e.count)
-		ledger_add(l, &e);
-	else
-		refresh(l, track, &e);
+	if (!is_node_port_check(l, &e.key))
+		record(l, track, &e);
 	track->n_new = 0;
 	track->is_open = track->is_unseen = false;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "model/netpol.h"
+#include "model/own_traffic.h"
 
 #define KEEP_ENDED_S   180	    /* more than a connection waits for its names */
 #define END_SLACK_S    2	    /* times of connections are rounded */
@@ -360,7 +361,8 @@ void workloads_sweep(struct workloads *w, const struct workloads_sweep *s)
 	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
 		known = map_find(&w->by_id, &address->workload);
 		known->has_pods = true;
-		if (cidr_contains(&s->subnet[!ip_is_v4(&address->ip)], &address->ip))
+		if (cidr_contains(&s->subnet[!ip_is_v4(&address->ip)], &address->ip) &&
+		    !own_traffic_is_namespace(known->workload->namespace))
 			known->local_s = s->wall_s;
 		if (address->ended_s && s->now_s > address->ended_s + KEEP_ENDED_S)
 			map_remove(&w->by_address, address);

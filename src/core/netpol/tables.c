@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "core/netpol/classes.h"
+#include "core/want/own_rules.h"
+#include "model/own_traffic.h"
 
 /* These run after DNAT in all modes of kube-proxy, and before SNAT. IPVS hooks into input at 99. */
 #define PRIORITY_POST	95
@@ -36,6 +38,7 @@
 
 static const char *const sides[NETPOL_DIRECTION__COUNT] = {"in", "out"};
 static const char *const answers[NETPOL_DIRECTION__COUNT] = {"answer_in", "answer_out"};
+static const char *const probes[NETPOL_DIRECTION__COUNT] = {"in_denied_probe", "out_denied_probe"};
 static const char *const counters[NETPOL_DROP__COUNT] = {
 	[NETPOL_DROP_IN] = "in_denied",
 	[NETPOL_DROP_OUT] = "out_denied",
@@ -188,17 +191,6 @@ size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf
 	return n + (conf->ptp ? source_sets(&t->ptp, ret + n) : 0);
 }
 
-bool tables_set_allows(const struct nft_set *set)
-{
-	return set->key[0] == NFT_TYPE_CLASS || set->key[1] == NFT_TYPE_CLASS ||
-	       tables_set_has_members(set);
-}
-
-bool tables_set_has_members(const struct nft_set *set)
-{
-	return set->data[0] == NFT_TYPE_CLASS && !set->key[1];
-}
-
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret)
 {
 	const bool v6 = e->set->table.family == FW_IP6;
@@ -250,11 +242,21 @@ static void begin_hook(struct writer *w, const char *name, enum fw_hook hook, in
 	w->chain->priority = priority;
 }
 
+static void begin_optional_chain(struct writer *w, const char *name)
+{
+	begin_chain(w, name);
+	w->chain->optional = true;
+}
+
+static enum nft_action denial(const struct writer *w)
+{
+	return w->conf->audit ? NFT_DO_ACCEPT : NFT_DO_DROP;
+}
+
 /* Ends the chain with the rule that counts a packet and, except in an audit, drops it. */
 static void deny(struct writer *w, const char *comment)
 {
-	RULE(w, .counter = true, .action = w->conf->audit ? NFT_DO_ACCEPT : NFT_DO_DROP,
-	     .comment = comment);
+	RULE(w, .counter = true, .action = denial(w), .comment = comment);
 }
 
 enum netpol_drop tables_counts(const struct nft_chain *c)
@@ -363,9 +365,8 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 	struct nft_value head = {{0}};
 
 	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, LIVENESS_ROUTE_HEAD_BYTES(v6));
-	begin_chain(w, pod.gone);
-	w->chain->optional = true; /* some kernels let no user namespace change packets */
-	if (!w->conf->ptp)	   /* with ptp, only pods whose link is known have a marker */
+	begin_optional_chain(w, pod.gone); /* some kernels let no user namespace change packets */
+	if (!w->conf->ptp) /* with ptp, only pods whose link is known have a marker */
 		return_unless_bridged(w, pod);
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{LIVENESS_ROUTE_HEAD(v6)}});
 	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(LIVENESS_ROUTE_GONE(v6)))),
@@ -453,6 +454,8 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	const struct end client = end_of(!answer, v6), server = end_of(answer, v6),
 			 pod = d == NETPOL_IN ? server : client,
 			 peer = d == NETPOL_IN ? client : server;
+	const char *reason = d == NETPOL_IN ? "no NetworkPolicy allows this ingress"
+					    : "no NetworkPolicy allows this egress";
 
 	begin_chain(w, answer ? answers[d] : sides[d]);
 	RULE(w, NFT_MATCHES(nft_match_is(client.type, nft_value_number(ROUTE_LOCAL))), ACCEPT,
@@ -474,11 +477,14 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 		RULE(w, GOTO(counters[NETPOL_DROP_ENDED]));
 		return;
 	}
+	RULE(w, .action = NFT_DO_JUMP, .chain = probes[d]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
 	RULE(w, GOTO(counters[d]));
 	begin_chain(w, counters[d]);
-	deny(w, d == NETPOL_IN ? "no NetworkPolicy allows this ingress"
-			       : "no NetworkPolicy allows this egress");
+	deny(w, reason);
+	begin_optional_chain(w, probes[d]); /* the same verdict, but no count and no log */
+	RULE(w, NFT_MATCHES(own_rules_match(OWN_TRAFFIC_PROVEN)), .action = denial(w),
+	     .comment = reason);
 }
 
 /* Adds the jumps for isolated pods to the current chain, and then the chains that they jump to. */
@@ -519,8 +525,7 @@ static void want_logging(struct writer *w, const char *chain, struct nft_match l
 	struct nft_match add = logged;
 
 	add.test = NFT_TEST_ADD;
-	begin_chain(w, chain);
-	w->chain->optional = true; /* it needs the modules nft_limit and nft_log */
+	begin_optional_chain(w, chain); /* it needs the modules nft_limit and nft_log */
 	if (w->conf->audit && w->table.family != FW_BRIDGE)
 		RULE(w, NFT_MATCHES(logged, rate), .action = NFT_DO_LOG);
 	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
@@ -569,11 +574,14 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 	begin_table(w, sets, n);
 	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
 	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
+	begin_optional_chain(w, "repeated_probe"); /* which no nat chain sees */
+	own_rules_keep_hops(w->chain, &w->conf->subnet[v6], w->a);
 	begin_chain(w, "judge");
 	if (!w->conf->audit)
 		RULE(w, NFT_MATCHES(nft_match_bits(NFT_FIELD_CT_MARK, NETPOL_ENDED, NETPOL_ENDED)),
 		     .action = NFT_DO_JUMP, .chain = "marked");
 	RULE(w, NFT_MATCHES(is_known_connection()), ACCEPT);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "repeated_probe");
 	if (v6)
 		accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	if (!w->conf->audit)
@@ -606,8 +614,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
  * broadcast by its IP address, because a pod can send unicast to the broadcast MAC address. */
 static void want_detour(struct writer *w, const struct tables_bridge *t)
 {
-	begin_chain(w, "filtered");
-	w->chain->optional = true; /* it needs CONFIG_IP_ROUTE_CLASSID */
+	begin_optional_chain(w, "filtered"); /* it needs CONFIG_IP_ROUTE_CLASSID */
 	RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
 	begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
 	RULE(w, NFT_MATCHES(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
@@ -663,8 +670,6 @@ static void accept_discovery(struct writer *w, const struct tables_sources *t)
  * floods for an unknown MAC address, such as a deleted pod's, are dropped without being counted. */
 static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 {
-	const enum nft_action discard = w->conf->audit ? NFT_DO_ACCEPT : NFT_DO_DROP;
-
 	begin_chain(w, "not_for_pod");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
 	RULE(w,
@@ -677,7 +682,7 @@ static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 			RULE(w,
 			     NFT_MATCHES(is_ether(ETHER_IP(v6)),
 					 nft_match_daddr(&w->conf->subnet[v6])),
-			     .action = discard, .comment = "a flooded packet for another pod");
+			     .action = denial(w), .comment = "a flooded packet for another pod");
 	}
 	RULE(w, GOTO(counters[NETPOL_DROP_ADDRESS]));
 }
@@ -709,8 +714,7 @@ static void deny_other_address(struct writer *w, const struct tables_sources *t)
 	accept_discovery(w, t);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
 	deny(w, "with NetworkPolicies a pod uses only its own address");
-	begin_chain(w, "logging");
-	w->chain->optional = true;
+	begin_optional_chain(w, "logging");
 	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(SOURCE_LOGS_PER_S)}),
 	     .action = NFT_DO_LOG);
 }

@@ -14,7 +14,8 @@
  * 3. If the destination is isolated for ingress, it looks for a cell for the source's class.
  *    Packets from the node's own addresses pass both steps.
  * 4. Without a cell, it logs, counts and drops the packet, unless a liveness route shows that the
- *    isolated pod is gone. An audit accepts the packet instead.
+ *    isolated pod is gone. An audit accepts the packet instead. Loden's own probes
+ *    (model/own_traffic.h) are neither logged nor counted.
  *
  * Steps 2 and 3 make up to three attempts. The first is for the class of the peer's own address, or
  * else for CLASSES_ANY, because that takes one lookup and decides most packets. The second is for
@@ -109,10 +110,20 @@ static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set),
  * isolated only while all of its cells are in place. */
 size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf,
 			  const struct nft_set **ret);
-/* Returns whether the set holds cells or members, as opposed to isolated pods or interfaces. */
-bool tables_set_allows(const struct nft_set *set);
+
 /* Returns whether the set is one of the maps `peers`. */
-bool tables_set_has_members(const struct nft_set *set);
+static inline bool tables_set_has_members(const struct nft_set *set)
+{
+	return set->data[0] == NFT_TYPE_CLASS && !set->key[1];
+}
+
+/* Returns whether the set holds cells or members, as opposed to isolated pods or interfaces. */
+static inline bool tables_set_allows(const struct nft_set *set)
+{
+	return set->key[0] == NFT_TYPE_CLASS || set->key[1] == NFT_TYPE_CLASS ||
+	       tables_set_has_members(set);
+}
+
 /* Stores the prefix of a member's element in `ret`. Returns false for an element of another set. */
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret);
 

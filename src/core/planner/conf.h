@@ -17,6 +17,7 @@ struct planner_conf {
 	struct link_ports source_ports; /* of a new VXLAN link */
 	bool no_nf_tables;		/* the kernel has no nf_tables */
 	bool probes;			/* the agent can send echo requests */
+	bool kubernetes;		/* leases come from its API */
 	bool allow_commands;
 	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
 	char socket[108];	     /* the path of the agent's socket, for the plugin */

@@ -3,7 +3,8 @@
 
 #include <netinet/in.h>
 
-#include "model/service.h"
+#include "core/want/own_rules.h"
+#include "model/own_traffic.h"
 
 #define PRIORITY 90 /* before SNAT (100), after which no further nat chain sees the packet */
 #define TCP_SYN	 0x02
@@ -99,18 +100,6 @@ static void want_limit(struct writer *w)
 	RULE(w, .counter = true, .action = NFT_DO_ACCEPT);
 }
 
-static void want_no_service_probes(struct writer *w, const struct cidr *subnet)
-{
-	const struct cidr sources = service_probe_sources(subnet);
-	struct nft_match ports = nft_match_is(NFT_FIELD_SPORT, nft_value_port(SERVICE_PROBE_PORT));
-
-	ports.other = nft_value_port(SERVICE_PROBE_PORTS - 1);
-	RULE(w, NFT_MATCHES(nft_match_saddr(&sources), is_protocol(IPPROTO_TCP), ports),
-	     .action = NFT_DO_ACCEPT);
-	RULE(w, NFT_MATCHES(nft_match_saddr(&sources), is_protocol(IPPROTO_UDP), ports),
-	     .action = NFT_DO_ACCEPT);
-}
-
 static void want_family(struct writer *w, const struct cidr *subnet)
 {
 	const struct nft_match tcp = is_protocol(IPPROTO_TCP);
@@ -125,8 +114,11 @@ static void want_family(struct writer *w, const struct cidr *subnet)
 	RULE(w, NFT_MATCHES(nft_match_daddr(subnet)), GOTO("sort"));
 	begin_hook(w, "input", FW_HOOK_INPUT);
 	RULE(w, NFT_MATCHES(nft_match_saddr(subnet)), GOTO("sort"));
+	begin_chain(w, "probes");
+	RULE(w, NFT_MATCHES(own_rules_match(OWN_TRAFFIC_PROVEN | OWN_TRAFFIC_INJECTED)),
+	     .action = NFT_DO_ACCEPT);
 	begin_chain(w, "sort");
-	want_no_service_probes(w, subnet);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "probes");
 	RULE(w, NFT_MATCHES(tcp, syn), GOTO("with_port"));
 	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT); /* it may be the server's packet */
 	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_UDP)), GOTO("with_port"));

@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "core/netpol/netpol.h"
 #include "core/want/names.h"
+#include "core/want/own_rules.h"
 #include "model/fw_fix.h"
 
 /* srcnat (100) + 10: behind kube-proxy's chains, as flannel's rules are. */
@@ -118,6 +120,16 @@ static void add_accepts(const struct side *s, const struct planner_conf *conf, b
 	}
 }
 
+/* Returns whether Loden's own connections get labels. That alone must not turn conntrack on. */
+static bool labels_probes(const struct want_input *in, bool v6)
+{
+	const bool judges = in->netpol && in->netpol->mode != NETPOL_OFF;
+
+	if (!in->conf->kubernetes || in->conf->no_nf_tables)
+		return false;
+	return in->conf->masq[v6] || in->flows.retention_s || judges;
+}
+
 static void want_family(const struct want_input *in, bool v6, struct arena *a, struct netstate *ret)
 {
 	const bool by_second = in->second && backend_transport(in->second).encrypted;
@@ -141,6 +153,8 @@ static void want_family(const struct want_input *in, bool v6, struct arena *a, s
 		add_input(&s, in->conf);
 	if (in->conf->masq[v6])
 		add_postrouting(&s, in->conf);
+	if (labels_probes(in, v6))
+		own_rules_want(in, &s.table, a, ret);
 	carry_want(in, &s.table, a, ret);
 	if (ret->of[OBJECT_NFT_CHAIN].n > n_before)
 		*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, a) = s.table;

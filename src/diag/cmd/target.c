@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/options/conf.h"
+#include "core/want/names.h"
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/program.h"
@@ -102,8 +103,10 @@ void target_choose(struct opts *o)
 		if (!opts_is_given(o, "subnet-file") && !agent_place.is_another)
 			agent_place.subnet_file = its.subnet_file;
 	}
-	if (conf_from_opts(o, &conf, NULL) == 0)
-		text_copy(agent_place.bridge, sizeof(agent_place.bridge), conf.bridge_name);
+	if (conf_from_opts(o, &conf, NULL) != 0)
+		return;
+	text_copy(agent_place.bridge, sizeof(agent_place.bridge), conf.bridge_name);
+	names_table(&conf, NFT_ROLE_FIREWALL, agent_place.table);
 }
 
 /* ---- out of the agent's pod ---- */

@@ -39,6 +39,7 @@ diag_os_sources = files(
 	'doctor/udp_port.c',
 	'why/connect.c',
 	'why/counters.c',
+	'why/declare.c',
 	'why/endpoint.c',
 	'why/firewall.c',
 	'why/lookup.c',

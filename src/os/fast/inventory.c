@@ -9,8 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "model/own_traffic.h"
 #include "model/port.h"
-#include "os/kernel/cleanup.h"
 #include "os/kernel/offload.h"
 #include "os/proc.h"
 #include "wire/nl/between.h"
@@ -34,9 +34,8 @@ static bool role_of(const struct devmap *devs, const struct nl_link *l, enum fas
 	       : dev == DEV_BRIDGE   ? FAST_BRIDGE
 	       : dev_is_overlay(dev) ? FAST_OVERLAY
 				     : FAST_PORT;
-	return *ret != FAST_PORT ||
-	       (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
-		!text_begins(l->name, CLEANUP_LINK) && !text_begins(l->name, PORT_PROBE_VETH));
+	return *ret != FAST_PORT || (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
+				     !own_traffic_is_link(l->name));
 }
 
 static int on_link(void *arg, const struct nl_msg *m)

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "model/own_traffic.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/net/veth.h"
@@ -96,8 +97,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 
 	if (nl_link_decode(m, &l) != 0 || l.kind != NL_LINK_VETH || s->n_links == FOUND_MAX)
 		return 0;
-	mac = mac_of(ended(s, l.name, CLEANUP_LINK, "a"), 0);
-	if (text_begins(l.name, CLEANUP_LINK) && mac_eq(&l.mac, &mac))
+	mac = mac_of(ended(s, l.name, OWN_TRAFFIC_WHY_VETH, "a"), 0);
+	if (text_begins(l.name, OWN_TRAFFIC_WHY_VETH) && mac_eq(&l.mac, &mac))
 		s->links[s->n_links++] = l.ifindex;
 	return 0;
 }
@@ -227,7 +228,7 @@ static int add_pair(struct cleanup *o, struct nlsock *s, uint32_t bridge, uint32
 	char names[2][LINK_NAME_SIZE];
 
 	for (int i = 0; i < 2; i++)
-		text_add(&TEXT(names[i]), CLEANUP_LINK "%07x%c", o->number, 'a' + i);
+		text_add(&TEXT(names[i]), OWN_TRAFFIC_WHY_VETH "%07x%c", o->number, 'a' + i);
 	return join(s,
 		    &(struct nl_pod_veth){
 			    .host_name = names[0],

@@ -14,8 +14,6 @@
 
 #include "model/fw.h"
 
-#define CLEANUP_LINK "vethwhy" /* rules and network managers take it for a pod's */
-
 #define CLEANUP_QUEUES "/proc/net/netfilter/nfnetlink_queue"
 
 struct cleanup {

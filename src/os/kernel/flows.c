@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "model/nft_rule.h"
-#include "model/probe.h"
 #include "wire/nl/ct.h"
 #include "wire/nl/nflog.h"
 
@@ -85,7 +84,7 @@ int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct er
 		.ended = ct.mark & NETPOL_ENDED,
 		.open = !ct.closed,
 		.answered = ct.answered,
-		.like_probe = ct.brief && ct.from_port >= PROBE_PORT_MIN,
+		.is_own = ct.is_own,
 	};
 	return 1;
 }

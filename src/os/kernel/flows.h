@@ -14,7 +14,7 @@ struct flows_connection {
 	bool ended;	/* it has the mark NETPOL_ENDED */
 	bool open;	/* it is not a connection of TCP that has been closed */
 	bool answered;
-	bool like_probe; /* it looks like one of `loden why` */
+	bool is_own; /* struct nl_ct */
 };
 
 /* A walk through conntrack. It can pause after any connection, and its memory is fixed. */

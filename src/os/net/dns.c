@@ -15,8 +15,10 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "model/own_traffic.h"
 #include "os/file.h"
 #include "os/net/zone.h"
+#include "os/sockaddr.h"
 
 /* syscalls: socket ioctl connect recvfrom writev close */
 /* syscalls (cares): openat close read fstat newfstatat lseek uname getrandom */
@@ -169,6 +171,12 @@ static void on_want(void *arg, ares_socket_t fd, int readable, int writable)
 	l->watched = w;
 }
 
+static int on_probe_socket(ares_socket_t fd, int type _unused_, void *arg _unused_)
+{
+	sockaddr_set_hops(fd, OWN_TRAFFIC_HOPS);
+	return ARES_SUCCESS;
+}
+
 /* ---- name servers with link-local addresses, which c-ares 1.18 ignores: fe80::1%eth0 ---- */
 
 /* Only on_connect() differs from c-ares' own functions, but version 1.18 needs all of them. */
@@ -309,6 +317,8 @@ static void ask(struct dns_lookup *l)
 		return;
 	}
 	add_link_local(l);
+	if (l->conf.is_probe)
+		ares_set_socket_configure_callback(l->channel, on_probe_socket, NULL);
 	ares_getaddrinfo(l->channel, l->host, NULL, &hints, on_answer, l);
 	arm_retry(l);
 }

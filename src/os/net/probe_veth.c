@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 
 #include "base/hash.h"
-#include "model/port.h"
+#include "model/own_traffic.h"
 #include "os/file.h"
 #include "os/net/veth.h"
 #include "wire/nl/rt.h"
@@ -27,9 +27,8 @@
 #define HOPS	       2   /* a packet survives one router, and no second one */
 #define READ_MAX       256 /* packets in one call that are no SYNs */
 
-/* A bridge takes the lowest address of its ports, so these are high ones. They mark the link. */
+/* A bridge takes the lowest address of its ports, so this is a high one. It marks the link. */
 static const struct mac port_mac = {{0xfe, 0xff, 'l', 'o', 'd', 0}};
-static const struct mac end_mac = {{0xfe, 0xff, 'l', 'o', 'd', 1}};
 
 /* ---- the link ---- */
 
@@ -64,7 +63,7 @@ static void make(struct probe_veth *s, struct nlsock *sock, const uint32_t links
 		.host_name = s->name,
 		.pod_name = end,
 		.host_mac = port_mac,
-		.pod_mac = end_mac,
+		.pod_mac = *own_traffic_agent_mac(),
 		.mtu_bytes = PORT_MTU_BYTES,
 		.master = s->bridge,
 		.netns_fd = -1,
@@ -241,9 +240,9 @@ static bool accept_syns(int fd)
 
 void probe_veth_open(struct probe_veth *ret, const char *instance, bool with_socket)
 {
-	*ret = (struct probe_veth){.fd = -1, .name = PORT_PROBE_VETH};
+	*ret = (struct probe_veth){.fd = -1, .name = OWN_TRAFFIC_AGENT_VETH};
 	if (instance[0])
-		text_add(&TEXT(ret->name), PORT_PROBE_VETH "%05x",
+		text_add(&TEXT(ret->name), OWN_TRAFFIC_AGENT_VETH "%05x",
 			 (unsigned)hash_text(HASH_SEED, instance) & 0xfffff);
 	if (with_socket)
 		ret->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -289,7 +288,7 @@ static bool send_packet(const struct probe_veth *s, const uint8_t *bytes, size_t
 	struct sockaddr_ll to = {AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
 				 (int)(inward ? s->port : s->ifindex), .sll_halen = ETH_ALEN};
 
-	memcpy(to.sll_addr, inward ? end_mac.b : s->bridge_mac.b, ETH_ALEN);
+	memcpy(to.sll_addr, inward ? own_traffic_agent_mac()->b : s->bridge_mac.b, ETH_ALEN);
 	return (!inward || s->hands_over[v6]) &&
 	       sendto(s->fd, bytes, n, 0, (const struct sockaddr *)&to, sizeof(to)) >= 0;
 }

@@ -5,6 +5,7 @@
 #include <linux/netlink.h>
 #include <sys/socket.h>
 
+#include "model/own_traffic.h"
 #include "os/file.h"
 #include "os/kernel/conntrack.h"
 #include "os/sockaddr.h"
@@ -98,7 +99,7 @@ void service_probe_list_untranslated(bool v6, service_probe_untranslated_fn *fn,
 		return;
 	for (int i = 0; i < LIMIT_LISTED_CONNECTIONS && nlsock_dump_next(&sock, &rest, &m) > 0;
 	     i++) {
-		if (nl_ct_decode(&m, &ct) == 0 && is_untranslated(&ct))
+		if (nl_ct_decode(&m, &ct) == 0 && !ct.is_own && is_untranslated(&ct))
 			fn(arg,
 			   &(struct service_attempt){
 				   .protocol = ct.connection.proto,
@@ -120,6 +121,7 @@ int service_probe_query(const struct service_probe *p)
 
 	if (fd < 0)
 		return -errno;
+	sockaddr_set_hops(fd, OWN_TRAFFIC_HOPS);
 	sockaddr_fill(&p->to, p->to_port, &to);
 	if (bind(fd, &from.any, size) < 0 || connect(fd, &to.any, size) < 0 ||
 	    sendto(fd, query, n, 0, NULL, 0) < 0) {

@@ -12,6 +12,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "model/own_traffic.h"
+
 /* Which fields of a tuple must match: bits of the kernel's CTA_FILTER_F_…, which no header for
  * programs has. */
 #define FILTER_PROTO	(1u << 3)
@@ -150,6 +152,15 @@ static bool read_raw(const struct nl_msg *m, struct nl_bytes *ret_attrs, struct 
 	       nl_read(fields, ARRAY_SIZE(fields), *ret_attrs, ret);
 }
 
+static uint8_t own_labels(struct nl_bytes attrs)
+{
+	struct nl_attr a;
+
+	if (!nl_attr_find(attrs, CTA_LABELS, &a) || a.value.n <= OWN_TRAFFIC_LABEL_BYTE)
+		return 0;
+	return a.value.p[OWN_TRAFFIC_LABEL_BYTE];
+}
+
 int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret)
 {
 	struct tuple there = {0}, back = {0};
@@ -179,7 +190,7 @@ int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret)
 		.closed = state == TCP_CONNTRACK_TIME_WAIT || state == TCP_CONNTRACK_CLOSE,
 		.answered = raw.status & IPS_SEEN_REPLY,
 		.picked_up = is_picked_up(raw.info),
-		.brief = !(raw.status & IPS_ASSURED) || state == TCP_CONNTRACK_CLOSE,
+		.is_own = own_traffic_is_connection(own_labels(attrs), raw.status & IPS_ASSURED),
 	};
 	return 0;
 }

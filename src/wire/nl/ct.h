@@ -28,7 +28,7 @@ struct nl_ct {
 	bool closed; /* TCP only: both sides have ended it */
 	bool answered;
 	bool picked_up; /* TCP only: the kernel has not seen the handshake */
-	bool brief;	/* it has not got beyond its first answer, or was reset */
+	bool is_own;	/* Loden has made it (model/own_traffic.h) */
 };
 
 /* Decodes a connection. Returns 0, NL_CT_OTHER for another message, or -EBADMSG. */

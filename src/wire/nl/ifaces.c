@@ -5,6 +5,7 @@
 #include <net/if_arp.h>
 #include <string.h>
 
+#include "model/own_traffic.h"
 #include "model/port.h"
 
 #include "model/netstate.h"
@@ -24,7 +25,7 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 
 	if (r != 0)
 		return r;
-	if (text_begins(l.name, PORT_PROBE_VETH))
+	if (own_traffic_is_link(l.name))
 		return 1;
 	*ret = (struct iface){
 		.ifindex = l.ifindex,

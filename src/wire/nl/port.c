@@ -8,6 +8,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "model/own_traffic.h"
+
 /* ---- reading ---- */
 
 int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_port *ret)
@@ -18,7 +20,7 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 
 	if (r != 0)
 		return r;
-	if (text_begins(l.name, PORT_PROBE_VETH))
+	if (own_traffic_is_link(l.name))
 		return 1;
 	on = l.master && l.master == map->dev[DEV_BRIDGE].ifindex;
 	ret->port = (struct port){

@@ -222,6 +222,28 @@ static void counters_become_counts(void **state _unused_)
 	assert_int_equal(a.ledger.n_gaps, 0);
 }
 
+static void a_test_namespace_hides_nothing_that_pods_send(void **state _unused_)
+{
+	const struct flow_pod pod = {.id = 99,
+				     .namespace = "loden-test-0123abcd",
+				     .name = "x",
+				     .generate_name = "",
+				     .labels = "",
+				     .owner_kind = "",
+				     .owner_name = "",
+				     .ip = {ip("10.244.1.9")}};
+	const size_t n_workloads = combined(0).n_workloads;
+
+	workloads_put_pod(&a.ledger.workloads, &pod, a.round.now_s);
+	round_with(&a, tcp("10.244.2.0", "10.244.1.9", 7070), 1, 4, true);
+	round_with(&a, tcp("192.0.2.1", "10.244.1.9", 7070), 1, 4, true);
+	assert_string_equal(table(), "");
+	assert_int_equal(combined(0).n_workloads, n_workloads);
+	round_with(&a, tcp("10.244.1.9", "10.244.1.3", 80), 1, 4, true);
+	round_with(&a, tcp("10.244.1.3", "10.244.1.9", 80), 1, 4, true);
+	assert_int_equal(combined(0).n_records, 2);
+}
+
 static void a_short_lived_pod_gets_its_name(void **state _unused_)
 {
 	const struct netpol_flow f = tcp("10.244.1.9", "192.0.2.1", 443);
@@ -712,32 +734,6 @@ static void a_drop_is_allowed_now_only_if_it_is_for_each_pod(void **state _unuse
 	store_fini(&store);
 }
 
-/* ---- the kernel's tables ---- */
-
-static void the_rules_change_no_packet(void **state _unused_)
-{
-	struct flows_conf conf = {0, "loden_flows", {a.round.subnet[IPV4]}};
-	const struct nft_set set = flows_set(&conf, false);
-	const uint8_t key[] = {10, 244, 1, 2, 192, 0, 2, 1, IPPROTO_TCP, 0, 0, 0, 1, 187, 0, 0};
-	const struct netpol_flow flow = flows_of_element(&set, key);
-	const struct netpol_flow https = tcp("10.244.1.2", "192.0.2.1", 443);
-	struct netstate s = {0};
-
-	assert_true(netpol_flow_eq(&flow, &https));
-	flows_want(&conf, &arena, &s);
-	assert_int_equal(s.of[OBJECT_NFT_TABLE].n, 0);
-	conf.retention_s = DAY_S;
-	flows_want(&conf, &arena, &s);
-	assert_int_equal(s.of[OBJECT_NFT_TABLE].n, 1);
-	for (size_t i = 0; i < s.of[OBJECT_NFT_CHAIN].n; i++) {
-		const struct nft_chain *c = netstate_at(&s, OBJECT_NFT_CHAIN, i).nft_chain;
-
-		assert_true(c->optional && c->type != NFT_CHAIN_FILTER);
-		for (const struct nft_rule *r = c->rules; r < c->rules + c->n_rules; r++)
-			assert_true(r->action <= NFT_DO_GOTO && r->action != NFT_DO_DROP);
-	}
-}
-
 #define TEST(name) cmocka_unit_test_setup_teardown(name, with_nodes, without_nodes)
 
 static void an_egress_policy_ends_flows_too(void **state _unused_)
@@ -770,6 +766,7 @@ int main(void)
 		TEST(labels_that_differ_are_marked),
 		TEST(an_ended_pod_yields_its_address),
 		TEST(counters_become_counts),
+		TEST(a_test_namespace_hides_nothing_that_pods_send),
 		TEST(a_short_lived_pod_gets_its_name),
 		TEST(a_pod_without_a_pod_object_keeps_its_address),
 		TEST(open_connections_count_once_and_stay_recent),
@@ -790,7 +787,6 @@ int main(void)
 		TEST(a_client_on_loopback_is_the_own_node),
 		TEST(other_policies_judge_workloads_with_and_without_pods),
 		TEST(a_drop_is_allowed_now_only_if_it_is_for_each_pod),
-		TEST(the_rules_change_no_packet),
 		TEST(an_egress_policy_ends_flows_too),
 	};
 

@@ -595,11 +595,40 @@ static void advice_has_the_backend_s_packets(void **state _unused_)
 		"dport 51820 accept; nft insert rule inet filter INPUT udp dport 51821 accept");
 }
 
+static size_t count_optional_chains(struct setting *s)
+{
+	const struct nft_chain *chains = want_tables(s);
+	size_t n = 0;
+
+	for (size_t i = 0; i < s->want.of[OBJECT_NFT_CHAIN].n; i++)
+		n += chains[i].optional;
+	return n;
+}
+
+static void test_probes_are_labelled_only_where_conntrack_is_on(void **state _unused_)
+{
+	struct setting s;
+
+	setting_init(&s);
+	s.net.enabled[IPV6] = true;
+	assert_int_equal(count_optional_chains(&s), 0);
+	s.conf.kubernetes = true;
+	assert_int_equal(count_optional_chains(&s), 6);
+	s.conf.masq[IPV6] = false;
+	assert_int_equal(count_optional_chains(&s), 3);
+	s.in.flows.retention_s = 600;
+	assert_int_equal(count_optional_chains(&s), 6);
+	s.conf.no_nf_tables = true;
+	assert_int_equal(count_optional_chains(&s), 0);
+	arena_fini(&s.arena);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_table_of_one_family),
 		cmocka_unit_test(test_both_families),
+		cmocka_unit_test(test_probes_are_labelled_only_where_conntrack_is_on),
 		cmocka_unit_test(test_switches),
 		cmocka_unit_test(test_isolated_ports),
 		cmocka_unit_test(test_no_masq),

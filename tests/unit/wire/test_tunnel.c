@@ -91,6 +91,11 @@ static void a_packet_loses_one_hop_at_each_end(void **state)
 	assert_memory_equal(out, want, HEADERS + 99);
 	assert_int_equal(tunnel_datagram_decode(out, 200), 0);
 	assert_false(decode(PLAIN, segment(packet, 0, 99, 1), &c));
+	/* Loden's probes lose none. */
+	assert_true(decode(PLAIN, segment(packet, 0, 99, 255), &c));
+	assert_int_equal(tunnel_datagram_decode(out, tunnel_cut_next(&c, out)),
+			 segment(want, 0, 99, 255));
+	assert_memory_equal(out, want, HEADERS + 99);
 }
 
 static void a_missing_checksum_is_made(void **state)

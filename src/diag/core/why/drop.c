@@ -35,9 +35,9 @@ static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, con
 		return hop_loss(w, CAUSE_SOURCE_SPOOFED,
 				"# if the pod is a router, exempt it: docs/policies.md",
 				"%s are dropped %s, as NetworkPolicies are in use", packets, where);
-	if (SAME(r->chain, "in_denied"))
+	if (text_begins(r->chain, "in_denied"))
 		direction = "ingress";
-	if (SAME(r->chain, "out_denied"))
+	if (text_begins(r->chain, "out_denied"))
 		direction = "egress";
 	w->ret->by_policy = true;
 	if (!r->reply) {

@@ -109,6 +109,7 @@ static bool resolve(struct probing *p, const char *name)
 		.timeout_ms = client_patience(WAIT_MS),
 		.done = on_resolved,
 		.arg = p,
+		.is_probe = true,
 	});
 	loop_run(p->loop);
 	dns_lookup_free(lookup);

@@ -4,6 +4,7 @@
 /* Asks the agent on this node for facts (agent/control/control.h), for about a second. */
 
 #include "model/facts.h"
+#include "model/fw.h"
 #include "model/link.h"
 
 /* Which agent is meant. A command sets it before it collects facts. */
@@ -12,6 +13,7 @@ extern struct agent_place {
 	char bridge[LINK_NAME_SIZE]; /* as its flags say */
 	bool is_another;	     /* the agent in run_dir is not the one that is meant */
 	bool pre;		     /* it is yet to be installed */
+	char table[FW_NAME_SIZE];    /* of its firewall */
 } agent_place;
 
 /* `request`: "facts", "facts network" or "facts ADDRESS", with "\n". Adds the facts. -errno: no

@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "diag/os/why/declare.h"
 #include "model/facts.h"
 #include "os/clock.h"
 #include "os/file.h"
@@ -49,6 +50,7 @@ static int start(const struct ip *to, uint16_t port, int type)
 
 	if (fd < 0)
 		return -errno;
+	declare_socket(fd, to, port);
 	if (connect(fd, &addr.any, size) < 0 && errno != EINPROGRESS) {
 		int r = -errno;
 

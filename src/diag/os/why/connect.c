@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "diag/os/doctor/client.h"
+#include "diag/os/why/declare.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
@@ -166,8 +167,10 @@ static int open_other(const struct ip *from, const struct ip *to, uint16_t port)
 	const int r =
 		from ? bind(fd, &own.any, sockaddr_fill(from, 0, &own))
 		     : setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &(int){SMALL_BYTES}, sizeof(int));
-	const bool started = r == 0 && (connect(fd, &address.any, n) == 0 || errno == EINPROGRESS);
+	bool started;
 
+	declare_socket(fd, to, port);
+	started = r == 0 && (connect(fd, &address.any, n) == 0 || errno == EINPROGRESS);
 	if (!started || !client_wait(fd, POLLOUT, clock_ms() + LEAVE_MS) ||
 	    getpeername(fd, &own.any, &(socklen_t){sizeof(own)}) < 0)
 		file_close(&fd);

@@ -322,7 +322,7 @@ static int on_flow(void *arg, const struct nl_msg *m)
 	struct fact known;
 	struct nl_ct ct;
 
-	if (nl_ct_decode(m, &ct) != 0 || ct.from_port >= PROBE_PORT_MIN)
+	if (nl_ct_decode(m, &ct) != 0 || ct.is_own || ct.from_port >= PROBE_PORT_MIN)
 		return 0;
 	if (ct.connection.proto == f->path->protocol && ct.connection.to_port == f->path->port &&
 	    ip_eq(&ct.from, &f->path->from) && ip_eq(&ct.connection.to, &f->path->to)) {

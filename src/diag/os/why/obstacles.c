@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What lies on the links that the packets have passed, or were about to; and policies of IPsec. */
+#include "model/own_traffic.h"
 #include "wire/nl/between.h"
 
 #include <linux/netlink.h>
@@ -19,11 +20,6 @@ struct look {
 	const struct nl_link *link;
 	const char *side;
 };
-
-static bool is_own(const struct nl_link *l)
-{
-	return text_begins(l->name, CLEANUP_LINK) || text_begins(l->name, PORT_PROBE_VETH);
-}
 
 static void add(const struct look *l, const char *value)
 {
@@ -76,7 +72,7 @@ static int on_port(void *arg, const struct nl_msg *m)
 	const struct look l = {bridge->place, bridge->facts, &port, "port"};
 
 	if (!between_decode_link(m, &b) || nl_link_decode(m, &port) != 0 ||
-	    port.master != bridge->link->ifindex || is_own(&port))
+	    port.master != bridge->link->ifindex || own_traffic_is_link(port.name))
 		return 0;
 	if (b.held)
 		add(&l, FACT_NAME("held %s", b.held));
@@ -181,7 +177,7 @@ void obstacles_read(struct watch_place *p, struct text *facts)
 		watch_link(p, p->watch->ask.links[i]);
 	for (size_t i = 0; i < MIN(p->n_links, (size_t)LIMIT_BETWEEN_LINKS); i++) {
 		l.link = p->links[i];
-		if (!is_own(l.link))
+		if (!own_traffic_is_link(l.link->name))
 			add_link(&l);
 	}
 	nft_msg_get_tables(&b, nlsock_seq(&p->nft));

@@ -12,14 +12,32 @@
 #include "os/file.h"
 #include "os/kernel/bpf.h"
 #include "os/netns.h"
+#include "os/sockaddr.h"
 #include "wire/nl/link.h"
 
 #define LIMIT_WATCH_TALLIES 600
 
+static int node = -1; /* its namespace, while this process is in another one */
+
+bool watch_is_in_pod(void)
+{
+	return node >= 0;
+}
+
+int watch_find_source(const struct ip *to, struct ip *ret)
+{
+	union sockaddr_ip address;
+	socklen_t n = sockaddr_fill(to, 9, &address);
+	_cleanup_(file_close) int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	if (connect(fd, &address.any, n) < 0 || getsockname(fd, &address.any, &n) < 0)
+		return -errno;
+	*ret = sockaddr_address(&address);
+	return 0;
+}
+
 bool watch_enter(int fd)
 {
-	static int node = -1;
-
 	if (fd >= 0)
 		return (node >= 0 || netns_open_own(&node, NULL) == 0) &&
 		       netns_enter(fd, NULL) == 0;

@@ -12,7 +12,9 @@
 #include <unistd.h>
 
 #include "diag/os/doctor/route.h"
+#include "diag/os/why/declare.h"
 #include "diag/os/why/tables.h"
+#include "model/own_traffic.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
@@ -74,22 +76,6 @@ struct run {
 
 /* ---- sending ---- */
 
-/* Finds the probe's source address in the current network namespace. -errno = there is no route. */
-static int find_source(const struct probe *p, struct ip *ret)
-{
-	union sockaddr_ip address;
-	socklen_t n = sockaddr_fill(&p->to, 9, &address);
-	_cleanup_(file_close) int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-
-	*ret = p->from;
-	if (ip_is_set(ret))
-		return 0;
-	if (connect(fd, &address.any, n) < 0 || getsockname(fd, &address.any, &n) < 0)
-		return -errno;
-	*ret = sockaddr_address(&address);
-	return 0;
-}
-
 /* Opens the probe's raw socket, with fragmentation off. The socket is not connected, so it gets no
  * errors that are about other packets. */
 static void open_raw(const struct run *r, struct probe_state *f)
@@ -103,8 +89,10 @@ static void open_raw(const struct run *r, struct probe_state *f)
 	static_assert(IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "the same for both");
 	if (f->probe->beside)
 		f->packet.from = outside.src;
+	else if (ip_is_set(&f->probe->from))
+		f->packet.from = f->probe->from;
 	else
-		f->error = -find_source(f->probe, &f->packet.from);
+		f->error = -watch_find_source(&f->probe->to, &f->packet.from);
 	if (f->error)
 		return;
 	f->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
@@ -116,6 +104,7 @@ static void open_raw(const struct run *r, struct probe_state *f)
 	}
 	if (outside.oif)
 		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
+	sockaddr_set_hops(f->fd, OWN_TRAFFIC_HOPS);
 	watch_filter(f->fd, r->path, v6 ? packet_header_bytes(v6) : 0);
 	if (v6) {
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
@@ -144,6 +133,8 @@ static void open_probe(struct run *r, const struct probe *p, int pod_fd, struct 
 	else if (watch_enter(p->inside ? pod_fd : -1)) /* a socket stays where it was opened */
 		open_raw(r, f);
 	watch_enter(-1);
+	if (f->fd >= 0 && p->inside)
+		declare_packets(&f->packet, PROBE_PACKETS_MAX);
 }
 
 /* Sends a packet whose checksum is left to the NIC, and returns whether that worked. Only a socket
@@ -171,6 +162,7 @@ static bool send_datagram(const struct run *r, const struct packet *p, const uin
 	if (watch_enter(r->pod_fd))
 		fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	watch_enter(-1);
+	sockaddr_set_hops(fd, OWN_TRAFFIC_HOPS);
 	return bind(fd, &from.any, sockaddr_fill(&p->from, p->from_port, &from)) == 0 &&
 	       sendto(fd, buf + skip, n - skip, 0, &to.any, size) >= 0;
 }

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 
 #include "diag/os/why/impl.h"
+#include "model/own_traffic.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/kernel/bpf.h"
@@ -128,7 +129,7 @@ static void read_links(struct watch_place *p, watch_fn *fn, void *arg)
 		p->watch->saw_any = true;
 		l = watch_link(p, (uint32_t)at.sll_ifindex);
 		if (!l->ifindex || l->ifindex == p->watch->cleanup.ifindex ||
-		    (text_begins(l->name, CLEANUP_LINK) && !l->master))
+		    (text_begins(l->name, OWN_TRAFFIC_WHY_VETH) && !l->master))
 			continue;
 		count_on_link(p, &packet, l, at.sll_pkttype);
 		if (!packet.probe && packet.kind <= PACKET_ANSWER)

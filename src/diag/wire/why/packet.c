@@ -5,13 +5,13 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include "model/own_traffic.h"
 #include "wire/datagram.h"
 #include "wire/icmp.h"
 #include "wire/syn.h"
 
 #define DNS_PORT    53
 #define SMALL_BYTES 64
-#define HOPS	    64
 #define TCP_SYN	    0x02
 #define TCP_RST	    0x04
 #define TCP_ACK	    0x10
@@ -65,7 +65,8 @@ bool packet_is_later(const struct packet *p)
 
 void packet_write_header(const struct packet *p, size_t n, uint8_t *buf)
 {
-	datagram_write_header(&(struct datagram){p->from, p->to, p->protocol, HOPS}, n, buf);
+	datagram_write_header(&(struct datagram){p->from, p->to, p->protocol, OWN_TRAFFIC_HOPS}, n,
+			      buf);
 }
 
 size_t packet_write(const struct probe_path *path, const struct packet *p, size_t size_bytes,
@@ -87,7 +88,7 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 				.from_port = p->from_port,
 				.to_port = p->to_port,
 				.sequence = tag,
-				.hops = HOPS,
+				.hops = OWN_TRAFFIC_HOPS,
 			},
 			buf);
 	memset(b, 0, n);
@@ -111,8 +112,8 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 		put(b + 8, 4, tag);
 		memcpy(b + 12, ICMP_PAYLOAD, sizeof(ICMP_PAYLOAD));
 	}
-	return datagram_finish(&(struct datagram){p->from, p->to, p->protocol, HOPS}, n, sum_at,
-			       buf);
+	return datagram_finish(&(struct datagram){p->from, p->to, p->protocol, OWN_TRAFFIC_HOPS}, n,
+			       sum_at, buf);
 }
 
 size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a conntrack entry: how it is read, changed and recreated. */
+#include "model/own_traffic.h"
 #include "wire/nl/ct.h"
 
 #include <errno.h>
@@ -26,6 +27,7 @@ struct entry {
 	uint16_t zone, tuple_zone[2];
 	uint16_t omitted; /* a tuple's attribute */
 	bool has_helper;
+	uint8_t labels[16];
 };
 
 static const struct entry established = {IPPROTO_TCP, TCP_CONNTRACK_ESTABLISHED,
@@ -69,7 +71,10 @@ static const struct nl_msg *listed(const struct entry *e)
 		put_tuple(&b, e, true);
 	nl_put_be32(&b, CTA_STATUS, e->status);
 	nl_put_be32(&b, CTA_TIMEOUT, 300);
-	nl_put_be32(&b, CTA_LABELS, 5);
+	if (e->labels[OWN_TRAFFIC_LABEL_BYTE])
+		nl_put(&b, CTA_LABELS, e->labels, sizeof(e->labels));
+	else
+		nl_put_be32(&b, CTA_LABELS, 5);
 	nl_put_be32(&b, CTA_ID, 77);
 	nl_put_be16(&b, CTA_ZONE, e->zone);
 	if (e->has_helper)
@@ -99,14 +104,21 @@ static struct fast_entry decode_fast(const struct entry *e)
 	return fast;
 }
 
-static void test_the_tcp_state_tells_closed_and_brief_connections(void **state _unused_)
+static void test_the_tcp_state_tells_closed_connections(void **state _unused_)
 {
 	struct entry e = established;
 
 	assert_unless(!decode(&e).closed, e.state, TCP_CONNTRACK_TIME_WAIT);
 	assert_unless(!decode(&e).closed, e.state, TCP_CONNTRACK_CLOSE);
-	assert_unless(!decode(&e).brief, e.status, IPS_SEEN_REPLY);
-	assert_unless(!decode(&e).brief, e.state, TCP_CONNTRACK_CLOSE);
+}
+
+static void test_labels_tell_own_connections(void **state _unused_)
+{
+	struct entry e = established;
+
+	assert_unless(!decode(&e).is_own, e.labels[OWN_TRAFFIC_LABEL_BYTE], OWN_TRAFFIC_PROVEN);
+	e.labels[OWN_TRAFFIC_LABEL_BYTE] = OWN_TRAFFIC_INJECTED;
+	assert_unless(!decode(&e).is_own, e.status, IPS_SEEN_REPLY);
 }
 
 static void test_the_fast_path_needs_an_established_and_ordinary_entry(void **state _unused_)
@@ -213,7 +225,8 @@ static void test_a_dump_can_ask_for_unanswered_connections(void **state _unused_
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_the_tcp_state_tells_closed_and_brief_connections),
+		cmocka_unit_test(test_the_tcp_state_tells_closed_connections),
+		cmocka_unit_test(test_labels_tell_own_connections),
 		cmocka_unit_test(test_the_fast_path_needs_an_established_and_ordinary_entry),
 		cmocka_unit_test(test_requests_name_the_listed_entry),
 		cmocka_unit_test(test_an_entry_is_recreated_completely_or_not_at_all),

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/want/own_rules.h"
+
+#include <netinet/in.h>
+
+#include "model/own_sets.h"
+#include "model/own_traffic.h"
+#include "model/service.h"
+
+#define PRIORITY (-190) /* before other nat chains, because none runs after a translation */
+
+#define SET_LABEL(c, a, label, ...)                                                      \
+	nft_chain_add(c, a,                                                              \
+		      &(struct nft_rule){NFT_MATCHES(__VA_ARGS__), .action = NFT_DO_SET, \
+					 .field = NFT_FIELD_CT_LABELS,                   \
+					 .value.b[OWN_TRAFFIC_LABEL_BYTE] = (label)})
+
+static struct nft_match has_hops(const struct nft_chain *c, uint8_t hops)
+{
+	return nft_match_is(c->table.family == FW_IP6 ? NFT_FIELD_HOP_LIMIT : NFT_FIELD_TTL,
+			    nft_value_byte(hops));
+}
+
+struct nft_match own_rules_match(uint8_t labels)
+{
+	struct nft_match none = {.key = {NFT_FIELD_CT_LABELS}};
+
+	memset(none.other.b, 0xff, sizeof(none.other.b));
+	none.other.b[OWN_TRAFFIC_LABEL_BYTE] = (uint8_t)~labels;
+	return nft_match_not(none);
+}
+
+void own_rules_keep_hops(struct nft_chain *c, const struct cidr *subnet, struct arena *a)
+{
+	const struct nft_match forwarded_once = has_hops(c, OWN_TRAFFIC_HOPS - 1);
+	const struct nft_rule rule = {
+		NFT_MATCHES(forwarded_once, own_rules_match(OWN_TRAFFIC_PROVEN),
+			    nft_match_not(nft_match_daddr(subnet))),
+		.action = NFT_DO_SET,
+		.field = forwarded_once.key[0],
+		.value = nft_value_byte(OWN_TRAFFIC_HOPS),
+	};
+
+	nft_chain_add(c, a, &rule);
+}
+
+static void label_declared(struct nft_chain *c, const struct own_sets *sets, struct arena *a)
+{
+	const bool v6 = c->table.family == FW_IP6;
+	const struct nft_match fresh = has_hops(c, OWN_TRAFFIC_HOPS);
+	const struct nft_value icmp = nft_value_byte(v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+	struct nft_match probe =
+		NFT_MATCH_IN(sets->probes.name, NFT_FIELD_SADDR(v6), NFT_FIELD_DADDR(v6),
+			     NFT_FIELD_SPORT, NFT_FIELD_DPORT);
+
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, probe);
+	probe.other = nft_value_port(UINT16_MAX); /* ignores ICMP's checksum */
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, probe, nft_match_is(NFT_FIELD_PROTO, icmp));
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh,
+		  NFT_MATCH_IN(sets->test_pods.name, NFT_FIELD_SADDR(v6)));
+}
+
+/* Labels the agent's Service probes. To declare them would take a transaction every 30 s. */
+static void label_injected(struct nft_chain *c, const struct cidr *subnet, struct arena *a)
+{
+	const struct cidr sources = service_probe_sources(subnet);
+	struct nft_match ports = nft_match_is(NFT_FIELD_SPORT, nft_value_port(SERVICE_PROBE_PORT));
+
+	ports.other = nft_value_port(SERVICE_PROBE_PORTS - 1);
+	SET_LABEL(c, a, OWN_TRAFFIC_INJECTED, nft_match_saddr(&sources), ports,
+		  nft_match_is(NFT_FIELD_MAC_SADDR, nft_value_mac(own_traffic_agent_mac())));
+}
+
+static struct nft_chain *add_chain(const struct nft_table *table, const char *name,
+				   enum fw_hook hook, struct arena *a, struct netstate *ret)
+{
+	struct nft_chain *c = netstate_append(ret, OBJECT_NFT_CHAIN, 1, a);
+
+	*c = (struct nft_chain){*table, name, NFT_CHAIN_NAT, hook};
+	c->priority = PRIORITY;
+	c->optional = true;
+	return c;
+}
+
+void own_rules_want(const struct want_input *in, const struct nft_table *table, struct arena *a,
+		    struct netstate *ret)
+{
+	const struct cidr *subnet = &in->own->half[table->family == FW_IP6].subnet;
+	const struct nft_value bridge = nft_value_name(in->conf->bridge_name);
+	const struct own_sets sets = own_sets_of(table);
+	struct nft_chain *c = add_chain(table, "probes_in", FW_HOOK_PREROUTING, a, ret);
+	const struct nft_match fresh = has_hops(c, OWN_TRAFFIC_HOPS);
+
+	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = sets.probes;
+	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = sets.test_pods;
+	label_declared(c, &sets, a);
+	label_injected(c, subnet, a);
+	/* Labels the probes that come from other nodes. */
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, nft_match_not(nft_match_saddr(subnet)),
+		  nft_match_not(nft_match_is(NFT_FIELD_IIF, bridge)), nft_match_daddr(subnet));
+	c = add_chain(table, "probes_of_node", FW_HOOK_OUTPUT, a, ret);
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh);
+	own_rules_keep_hops(add_chain(table, "probes_out", FW_HOOK_POSTROUTING, a, ret), subnet, a);
+}

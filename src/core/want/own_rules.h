@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_WANT_OWN_RULES_H
+#define CORE_WANT_OWN_RULES_H
+/* The rules that label Loden's own connections (model/own_traffic.h). Only the first packet of a
+ * connection meets them. A kernel may lack conntrack labels, so their chains are optional. */
+
+#include "core/want/input.h"
+
+/* Appends the sets and chains to the firewall's table. */
+void own_rules_want(const struct want_input *in, const struct nft_table *table, struct arena *a,
+		    struct netstate *ret);
+
+/* Matches a connection that has any of these labels. */
+struct nft_match own_rules_match(uint8_t labels);
+/* Adds the rule that undoes the decrement of a probe's hop limit. It spares packets to `subnet`, so
+ * only the probe's first node does that, and a routing loop still ends. */
+void own_rules_keep_hops(struct nft_chain *c, const struct cidr *subnet, struct arena *a);
+
+#endif
