@@ -80,6 +80,18 @@ want_eq 'at the MTU of vxlan' 'IPv4 1450 bytes, IPv6 1430 bytes' \
 		| "\(.family) \(.detail)"] | unique | join(", ")')"
 want_match 'no packet has left the cluster' 'counter packets 0 ' "$(nft list table inet outside)"
 
+echo '--- new namespaces get a default deny'
+deny_new_namespace() {
+	space=$(kubectl get namespaces -l loden-part=test -o 'jsonpath={..metadata.name}')
+	[ -n "$space" ] && kube request POST "/apis/networking.k8s.io/v1/namespaces/$space/networkpolicies" \
+		'{"metadata":{"name":"default-deny"},"spec":{"podSelector":{},"policyTypes":["Ingress","Egress"]}}'
+}
+wait_for 30 'the earlier namespaces are gone' nothing_stays
+kubectl loden test >"$T/background" 2>&1 &
+pid=$!
+wait_for 30 'the namespace gets the policy' deny_new_namespace
+wait $pid || fail "the test fails: $(cat "$T/background")"
+
 echo '--- a target'
 "$BUILD/tests/netns/tcp_probe" serve 80 outside &
 run 0 --target 192.168.77.254:80 --nodes b --no-policy

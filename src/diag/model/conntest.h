@@ -60,6 +60,8 @@ struct conntest_input {
 	const char *target; /* a name or an address that the user has given */
 	uint16_t target_port;
 	bool no_policy;
+	bool has_other_policy;	   /* another program has added a NetworkPolicy to the namespace */
+	const char *other_ingress; /* the name of such a policy with ingress rules; NULL = none */
 	struct conntest_node *nodes;
 	size_t n_nodes;
 	struct conntest_item *items;

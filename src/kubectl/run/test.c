@@ -123,21 +123,41 @@ static int add_nodes(struct test_run *t)
 
 /* ---- objects ---- */
 
-/* Creates the objects that the plan needs next. The output has this field of each. */
-static struct kubectl_call *create(struct test_run *t, const char *field)
+/* Creates the objects, and prints each refusal. The output has this field of each object. */
+static struct kubectl_call *create(struct session *s, const char *manifests, const char *field)
 {
 	_cleanup_(buffer_fini) struct buffer input = {0};
-	struct session *s = t->s;
-	struct text manifests = {arena_array(&s->a, char, TEXT_SIZE), TEXT_SIZE};
 	struct kubectl_call *c;
 
-	conntest_output_manifests(&t->input, &t->plan, &manifests);
-	buffer_add_text(&input, manifests.buf);
+	buffer_add_text(&input, manifests);
 	c = call_start(s, (struct call_conf){.input = &input, .limit_s = 2 * s->request.timeout_s},
 		       WORDS("create", "--validate=false", "-f", "-", "-o",
 			     arena_printf(&s->a, "jsonpath={%s} ", field)));
-	call_wait(s, c);
+	if (!call_wait(s, c))
+		buffer_add_text(&s->output.notes, buffer_text(&c->err));
 	return c;
+}
+
+/* Creates the objects that the plan needs next. */
+static struct kubectl_call *create_next(struct test_run *t, const char *field)
+{
+	struct text manifests = {arena_array(&t->s->a, char, TEXT_SIZE), TEXT_SIZE};
+
+	conntest_output_manifests(&t->input, &t->plan, &manifests);
+	return create(t->s, manifests.buf, field);
+}
+
+/* Allows the test's traffic if the namespace has got other policies, such as a default deny.
+ * Otherwise the clients and servers stay non-isolated, as most pods are. */
+static void allow_own_traffic(struct test_run *t)
+{
+	const bool is_allowed = t->plan.has_policy && t->plan.has_cluster_policies;
+	char manifest[1024];
+
+	if (!t->input.has_other_policy || t->input.no_policy || is_allowed)
+		return;
+	conntest_output_open_policy(&t->input, &TEXT(manifest));
+	create(t->s, manifest, ".metadata.name");
 }
 
 static int create_namespace(struct test_run *t)
@@ -150,7 +170,7 @@ static int create_namespace(struct test_run *t)
 	session_delete_later(
 		s, WORDS("delete", "namespace", t->namespace, "--ignore-not-found"),
 		arena_printf(&s->lasting, "Cannot delete the namespace %s", t->namespace));
-	c = create(t, ".metadata.uid");
+	c = create_next(t, ".metadata.uid");
 	uids = words_split(&s->a, buffer_text(&c->out), ' ');
 	if (c->code == 1 && !uids.n) /* it was refused, so one of that name is not ours */
 		s->deletions = earlier;
@@ -207,14 +227,19 @@ static void give_namespace_an_owner(struct test_run *t, const char *address)
 static void create_workloads(struct test_run *t)
 {
 	struct session *s = t->s;
-	const struct kubectl_call *c = create(t, ".spec.clusterIP");
+	const struct kubectl_call *c = create_next(t, ".spec.clusterIP");
 	const struct words addresses = words_split(&s->a, buffer_text(&c->out), ' ');
 	const unsigned timeout_s = s->request.timeout_s;
+	const bool has_several_errors = words_split(&s->a, buffer_text(&c->err), '\n').n > 1;
 
 	if (c->code != 0)
-		add_error(t, "objects", messages_reason(c, &s->a));
+		add_error(t, "objects",
+			  has_several_errors
+				  ? "it could not be created. See the errors of kubectl above"
+				  : messages_reason(c, &s->a));
 	if (addresses.n)
 		give_namespace_an_owner(t, addresses.v[0]);
+	output_progress(&s->output, "Waiting for the pods to start");
 	call_wait(s, call_start(s, (struct call_conf){.limit_s = 5 * timeout_s},
 				WORDS("wait", "-n", t->namespace, "pods", "--all",
 				      "--for=condition=Ready",
@@ -313,6 +338,23 @@ static void add_results(struct test_run *t, const char *client, struct kubectl_c
 			  messages_reason(c, &t->s->a));
 }
 
+/* Tells the agent on node `i` that its client's traffic is Loden's own (model/own_traffic.h).
+ * Agents up to 0.5.0 refuse that, and record the traffic. */
+static struct kubectl_call *declare_client(struct test_run *t, size_t i)
+{
+	struct session *s = t->s;
+	const struct conntest_item *pod =
+		conntest_plan_find(&t->input, arena_printf(&s->a, "Pod/client-%zu", i));
+	const char *ips[IPV__COUNT] = {0};
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (ip_is_set(&pod->ip[v6]))
+			ips[v6] = ip_format(&pod->ip[v6], arena_array(&s->a, char, IP_STRLEN));
+	}
+	return agents_start(s, agents_of(s, t->plan.nodes[i]), (struct call_conf){0},
+			    WORDS("connectivity", "declare", ips[IPV4], ips[IPV6]));
+}
+
 static int probe(struct test_run *t)
 {
 	_cleanup_(buffer_fini) struct buffer input = {0};
@@ -323,6 +365,12 @@ static int probe(struct test_run *t)
 	const char *clients[CONNTEST_NODES_MAX];
 	struct kubectl_call *calls[CONNTEST_NODES_MAX];
 
+	allow_own_traffic(t);
+	output_progress(&s->output, "Running the checks");
+	for (size_t i = 0; i < n; i++)
+		calls[i] = declare_client(t, i);
+	for (size_t i = 0; i < n; i++)
+		call_wait(s, calls[i]);
 	buffer_printf(&input, "%send\n", t->lines.text);
 	for (size_t i = 0; i < n; i++) {
 		clients[i] = arena_printf(&s->a, "client-%zu", i);

@@ -57,11 +57,11 @@ struct planning {
 	const struct conntest_check *path[IPV__COUNT][CONNTEST_NODES_MAX][CONNTEST_NODES_MAX];
 };
 
-static const struct conntest_item *find(const struct planning *p, const char *key)
+const struct conntest_item *conntest_plan_find(const struct conntest_input *in, const char *key)
 {
 	static const struct conntest_item missing = {.error = "", .policy_mode = ""};
 
-	for (const struct conntest_item *i = p->in->items; i; i = i->next) {
+	for (const struct conntest_item *i = in->items; i; i = i->next) {
 		if (strcmp(i->key, key) == 0)
 			return i;
 	}
@@ -70,7 +70,7 @@ static const struct conntest_item *find(const struct planning *p, const char *ke
 
 static const struct conntest_item *agent_on(const struct planning *p, const char *node)
 {
-	return find(p, FACT_NAME("agent/%s", node));
+	return conntest_plan_find(p->in, FACT_NAME("agent/%s", node));
 }
 
 /* ---- the nodes ---- */
@@ -108,7 +108,8 @@ static void read_agents(struct planning *p)
 {
 	for (size_t i = 0; i < p->test->n_nodes; i++) {
 		const struct conntest_item *agent = agent_on(p, p->test->nodes[i]);
-		const struct conntest_item *pod = find(p, FACT_NAME("Pod/client-%zu", i));
+		const struct conntest_item *pod =
+			conntest_plan_find(p->in, FACT_NAME("Pod/client-%zu", i));
 
 		p->test->has_policy |= !p->in->no_policy && strcmp(agent->policy_mode, "on") == 0;
 		p->test->has_cluster_policies |= agent->has_cluster_policies;
@@ -129,8 +130,8 @@ static bool cannot_run(struct conntest_check *c, enum conntest_result result, co
 
 static bool exists(struct planning *p, const char *key, struct conntest_check *c)
 {
-	const struct conntest_item *o = find(p, key);
-	const char *error = *o->error ? o->error : find(p, "objects")->error;
+	const struct conntest_item *o = conntest_plan_find(p->in, key);
+	const char *error = *o->error ? o->error : conntest_plan_find(p->in, "objects")->error;
 
 	if (o->exists)
 		return true;
@@ -150,7 +151,7 @@ static bool use_object(struct planning *p, const char *key, struct conntest_chec
 	const char *what =
 		c->probe == CONNTEST_PROBE_TLS ? "the Service kubernetes has" : "Services get";
 
-	c->ip = find(p, key)->ip[c->family];
+	c->ip = conntest_plan_find(p->in, key)->ip[c->family];
 	if (!exists(p, key, c))
 		return false;
 	if (ip_is_set(&c->ip))
@@ -194,8 +195,9 @@ static bool find_destination(struct planning *p, enum via via, size_t to, struct
 		c->name = "server-0";
 		if (!use_object(p, "Pod/server-0", c) || !use_object(p, "Service/node-port", c))
 			return false;
-		c->port = find(p, "Service/node-port")->node_port;
-		c->ip = find(p, FACT_NAME("Pod/server-%zu", to))->node_ip[c->family];
+		c->port = conntest_plan_find(p->in, "Service/node-port")->node_port;
+		c->ip = conntest_plan_find(p->in, FACT_NAME("Pod/server-%zu", to))
+				->node_ip[c->family];
 		return ip_is_set(&c->ip) ||
 		       cannot_run(c, CONNTEST_SKIPPED, "the node has no address of this IP family");
 	case VIA_API_SERVICE:
@@ -217,6 +219,14 @@ static void explain_open_port(struct planning *p, struct conntest_check *c)
 	const struct conntest_item *agent = agent_on(p, c->to);
 	char ip[IP_STRLEN];
 
+	if (p->in->other_ingress) {
+		cannot_run(c, CONNTEST_UNKNOWN,
+			   arena_printf(p->a,
+					"another program has added the NetworkPolicy %s, "
+					"which may allow this connection",
+					p->in->other_ingress));
+		return;
+	}
 	c->needs_why = agent->has_cluster_policies;
 	c->destination = arena_printf(p->a, c->family == IPV6 ? "[%s]:%d" : "%s:%d",
 				      ip_format(&c->ip, ip), CONNTEST_DENIED_PORT);
@@ -226,12 +236,13 @@ static void explain_open_port(struct planning *p, struct conntest_check *c)
 
 static void read_result(struct planning *p, struct conntest_check *c)
 {
-	const struct conntest_item *seen = find(p, c->key);
+	const struct conntest_item *seen = conntest_plan_find(p->in, c->key);
 
 	if (!seen->exists) {
 		cannot_run(c, CONNTEST_UNKNOWN,
 			   arena_printf(p->a, "the pod on node %s gave no result: %s", c->from,
-					find(p, FACT_NAME("probe/%s", c->client))->error));
+					conntest_plan_find(p->in, FACT_NAME("probe/%s", c->client))
+						->error));
 		return;
 	}
 	c->result = seen->result;

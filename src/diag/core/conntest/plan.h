@@ -12,5 +12,7 @@
 /* Chooses the nodes, and lists all checks with the results that are known. The result of the test
  * is the worst of these. */
 void conntest_plan(const struct conntest_input *in, struct arena *a, struct conntest *ret);
+/* Returns the item with this key, or an empty one. */
+const struct conntest_item *conntest_plan_find(const struct conntest_input *in, const char *key);
 
 #endif

@@ -60,6 +60,15 @@ static void read_ips(const json_t *o, const char *key, struct ip ret[IPV__COUNT]
 	}
 }
 
+static void read_policy(struct reader *r, const char *name, const json_t *spec)
+{
+	if (strcmp(name, "isolated") == 0 || strcmp(name, "open") == 0)
+		return;
+	r->in.has_other_policy = true;
+	if (json_array_size(json_object_get(spec, "ingress")))
+		r->in.other_ingress = name;
+}
+
 static void read_object(struct reader *r, const json_t *o)
 {
 	const json_t *spec = json_object_get(o, "spec"), *status = json_object_get(o, "status");
@@ -73,6 +82,9 @@ static void read_object(struct reader *r, const json_t *o)
 		/* Later warnings, such as BackOff, say less than the first. */
 		if (strcmp(text_at(r, o, "type"), "Warning") == 0 && !*i->error)
 			i->error = text_at(r, o, "message");
+	} else if (strcmp(kind, "NetworkPolicy") == 0) {
+		i->exists = true;
+		read_policy(r, name, spec);
 	} else if (strcmp(kind, "Pod") != 0) {
 		i->exists = true;
 		i->node_port = (uint16_t)json_integer_value(json_object_get(port, "nodePort"));

@@ -80,6 +80,14 @@ static void add_service(const struct conntest_input *in, const char *name, const
 		 type, pod, CONNTEST_PORT);
 }
 
+void conntest_output_open_policy(const struct conntest_input *in, struct text *t)
+{
+	begin(in, "networking.k8s.io/v1", "NetworkPolicy", "open", t);
+	text_add(t, "spec: {podSelector: {matchExpressions: [{key: role, operator: In,\n"
+		    " values: [client, server]}]}, policyTypes: [Ingress, Egress],\n"
+		    " ingress: [{}], egress: [{}]}}\n");
+}
+
 void conntest_output_manifests(const struct conntest_input *in, const struct conntest *test,
 			       struct text *t)
 {
@@ -99,12 +107,8 @@ void conntest_output_manifests(const struct conntest_input *in, const struct con
 			 CONNTEST_PORT);
 	}
 	/* A pod that a NetworkPolicy isolates is exempt from the tier Baseline. */
-	if (test->has_policy && test->has_cluster_policies) {
-		begin(in, "networking.k8s.io/v1", "NetworkPolicy", "open", t);
-		text_add(t, "spec: {podSelector: {matchExpressions: [{key: role, operator: In,\n"
-			    " values: [client, server]}]}, policyTypes: [Ingress, Egress],\n"
-			    " ingress: [{}], egress: [{}]}}\n");
-	}
+	if (test->has_policy && test->has_cluster_policies)
+		conntest_output_open_policy(in, t);
 	add_service(in, "node-port", "NodePort", "server-0", t);
 	for (size_t i = 0; i < test->n_nodes * 2; i++) {
 		const char *name = FACT_NAME("%s-%zu", roles[i % 2], i / 2);

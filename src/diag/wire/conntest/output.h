@@ -9,6 +9,8 @@
  * With one: the objects of the test, which Kubernetes deletes with that Job. */
 void conntest_output_manifests(const struct conntest_input *in, const struct conntest *test,
 			       struct text *t);
+/* Writes the NetworkPolicy that allows all traffic of the clients and servers. */
+void conntest_output_open_policy(const struct conntest_input *in, struct text *t);
 /* The caller frees it. */
 char *conntest_output_json(const struct conntest *test);
 
