@@ -6,10 +6,10 @@
  *
  * Only the node's files choose the servers and the names. A pod with other settings is skipped. */
 #include <net/if.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "diag/os/doctor/client.h"
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/dns_cache.h"
 #include "diag/os/doctor/firewall.h"
@@ -21,7 +21,6 @@
 #include "os/file.h"
 #include "os/netns.h"
 #include "os/proc.h"
-#include "os/sockaddr.h"
 
 #define DNS_PORT	53
 #define PODS_MAX	2 /* each may take a second */
@@ -112,13 +111,11 @@ static bool has_defaults(const struct lookup_conf *pod, const struct lookup_conf
 static bool find_source(int pod_fd, const struct ip *server, struct ip *ret)
 {
 	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(server)].subnet;
-	_cleanup_(file_close) int fd = watch_enter(pod_fd) ? client_udp(server, DNS_PORT) : -1;
-	union sockaddr_ip own;
+	const bool has_route = watch_enter(pod_fd) && watch_find_source(server, ret) == 0;
 
 	watch_enter(-1);
-	if (fd < 0 || getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) < 0)
+	if (!has_route)
 		return false;
-	*ret = sockaddr_address(&own);
 	return cidr_is_set(subnet) && cidr_contains(subnet, ret) && !route_link_with(ret);
 }
 
