@@ -39,7 +39,8 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 	kube_netpol_replaced_by(object, &TEXT((char[300]){0}));
 	kube_netpol_makes_others(object);
 	kube_pod_decode(object);
-	kube_service_is_proxy_unsynced(object);
+	kube_service_is_proxy_unsynced(
+		arena_printf(a, "%.*s", (int)object.n, object.n ? (const char *)object.p : ""));
 	kube_service_decode(object, &(struct service_query){.id = SERVICE_DNS},
 			    &(struct probed_service){0});
 	kube_service_decode_slice(object, &(struct probed_service){0});

@@ -4,7 +4,6 @@
 #include <netinet/in.h>
 
 #include "os/file.h"
-#include "os/net/service_probe.h"
 
 #define ANSWER_MS 4000 /* CoreDNS gives each upstream server 2 s */
 #define FIRST_MS  6000 /* after the first query to the DNS Service */
@@ -85,7 +84,7 @@ static void on_collect(void *arg)
 
 void add_on_prober_open(struct add_on_prober *p, const struct service_prober *dns)
 {
-	*p = (struct add_on_prober){.dns = dns, .proxy = -1, .query = -1};
+	*p = (struct add_on_prober){.dns = dns, .proxy = {-1, -1}, .query = -1};
 	p->send = loop_timer(dns->loop, on_send, p);
 	p->collect = loop_timer(dns->loop, on_collect, p);
 	loop_timer_at(p->send, loop_now_ms(dns->loop) + FIRST_MS);
@@ -97,6 +96,7 @@ void add_on_prober_close(struct add_on_prober *p)
 		return;
 	loop_watch_free(p->send);
 	loop_watch_free(p->collect);
-	file_close(&p->proxy);
+	file_close(&p->proxy.health);
+	file_close(&p->proxy.metrics);
 	file_close(&p->query);
 }

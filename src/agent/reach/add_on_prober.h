@@ -5,6 +5,7 @@
 
 #include "agent/reach/service_prober.h"
 #include "core/outcome/add_ons.h"
+#include "os/net/service_probe.h"
 
 struct add_on_prober {
 	struct add_ons add_ons;
@@ -14,8 +15,9 @@ struct add_on_prober {
 	struct add_ons_round round;
 	struct service_probe probe;
 	uint64_t sent_ms, queried_ms;
-	unsigned turn;	  /* of the DNS pods; one that fails keeps it */
-	int proxy, query; /* sockets; negative = none */
+	unsigned turn; /* of the DNS pods; one that fails keeps it */
+	int query;     /* a socket; negative = none */
+	struct service_probe_proxy proxy;
 };
 
 void add_on_prober_open(struct add_on_prober *p, const struct service_prober *dns);

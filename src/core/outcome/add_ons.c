@@ -52,7 +52,7 @@ static void add_proxy(const struct add_ons_round *r, const char *run_dir, struct
 	struct text cause = TEXT_MORE(c->text);
 
 	if (r->proxy == SERVICE_REPLY_ERROR) {
-		text_add(&cause, "its health check reports no recent sync");
+		text_add(&cause, "it reports no recent sync");
 	} else if (r->proxy == SERVICE_REPLY_NONE) {
 		text_add(&cause, "it does not answer its health check");
 	} else if (r->is_proxy_pod_unready) {

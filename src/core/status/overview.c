@@ -337,7 +337,7 @@ static int worst_first(const void *one, const void *other)
 	const struct overview_node *a = one, *b = other;
 	const int r = by_fault(a, b);
 
-	if (a->state == b->state && a->problem != b->problem)
+	if (a->state == b->state && a->state != OVERVIEW_EARLIER && a->problem != b->problem)
 		return rank(a->problem) < rank(b->problem) ? -1 : 1;
 	return r ? r : by_name(a, b);
 }

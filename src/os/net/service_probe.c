@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <linux/netlink.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 
 #include "model/own_traffic.h"
@@ -15,6 +17,8 @@
 /* syscalls: socket setsockopt bind connect sendto recvfrom close */
 
 #define KUBE_PROXY_HEALTHZ_PORT	 10256
+#define KUBE_PROXY_METRICS_PORT	 10249
+#define LIMIT_RESPONSE_BYTES	 (128u << 10) /* the default receive buffer */
 #define LIMIT_LISTED_CONNECTIONS 4096
 
 /* ---- TCP ---- */
@@ -178,12 +182,10 @@ bool service_probe_finds_kube_proxy(void)
 	return bind(fd, (const struct sockaddr *)&any, sizeof(any)) < 0 && errno == EADDRINUSE;
 }
 
-int service_probe_ask_kube_proxy(void)
+static int send_request(uint16_t port, const char *request)
 {
-	/* Unlike /healthz, /livez does not fail while the Node is being deleted. */
-	static const char request[] = "GET /livez HTTP/1.0\r\n\r\n";
 	const struct sockaddr_in to = {.sin_family = AF_INET,
-				       .sin_port = htons(KUBE_PROXY_HEALTHZ_PORT),
+				       .sin_port = htons(port),
 				       .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
@@ -191,24 +193,45 @@ int service_probe_ask_kube_proxy(void)
 		return -1;
 	/* On loopback, the handshake is usually complete when connect() returns. */
 	(void)connect(fd, (const struct sockaddr *)&to, sizeof(to));
-	if (sendto(fd, request, sizeof(request) - 1, MSG_NOSIGNAL, NULL, 0) < 0)
+	if (sendto(fd, request, strlen(request), MSG_NOSIGNAL, NULL, 0) < 0)
 		file_close(&fd);
 	return fd;
 }
 
-enum service_reply service_probe_end_kube_proxy(int *fd)
+/* Closes the socket, and returns what has arrived. The caller frees it. */
+static char *take_response(int *fd)
 {
-	uint8_t answer[1024];
-	ssize_t n;
+	char *text = MUST(malloc(LIMIT_RESPONSE_BYTES + 1));
+	const ssize_t n = *fd < 0 ? 0 : recvfrom(*fd, text, LIMIT_RESPONSE_BYTES, 0, NULL, NULL);
 
-	if (*fd < 0) /* it may listen on another address */
-		return service_probe_finds_kube_proxy() ? SERVICE_REPLY_ARRIVED
-							: SERVICE_REPLY_NO_LISTENER;
-	n = recvfrom(*fd, answer, sizeof(answer), 0, NULL, NULL);
+	text[n < 0 ? 0 : n] = '\0';
 	file_close(fd);
-	if (n <= 0)
-		return SERVICE_REPLY_NONE;
-	return kube_service_is_proxy_unsynced((struct pb_bytes){answer, (size_t)n})
-		       ? SERVICE_REPLY_ERROR
-		       : SERVICE_REPLY_ARRIVED;
+	return text;
+}
+
+struct service_probe_proxy service_probe_ask_kube_proxy(void)
+{
+	/* Unlike /healthz, /livez does not fail while the Node is being deleted. Both succeed
+	 * before the first sync, however long that takes. */
+	return (struct service_probe_proxy){
+		.health = send_request(KUBE_PROXY_HEALTHZ_PORT, "GET /livez HTTP/1.0\r\n\r\n"),
+		.metrics = send_request(KUBE_PROXY_METRICS_PORT, "GET /metrics HTTP/1.0\r\n\r\n"),
+	};
+}
+
+enum service_reply service_probe_end_kube_proxy(struct service_probe_proxy *p)
+{
+	const bool was_connected = p->health >= 0;
+	char *health = take_response(&p->health), *metrics = take_response(&p->metrics);
+	enum service_reply reply = SERVICE_REPLY_ARRIVED;
+
+	if (text_begins(health, "HTTP/1.0 503") || kube_service_is_proxy_unsynced(metrics))
+		reply = SERVICE_REPLY_ERROR;
+	else if (was_connected && !*health)
+		reply = SERVICE_REPLY_NONE;
+	else if (!was_connected && !service_probe_finds_kube_proxy()) /* on another address */
+		reply = SERVICE_REPLY_NO_LISTENER;
+	free(health);
+	free(metrics);
+	return reply;
 }

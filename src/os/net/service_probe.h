@@ -30,9 +30,14 @@ enum service_reply service_probe_end_query_as_pod(const struct service_probe *p)
 
 /* Returns whether a program listens on kube-proxy's health port. */
 bool service_probe_finds_kube_proxy(void);
-/* Asks kube-proxy whether it keeps its rules up to date. Returns a socket, or -1. */
-int service_probe_ask_kube_proxy(void);
-/* Returns the result of that, and closes the socket. */
-enum service_reply service_probe_end_kube_proxy(int *fd);
+
+struct service_probe_proxy {
+	int health, metrics; /* sockets; negative = none */
+};
+
+/* Asks kube-proxy whether it keeps its rules up to date. */
+struct service_probe_proxy service_probe_ask_kube_proxy(void);
+/* Returns the result of that, and closes the sockets. */
+enum service_reply service_probe_end_kube_proxy(struct service_probe_proxy *p);
 
 #endif

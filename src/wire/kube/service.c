@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/kube/service.h"
 
-#include <jansson.h>
 #include <string.h>
 
 #include "base/text.h"
 #include "model/kube.h"
 #include "wire/kube/fields.h"
+
+#define SYNC_METRIC "\nkubeproxy_sync_proxy_rules_last_"
 
 struct raw_service {
 	char name[SERVICE_NAME_SIZE], namespace[SERVICE_NAME_SIZE];
@@ -98,20 +99,14 @@ void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 	}
 }
 
-bool kube_service_is_proxy_unsynced(struct pb_bytes response)
+bool kube_service_is_proxy_unsynced(const char *metrics)
 {
-	static const char unavailable[] = "HTTP/1.0 503";
-	const char *text = (const char *)response.p, *body;
-	json_auto_t *health = NULL;
+	const char *queued = strstr(metrics, SYNC_METRIC "queued_timestamp_seconds");
 
-	if (response.n < sizeof(unavailable))
+	/* Metrics are sorted by name, so a later one shows that none of these was cut off. */
+	if (!queued || !strstr(queued, "\nkubernetes_build_info"))
 		return false;
-	if (memcmp(text, unavailable, sizeof(unavailable) - 1) == 0)
-		return true;
-	body = memchr(text, '{', response.n);
-	if (body)
-		health = json_loadb(body, response.n - (size_t)(body - text), 0, NULL);
-	/* Before its first sync it is "healthy", but has no IP family in "status". Older versions
-	 * have neither member (pkg/proxy/healthcheck/proxy_health.go). */
-	return json_object_get(health, "healthy") && !json_object_get(health, "status");
+	/* Before the first sync it is missing, or 0 in versions without the label ip_family. */
+	return !strstr(queued, SYNC_METRIC "timestamp_seconds") ||
+	       strstr(queued, SYNC_METRIC "timestamp_seconds 0\n");
 }

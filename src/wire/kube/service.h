@@ -13,8 +13,7 @@ bool kube_service_decode(struct pb_bytes object, const struct service_query *que
 			 struct probed_service *ret);
 /* Adds an EndpointSlice's ready endpoints to s->n_ready, and sets s->target_port. */
 void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s);
-/* Decodes kube-proxy's HTTP response for /livez. Returns whether it says that a sync is overdue, or
- * that there has been none yet. */
-bool kube_service_is_proxy_unsynced(struct pb_bytes response);
+/* Returns whether kube-proxy's metrics show that it has never synced. They may be truncated. */
+bool kube_service_is_proxy_unsynced(const char *metrics);
 
 #endif

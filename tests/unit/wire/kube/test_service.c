@@ -85,18 +85,18 @@ static void test_the_target_port_is_the_first_of_udp(void **state _unused_)
 	assert_int_equal(s.target_port, 2);
 }
 
-#define UNSYNCED(text) \
-	kube_service_is_proxy_unsynced((struct pb_bytes){(const uint8_t *)(text), sizeof(text) - 1})
+#define QUEUED "\nkubeproxy_sync_proxy_rules_last_queued_timestamp_seconds 1.7e+09"
+#define SYNCED "\nkubeproxy_sync_proxy_rules_last_timestamp_seconds"
+#define LATER  "\nkubernetes_build_info{} 1\n"
 
 static void test_the_health_of_kube_proxy(void **state _unused_)
 {
-	assert_true(UNSYNCED("HTTP/1.0 503 Service Unavailable\r\n\r\n"));
-	assert_true(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true}"));
-	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true,\"status\":{}}"));
-	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"healthy\":true,"));
-	assert_false(UNSYNCED("HTTP/1.0 200 OK\r\n\r\n{\"lastUpdated\":\"\"}"));
-	assert_false(UNSYNCED("HTTP/1.0 404 Not Found\r\n\r\n"));
-	assert_false(UNSYNCED("HTTP"));
+	assert_true(kube_service_is_proxy_unsynced(QUEUED LATER));
+	assert_true(kube_service_is_proxy_unsynced(QUEUED SYNCED " 0" LATER));
+	assert_false(kube_service_is_proxy_unsynced(QUEUED SYNCED " 1.7e+09" LATER));
+	assert_false(kube_service_is_proxy_unsynced(QUEUED SYNCED "{ip_family=\"IPv4\"} 1" LATER));
+	assert_false(kube_service_is_proxy_unsynced(QUEUED));
+	assert_false(kube_service_is_proxy_unsynced(LATER));
 }
 
 int main(void)
