@@ -11,7 +11,9 @@ static bool has_proxy_failed(const struct add_ons_round *r)
 	/* Without either sign, the node has no kube-proxy, or one with another health port. */
 	const bool is_known = r->has_proxy_worked || r->is_proxy_pod_unready;
 
-	return r->proxy == SERVICE_REPLY_ERROR || (is_known && r->proxy != SERVICE_REPLY_ARRIVED);
+	if (r->proxy == SERVICE_REPLY_NONE || r->proxy == SERVICE_REPLY_NO_LISTENER)
+		return is_known;
+	return r->proxy == SERVICE_REPLY_ERROR;
 }
 
 /* Returns whether outside names fail, and more queries are needed to confirm that, or to see its
@@ -60,7 +62,7 @@ static void add_proxy(const struct add_ons_round *r, const char *run_dir, struct
 	} else {
 		text_add(&cause, "its health port has closed");
 		condition_advise(c,
-				 "If you have replaced kube-proxy or moved that port, delete %s/%s",
+				 "If you have replaced kube-proxy or moved its ports, delete %s/%s",
 				 TEXT_ESCAPED(run_dir), SERVICE_WORKED_PROXY);
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
@@ -95,11 +97,13 @@ static void add_denial(const struct add_ons_round *r, struct conditions *ret)
 static void doubt(struct outcome *o, const char *reason)
 {
 	if (o->state == OUTCOME_OK)
-		*o = (struct outcome){.reason = reason, .is_pending = true};
+		*o = (struct outcome){.reason = reason};
 }
 
 void add_ons_status(const struct add_ons *a, const char *run_dir, struct status *s)
 {
+	if (a->last.proxy == SERVICE_REPLY_BLOCKED)
+		doubt(&s->outcomes[OUTCOME_SERVICES], "kube-proxy cannot be asked on 127.0.0.1");
 	if (a->n_proxy_failed)
 		doubt(&s->outcomes[OUTCOME_SERVICES], "the last health check of kube-proxy failed");
 	if (a->n_outside_failed && a->last.has_outside_worked)

@@ -221,16 +221,17 @@ struct service_probe_proxy service_probe_ask_kube_proxy(void)
 
 enum service_reply service_probe_end_kube_proxy(struct service_probe_proxy *p)
 {
-	const bool was_connected = p->health >= 0;
+	const bool was_connected = p->health >= 0 || p->metrics >= 0;
 	char *health = take_response(&p->health), *metrics = take_response(&p->metrics);
 	enum service_reply reply = SERVICE_REPLY_ARRIVED;
 
 	if (text_begins(health, "HTTP/1.0 503") || kube_service_is_proxy_unsynced(metrics))
 		reply = SERVICE_REPLY_ERROR;
-	else if (was_connected && !*health)
+	else if (was_connected && !*health && !*metrics)
 		reply = SERVICE_REPLY_NONE;
-	else if (!was_connected && !service_probe_finds_kube_proxy()) /* on another address */
-		reply = SERVICE_REPLY_NO_LISTENER;
+	else if (!was_connected)
+		reply = service_probe_finds_kube_proxy() ? SERVICE_REPLY_BLOCKED
+							 : SERVICE_REPLY_NO_LISTENER;
 	free(health);
 	free(metrics);
 	return reply;

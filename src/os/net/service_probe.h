@@ -37,7 +37,8 @@ struct service_probe_proxy {
 
 /* Asks kube-proxy whether it keeps its rules up to date. */
 struct service_probe_proxy service_probe_ask_kube_proxy(void);
-/* Returns the result of that, and closes the sockets. */
+/* Returns the result of that, and closes the sockets. SERVICE_REPLY_BLOCKED = it listens, but not
+ * on 127.0.0.1. */
 enum service_reply service_probe_end_kube_proxy(struct service_probe_proxy *p);
 
 #endif

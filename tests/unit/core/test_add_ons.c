@@ -32,6 +32,8 @@ static void test_kube_proxy(void **state _unused_)
 
 	assert_string_equal(AFTER(9, SERVICE_REPLY_NO_LISTENER), "ok ok -");
 	assert_string_equal(AFTER(9, SERVICE_REPLY_ARRIVED, .has_proxy_worked = true), "ok ok -");
+	assert_string_equal(AFTER(9, SERVICE_REPLY_BLOCKED, .has_proxy_worked = true),
+			    "unknown ok -");
 	assert_string_equal(AFTER(2, SERVICE_REPLY_ERROR), "unknown ok -");
 	assert_string_equal(AFTER(3, SERVICE_REPLY_ERROR), down);
 	assert_string_equal(AFTER(3, SERVICE_REPLY_NONE, .has_proxy_worked = true), down);
