@@ -47,6 +47,9 @@ kubectl apply -f - <<'END'
 END
 no_fault 'only pods may query DNS' 60
 want_exit 'so DNS is unknown' 0 outcome_is b dns unknown
+kubectl -n kube-system patch networkpolicy deny \
+	-p '{"spec": {"ingress": [{"ports": [{"port": 53, "protocol": "UDP"}]}]}}'
+wait_for 20 'unless its port is open to all' outcome_is b dns ok
 quiet kubectl delete networkpolicies -A --all
 kill "$(pid_of kube-apiserver)"
 no_fault 'the API server shuts down' 60

@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "core/netpol/netpol.h"
+#include "core/outcome/dns_denial.h"
 #include "core/outcome/service_suspect.h"
 #include "os/file.h"
 #include "os/net/service_probe.h"
@@ -164,6 +166,13 @@ static const char *find_obstacle(const struct service_prober *p)
 	return p->veth->fd < 0 ? "the probe needs the capability NET_RAW" : NULL;
 }
 
+static bool may_be_denied(const struct service_prober *p)
+{
+	return planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE) &&
+	       !dns_denial_is_ruled_out(&planner_netpol(p->planner)->store,
+					p->check.service.target_port);
+}
+
 static void on_send(void *arg)
 {
 	struct service_prober *p = arg;
@@ -178,8 +187,7 @@ static void on_send(void *arg)
 			search_suspect(p);
 		else
 			find_service(p);
-	} else if (p->check.id == SERVICE_DNS &&
-		   planner_may_isolate(p->planner, SERVICE_DNS_NAMESPACE)) {
+	} else if (p->check.id == SERVICE_DNS && may_be_denied(p)) {
 		take_reply(p, SERVICE_REPLY_WITHHELD);
 	} else if (send_probe(p)) {
 		loop_timer_at(p->collect,
