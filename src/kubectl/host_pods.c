@@ -249,6 +249,10 @@ static const char *failure_of(const struct batch *b, const struct listings_progr
 				    "kubelet did not start the pod within %u s. Is the node down?",
 				    b->s->request.timeout_s);
 	case LISTINGS_STARTING:
+		return arena_printf(a,
+				    "the pod's container did not start within %u s. For the cause: "
+				    "kubectl -n %s events --types=Warning",
+				    b->pod_s, b->namespace);
 	case LISTINGS_RUNNING:
 		return arena_printf(
 			a, "the pod did not finish within %u s. Give a longer --timeout", b->pod_s);
