@@ -321,7 +321,8 @@ static enum hop_flow report_wrong_reply_source(struct walk *w, const struct why_
 	const char *six = w->q.v6 ? "6" : "", *fix = "";
 	const char *enable = condition_kinds[CONDITION_PODS_NOT_ISOLATED].remedy;
 	const bool skips_hooks = w->e.traced[NETNS_NODE].known &&
-				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_PREROUTING, NULL)->known;
+				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_PREROUTING, NULL)->known &&
+				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_OUTPUT, NULL)->known;
 
 	if (skips_hooks && !WALK_SYSCTL(w, "net/bridge/bridge-nf-call-ip%stables", six))
 		return hop_loss(w, CAUSE_BRIDGE_NETFILTER_OFF,
