@@ -38,7 +38,8 @@ stop_agents_() {
 # list_oom_kills_: the agents' containers that have exceeded their memory limit
 list_oom_kills_() {
 	cat "$T"/containerd-*.log 2>/dev/null | awk '
-		{ id = $0; sub(/.*(returns container id|container_id|ContainerID)[^0-9a-f]*/, "", id); id = substr(id, 1, 64) }
+		{ id = $0; sub(/.*(returns container id|container_id|ContainerID)[^0-9a-f]*/, "", id) }
+		{ id = substr(id, 1, 64) }
 		/[Nn]ame:[\\"]*kube-flannel[,\\].*returns container id/ { is_agent[id] = 1 }
 		/TaskOOM/ && is_agent[id] { print "loden OOM", id }'
 }
