@@ -79,10 +79,12 @@ static void on_collect(void *arg)
 							  add_ons_is_resolved(r->outside));
 	p->turn += add_ons_is_resolved(r->outside);
 	loop_timer_at(p->send, p->sent_ms + add_ons_take(&p->add_ons, r));
+	if (r->dns_pod[0] && r->outside == SERVICE_REPLY_NONE)
+		service_prober_refresh(p->dns); /* its pods may have another port by now */
 	control_poll(p->dns->control);
 }
 
-void add_on_prober_open(struct add_on_prober *p, const struct service_prober *dns)
+void add_on_prober_open(struct add_on_prober *p, struct service_prober *dns)
 {
 	*p = (struct add_on_prober){.dns = dns, .proxy = {-1, -1}, .query = -1};
 	p->send = loop_timer(dns->loop, on_send, p);

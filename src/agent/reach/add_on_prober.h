@@ -10,7 +10,7 @@
 struct add_on_prober {
 	struct add_ons add_ons;
 	/* Private. */
-	const struct service_prober *dns; /* borrowed, also for its loop, planner and Pods */
+	struct service_prober *dns; /* borrowed, also for its loop, planner and Pods */
 	struct loop_watch *send, *collect;
 	struct add_ons_round round;
 	struct service_probe probe;
@@ -20,7 +20,7 @@ struct add_on_prober {
 	struct service_probe_proxy proxy;
 };
 
-void add_on_prober_open(struct add_on_prober *p, const struct service_prober *dns);
+void add_on_prober_open(struct add_on_prober *p, struct service_prober *dns);
 /* Stops the prober. `p` may be all zero. */
 void add_on_prober_close(struct add_on_prober *p);
 

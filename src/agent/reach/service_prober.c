@@ -60,6 +60,15 @@ static void find_service(struct service_prober *p)
 	p->source_ops->find_service(p->source, &query, on_found, p);
 }
 
+void service_prober_refresh(struct service_prober *p)
+{
+	if (p->check.reply != SERVICE_REPLY_ARRIVED) /* then each probe has a lookup */
+		return;
+	p->is_routine = false;
+	p->source_ops->find_service(p->source, &(struct service_query){.id = p->check.id}, on_found,
+				    p);
+}
+
 static void on_untranslated(void *suspects, const struct service_attempt *attempt)
 {
 	service_suspects_add(suspects, attempt);

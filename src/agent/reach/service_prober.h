@@ -30,6 +30,8 @@ struct service_prober {
 };
 
 void service_prober_open(struct service_prober *p);
+/* Looks up the Service again, although it answers. */
+void service_prober_refresh(struct service_prober *p);
 /* Stops the prober. `p` may be all zero. */
 void service_prober_close(struct service_prober *p);
 
