@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/buffer.h"
 #include "model/condition.h"
 #include "model/remedy.h"
 
@@ -292,9 +293,11 @@ static bool changes_talos_firewall(const char *fix)
 
 /* Gives each command of talosctl the node's address. If that is unknown, the command becomes
  * advice, because it would go to the default nodes of the user's talosconfig. */
-static void address_commands(char *lines, const struct ip *node, struct text *ret)
+static void address_commands(const char *lines, const struct ip *node, struct text *ret)
 {
-	for (const char *line; (line = strsep(&lines, "\n"));) {
+	_cleanup_(buffer_fini) struct buffer copy = {0};
+
+	for (const char *line; (line = buffer_next_line(&copy, &lines));) {
 		char addressed[TALOS_FIX_SIZE] = "", ip[IP_STRLEN];
 		struct text t = TEXT(addressed);
 
