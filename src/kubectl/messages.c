@@ -208,13 +208,18 @@ static void adapt_line(const char *line, const char *node, struct buffer *out)
 	for (const char *at = line; (at = next_advice(line, at));) {
 		const char *command = at + strlen("loden ");
 		const size_t n = strspn(command, "abcdefghijklmnopqrstuvwxyz-");
-		const bool is_why = text_begins(command, "why ") && is_address(command + n + 1);
+		const bool is_why =
+			*node && text_begins(command, "why ") && is_address(command + n + 1);
 
 		if (!is_why &&
 		    !text_has_line("doctor\nhistory\nnodes\nrotate-key\nstatus", command, n))
 			continue;
-		buffer_printf(out, "%.*skubectl loden %.*s %s%s%s\n", (int)(at - line), line,
-			      (int)n, command, is_why ? "node/" : "", node, command + n);
+		buffer_printf(out, "%.*skubectl loden %.*s%s%s%s\n", (int)(at - line), line, (int)n,
+			      command,
+			      is_why  ? " node/"
+			      : *node ? " "
+				      : "",
+			      node, command + n);
 		return;
 	}
 	buffer_add_line(out, line);

@@ -41,7 +41,8 @@ const char *messages_input_error(const char *line);
 /* Returns the line without its "loden COMMAND: ". */
 const char *messages_without_program(const char *line);
 
-/* Copies text, and turns its advice to run loden on that node into commands of the plugin. */
+/* Copies text, and turns its advice to run loden on that node into commands of the plugin.
+ * With "" as the node, they ask all nodes. */
 void messages_adapt_advice(const char *text, const char *node, struct buffer *out);
 
 #endif

@@ -128,8 +128,8 @@ int targets_choose_worst(struct session *s, enum census_depth depth, struct cens
 		buffer_printf(
 			session_remarks(s),
 			"Checking %u of %zu nodes, worst first. For another: kubectl loden %s "
-			"NODE\n",
-			request->nodes_max, t.n, command);
+			"%s\n",
+			request->nodes_max, t.n, command, t.v[request->nodes_max].name);
 	t.n = MIN(t.n, (size_t)request->nodes_max);
 	*ret = t;
 	return 0;

@@ -103,7 +103,7 @@ completes 'deploy/web :4' -n shop why deploy/
 
 echo '--- explain'
 want_plugin_prints 0 'CNI' explain "it's \$(exit) cni plugin not initialized"
-want_plugin_prints 1 'kubectl loden doctor NODE' explain nonsense
+want_plugin_prints 1 'kubectl loden doctor$' explain nonsense
 want_match 'a log on standard input, as JSON' CNI \
 	"$(echo 'cni plugin not initialized' | kubectl-loden explain - -o json | jq -r '.nodes[0].output[]')"
 

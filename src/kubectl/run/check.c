@@ -221,10 +221,9 @@ static int print_result(struct session *s, struct targets *t, const char *image)
 		return targets_exit_code(t);
 	}
 	targets_print(s, t, &s->output.text);
-	buffer_printf(&s->output.text,
-		      "\nChecked node %s%s%s. For another: kubectl loden check --image %s NODE\n",
+	buffer_printf(&s->output.text, "\nChecked node %s%s%s. To check another, add its name.\n",
 		      n->name, n->agent ? ", with the DaemonSet " : "",
-		      n->agent ? n->agent->set->name : "", image);
+		      n->agent ? n->agent->set->name : "");
 	return targets_exit_code(t);
 }
 

@@ -55,6 +55,6 @@ int run_explain(struct session *s)
 	if (s->request.json)
 		print_json(s, (int)code, buffer_text(&text));
 	else
-		messages_adapt_advice(buffer_text(&text), "NODE", &s->output.text);
+		messages_adapt_advice(buffer_text(&text), "", &s->output.text);
 	return (int)code;
 }
