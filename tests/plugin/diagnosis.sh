@@ -109,9 +109,10 @@ want_match 'with the taint that keeps agents away' 'not tolerate the taint examp
 want_match 'doctor names it, too' '^BROKEN: No agent runs on this node: .* example.org/db:NoExecute of new$' \
 	"$(PATH=$T/picky:$PATH kubectl loden doctor new --timeout 10 || :)"
 want_match 'Windows needs none' '^not Linux +windows' "$out"
-# The agents' notes about the new Nodes change meanwhile.
-want_eq 'in a large cluster an agent lists the pods and the Nodes' "$(echo "$out" | grep -v ^note)" \
-	"$(LODEN_TEST_LIST_MAX=0 kubectl loden status -v 2>"$T/calls" | grep -v ^note)"
+# The agents' notes about the new Nodes, and their outcomes, change meanwhile.
+steady_lines() { sed -E '/^note|: (ok|failing|unknown) on [0-9]/d; s/ Unknown: .*//'; }
+want_eq 'in a large cluster an agent lists the pods and the Nodes' "$(echo "$out" | steady_lines)" \
+	"$(LODEN_TEST_LIST_MAX=0 kubectl loden status -v 2>"$T/calls" | steady_lines)"
 want_no_match 'and kubectl does not' 'get pods|/v1/nodes' "$(must cat "$T/calls")"
 want_exit 'Windows gets no pod' 2 kubectl loden doctor windows
 quiet kubectl delete node new windows

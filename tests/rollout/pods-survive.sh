@@ -43,6 +43,7 @@ service_answers() {
 	done
 }
 
+upstream_start
 cluster_up
 image_test
 image_loden
