@@ -100,7 +100,7 @@ quiet kubectl taint node new example.org/db=yes:NoExecute tolerated=yes:NoSchedu
 mkdir "$T/picky"
 cat >"$T/picky/kubectl" <<END
 #!/bin/sh
-[ "\$1 \$2" = 'get daemonset' ] || exec $KUBE_BIN/kubectl "\$@"
+case "\$*" in *'get daemonset '*) ;; *) exec $KUBE_BIN/kubectl "\$@" ;; esac
 $KUBE_BIN/kubectl "\$@" | jq '.spec.template.spec.tolerations = [{effect: "NoSchedule"}]'
 END
 chmod +x "$T/picky/kubectl"

@@ -79,8 +79,12 @@ echo '--- test'
 want_plugin_exit 3 test --quick
 is_unused of-the-node
 want_match 'with a policy' NetworkPolicy "$(cat "$T/created")"
-want_eq 'no agent takes part in the plan' '' "$(must cat "$T/calls" | grep 'kube-flannel-ds-aaaaa .* connectivity')"
+want_eq 'no agent takes part in the plan' '' \
+	"$(must cat "$T/calls" | grep 'kube-flannel-ds-aaaaa .* connectivity' | grep -v 'connectivity declare')"
 printf '{"conditions": []}\nimage foreign\nsecret foreign\nnode foreign Ready - agent\n' | fake_answer 'status --json'
+want_plugin_exit 3 test --quick --no-policy
+is_unused foreign
+echo 'image foreign' | fake_answer 'connectivity declare'
 want_plugin_exit 3 test --quick --no-policy
 is_unused foreign
 is_unused NetworkPolicy
