@@ -80,7 +80,7 @@ quiet kubectl -n web expose pod web --name=shop --port=80 --target-port=8080 --c
 quiet kubectl -n web run dns --image=localhost/test:1 --command \
 	--overrides='{"spec":{"nodeName":"b","dnsPolicy":"None","dnsConfig":{"nameservers":["192.168.77.254"]}}}' -- \
 	dnsmasq --no-daemon --user=root --conf-file=/dev/null --no-resolv --no-hosts --address=/#/ \
-	--server=/far.example/192.168.77.254 \
+	--server=/far.example/192.168.77.254 --host-record=kubernetes.default.svc.cluster.local,10.96.0.1 \
 	--host-record=shop.web.svc.cluster.local,10.96.0.80 --host-record=dns.web.svc.cluster.local,10.96.0.53 \
 	--host-record=six.web.svc.cluster.local,fd00:10:96::80
 quiet kubectl -n web expose pod dns --port=53 --protocol=UDP --cluster-ip=$KUBE_DNS
