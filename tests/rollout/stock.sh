@@ -91,6 +91,7 @@ allocate() {
 	sh -c "$ENTER_" allocate "${limit%/*}" choom -n 1000 -- dd if=/dev/zero of=/dev/null bs="$1" count=1
 }
 want_exit 'half of it is free' 0 allocate 64M
+allow_crash loden OOM
 want_exit 'a process that exceeds it is killed' 137 allocate 256M
 
 [ -n "${LODEN_SELDOM:-}" ] || exit 0 # the rest needs an old release

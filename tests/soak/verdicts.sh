@@ -57,5 +57,5 @@ mkfifo "$T/requests" "$T/replies"
 while request=$(cat "$T/requests"); do
 	case $request in exit*) $request ;; esac
 	eval "$request" >>"$T/requests.log" 2>&1 && result=0 || result=$?
-	echo $result >"$T/replies"
+	echo "$result" >"$T/replies"
 done
