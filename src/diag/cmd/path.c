@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/fast/fast.h"
+#include "diag/core/doctor/doctor.h"
 #include "diag/core/why/ask.h"
 #include "diag/core/why/why.h"
 #include "diag/os/doctor/agent.h"
@@ -408,7 +409,7 @@ static const char *peers(struct arena *a)
 void path_explain_silence(const char *facts, struct findings *found, struct arena *a)
 {
 	struct path path = {0};
-	struct finding *f = why_find_dead_service(facts, found, &path.to, &path.port);
+	struct finding *f = doctor_find_dead_service(facts, found, &path.to, &path.port);
 	const struct pod_network_family *net;
 	struct text seen;
 	struct why w;

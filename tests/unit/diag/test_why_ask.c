@@ -5,6 +5,8 @@
 
 #include <cmocka.h>
 
+#include "diag/core/doctor/doctor.h"
+
 #include "diag/core/why/ask.h"
 #include "diag/core/why/why.h"
 
@@ -243,9 +245,9 @@ static void test_doctor(void **state)
 	v[1].remedy = "tc";
 	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
 	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
-	assert_null(why_find_dead_service(service, &found, &to, &port));
+	assert_null(doctor_find_dead_service(service, &found, &to, &port));
 	v[1].id = "service-address-dead";
-	assert_ptr_equal(why_find_dead_service(service, &found, &to, &port), &v[1]);
+	assert_ptr_equal(doctor_find_dead_service(service, &found, &to, &port), &v[1]);
 	assert_true(port == 8443 && strcmp(ip_format(&to, buf), "10.43.0.1") == 0);
 	v[1].id = "agent-partly-ready";
 	v[1].after = "no-handshake";

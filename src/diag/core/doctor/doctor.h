@@ -16,4 +16,8 @@ const char *doctor_remedy(const struct check *c, struct arena *a);
 /* NULL = there is no such check. */
 const struct check *doctor_check(const char *id);
 
+/* Returns the finding service-address-dead, and the address to trace; NULL = there is none. */
+struct finding *doctor_find_dead_service(const char *facts, const struct findings *found,
+					 struct ip *ret_to, uint16_t *ret_port);
+
 #endif

@@ -136,24 +136,6 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 	return f;
 }
 
-struct finding *why_find_dead_service(const char *facts, const struct findings *found,
-				      struct ip *ret_to, uint16_t *ret_port)
-{
-	struct fact service;
-
-	for (size_t i = 0; i < found->n; i++) {
-		struct finding *f = &found->v[i];
-
-		if (f->after || strcmp(f->id, "service-address-dead") != 0 ||
-		    !facts_find(facts, "service/kubernetes", &service))
-			continue;
-		*ret_port = (uint16_t)fact_number(&service, "port");
-		service.value[strcspn(service.value, " ")] = '\0';
-		return ip_parse(service.value, ret_to) ? f : NULL;
-	}
-	return NULL;
-}
-
 void why_explain_finding(const struct why *w, struct finding *f, struct arena *a)
 {
 	const struct hop *last = &w->hops[w->n - 1];

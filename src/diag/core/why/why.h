@@ -130,9 +130,6 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
  * are the agent's, and those of backend/node_of.h. */
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
 				 uint16_t *ret_port);
-/* Does the same for the finding that the Service of the API server is dead, from doctor's facts. */
-struct finding *why_find_dead_service(const char *facts, const struct findings *found,
-				      struct ip *ret_to, uint16_t *ret_port);
 /* Gives that finding the cause and the fix, if the path is broken. */
 void why_explain_finding(const struct why *w, struct finding *f, struct arena *a);
 
