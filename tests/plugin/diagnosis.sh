@@ -141,7 +141,7 @@ want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the rule at the other end' '^BROKEN: .*INPUT.* node b|^BROKEN: .*node b.* INPUT' "$out"
 # The probes need half a minute to notice that, and again to notice its end. Other checks fill the time.
 want_exit 'history' 0 kubectl loden history --since 1h
-want_eq 'of both' '==== node a ==== node b' "$(echo "$out" | grep ^==== | xargs)"
+want_eq 'of both' '==== node a ==== node b' "$(echo "$out" | grep ^==== | sort | xargs)"
 want_exit '--fix without a node' 2 kubectl loden doctor --fix --yes
 no_pod_stays || fail 'a pod has stayed'
 kube_user ann /CN=ann
