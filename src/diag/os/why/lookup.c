@@ -246,8 +246,10 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 	if ((!own && !a->any) || is_in_hosts(pid, a, facts))
 		return;
 	lookup_read_conf(pid, &conf);
-	if (!ip_is_set(&conf.server))
-		ip_parse(strcpy(conf.servers[0], "127.0.0.1"), &conf.server);
+	if (!ip_is_set(&conf.server)) {
+		text_copy(conf.servers[0], sizeof(conf.servers[0]), "127.0.0.1");
+		ip_parse(conf.servers[0], &conf.server);
+	}
 	facts_add(facts, "lookup/conf", "server %s%s%s", conf.servers[0],
 		  conf.domain[0] ? " domain " : "", conf.domain);
 	if (!conf.domain[0] && conf.search[0])
