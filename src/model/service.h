@@ -12,6 +12,7 @@
 #define SERVICE_NAME_SIZE     64 /* a DNS label; also of a namespace */
 
 #define SERVICE_DNS_CACHE_LINK "nodelocaldns" /* of NodeLocal DNSCache */
+#define SERVICE_DNS_OUTSIDE    "example.com"  /* the name that tests the upstream servers */
 
 /* Empty files in the run directory, for what has worked since the node booted. */
 #define SERVICE_WORKED_PROXY   "worked-kube-proxy"
@@ -66,7 +67,7 @@ struct probed_service {
 enum service_question {
 	SERVICE_QUESTION_INSIDE,  /* the Service kubernetes in the default cluster domain */
 	SERVICE_QUESTION_REVERSE, /* the name of the server's own address */
-	SERVICE_QUESTION_OUTSIDE, /* example.com, which needs an upstream server */
+	SERVICE_QUESTION_OUTSIDE, /* SERVICE_DNS_OUTSIDE */
 };
 
 struct service_probe {

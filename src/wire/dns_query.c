@@ -19,9 +19,10 @@
 #define UDP_BYTES	  8
 #define UDP_SUM_AT	  6
 
-static void add_label(struct text *name, const char *label)
+static void add_labels(struct text *name, const char *dotted)
 {
-	text_add(name, "%c%s", (int)strlen(label), label);
+	for (int n; (n = (int)strcspn(dotted, ".")); dotted += n + (dotted[n] == '.'))
+		text_add(name, "%c%.*s", n, n, dotted);
 }
 
 static void add_reverse_name(struct text *name, const struct ip *ip)
@@ -33,13 +34,12 @@ static void add_reverse_name(struct text *name, const struct ip *ip)
 	while (n--) {
 		if (ip_is_v4(ip)) {
 			text_add(&TEXT(decimal), "%u", bytes[n]);
-			add_label(name, decimal);
+			add_labels(name, decimal);
 		} else {
 			text_add(name, "\1%x\1%x", bytes[n] % 16u, bytes[n] / 16u);
 		}
 	}
-	add_label(name, ip_is_v4(ip) ? "in-addr" : "ip6");
-	add_label(name, "arpa");
+	add_labels(name, ip_is_v4(ip) ? "in-addr.arpa" : "ip6.arpa");
 }
 
 size_t dns_query_write(const struct service_probe *p, uint8_t buf[DNS_QUERY_BYTES])
@@ -56,9 +56,9 @@ size_t dns_query_write(const struct service_probe *p, uint8_t buf[DNS_QUERY_BYTE
 	if (is_reverse)
 		add_reverse_name(&name, &p->to);
 	else if (p->question == SERVICE_QUESTION_OUTSIDE)
-		text_add(&name, "\7example\3com");
+		add_labels(&name, SERVICE_DNS_OUTSIDE);
 	else
-		text_add(&name, "\12kubernetes\7default\3svc\7cluster\5local");
+		add_labels(&name, "kubernetes.default.svc.cluster.local");
 	memcpy(name.buf + name.len, end, sizeof(end));
 	return HEADER_BYTES + name.len + sizeof(end);
 }

@@ -39,7 +39,7 @@ docker_up() {
 	machines_prepare
 	laptop_up
 	dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces --local=/#/ \
-		--listen-address=192.168.77.254 --host-record=a.root-servers.net,192.168.77.254 "$@" >"$T/dns.out" 2>&1 &
+		--listen-address=192.168.77.254 --host-record=example.com,192.168.77.254 "$@" >"$T/dns.out" 2>&1 &
 	tar -x -f "$LODEN_PEERS/docker.tar" -C "$DOCKER_ROOT"
 	mkdir -p "$DOCKER_ROOT$T" "$DOCKER_ROOT/old" "$DOCKER_ROOT/lib/modules"
 	echo nameserver 192.168.77.254 >"$DOCKER_ROOT/etc/resolv.conf"

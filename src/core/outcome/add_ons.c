@@ -79,8 +79,9 @@ static void add_outside(const struct add_ons_round *r, const char *run_dir, stru
 		condition_advise(c, "If that is intended, delete %s/%s", TEXT_ESCAPED(run_dir),
 				 SERVICE_WORKED_OUTSIDE);
 	} else {
-		c = conditions_add(ret, CONDITION_DNS_INSIDE_ONLY,
-				   "cluster DNS does not resolve the outside name example.com");
+		c = conditions_add(
+			ret, CONDITION_DNS_INSIDE_ONLY,
+			"cluster DNS does not resolve the outside name " SERVICE_DNS_OUTSIDE);
 	}
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }

@@ -6,9 +6,9 @@
 #include "diag/cmd/policies.h"
 #include "diag/model/kube_facts.h"
 #include "diag/os/why/tables.h"
+#include "model/service.h"
 
-#define INSIDE	 "dns/inside/"
-#define DNS_PORT 53
+#define INSIDE "dns/inside/"
 
 static void add_service(const struct ip *server, const struct opts *o, struct arena *a,
 			struct text *more)
@@ -76,7 +76,7 @@ static void add_denials(const char *facts, const struct ip *server, bool has_api
 		if (!is_loaded && is_enforced)
 			facts_unknown(more, FACT_NAME("dns/denied/%s", client), err.text);
 		else if (!m.n_dns)
-			add_denial(&review, client, server, DNS_PORT, is_enforced, more);
+			add_denial(&review, client, server, SERVICE_DNS_PORT, is_enforced, more);
 		for (size_t i = 0; i < m.n_dns; i++) {
 			const struct ip *to = &m.dns[i].pod->ip[!ip_is_v4(server)];
 

@@ -12,9 +12,9 @@
 #include "diag/core/why/ask.h"
 #include "diag/os/doctor/pod_network.h"
 #include "diag/os/doctor/route.h"
-#include "diag/os/why/lookup.h"
 #include "diag/os/why/pod.h"
 #include "diag/os/why/tables.h"
+#include "model/service.h"
 
 #define NO_PROBES  "No probes were sent"
 #define FAR_SIZE   (2u << 20)
@@ -260,7 +260,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		if ((one.by_policy || has_other_source(&one, frontend)) && w.result != HOP_ENDS)
 			flow = flow_of(&one, &own);
 		if (one.lacks_upstream && r->endpoint)
-			r->next = arena_printf(&r->arena, "%s " LOOKUP_NAME_OUTSIDE, r->endpoint);
+			r->next = arena_printf(&r->arena, "%s " SERVICE_DNS_OUTSIDE, r->endpoint);
 		if (frontend && service_frontend_tells(&one, &paths, &w)) {
 			w = one;
 			flow = flow_of(&one, &own);

@@ -11,9 +11,9 @@
 #include "base/hash.h"
 #include "diag/core/netpol/tier_mistakes.h"
 #include "diag/model/kube_facts.h"
-#include "diag/os/doctor/dns_cache.h"
 #include "diag/os/doctor/pod_network.h"
 #include "diag/wire/kube/kube_ports.h"
+#include "model/service.h"
 #include "os/agent_socket.h"
 #include "os/file.h"
 #include "os/headroom.h"
@@ -455,7 +455,7 @@ struct mistakes policies_mistakes(const struct policies *p, struct review *r)
 		.services = p->services,
 		.n_services = p->n_services,
 		.host_pods = &p->host_pods,
-		.dns_cache = if_nametoindex(DNS_CACHE_INTERFACE) != 0,
+		.dns_cache = if_nametoindex(SERVICE_DNS_CACHE_LINK) != 0,
 		.denied = p->packets.v,
 		.n_denied = p->packets.n,
 		.api_servers = p->api_servers,

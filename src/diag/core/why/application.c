@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The path works. Does the intended server reply, and can an application use the reply? */
 #include "diag/core/why/netfilter.h"
+#include "model/service.h"
 
 #define DNS_SERVFAIL 2
 #define DNS_REFUSED  5
@@ -141,10 +142,10 @@ static enum hop_flow check_dns(struct walk *w)
 			SAME(policy, "ClusterFirst") ? "has hostNetwork and dnsPolicy ClusterFirst"
 						     : FMT(w, "has dnsPolicy %s", policy));
 	if (upstream)
-		return hop_doubt(w, CAUSE_RESOLVER_UPSTREAM, WALK_UPSTREAM,
-				 "for a.root-servers.net, %s %s. Not known: whether it reaches its "
-				 "upstream servers",
-				 w->to, upstream);
+		return hop_doubt(
+			w, CAUSE_RESOLVER_UPSTREAM, WALK_UPSTREAM,
+			"for %s, %s %s. Not known: whether it reaches its upstream servers",
+			SERVICE_DNS_OUTSIDE, w->to, upstream);
 	return CONTINUE;
 }
 

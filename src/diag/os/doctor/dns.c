@@ -11,18 +11,17 @@
 #include <string.h>
 
 #include "diag/os/doctor/collect.h"
-#include "diag/os/doctor/dns_cache.h"
 #include "diag/os/doctor/firewall.h"
 #include "diag/os/doctor/kubelet.h"
 #include "diag/os/doctor/pod_network.h"
 #include "diag/os/doctor/route.h"
 #include "diag/os/why/lookup.h"
 #include "diag/os/why/watch.h"
+#include "model/service.h"
 #include "os/file.h"
 #include "os/netns.h"
 #include "os/proc.h"
 
-#define DNS_PORT	53
 #define PODS_MAX	2 /* each may take a second */
 #define POD_NDOTS	5 /* kubelet's default */
 #define CLUSTER_DOMAINS 3 /* with which kubelet begins the search list */
@@ -78,7 +77,7 @@ static bool add_client(struct text *facts, const char *client, int pod_fd,
 	if (!add_lookup(facts, FACT_NAME("dns/inside/%s", client),
 			FACT_NAME("kubernetes.default.svc.%s.", conf->domain), pod_fd, conf))
 		return false;
-	add_lookup(facts, FACT_NAME("dns/outside/%s", client), LOOKUP_NAME_OUTSIDE, pod_fd, conf);
+	add_lookup(facts, FACT_NAME("dns/outside/%s", client), SERVICE_DNS_OUTSIDE, pod_fd, conf);
 	return true;
 }
 
@@ -160,7 +159,7 @@ static void add_dns_rules(struct text *facts, const struct ip *to)
 			      .v6 = !ip_is_v4(to),
 			      .daddr = *to,
 			      .protocol = IPPROTO_UDP,
-			      .port = DNS_PORT};
+			      .port = SERVICE_DNS_PORT};
 
 	if_indextoname(route_to(to).oif, p.oif);
 	firewall_open(&fw);
@@ -172,8 +171,8 @@ static void add_dns_rules(struct text *facts, const struct ip *to)
 static bool is_cache(const struct ip *server)
 {
 	return ip_is_link_local(server) ||
-	       (if_nametoindex(DNS_CACHE_INTERFACE) &&
-		route_link_with(server) == if_nametoindex(DNS_CACHE_INTERFACE));
+	       (if_nametoindex(SERVICE_DNS_CACHE_LINK) &&
+		route_link_with(server) == if_nametoindex(SERVICE_DNS_CACHE_LINK));
 }
 
 void collect_dns(struct text *facts)
@@ -197,7 +196,7 @@ void collect_dns(struct text *facts)
 	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
 	read_conf(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
 	if (ip_is_set(&upstream.server))
-		add_lookup(facts, "dns/upstream", LOOKUP_NAME_OUTSIDE ".", -1, &upstream);
+		add_lookup(facts, "dns/upstream", SERVICE_DNS_OUTSIDE ".", -1, &upstream);
 	if (!add_client(facts, "node", -1, &defaults))
 		add_dns_rules(facts, &defaults.server);
 	read_conf("/etc/resolv.conf", &own);

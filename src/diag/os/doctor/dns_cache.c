@@ -4,6 +4,7 @@
 #include <ifaddrs.h>
 #include <string.h>
 
+#include "model/service.h"
 #include "os/sockaddr.h"
 
 /* Returns the IP address, or an unset one if a pod cannot query it. */
@@ -26,7 +27,7 @@ size_t dns_cache_addresses(struct ip ret[DNS_CACHE_ADDRESSES_MAX])
 	for (const struct ifaddrs *i = all; i && n < DNS_CACHE_ADDRESSES_MAX; i = i->ifa_next) {
 		const struct ip ip = address_of((const void *)i->ifa_addr);
 
-		if (ip_is_set(&ip) && strcmp(i->ifa_name, DNS_CACHE_INTERFACE) == 0)
+		if (ip_is_set(&ip) && strcmp(i->ifa_name, SERVICE_DNS_CACHE_LINK) == 0)
 			ret[n++] = ip;
 	}
 	freeifaddrs(all);

@@ -5,7 +5,6 @@
 
 #include "model/ip.h"
 
-#define DNS_CACHE_INTERFACE	"nodelocaldns"
 #define DNS_CACHE_ADDRESSES_MAX 4 /* its own and that of the DNS Service, in each IP family */
 
 /* Returns the number of addresses at which it listens. */

@@ -15,6 +15,7 @@
 #include "diag/os/doctor/client.h"
 #include "diag/os/why/pod.h"
 #include "diag/os/why/watch.h"
+#include "model/service.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/proc.h"
@@ -105,7 +106,7 @@ void lookup_outside(const struct ip *server, int pod_fd, struct text *facts)
 
 	if (ask(&a, "kubernetes.default.svc.cluster.local", false, &TEXT(words)) < 0)
 		return;
-	ask(&a, LOOKUP_NAME_OUTSIDE, false, &TEXT(words));
+	ask(&a, SERVICE_DNS_OUTSIDE, false, &TEXT(words));
 	facts_add(facts, "connect/outside", "%s", words);
 }
 

@@ -17,8 +17,7 @@
 
 #include "model/facts.h"
 
-#define LOOKUP_NAME_OUTSIDE "a.root-servers.net" /* all resolvers know it */
-#define LOOKUP_SERVERS_MAX  3			 /* MAXNS */
+#define LOOKUP_SERVERS_MAX 3 /* MAXNS */
 
 /* The settings of a resolv.conf(5). */
 struct lookup_conf {
