@@ -5,13 +5,14 @@
 
 #include "model/nft.h"
 
-#define OWN_SETS_PROBE_MS 5000
-#define OWN_SETS_POD_MS	  60000
+#define OWN_SETS_PROBE_MS  5000
+#define OWN_SETS_SOURCE_MS 60000
 
 struct own_sets {
 	/* Addresses and ports before NAT. For ICMP the ports are type and code, and 0. */
 	struct nft_set probes;
-	struct nft_set test_pods; /* the addresses of the clients of `kubectl loden test` */
+	struct nft_set test_pods;     /* the addresses of the clients of `kubectl loden test` */
+	struct nft_set probing_nodes; /* those that have announced probes */
 };
 
 static inline struct own_sets own_sets_of(const struct nft_table *table)
@@ -28,7 +29,12 @@ static inline struct own_sets own_sets_of(const struct nft_table *table)
 			      .name = "test_pods",
 			      .key = {ip},
 			      .brief = true,
-			      .timeout_ms = OWN_SETS_POD_MS},
+			      .timeout_ms = OWN_SETS_SOURCE_MS},
+		.probing_nodes = {.table = *table,
+				  .name = "probing_nodes",
+				  .key = {ip},
+				  .brief = true,
+				  .timeout_ms = OWN_SETS_SOURCE_MS},
 	};
 }
 

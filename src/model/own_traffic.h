@@ -14,6 +14,10 @@
  * a pod can reach another node with it (as in RFC 5082). */
 #define OWN_TRAFFIC_HOPS 255
 
+/* A node sends a datagram to this port of another node before it probes that node's own address.
+ * The hop limit alone would not do there, because load balancers also send with 255. */
+#define OWN_TRAFFIC_ANNOUNCE_PORT 0xfecf
+
 /* The conntrack labels 104 and 105, as bits of one byte. core/want/own_rules.h sets them. */
 #define OWN_TRAFFIC_LABEL_BYTE 13
 #define OWN_TRAFFIC_PROVEN     1 /* a node has sent or declared the connection */

@@ -24,6 +24,8 @@ commands() {
 		why -n shop deploy/idle db.shop.svc.cluster.local:8080
 		why -n shop deploy/web svc/kube-system/kube-dns:53
 		why -n shop node/a deploy/db:8080
+		why -n shop deploy/idle 192.168.77.2:30080
+		why -n shop deploy/db 192.168.77.1:30080
 		doctor
 		nodes
 		test
@@ -64,7 +66,7 @@ want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/core
 want_exit 'the agents run' 0 kubectl loden status --for policies=on
 quiet kubectl create namespace shop
 app db b 'httpd -f -p 8080'
-quiet kubectl -n shop expose deployment db --port 8080
+quiet kubectl -n shop create service nodeport db --tcp 8080 --node-port 30080
 quiet kubectl -n shop apply -f - <<-END
 	---
 	{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: db},

@@ -71,6 +71,28 @@ static void label_injected(struct nft_chain *c, const struct cidr *subnet, struc
 		  nft_match_is(NFT_FIELD_MAC_SADDR, nft_value_mac(own_traffic_agent_mac())));
 }
 
+/* Labels the probes that come from other nodes: to a pod, from a pod, or after an announcement. */
+static void label_remote(struct nft_chain *c, const struct want_input *in, const char *nodes,
+			 struct arena *a)
+{
+	const bool v6 = c->table.family == FW_IP6;
+	const struct cidr *subnet = &in->own->half[v6].subnet;
+	const struct nft_match fresh = has_hops(c, OWN_TRAFFIC_HOPS);
+	const struct nft_match remote = nft_match_not(nft_match_saddr(subnet));
+	const struct nft_match off_bridge =
+		nft_match_not(nft_match_is(NFT_FIELD_IIF, nft_value_name(in->conf->bridge_name)));
+	const struct nft_match signs[] = {nft_match_daddr(subnet),
+					  nft_match_saddr(&in->net->network[v6]),
+					  NFT_MATCH_IN(nodes, NFT_FIELD_SADDR(v6))};
+
+	for (size_t i = 0; i < ARRAY_SIZE(signs); i++)
+		SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, remote, off_bridge, signs[i]);
+	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, remote, off_bridge,
+		  nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP)),
+		  nft_match_is(NFT_FIELD_DPORT, nft_value_port(OWN_TRAFFIC_ANNOUNCE_PORT)),
+		  {{NFT_FIELD_SADDR(v6)}, NFT_TEST_COUNT, .set = nodes});
+}
+
 static struct nft_chain *add_chain(const struct nft_table *table, const char *name,
 				   enum fw_hook hook, struct arena *a, struct netstate *ret)
 {
@@ -86,18 +108,16 @@ void own_rules_want(const struct want_input *in, const struct nft_table *table, 
 		    struct netstate *ret)
 {
 	const struct cidr *subnet = &in->own->half[table->family == FW_IP6].subnet;
-	const struct nft_value bridge = nft_value_name(in->conf->bridge_name);
 	const struct own_sets sets = own_sets_of(table);
 	struct nft_chain *c = add_chain(table, "probes_in", FW_HOOK_PREROUTING, a, ret);
 	const struct nft_match fresh = has_hops(c, OWN_TRAFFIC_HOPS);
 
 	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = sets.probes;
 	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = sets.test_pods;
+	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = sets.probing_nodes;
 	label_declared(c, &sets, a);
 	label_injected(c, subnet, a);
-	/* Labels the probes that come from other nodes. */
-	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, nft_match_not(nft_match_saddr(subnet)),
-		  nft_match_not(nft_match_is(NFT_FIELD_IIF, bridge)), nft_match_daddr(subnet));
+	label_remote(c, in, sets.probing_nodes.name, a);
 	c = add_chain(table, "probes_of_node", FW_HOOK_OUTPUT, a, ret);
 	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh);
 	own_rules_keep_hops(add_chain(table, "probes_out", FW_HOOK_POSTROUTING, a, ret), subnet, a);

@@ -23,6 +23,7 @@
 #include "diag/os/doctor/ptp_pods.h"
 #include "diag/os/doctor/route.h"
 #include "diag/os/why/connect.h"
+#include "diag/os/why/declare.h"
 #include "diag/os/why/firewall.h"
 #include "diag/os/why/lookup.h"
 #include "diag/os/why/pod.h"
@@ -270,6 +271,7 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 	struct watch_ask ask = watch_of(e, facts);
 	struct probe_sender sender = {e->from.fd, unseen ? e->from_bridge : 0,
 				      .other_ports = e->service || e->frontend};
+	const bool may_be_node = e->frontend || ip_eq(&e->tables.node, &e->tables.to);
 	struct watch *w;
 	bool all;
 
@@ -288,6 +290,8 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 	ask.arp_queries[1] = ask_pod("arp/pod", &e->tables.to, facts);
 	ask.arp_queries[2] = ask_machine(&e->tables);
 	ask.flows = ask.path.protocol == IPPROTO_UDP;
+	if (ask.path.port && !e->tables.inlet && may_be_node)
+		declare_to_node(&e->tables.to);
 	w = watch_begin(&ask);
 	announce_capture();
 	all = probe_run(w, &ask.path, probes, n, &sender, facts);

@@ -4,6 +4,7 @@
 #include <linux/netlink.h>
 
 #include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/client.h"
 #include "diag/os/why/watch.h"
 #include "model/own_sets.h"
 #include "model/own_traffic.h"
@@ -92,4 +93,11 @@ void declare_test_pod(const struct ip *ip)
 	const struct nft_element element = nft_element_make(&set, &key, "", &a);
 
 	add_elements(&element, 1);
+}
+
+void declare_to_node(const struct ip *node)
+{
+	_cleanup_(file_close) int fd = client_udp(node, OWN_TRAFFIC_ANNOUNCE_PORT);
+
+	send(fd, "", 0, 0);
 }

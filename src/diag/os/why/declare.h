@@ -11,5 +11,7 @@ void declare_packets(const struct packet *first, unsigned n_ports);
 /* Sets a socket's hop limit before connect(). Inside a pod, it also binds and declares it. */
 void declare_socket(int fd, const struct ip *to, uint16_t port);
 void declare_test_pod(const struct ip *ip);
+/* Tells another node that probes to its address follow, as for a NodePort. */
+void declare_to_node(const struct ip *node);
 
 #endif
