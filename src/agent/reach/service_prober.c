@@ -42,8 +42,7 @@ static void on_found(void *arg, const struct probed_service *service)
 	} else if (p->check.id == SERVICE_SUSPECT) {
 		search_later(p);
 	} else if (service->state != SERVICE_UNANSWERED) {
-		send_after(p, p->check.has_resolved_inside ? SERVICE_CHECK_EVERY_MS
-							   : SERVICE_CHECK_ABSENT_MS);
+		send_after(p, service_check_lookup_delay_ms(&p->check));
 	}
 	control_poll(p->control);
 }

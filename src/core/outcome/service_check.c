@@ -120,6 +120,14 @@ bool service_check_is_in_doubt(const struct service_check *c)
 	return is_lost(c->reply) || c->unready_ms;
 }
 
+uint64_t service_check_lookup_delay_ms(const struct service_check *c)
+{
+	/* Cluster DNS is often installed after the pod network. */
+	const bool may_appear = c->id == SERVICE_DNS && c->service.state == SERVICE_ABSENT;
+
+	return may_appear ? SERVICE_CHECK_EVERY_MS : SERVICE_CHECK_ABSENT_MS;
+}
+
 /* Returns why the Service need not answer; NULL = it should. */
 static const char *find_excuse(const struct service_check *c, const struct probed_service *s)
 {

@@ -45,6 +45,8 @@ void service_check_found(struct service_check *c, const struct probed_service *s
 			 uint64_t now_ms);
 /* Returns whether a probe was lost, or the Service has no ready endpoint. */
 bool service_check_is_in_doubt(const struct service_check *c);
+/* Returns when to look again for a Service that was absent or forbidden. */
+uint64_t service_check_lookup_delay_ms(const struct service_check *c);
 /* Fills in its outcome, and adds its condition. */
 void service_check_status(const struct service_check *c, struct status *s);
 

@@ -207,6 +207,15 @@ static void test_a_stray_query_makes_dns_unknown(void **state _unused_)
 	assert_null(s.conditions.first);
 }
 
+static void test_a_dns_service_that_appears_is_found_soon(void **state _unused_)
+{
+	struct service_check c = {.id = SERVICE_DNS, .service.state = SERVICE_ABSENT};
+
+	assert_int_equal(service_check_lookup_delay_ms(&c), SERVICE_CHECK_EVERY_MS);
+	c.service.state = SERVICE_FORBIDDEN;
+	assert_int_equal(service_check_lookup_delay_ms(&c), SERVICE_CHECK_ABSENT_MS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -219,6 +228,7 @@ int main(void)
 		cmocka_unit_test(test_dns_stays_without_endpoints),
 		cmocka_unit_test(test_nxdomain_is_never_ok),
 		cmocka_unit_test(test_a_stray_query_makes_dns_unknown),
+		cmocka_unit_test(test_a_dns_service_that_appears_is_found_soon),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
