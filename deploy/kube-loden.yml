@@ -158,7 +158,7 @@ data:
   network-policy: "on"
   # The same for ClusterNetworkPolicies (docs/cluster-policies.md). Without the key they are audited.
   cluster-network-policy: "on"
-  # Pod traffic skips the bridge and the kernel's VXLAN code (docs/fast-path.md). A change needs no restart.
+  # Pod traffic skips the kernel's VXLAN code (docs/fast-path.md). A change needs no restart.
   shortcut: "on"
   # builtinPlugins: pods use Loden's bridge and host-local, which need no br_netfilter.
   cni-conf.json: |

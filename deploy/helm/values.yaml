@@ -23,7 +23,7 @@ loden:
   networkPolicyRouters: []
   ## How long flow history keeps connections, such as "7d", or "off". Empty: the cluster keeps its setting.
   flowHistory: ""
-  ## "on" lets pod traffic skip the bridge and the kernel's VXLAN code, with eBPF. Needs Linux 6.6.
+  ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Needs Linux 6.6.
   ## Empty: the cluster keeps its setting, and `helm install` turns it on.
   shortcut: ""
   ## Speeds up busy connections between pods with eBPF. Needs Linux 6.6.

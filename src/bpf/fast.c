@@ -2,7 +2,7 @@
 /* The programs of the fast path (docs/design/fast-path.md). They repeat what the normal path did to
  * a similar packet less than a second ago, and pass on all other packets unchanged.
  *
- *	enter		at the ingress of the bridge, of its ports and of VXLAN interfaces
+ *	enter		at the ingress of VXLAN interfaces, and for the flow cache of bridge ports
  *	enter_uplink	at the ingress of the uplink
  *	leave_overlay	at the egress of VXLAN interfaces
  *	leave		at the egress of the others
@@ -10,27 +10,20 @@
  * Each is compiled twice: with only the shortcut, and with the flow cache in front of it. `flows`
  * is a constant that says which. */
 #include "bpf/arrive.h"
-#include "bpf/bridge.h"
 #include "bpf/depart.h"
 #include "bpf/tunnel_in.h"
 #include "bpf/tunnel_out.h"
 
-/* The packets of a cached flow take the bridge, or the fast ones would overtake them. */
 INLINE int enter(struct __sk_buff *skb, bool v6, bool flows)
 {
-	const bool by_overlay = skb->ifindex == shortcut()->families[v6].overlay;
 	int verdict = UNCACHED;
 
-	if (skb->ifindex == shortcut()->bridge)
-		return at_bridge(skb, v6);
-	if (by_overlay && skb->tc_index && shortcut()->families[v6].n_ports)
+	if (skb->tc_index && skb->ifindex == shortcut()->families[v6].overlay)
 		learn_in(skb, v6);
 	forget_token(skb);
 	if (flows && table()->caches)
 		verdict = arrive(skb, v6);
-	if (verdict != UNCACHED)
-		return verdict;
-	return skb->ifindex == shortcut()->families[v6].overlay ? NEXT : from_pod(skb, v6);
+	return verdict == UNCACHED ? NEXT : verdict;
 }
 
 INLINE int enter_uplink(struct __sk_buff *skb, bool v6, bool flows)
@@ -54,13 +47,12 @@ INLINE int leave_overlay(struct __sk_buff *skb, bool v6, bool flows)
 		if (verdict != UNCACHED)
 			return verdict;
 	}
+	forget_token(skb);
 	return to_peer(skb, v6);
 }
 
 INLINE int leave(struct __sk_buff *skb, bool v6, bool flows)
 {
-	if (skb->ifindex == shortcut()->bridge)
-		return to_pod(skb, v6);
 	if (skb->tc_index == TOKEN_OUT && skb->ifindex == shortcut()->uplink)
 		learn_out(skb, v6);
 	return flows && skb->tc_index && see_leave(skb, v6) == DROP ? DROP : NEXT;

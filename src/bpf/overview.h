@@ -11,10 +11,10 @@
  * for similar packets during the next second. Every other packet passes unchanged, so the programs
  * can be detached at any time. There are two levels, which are turned on separately:
  *
- *   - The shortcut skips the bridge cni0 and the kernel's VXLAN code. A pod's packet still passes
- *     routing, conntrack and netfilter. It has state for each pod and peer, but none for flows.
+ *   - The shortcut skips the kernel's VXLAN code. A pod's packet still passes the bridge, routing,
+ *     conntrack and netfilter. It has state for each peer, but none for pods or flows.
  *
- *   - The flow cache (--fast-path) also skips routing, conntrack and netfilter, for busy flows.
+ *   - The flow cache (--fast-path) skips all of these, for busy flows.
  *
  * core/fast makes the agent's decisions, agent/fast acts on them, and os/fast loads the programs.
  * docs/design/fast-path.md gives the reasons for this design.
@@ -32,7 +32,7 @@
  *
  * permit       A record that the normal path has carried a packet less than a second ago, and of
  *              what it did to it. Only the programs give permits, and no packet is fast without
- *              one. The shortcut has them for pods and peers, and the flow cache for flows.
+ *              one. The shortcut has them for peers, and the flow cache for flows.
  *
  * token        A number in a packet's tc_index. A program puts it on a packet that takes the normal
  *              path, so that the program at a later hook recognizes the packet, and gives a permit.
@@ -57,44 +57,38 @@
  * Pod a1 on node A sends to pod b1 on node B. The four programs of fast.c are attached by tcx:
  *
  *     node A:  a1 -> port -> cni0 -> routing, netfilter -> flannel.1 -> uplink
- *                    (1)     (2)                           (3)          (4)
+ *                                                          (1)          (2)
  *     node B:  uplink -> flannel.1 -> routing, netfilter -> cni0 -> port -> b1
- *              (5)       (6)                                (7)
+ *              (3)       (4)
  *
  *     hook                    program         function      file
- *     1  port, ingress        enter           from_pod()    bridge.h
- *     2  cni0, ingress        enter           at_bridge()   bridge.h
- *     3  flannel.1, egress    leave_overlay   to_peer()     tunnel_out.h
- *     4  uplink, egress       leave           learn_out()   tunnel_out.h
- *     5  uplink, ingress      enter_uplink    from_peer()   tunnel_in.h
- *     6  flannel.1, ingress   enter           learn_in()    tunnel_in.h
- *     7  cni0, egress         leave           to_pod()      bridge.h
+ *     1  flannel.1, egress    leave_overlay   to_peer()     tunnel_out.h
+ *     2  uplink, egress       leave           learn_out()   tunnel_out.h
+ *     3  uplink, ingress      enter_uplink    from_peer()   tunnel_in.h
+ *     4  flannel.1, ingress   enter           learn_in()    tunnel_in.h
  *
- * At first, B is unknown to A. Hook 3 counts the packets for it, and reports it to the agent once
- * it is busy. The agent adds B to the table, and proves it. B does the same for A, at hook 6.
+ * At first, B is unknown to A. Hook 1 counts the packets for it, and reports it to the agent once
+ * it is busy. The agent adds B to the table, and proves it. B does the same for A, at hook 4.
  *
  * A packet that finds no permits takes the normal path, and earns them:
  *
- *   1-2  It gets a token, and crosses the bridge with the policies' source address check. If the
- *        token arrives at cni0, a1's port, MAC address and IP address get a permit.
- *   3-4  It gets a token, and the kernel encapsulates it. If the token arrives at the uplink, the
+ *   1-2  It gets a token, and the kernel encapsulates it. If the token arrives at the uplink, the
  *        outer headers are recorded in B's outgoing permit.
- *   5-6  It gets a token if its outer addresses are A's, and passes the firewall and the port
+ *   3-4  It gets a token if its outer addresses are A's, and passes the firewall and the port
  *        guard. If the token arrives at flannel.1, A gets an incoming permit.
- *   7    It crosses the bridge. b1 gets its permit only by sending, at hooks 1 and 2 of node B.
  *
- * A packet that the kernel drops on the way earns nothing. With the permits, the next packet goes:
+ * A packet that the kernel drops or marks earns nothing. With the permits, the next packet goes:
  *
- *   1    It is redirected to the ingress of cni0, past the bridge.
- *   3    It gets the recorded outer headers, and is redirected to the uplink.
- *   5    It loses its outer headers, and is redirected to the ingress of flannel.1.
- *   7    It is redirected to b1's port, past the bridge.
+ *   1    It gets the recorded outer headers, and is redirected to the uplink.
+ *   3    It loses its outer headers, and is redirected to the ingress of flannel.1.
  *
  *
  * One packet through the flow cache
  * =================================
  *
  * The flow cache runs first in the same programs, and leaves flows without a grant to the shortcut.
+ * It also needs `enter` and `leave` on each port.
+ *
  * Suppose that a1 has a TCP connection to a Service whose endpoint is b1. On node A:
  *
  * 1. Busy. At the port's ingress, arrive() finds no grant, and counts the packet unless it is a
@@ -130,7 +124,6 @@
  *
  *     part                 the agent writes                the programs write
  *     header               settings, epoch, deadlines
- *     shortcut.pods                                        each pod's addresses and permit
  *     shortcut.places      the hash table of the peers     packet counts
  *     shortcut.peers       addresses, proofs               permits, outer headers, probes seen
  *     buckets              the hash table of the grants
@@ -153,8 +146,7 @@
  *     a NetworkPolicy ends a connection, and when it is notified of a change of firewall rules,
  *     interfaces or IPsec policies. While flows have grants, routes and neighbours count, too.
  *
- *   - A contradiction. A pod's permit ends if another port sends from its address. A flow's permit
- *     ends if the normal path does something that the programs cannot repeat.
+ *   - A contradiction: the normal path does something to a flow that the programs cannot repeat.
  *
  *   - A packet capture. The agent looks for one in /proc/net/packet, and the shortcut works only
  *     for a second after each check that finds none. The programs request the next check after half

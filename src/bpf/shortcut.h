@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_SHORTCUT_H
 #define BPF_SHORTCUT_H
-/* The tokens and permits of the shortcut, for bpf/bridge.h and bpf/tunnel.h. */
+/* The tokens and permits of the shortcut. */
 
 #include "bpf/packet.h"
 
 /* Tokens, in the tc_index of a packet on the normal path. bpf/flows.h uses other numbers. */
-#define TOKEN_MASK    0xe000u
-#define TOKEN_POD     0x6000u /* with a serial number */
-#define TOKEN_SERIALS 0x1000u
+#define TOKEN_MASK    0xfffcu
 #define TOKEN_OUT     0x7000u
 #define TOKEN_IN      0x7001u /* its outer addresses are those of its peer */
 #define TOKEN_UNKNOWN 0x7002u /* it has come from no peer in the table */
@@ -23,10 +21,11 @@ INLINE struct shortcut_cpu *shortcut_cpu(void)
 	return (struct shortcut_cpu *)this_cpu(); /* its first member */
 }
 
-/* Clears any token of the shortcut on an arriving packet, because a pod can set tc_index, too. */
+/* Clears any token of the shortcut on a packet, because a pod can set tc_index, too. */
 INLINE void forget_token(struct __sk_buff *skb)
 {
-	if ((skb->tc_index & TOKEN_MASK) == TOKEN_POD)
+	FORGET(skb); /* or the compiler reuses the field's address, which the verifier refuses */
+	if ((skb->tc_index & TOKEN_MASK) == TOKEN_OUT)
 		skb->tc_index = 0;
 }
 

@@ -96,7 +96,7 @@ static const char netconf_tail[] =
 	"as 7d. Without the key, or with \"off\", nothing is recorded. A change needs no restart.\n"
 	".TP\n"
 	".B shortcut\n"
-	"With \"on\", eBPF programs let pod traffic skip the bridge and the kernel's VXLAN code.\n"
+	"With \"on\", eBPF programs let pod traffic skip the kernel's VXLAN code.\n"
 	"It needs Linux 6.6 and the capability BPF. The manifests for a new cluster have \"on\";\n"
 	"without the key, it is \"off\". A change needs no restart. \\-\\-shortcut overrides it.\n"
 	".TP\n"

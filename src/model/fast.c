@@ -194,15 +194,6 @@ void fast_table_end_permits(struct fast_table *t)
 	__atomic_store_n(&t->epoch, t->epoch + 1, __ATOMIC_SEQ_CST);
 }
 
-size_t fast_table_count_pods(const struct fast_table *t, uint64_t now_ms)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < ARRAY_SIZE(t->shortcut.pods); i++)
-		n += t->shortcut.pods[i].taken_until_ns / 1000000 > now_ms;
-	return n;
-}
-
 /* Converts the node's settings for one IP family into the form that the programs read. */
 static struct fast_family family_of(const struct fast_node *node, bool v6, bool skips_vxlan)
 {

@@ -13,7 +13,6 @@ struct fast_node {
 	struct ip uplink_ip[IPV__COUNT];
 	struct devmap devs;
 	bool external; /* --fast-path-external */
-	bool audits;   /* policy rules count what they would drop */
 	bool probes;   /* the agent can send probes */
 	bool remote;   /* packets to other nodes can be fast; else only those within this one */
 	/* The VXLAN port and VNI, if the programs can build its headers; else the port is 0. */
@@ -77,8 +76,6 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 void fast_table_remove(struct fast_table *t, size_t slot);
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot);
 void fast_table_end_permits(struct fast_table *t);
-/* Counts the pod addresses that have had a permit of the shortcut in the last seconds. */
-size_t fast_table_count_pods(const struct fast_table *t, uint64_t now_ms);
 /* Stores the node's settings for each IP family. A change ends all permits. `skips_vxlan` says for
  * each family whether single packets may skip its VXLAN interface. */
 void fast_table_set_node(struct fast_table *t, const struct fast_node *node,
@@ -90,7 +87,7 @@ enum fast_role {
 	FAST_PORT, /* of the pods' bridge */
 	FAST_UPLINK,
 	FAST_OVERLAY,
-	FAST_BRIDGE, /* fast packets skip it */
+	FAST_BRIDGE, /* cached flows skip it */
 };
 
 enum fast_side {
@@ -121,7 +118,6 @@ struct fast_link {
 	bool queue;		 /* it has another qdisc than noqueue */
 	bool programs;		 /* of others, by XDP or tcx */
 	bool software_checksums; /* an overlay whose TX checksum offload is off */
-	bool isolated;		 /* a port, by portIsolation */
 	struct mac mac;
 	uint32_t mtu_bytes;
 	struct link_ports source_ports; /* of a VXLAN interface */
@@ -134,13 +130,6 @@ struct fast_link {
 };
 
 /* ---- status ---- */
-
-/* What the shortcut skips. */
-enum shortcut_part {
-	SHORTCUT_BRIDGE,
-	SHORTCUT_TUNNEL, /* the outer header's pass through the kernel */
-	SHORTCUT_PART__COUNT,
-};
 
 /* What the probes to a peer have shown. */
 enum shortcut_result {
@@ -155,11 +144,10 @@ extern const char *const shortcut_result_names[SHORTCUT_RESULT__COUNT],
 	*const shortcut_result_texts[SHORTCUT_RESULT__COUNT];
 
 struct shortcut_status {
-	bool asked;				    /* by the flag or the ConfigMap */
-	bool on;				    /* it can skip one part at least */
-	char problem[400];			    /* of the programs or of the setting */
-	char hindrances[SHORTCUT_PART__COUNT][400]; /* why it does not skip this; "" = it does */
-	size_t n_pods;				    /* their addresses */
+	bool asked;	     /* by the flag or the ConfigMap */
+	bool on;	     /* it skips a VXLAN interface, or the backend has none to skip */
+	char problem[400];   /* of the programs or of the setting */
+	char hindrance[400]; /* why it does not skip a VXLAN interface; "" = it does */
 
 	struct {
 		size_t n;

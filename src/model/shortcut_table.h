@@ -7,7 +7,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SHORTCUT_PODS	512 /* of one IP family, by the last bits of their addresses */
 #define SHORTCUT_PEERS	512 /* each IP family of a node counts */
 #define SHORTCUT_PLACES 4096
 
@@ -19,14 +18,6 @@
 struct shortcut_permit {
 	uint64_t until_ns;
 	uint32_t epoch;
-};
-
-/* A source that the bridge has accepted from one of its ports. Only the programs write it. */
-struct shortcut_pod {
-	struct shortcut_permit permit;
-	uint64_t taken_until_ns; /* no other source gets this entry before */
-	uint64_t locked;
-	uint32_t address_be[4], mac[2], ifindex;
 };
 
 /* The probes that have taken the shortcut. */
@@ -57,34 +48,29 @@ struct shortcut_place {
 	uint16_t second, n; /* counts packets while a proof is due */
 };
 
+/* The VXLAN interface of one IP family. All zero = no packet may skip it. */
 struct shortcut_family {
-	uint32_t overlay;	      /* the interface to other nodes, of any backend; 0 = none */
-	uint32_t first_port, n_ports; /* its source ports; n_ports 0 = no packet may skip it */
+	uint32_t overlay;
+	uint32_t first_port, n_ports; /* its source ports */
 };
 
 struct shortcut_table {
 	/* The agent has found no capture. The programs ask it to check again after check_ns, and
 	 * pass on all packets after until_ns. */
 	uint64_t check_ns, until_ns;
-	uint32_t bridge, uplink;
-	uint32_t bridge_mac[2];
-	bool skips_bridge;
+	uint32_t uplink;
 	bool omits_last_port; /* of the source ports, as older kernels do; the programs find out */
 	struct shortcut_family families[2];
 	uint32_t n_unchecked; /* packets after check_ns, since the agent was last woken */
 	struct shortcut_place places[SHORTCUT_PLACES];
-	struct shortcut_pod pods[2 * SHORTCUT_PODS];
 	struct shortcut_peer peers[SHORTCUT_PEERS];
 };
 
 /* One for each CPU. Only the programs use it. */
 struct shortcut_cpu {
-	/* Of the last packet that took the normal path to ask for a permit: */
-	uint32_t serial, token, ifindex, epoch; /* from a pod */
-	uint32_t hash;				/* to a peer */
-	/* No packet may overtake these: */
-	uint32_t n_for_bridge;	 /* that wait for the ingress of the bridge */
-	uint64_t for_overlay_ns; /* since when one waits in a VXLAN interface; 0 = none does */
+	uint32_t hash; /* of the last packet that asked for an outgoing permit */
+	/* Since when a packet waits in a VXLAN interface, which none may overtake; 0 = none does. */
+	uint64_t for_overlay_ns;
 };
 
 /* Returns an index of places[]. `last` is the last four bytes of the MAC address. */

@@ -264,10 +264,10 @@ static json_t *shortcut_json(const struct fast_status *f)
 	for (size_t i = 0; i < SHORTCUT_RESULT__COUNT; i++)
 		json_object_set_new(peers, shortcut_result_names[i],
 				    json_integer((json_int_t)s->peers[i].n));
-	return json_pack("{s:b, s:b, s:s, s:s, s:s, s:I, s:o}", "on", s->on, "paused", f->paused,
-			 "problem", s->problem, "bridge_problem", s->hindrances[SHORTCUT_BRIDGE],
-			 "vxlan_problem", s->hindrances[SHORTCUT_TUNNEL], "pod_addresses",
-			 (json_int_t)s->n_pods, "peers", peers);
+	/* bridge_problem and pod_addresses are constant, for programs that expect them. */
+	return json_pack("{s:b, s:b, s:s, s:s, s:s, s:i, s:o}", "on", s->on, "paused", f->paused,
+			 "problem", s->problem, "bridge_problem", "", "vxlan_problem", s->hindrance,
+			 "pod_addresses", 0, "peers", peers);
 }
 
 static json_t *conditions_json(const struct status *s)

@@ -21,20 +21,16 @@ static void format_cache(const struct fast_status *f, struct text *t)
 
 static void format_shortcut(const struct shortcut_status *s, struct text *t)
 {
-	static const char *const parts[SHORTCUT_PART__COUNT] = {"the bridge",
-								"the VXLAN interface"};
 	const size_t n_proven = s->peers[SHORTCUT_PROVEN].n;
 
 	if (s->on)
-		text_add(t, "shortcut: on; %zu pod address%s and %zu peer%s use it now\n",
-			 s->n_pods, s->n_pods == 1 ? "" : "es", n_proven, n_proven == 1 ? "" : "s");
+		text_add(t, "shortcut: on; %zu %s it now\n", n_proven,
+			 n_proven == 1 ? "peer uses" : "peers use");
 	if (!s->on || s->problem[0])
 		text_add(t, "shortcut: %s%s%s\n", s->on ? "" : "OFF",
 			 !s->on && s->problem[0] ? ": " : "", s->problem);
-	for (enum shortcut_part part = 0; part < SHORTCUT_PART__COUNT; part++) {
-		if (s->hindrances[part][0])
-			text_add(t, "it does not skip %s: %s\n", parts[part], s->hindrances[part]);
-	}
+	if (s->hindrance[0])
+		text_add(t, "it does not skip the VXLAN interface: %s\n", s->hindrance);
 	for (enum shortcut_result r = SHORTCUT_PROVEN + 1; r < SHORTCUT_RESULT__COUNT; r++) {
 		if (s->peers[r].n)
 			text_add(t, "%zu peer(s) stay on the normal path, such as %s: %s\n",
@@ -57,7 +53,7 @@ void status_format_fast(const struct fast_status *f, struct text *t)
 	if (f->paused)
 		text_add(t,
 			 "paused while a packet capture runs; ss --packet --processes lists it\n");
-	if (f->n_ptp_pods)
+	if (f->on && f->n_ptp_pods)
 		text_add(t,
 			 "%zu ptp pod(s) are not accelerated: it serves only pods on the bridge\n",
 			 f->n_ptp_pods);

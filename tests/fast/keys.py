@@ -78,8 +78,7 @@ def audit():
     def n_counted():
         return int(on('a', 'nft list chain bridge loden_policy other_address').split('packets ')[1].split()[0])
     set_key('network-policy', 'audit')
-    until('the bridge is not skipped', lambda: 'audit' in whole_status('a')['shortcut']['bridge_problem'] and
-          'drop' not in on('a', 'nft list chain bridge loden_policy other_address'))
+    until('the rules only count', lambda: 'drop' not in on('a', 'nft list chain bridge loden_policy other_address'))
     flow = Flow(UDP, to=None, server_port=6001)
     before, other = n_counted(), forger(flow)
     for _ in range(100):

@@ -2,7 +2,7 @@
 """Flows between the pods of tests/fast/cluster.sh. `lab.py MODULE [CASE…]` runs cases.
 
 Whether a flow is fast is not asked of the agent: a counter in the hook forward stands still.
-With the shortcut, the counters of the skipped interfaces do.
+With the shortcut, the counters of the VXLAN interfaces do.
 """
 import base64
 import contextlib
@@ -267,8 +267,7 @@ class Flow:
         return self
 
     def short(self, nodes=None):
-        until(f'{self} takes the shortcut',
-              lambda: max(self.passes(through_overlay, nodes) + self.passes(through_bridge, nodes)) < 20)
+        until(f'{self} takes the shortcut', lambda: max(self.passes(through_overlay, nodes)) < 20)
         return self
 
     def stays(self, count=forwarded, nodes=None, least=200):

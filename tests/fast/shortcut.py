@@ -35,10 +35,10 @@ def checksum_errors(node):
 
 @case
 def two_nodes():
-    """packets between two nodes skip the bridge and the VXLAN interface, and pass the hook forward"""
+    """packets between two nodes skip the VXLAN interface, and pass the bridge and the hook forward"""
     for (kind, v6), to in itertools.product(KINDS, (None, SERVICE)):
         flow = Flow(kind, v6, to=to).short()
-        assert min(flow.passes(forwarded)) >= 200
+        assert min(flow.passes(forwarded) + flow.passes(through_bridge)) >= 200
         flow.talk(10, 1380)
         if kind == TCP:
             flow.pour(4, back=True)
@@ -75,9 +75,9 @@ def first_packet():
 
 @case
 def shown():
-    """status counts the pods and the peers"""
+    """status counts the peers"""
     flows = [Flow(UDP, v6).short() for v6 in (False, True)]
-    line = '\nfast path  shortcut: on; 2 pod addresses and 2 peers use it now\n'
+    line = '\nfast path  shortcut: on; 2 peers use it now\n'
     until(line, lambda: [flow.talk(20) for flow in flows] and line in on('a', 'loden status'))
     now = whole_status('a')
     assert now['fast_path'] is None
@@ -226,7 +226,7 @@ def agent_ends():
 
 @case
 def one_node():
-    """pods of one node reach each other and themselves through a Service, while they have permits"""
+    """pods of one node reach each other and themselves through a Service, while their peers have permits"""
     remote = [Flow(UDP, v6, to=None) for v6 in (False, True)]
     serve('a2')
     for (kind, v6), client in itertools.product(KINDS, ('a1', 'a2')):
@@ -262,12 +262,13 @@ def with_flow_cache():
 
 @case
 def new_backend():
-    """connections go on through changes of backend; with host-gw they skip only the bridge"""
+    """connections go on through changes of backend; with host-gw there is nothing to skip"""
     flows = [Flow(TCP, v6).short() for v6 in (False, True)]
     for backend in {'Type': 'host-gw'}, {'Type': 'vxlan', 'VNI': 7}:
         change_backend(flows, **backend)
         for flow in flows:
             flow.short().pour(1)
+        assert whole_status('a')['shortcut']['on']
         problem = whole_status('a')['shortcut']['vxlan_problem']
         assert ('needs the backend vxlan' in problem) == (backend['Type'] == 'host-gw'), problem
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The shortcut skips the bridge and the VXLAN interface in both families, and netfilter still sees each packet.
+# The shortcut skips the VXLAN interface in both families, and netfilter still sees each packet.
 . "$(dirname "$0")/../netns/flannel.sh"
 . "$ROOT/tests/fast/cluster.sh"
 

@@ -6,10 +6,7 @@ import struct
 import time
 
 from lab import (PORT, TCP, UDP, Flow, address, case, chain, changed, heard, holds_bpf, link_of, on, plugin, read, sock,
-                 start_agent, stop_agent, through_bridge, through_overlay, until, whole_status)
-
-PARTS = {'bridge': through_bridge, 'vxlan': through_overlay}
-WAKE = "nft 'add table ip y; delete table ip y'"  # iptables-legacy sends no notification
+                 start_agent, stop_agent, through_overlay, until, whole_status)
 
 
 def status(node):
@@ -21,14 +18,12 @@ def restart(*before, flags=('--shortcut',)):
     start_agent('a', *before, flags=flags)
 
 
-def steps_back(flow, part, change, *words):
-    """This part gets all packets again, the other one is still skipped, and the status says why."""
-    other = next(count for name, count in PARTS.items() if name != part)
+def steps_back(flow, change, *words):
+    """The VXLAN interface gets all packets again, and the status says why."""
     flow.short('a')
     with change:
-        until(f'the status names {words}', lambda: all(word in status('a')[part + '_problem'] for word in words))
-        until('it takes the normal path', lambda: flow.passes(PARTS[part], 'a') >= [200])
-        until('the other part is skipped', lambda: flow.passes(other, 'a') < [20])
+        until(f'the status names {words}', lambda: all(word in status('a')['vxlan_problem'] for word in words))
+        until('it takes the normal path', lambda: flow.passes(through_overlay, 'a') >= [200])
 
 
 @case
@@ -75,51 +70,30 @@ def with_checksum(data, at, pseudo_header=b''):
 
 
 @case
-def borrowed():
-    """a pod that uses another's address has no share in its permit"""
-    flow = Flow(UDP, to=None)
-    other = sock('a2', False, UDP)
-    other.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
-    other.bind(flow.client.getsockname())
-    other.connect(flow.server.getsockname())
-    # The agent leaves the bridge to other programs' tables, so this one has a name like its own.
-    with chain('a', 'prerouting', f'iifname {link_of("a2")} ip saddr {address("a1")} drop', 'bridge', 'loden-test'):
-        for _ in range(3):
-            flow.short()
-            assert not flow.arrives(sender=other)
-    assert flow.arrives(sender=other, wait_s=5)
-
-
-@case
-def bridge_users():
-    """rules of the bridge, of a port and with physdev get all packets through the bridge"""
-    flow = Flow(TCP)
-    steps_back(flow, 'bridge', chain('a', 'input', 'tcp dport 9 drop', 'bridge'), 'chain c in table bridge x')
-    steps_back(flow, 'bridge', chain('a', f'ingress device {link_of("a2")}', 'tcp dport 9 drop', 'netdev'), 'netdev x')
-    for program, table in ('iptables', 'ip filter'), ('iptables-legacy', 'legacy filter'):
-        steps_back(flow, 'bridge', changed('a', f'{program} -A INPUT -m physdev --physdev-in x -j DROP; {WAKE}',
-                                           f'{program} -F INPUT; {WAKE}'), 'physdev', table)
-    steps_back(flow, 'bridge', changed('a', 'tc qdisc add dev cni0 root tbf rate 1gbit burst 1mb limit 1mb',
-                                       'tc qdisc del dev cni0 root'), 'cni0 has a qdisc')
-    isolate = f'bridge link set dev {link_of("a2")} isolated '
-    steps_back(flow, 'bridge', changed('a', isolate + 'on', isolate + 'off'), 'isolated bridge port')
+def bridge_rules():
+    """rules of the bridge and of a port apply to each packet, and leave it on"""
+    flow = Flow(UDP)
+    for family, hook in ('bridge', 'input'), ('netdev', f'ingress device {link_of("a1")}'):
+        with chain('a', hook, 'udp length 28 drop', family):
+            heard('a')
+            assert not flow.short().arrives()
 
 
 @case
 def vxlan_users():
     """rules that must see each VXLAN packet or read its source port, filters and IPsec get all of them"""
     flow = Flow(UDP)
-    steps_back(flow, 'vxlan', chain('a', 'input', 'udp dport 8472 limit rate over 1000000/second drop'), '"limit"')
-    steps_back(flow, 'vxlan', chain('a', 'output', 'udp sport 49201 drop'), 'chain c in table inet x', '"sport"')
-    steps_back(flow, 'vxlan', changed('a', 'iptables -A INPUT -p udp --sport 40000:41000 -j DROP', 'iptables -F INPUT'),
+    steps_back(flow, chain('a', 'input', 'udp dport 8472 limit rate over 1000000/second drop'), '"limit"')
+    steps_back(flow, chain('a', 'output', 'udp sport 49201 drop'), 'chain c in table inet x', '"sport"')
+    steps_back(flow, changed('a', 'iptables -A INPUT -p udp --sport 40000:41000 -j DROP', 'iptables -F INPUT'),
                '"sport"')
-    steps_back(flow, 'vxlan', changed('a', 'tc qdisc add dev eth0 ingress', 'tc qdisc del dev eth0 ingress'),
+    steps_back(flow, changed('a', 'tc qdisc add dev eth0 ingress', 'tc qdisc del dev eth0 ingress'),
                'eth0 has an ingress qdisc')
-    steps_back(flow, 'vxlan', changed('a', 'ethtool -K flannel.1 tx off', 'ethtool -K flannel.1 tx on'),
+    steps_back(flow, changed('a', 'ethtool -K flannel.1 tx off', 'ethtool -K flannel.1 tx on'),
                'flannel.1 has TX checksum offload turned off')
     policy = 'src 198.51.100.1 dst 192.168.77.1 dir in'
-    steps_back(flow, 'vxlan', changed('a', f'ip xfrm policy add {policy} tmpl proto esp',
-                                      f'ip xfrm policy delete {policy}'), 'IPsec')
+    steps_back(flow, changed('a', f'ip xfrm policy add {policy} tmpl proto esp',
+                             f'ip xfrm policy delete {policy}'), 'IPsec')
 
 
 @case
@@ -137,7 +111,8 @@ def real_firewalls():
                 chain('a', 'prerouting', 'udp sport { 53, 123 } accept; iifname cni0 tcp dport 9 log', name='z')]
     for change in changes:
         with change:  # a rule that does count shows that the agent has read the others
-            steps_back(flow, 'bridge', chain('a', 'input', 'tcp dport 9 drop', 'bridge'), 'table bridge x')
+            steps_back(flow, chain('a', 'output', 'udp sport 49201 drop'), 'table inet x')
+            flow.short('a')
             assert status('a')['vxlan_problem'] == ''
 
 
@@ -146,8 +121,6 @@ def bandwidth():
     """the limits of the plugin bandwidth hold, both ways"""
     flow = Flow(TCP, client='a2').short()
     plugin('a2', 'bandwidth', ingressRate=40_000_000, ingressBurst=800_000, egressRate=40_000_000, egressBurst=800_000)
-    until('its port is left to the bridge', lambda: flow.passes(through_bridge, 'a') >= [200])
-    assert f'{link_of("a2")} is not accelerated: its ingress qdisc' in on('a', 'loden status')
     for back in False, True:
         began = time.monotonic()
         flow.pour(1, back)
@@ -194,9 +167,7 @@ def impossible():
     Flow(TCP).ends_well()
     restart(flags=['--shortcut', '--probe=false'])
     until('it is named', lambda: 'it needs probes' in status('a')['vxlan_problem'])
-    flow = Flow(TCP)
-    until('the bridge is skipped', lambda: flow.passes(through_bridge, 'a') < [20])
-    assert flow.passes(through_overlay, 'a') >= [200]
+    Flow(TCP).stays(through_overlay, 'a')
     restart(flags=[])
     assert status('a') is None and 'fast path' not in on('a', 'loden status')
     assert not holds_bpf('a')

@@ -57,16 +57,16 @@ announces() {
 # packets NODE: prints how many packets eth0 has counted, and how many cni0 and flannel.1 have
 packets() {
 	# shellcheck disable=SC2016 # for awk
-	on "$1" awk '/eth0:/ { nic = $3 + $11 } /cni0:|flannel.1:/ { rest += $3 + $11 } END { print nic, rest }' /proc/net/dev
+	on "$1" awk '/eth0:/ { nic = $3 + $11 } /flannel.1:/ { rest += $3 + $11 } END { print nic, rest }' /proc/net/dev
 }
 
-# takes_shortcut NODE: for a second, most packets of its NIC skip the bridge and the VXLAN interface
+# takes_shortcut NODE: for a second, most packets of its NIC skip the VXLAN interface
 takes_shortcut() {
 	before=$(packets "$1")
 	sleep 1
 	after=$(packets "$1")
 	on_nic=$((${after% *} - ${before% *})) not_skipped=$((${after#* } - ${before#* }))
-	echo "$on_nic packets on eth0, $not_skipped on cni0 and flannel.1: $(fact "$1" '.shortcut | tojson')"
+	echo "$on_nic packets on eth0, $not_skipped on flannel.1: $(fact "$1" '.shortcut | tojson')"
 	[ $on_nic -ge 50 ] && [ $not_skipped -lt 20 ] && [ "$(fact "$1" .shortcut.peers.proven)" = 1 ]
 }
 

@@ -117,7 +117,7 @@ static void choose_for_cache(struct fast_agent *f, bool was_on)
 void attach_choose(struct fast_agent *f)
 {
 	const enum links_obstacle rules =
-		f->look_problem.text[0] ? LINKS_ALL | LINKS_OF_SHORTCUT : f->rules;
+		f->look_problem.text[0] ? LINKS_ALL | LINKS_TUNNEL : f->rules;
 	const bool was_on = f->choice.on;
 
 	f->choice = links_choose(&f->node, f->caches ? rules : LINKS_ALL, f->inventory.ipsec,

@@ -5,7 +5,6 @@
 
 #include "agent/fast/impl.h"
 #include "base/log.h"
-#include "core/netpol/netpol.h"
 #include "os/clock.h"
 #include "os/fast/captures.h"
 
@@ -183,15 +182,12 @@ void fast_agent_set_shortcut(struct fast_agent *f, const bool *on, const char *p
 
 void fast_agent_follow(struct fast_agent *f, struct os *os)
 {
-	const struct netpol *policies;
 	struct fast_node node;
 
 	if (!fast_agent_is_loaded(f) || planner_phase(f->planner) != PHASE_RUN)
 		return;
 	node = links_node(planner_config(f->planner), planner_config_of(f->planner, LINK_WIREGUARD),
 			  planner_own(f->planner), kernel_devmap(os));
-	policies = planner_netpol(f->planner);
-	node.audits = policies->has_tables && policies->mode == NETPOL_AUDIT;
 	node.external = f->external;
 	node.probes = f->ping.fd[IPV4] >= 0 || f->ping.fd[IPV6] >= 0;
 	memcpy(node.uplink_ip, planner_uplink(f->planner)->ip, sizeof(node.uplink_ip));

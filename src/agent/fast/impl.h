@@ -29,7 +29,7 @@ struct fast_attachment {
 
 /* Names the first rule that is an obstacle, for each level. */
 struct fast_named {
-	struct err cache, shortcut[SHORTCUT_PART__COUNT];
+	struct err cache, shortcut;
 };
 
 struct fast_agent {

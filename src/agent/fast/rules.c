@@ -57,8 +57,7 @@ static int unreadable(const struct fw_eval_answer *a, struct err *err)
 		       TEXT_ESCAPED(a->chain), a->family, TEXT_ESCAPED(a->table));
 }
 
-/* These two return bits of enum links_obstacle, or -errno, and name each level's first such
- * rule. */
+/* Returns bits of enum links_obstacle, or -errno, and names each level's first such rule. */
 static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct err *err)
 {
 	struct ip addresses[2][IPV__COUNT] = {0};
@@ -81,37 +80,13 @@ static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct e
 		if (r == 0)
 			continue;
 		if (p->obstacle == LINKS_TUNNEL)
-			name(&answer, p->obstacle, &f->shared->shortcut[SHORTCUT_TUNNEL]);
+			name(&answer, p->obstacle, &f->shared->shortcut);
 		else if (!(found & LINKS_OF_CACHE))
 			name(&answer, p->obstacle, &f->shared->cache);
 		found |= p->obstacle;
 		sought &= ~(p->obstacle == LINKS_ALL ? LINKS_OF_CACHE : p->obstacle);
 	}
 	return (int)found;
-}
-
-static int find_bridge_rules(struct fast_agent *f, struct fw_eval *fw_eval, struct err *err)
-{
-	struct err *named = &f->shared->shortcut[SHORTCUT_BRIDGE];
-	struct fw_eval_answer a;
-	int r = fw_eval_find_physdev(fw_eval, &a);
-
-	if (r > 0)
-		return err_set(named, LINKS_BRIDGE, "a rule in table %s %s has the match physdev",
-			       a.family, TEXT_ESCAPED(a.table));
-	for (size_t i = 0; r == 0 && i < f->inventory.n_links; i++) {
-		if (f->inventory.links[i].role == FAST_PORT)
-			r = fw_eval_find_at_port(fw_eval, f->inventory.links[i].name, &a);
-	}
-	if (r > 0)
-		return err_set(named, LINKS_BRIDGE, "chain %s in table %s %s must see its packets",
-			       TEXT_ESCAPED(a.chain), a.family, TEXT_ESCAPED(a.table));
-	if (r < 0)
-		return unreadable(&a, err);
-	if (inventory_has_ebtables())
-		return err_set(named, LINKS_BRIDGE,
-			       "ebtables-legacy is loaded, and Loden cannot read its rules");
-	return LINKS_FREE;
 }
 
 /* Reads the firewall in the child, and returns the obstacles. If the shortcut is off, its obstacles
@@ -123,7 +98,7 @@ static int read_rules(void *arg, struct err *err)
 	struct arena arena = {0};
 	struct nlsock sock;
 	struct fw_eval fw_eval = {&sock, &arena, .without_nat = true};
-	int found, r = nlsock_open(&sock, NETLINK_NETFILTER, rx, err);
+	int r = nlsock_open(&sock, NETLINK_NETFILTER, rx, err);
 
 	if (r == 0)
 		r = fw_eval_list(&fw_eval, err);
@@ -131,20 +106,16 @@ static int read_rules(void *arg, struct err *err)
 		r = fw_eval_list_legacy(&fw_eval, err);
 	if (r < 0)
 		return err_wrap(err, r, "the firewall cannot be read");
-	found = find_watchers(f, &fw_eval, err);
-	if (found < 0 || !f->shortcut)
-		return found < 0 ? found : found | LINKS_OF_SHORTCUT;
-	r = find_bridge_rules(f, &fw_eval, err);
-	return r < 0 ? r : found | r;
+	r = find_watchers(f, &fw_eval, err);
+	return r < 0 || f->shortcut ? r : r | LINKS_TUNNEL;
 }
 
-static void assume(struct fast_agent *f, enum links_obstacle obstacles, const char *why)
+/* Turns both levels off, because the rules are not known. */
+static void assume_obstacles(struct fast_agent *f, const char *why)
 {
-	f->rules |= obstacles;
-	if (obstacles & LINKS_ALL)
-		err_set(&f->named.cache, 0, "%s", why);
-	for (enum shortcut_part part = 0; part < SHORTCUT_PART__COUNT; part++)
-		err_set(&f->named.shortcut[part], 0, "%s", why);
+	f->rules |= LINKS_ALL | LINKS_TUNNEL;
+	err_set(&f->named.cache, 0, "%s", why);
+	f->named.shortcut = f->named.cache;
 }
 
 static void on_read(void *arg, int code, const struct err *err)
@@ -157,7 +128,7 @@ static void on_read(void *arg, int code, const struct err *err)
 	/* Rules that change while they are read get a second try. */
 	f->n_failed = code < 0 ? f->n_failed + 1 : 0;
 	if (f->n_failed > 1) {
-		assume(f, LINKS_ALL | LINKS_OF_SHORTCUT, err->text);
+		assume_obstacles(f, err->text);
 	} else if (code >= 0) {
 		f->rules = (enum links_obstacle)code;
 		f->named = *f->shared;
@@ -183,8 +154,10 @@ static void start_reader(void *arg)
 
 void rules_read_soon(struct fast_agent *f)
 {
+	const bool rules_matter = f->caches || links_has_vxlan(&f->node);
+
 	f->rules_changed = true;
-	if (!f->reader && f->inventory.n_links)
+	if (rules_matter && !f->reader && f->inventory.n_links)
 		loop_timer_at(f->rules_timer, f->read_ms);
 }
 
@@ -200,7 +173,7 @@ void rules_start(struct fast_agent *f)
 			 MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (f->shared == MAP_FAILED)
 		abort();
-	assume(f, LINKS_ALL | LINKS_OF_SHORTCUT, FAST_NOT_SET_UP);
+	assume_obstacles(f, FAST_NOT_SET_UP);
 }
 
 void rules_stop(struct fast_agent *f)

@@ -116,7 +116,7 @@ void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news)
 static void set_family(struct fast_agent *f, bool v6)
 {
 	const struct fast_link *overlay = f->skips.overlays[v6];
-	struct shortcut_family family = {f->node.devs.dev[dev_overlay(v6)].ifindex};
+	struct shortcut_family family = {0};
 	struct proofs_path path = {0};
 
 	if (overlay) {
@@ -125,6 +125,7 @@ static void set_family(struct fast_agent *f, bool v6)
 					    .overlay = overlay->ifindex,
 					    .mtu_bytes = overlay->mtu_bytes,
 					    .mac = overlay->mac};
+		family.overlay = overlay->ifindex;
 		family.first_port = overlay->source_ports.first;
 		family.n_ports = overlay->source_ports.n;
 	}
@@ -134,7 +135,7 @@ static void set_family(struct fast_agent *f, bool v6)
 
 static bool is_on(const struct links_skips *s)
 {
-	return s->bridge || s->overlays[IPV4] || s->overlays[IPV6];
+	return s->overlays[IPV4] || s->overlays[IPV6];
 }
 
 void shortcut_choose(struct fast_agent *f, enum links_obstacle rules)
@@ -146,11 +147,7 @@ void shortcut_choose(struct fast_agent *f, enum links_obstacle rules)
 	if (f->shortcut)
 		f->skips = links_choose_skips(&f->node, rules, f->inventory.ipsec,
 					      f->inventory.links, f->inventory.n_links);
-	t->bridge = f->node.devs.dev[DEV_BRIDGE].ifindex;
 	t->uplink = f->node.devs.dev[DEV_UPLINK].ifindex;
-	if (f->skips.bridge)
-		memcpy(t->bridge_mac, &f->skips.bridge->mac, sizeof(f->skips.bridge->mac));
-	t->skips_bridge = f->skips.bridge;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		set_family(f, v6);
 	if (is_on(&f->skips) != was_on)
@@ -185,10 +182,10 @@ void shortcut_stop(struct fast_agent *f)
 
 /* ---- for people ---- */
 
-static void explain(const struct fast_agent *f, enum shortcut_part part, struct text *t)
+static void explain(const struct fast_agent *f, struct text *t)
 {
-	const struct links_hindrance *h = &f->skips.hindrances[part];
-	const char *rule = f->named.shortcut[part].text;
+	const struct links_hindrance *h = &f->skips.hindrance;
+	const char *rule = f->named.shortcut.text;
 
 	if (h->link)
 		text_add(t, "%s %s", TEXT_ESCAPED(h->link->name), h->text);
@@ -204,9 +201,7 @@ void shortcut_status(const struct fast_agent *f, struct shortcut_status *ret)
 {
 	const uint64_t now_ms = clock_ms();
 
-	ret->on = is_on(&f->skips);
-	for (enum shortcut_part part = 0; part < SHORTCUT_PART__COUNT; part++)
-		explain(f, part, &TEXT(ret->hindrances[part]));
-	ret->n_pods = fast_table_count_pods(f->programs.table, now_ms);
+	ret->on = is_on(&f->skips) || !links_has_vxlan(&f->node);
+	explain(f, &TEXT(ret->hindrance));
 	proofs_status(f->proofs, table_of(f), now_ms, ret);
 }

@@ -241,7 +241,7 @@ const struct opts_row opts_table[] = {
 		 "as bridge and portmap. The plugin flannel is always replaced"},
 
 	{SECTION("Fast path, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
-	 .help = "Speed up pod traffic by skipping the bridge and the kernel's VXLAN code. "
+	 .help = "Speed up pod traffic by skipping the kernel's VXLAN code. "
 		 "Firewall rules still see each packet of a pod. Needs Linux 6.6 and the "
 		 "capability BPF. Overrides the key shortcut of the ConfigMap"},
 	{.name = "fast-path",

@@ -40,7 +40,12 @@ bool links_node_eq(const struct fast_node *a, const struct fast_node *b)
 		if (a->devs.dev[i].ifindex != b->devs.dev[i].ifindex)
 			return false;
 	}
-	return a->remote == b->remote && a->vni == b->vni && a->audits == b->audits;
+	return a->remote == b->remote && a->vni == b->vni;
+}
+
+bool links_has_vxlan(const struct fast_node *node)
+{
+	return node->port[IPV4] || node->port[IPV6];
 }
 
 /* ---- links ---- */
@@ -122,31 +127,10 @@ static bool hinders(const struct links_hindrance *h)
 	return h->text || h->by_rule;
 }
 
-static const char watched[] = "has a qdisc or a BPF program, which must see every packet";
-
-/* Returns why the shortcut must not skip the bridge, if so. In an audit, a forged source would get
- * a permit. Port isolation drops a packet that br_netfilter bridges after DNAT to a local pod, but
- * after the shortcut it would be routed. */
-static struct links_hindrance bridge_hindrance(const struct fast_node *node,
-					       const struct fast_link *bridge,
-					       enum links_obstacle rules,
-					       const struct fast_link *links, size_t n)
-{
-	if (is_watched(bridge))
-		return (struct links_hindrance){bridge, watched};
-	if (node->audits)
-		return (struct links_hindrance){.text = "the policy audit counts packets there"};
-	for (const struct fast_link *l = links; l < links + n; l++) {
-		if (l->isolated)
-			return (struct links_hindrance){l, "is an isolated bridge port"};
-	}
-	return (struct links_hindrance){.by_rule = rules & LINKS_BRIDGE};
-}
-
 static struct links_hindrance tunnel_hindrance(const struct fast_node *node,
 					       const struct fast_link *uplink, bool ipsec)
 {
-	if (!node->port[IPV4] && !node->port[IPV6])
+	if (!links_has_vxlan(node))
 		return (struct links_hindrance){.text = "it needs the backend vxlan, without GBP"};
 	if (!node->probes)
 		return (struct links_hindrance){
@@ -165,7 +149,8 @@ static struct links_hindrance overlay_hindrance(const struct fast_link *overlay,
 						enum links_obstacle rules)
 {
 	if (is_watched(overlay))
-		return (struct links_hindrance){overlay, watched};
+		return (struct links_hindrance){
+			overlay, "has a qdisc or a BPF program, which must see every packet"};
 	if (overlay->software_checksums)
 		return (struct links_hindrance){overlay, "has TX checksum offload turned off"};
 	return (struct links_hindrance){.by_rule = rules & LINKS_TUNNEL};
@@ -176,32 +161,13 @@ static void want_both(struct fast_link *l)
 	l->wants[FAST_IN] = l->wants[FAST_OUT] = true;
 }
 
-static void skip_bridge(struct fast_link *bridge, struct fast_link *links, size_t n)
-{
-	want_both(bridge);
-	for (struct fast_link *l = links; l < links + n; l++) {
-		if (l->role != FAST_PORT)
-			continue;
-		l->alone = alone_of(l, false);
-		l->wants[FAST_IN] = l->alone == FAST_ALONE_NOT;
-	}
-}
-
 struct links_skips links_choose_skips(const struct fast_node *node, enum links_obstacle rules,
 				      bool ipsec, struct fast_link *links, size_t n)
 {
-	struct fast_link *bridge = find_link(node, DEV_BRIDGE, links, n);
 	struct fast_link *uplink = find_link(node, DEV_UPLINK, links, n);
-	struct links_skips s = {.hindrances[SHORTCUT_TUNNEL] =
-					tunnel_hindrance(node, uplink, ipsec)};
-	const bool has_tunnel = uplink && !hinders(&s.hindrances[SHORTCUT_TUNNEL]);
+	struct links_skips s = {.hindrance = tunnel_hindrance(node, uplink, ipsec)};
+	const bool has_tunnel = uplink && !hinders(&s.hindrance);
 
-	if (bridge)
-		s.hindrances[SHORTCUT_BRIDGE] = bridge_hindrance(node, bridge, rules, links, n);
-	if (bridge && !hinders(&s.hindrances[SHORTCUT_BRIDGE])) {
-		s.bridge = bridge;
-		skip_bridge(bridge, links, n);
-	}
 	for (int v6 = 0; has_tunnel && v6 < IPV__COUNT; v6++) {
 		struct fast_link *overlay = find_link(node, dev_overlay(v6), links, n);
 		struct links_hindrance h;
@@ -210,7 +176,7 @@ struct links_skips links_choose_skips(const struct fast_node *node, enum links_o
 			continue;
 		h = overlay_hindrance(overlay, rules);
 		if (hinders(&h)) {
-			s.hindrances[SHORTCUT_TUNNEL] = h;
+			s.hindrance = h;
 			continue;
 		}
 		s.overlays[v6] = overlay;

@@ -14,8 +14,7 @@
  *   - With --fast-path-external, there are also packets between any addresses, from and to the
  *     uplink. A rule that only those can reach turns off only the external flows.
  *   - For the shortcut, there are only the VXLAN packets. A rule also counts if it tells their
- *     source ports apart: 256 ports of this node's range are tried, and 256 of flannel's. Chains at
- *     the hooks of the bridge or of its ports, and the match physdev, keep the bridge in the path.
+ *     source ports apart: 256 ports of this node's range are tried, and 256 of flannel's.
  */
 
 #include "base/arena.h"
@@ -27,6 +26,8 @@
 struct fast_node links_node(const struct netconf *net, bool encrypted, const struct lease *own,
 			    const struct devmap *devs);
 bool links_node_eq(const struct fast_node *a, const struct fast_node *b);
+/* Returns whether the node has a VXLAN interface whose headers the programs can build. */
+bool links_has_vxlan(const struct fast_node *node);
 
 /* The packets that a firewall rule must see, and that therefore cannot be fast. Each is a bit. */
 enum links_obstacle {
@@ -35,12 +36,10 @@ enum links_obstacle {
 	LINKS_ALL = 2,	    /* those of pods, so the fast path is off */
 	LINKS_EXTERNAL = 4, /* those between pods and the outside, so these are not fast */
 	/* For the shortcut: */
-	LINKS_BRIDGE = 8,  /* those in the bridge */
-	LINKS_TUNNEL = 16, /* as LINKS_OUTER, or it tells their source ports apart */
+	LINKS_TUNNEL = 8, /* as LINKS_OUTER, or it tells their source ports apart */
 };
 
-#define LINKS_OF_CACHE	  (LINKS_OUTER | LINKS_ALL | LINKS_EXTERNAL)
-#define LINKS_OF_SHORTCUT (LINKS_BRIDGE | LINKS_TUNNEL)
+#define LINKS_OF_CACHE (LINKS_OUTER | LINKS_ALL | LINKS_EXTERNAL)
 
 struct links_choice {
 	bool on, external;
@@ -53,7 +52,7 @@ struct links_choice {
 struct links_choice links_choose(const struct fast_node *node, enum links_obstacle rules,
 				 bool ipsec, struct fast_link *links, size_t n);
 
-/* Why the shortcut does not skip a part. All zero = it does, or the node has no such part. */
+/* Why the shortcut does not skip a VXLAN interface. All zero = it does. */
 struct links_hindrance {
 	const struct fast_link *link; /* the subject of `text`; NULL = that is a whole sentence */
 	const char *text;
@@ -62,12 +61,11 @@ struct links_hindrance {
 
 /* The links that the shortcut skips; NULL = not this one. */
 struct links_skips {
-	const struct fast_link *bridge, *overlays[IPV__COUNT];
-	struct links_hindrance hindrances[SHORTCUT_PART__COUNT];
+	const struct fast_link *overlays[IPV__COUNT];
+	struct links_hindrance hindrance;
 };
 
-/* Decides what the shortcut may skip, and adds to `wants` and `alone`. Call links_choose()
- * first. */
+/* Decides what the shortcut may skip, and adds to `wants`. Call links_choose() first. */
 struct links_skips links_choose_skips(const struct fast_node *node, enum links_obstacle rules,
 				      bool ipsec, struct fast_link *links, size_t n);
 

@@ -7,16 +7,12 @@
 #include <linux/xfrm.h>
 #include <net/if_arp.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "model/own_traffic.h"
-#include "model/port.h"
 #include "os/kernel/offload.h"
 #include "os/proc.h"
 #include "wire/nl/between.h"
 #include "wire/nl/link.h"
-
-/* syscalls: access faccessat */
 
 struct reading {
 	const struct devmap *devs;
@@ -59,7 +55,6 @@ static int on_link(void *arg, const struct nl_msg *m)
 		.mac = link.mac,
 		.mtu_bytes = link.mtu_bytes,
 	};
-	l->isolated = role == FAST_PORT && link.isolated && !port_is_routed(link.alias);
 	if (role == FAST_OVERLAY && link.kind == NL_LINK_VXLAN)
 		l->source_ports = link.vxlan.source_ports.n ? link.vxlan.source_ports
 							    : proc_ephemeral_ports();
@@ -124,13 +119,6 @@ int inventory_read(const struct programs *p, const struct devmap *devs, struct a
 		programs_look(p, &reading.s.links[i]);
 	*ret = reading.s;
 	return 0;
-}
-
-bool inventory_has_ebtables(void)
-{
-	return access("/sys/module/ebtable_filter", F_OK) == 0 ||
-	       access("/sys/module/ebtable_nat", F_OK) == 0 ||
-	       access("/sys/module/ebtable_broute", F_OK) == 0;
 }
 
 int inventory_listen(enum inventory_news which, struct nlsock *ret)

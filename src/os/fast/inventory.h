@@ -16,9 +16,6 @@ struct inventory {
 int inventory_read(const struct programs *p, const struct devmap *devs, struct arena *a,
 		   struct inventory *ret, struct err *err);
 
-/* Returns whether the module of any ebtables-legacy table is loaded. */
-bool inventory_has_ebtables(void);
-
 enum inventory_news {
 	INVENTORY_LINKS,  /* and their qdiscs */
 	INVENTORY_IPSEC,  /* its policies */

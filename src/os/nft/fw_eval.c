@@ -52,12 +52,6 @@ struct fw_eval_base {
 	struct nl_bytes links;
 };
 
-struct fw_eval_name {
-	struct fw_eval_name *next;
-	struct fw_eval_table *table;
-	const char *chain;
-};
-
 static struct nl_bytes keep(struct fw_eval *f, struct nl_bytes bytes)
 {
 	uint8_t *copy = arena_array(f->arena, uint8_t, bytes.n + 1);
@@ -116,15 +110,6 @@ static bool is_ours(const struct fw_eval_table *t)
 	return text_begins(t->name, "loden");
 }
 
-/* Returns whether the chain may have a physdev match. None of kube-proxy's many chains has one. */
-static bool may_have_physdev(const struct fw_eval_table *t, const char *chain)
-{
-	if (is_ours(t) || strcmp(t->name, "kube-proxy") == 0 ||
-	    (strcmp(t->name, "nat") == 0 && text_begins(chain, "KUBE-")))
-		return false;
-	return t->family == FW_IP || t->family == FW_IP6;
-}
-
 static int hook_of(const struct nft_msg_chain *c)
 {
 	if (c->family == FW_NETDEV)
@@ -151,12 +136,6 @@ static int on_chain(void *arg, const struct nl_msg *m)
 	if (strcmp(t->name, "filter") == 0 &&
 	    (text_begins(c->name, "ufw-") || text_begins(c->name, "ufw6-")))
 		t->owner = "UFW";
-	if (may_have_physdev(t, c->name)) {
-		struct fw_eval_name *name = arena_new(f->arena, struct fw_eval_name);
-
-		*name = (struct fw_eval_name){f->names, t, arena_strdup(f->arena, c->name)};
-		f->names = name;
-	}
 	if (c->base)
 		add_base(f, (struct fw_eval_base){
 				    .next = NULL,
@@ -188,7 +167,6 @@ int fw_eval_list(struct fw_eval *f, struct err *err)
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
 		f->tables = NULL;
 		f->bases = NULL;
-		f->names = NULL;
 		if (f->on_chain)
 			f->on_chain(f->arg, NULL);
 		r = list(f, nft_msg_get_tables, on_table, err);
@@ -521,54 +499,6 @@ int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
 		describe(b, &a);
 		*ret = a;
 		return a.verdict.result == FW_DROPS ? 1 : -EAGAIN;
-	}
-	return 0;
-}
-
-int fw_eval_find_at_port(struct fw_eval *f, const char *port, struct fw_eval_answer *ret)
-{
-	for (const struct fw_eval_base *b = f->bases; b; b = b->next) {
-		const struct fw_verdict_rule *first = NULL;
-		bool readable;
-
-		if (is_ours(b->table) ||
-		    (b->table->family != FW_BRIDGE && !nft_msg_has_link(b->links, port)))
-			continue;
-		readable = find_chain(b->table, b->name, &first);
-		if (readable && !first && !b->policy_drop)
-			continue;
-		*ret = (struct fw_eval_answer){fw_family_names[b->table->family], b->table->name,
-					       b->name};
-		return readable ? 1 : -EAGAIN;
-	}
-	return 0;
-}
-
-/* Searches rules for a physdev match. nf_tables and iptables-legacy both store its name as text. */
-static bool has_physdev(const void *bytes, size_t n)
-{
-	return n && memmem(bytes, n, "physdev", sizeof("physdev"));
-}
-
-int fw_eval_find_physdev(struct fw_eval *f, struct fw_eval_answer *ret)
-{
-	for (const struct fw_eval_table *t = f->tables; t; t = t->next) {
-		if (!t->legacy || !has_physdev(t->legacy->entries, t->legacy->size_bytes))
-			continue;
-		*ret = (struct fw_eval_answer){t->legacy->v6 ? "legacy6" : "legacy", t->name, ""};
-		return 1;
-	}
-	for (const struct fw_eval_name *name = f->names; name; name = name->next) {
-		const struct fw_verdict_rule *rule = NULL;
-		const bool readable = find_chain(name->table, name->chain, &rule);
-
-		while (rule && !has_physdev(rule->bytes, rule->n))
-			rule = rule->next;
-		if (readable && !rule)
-			continue;
-		*ret = (struct fw_eval_answer){fw_family_names[name->table->family],
-					       name->table->name, name->chain};
-		return readable ? 1 : -EAGAIN;
 	}
 	return 0;
 }

@@ -25,7 +25,6 @@ struct fw_eval {
 	/* Private; start with zero. */
 	bool skips_unread; /* rules that cannot be evaluated do not match */
 	struct fw_eval_table *tables;
-	struct fw_eval_name *names; /* of chains that iptables may have written */
 	struct fw_eval_base *bases; /* in the order in which a packet meets them */
 	struct nft_msg last;	    /* the last answer of the kernel */
 };
@@ -57,12 +56,6 @@ void fw_eval_follow(struct fw_eval *f, const struct fw_packet *packet, fw_eval_f
  * 0 = there is none, -EAGAIN = the chain in `ret` cannot be read to its end. */
 int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
 			 struct fw_eval_answer *ret);
-
-/* Find a chain of another program that needs packets to pass the bridge. The first looks at bridge
- * hooks and the hooks of the link `port`. The second looks for a physdev match, reachable or not,
- * and skips kube-proxy's chains. Both return as fw_eval_find_watcher() does. */
-int fw_eval_find_at_port(struct fw_eval *f, const char *port, struct fw_eval_answer *ret);
-int fw_eval_find_physdev(struct fw_eval *f, struct fw_eval_answer *ret);
 
 /* Evaluates one base chain for the packet; it needs no fw_eval_list(). FW_NOT_KNOWN means that the
  * chain drops the packet, unless a rule that cannot be evaluated accepts it. */

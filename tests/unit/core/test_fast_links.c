@@ -106,19 +106,15 @@ static void want_skips(const struct fast_node *node, enum links_obstacle rules, 
 	char was[300];
 	struct text t = TEXT(was);
 	struct links_skips s;
+	const struct links_hindrance *h = &s.hindrance;
 
 	links_choose(node, LINKS_ALL, ipsec, links, LINKS);
 	s = links_choose_skips(node, rules, ipsec, links, LINKS);
 	for (const struct fast_link *l = links; l < links + LINKS; l++)
 		text_add(&t, "%c%c ", l->wants[FAST_IN] ? 'i' : '-',
 			 l->wants[FAST_OUT] ? 'o' : '-');
-	for (enum shortcut_part part = 0; part < SHORTCUT_PART__COUNT; part++) {
-		const struct fast_link *l = part == SHORTCUT_BRIDGE ? s.bridge : s.overlays[IPV4];
-		const struct links_hindrance *h = &s.hindrances[part];
-
-		text_add(&t, "[%s%s%s%.16s]", l ? l->name : "", h->by_rule ? "rule" : "",
+	text_add(&t, "[%s%s%s%.16s]", s.overlays[IPV4] ? s.overlays[IPV4]->name : "", h->by_rule ? "rule" : "",
 			 h->link ? h->link->name : "", h->link ? "!" : h->text ?: "");
-	}
 	assert_string_equal(was, wanted);
 }
 
@@ -127,28 +123,27 @@ static void shortcut(void **state)
 	struct fast_node node = node_with(BACKEND_VXLAN, false);
 
 	(void)state;
-	want_skips(&node, LINKS_FREE, false, "-- -- io i- [cni0][it needs probes.]");
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [it needs probes.]");
 	node.probes = true;
-	want_skips(&node, LINKS_OF_CACHE, false, "io io io i- [cni0][flannel.1]");
-	want_skips(&node, LINKS_BRIDGE, false, "io io -- -- [rule][flannel.1]");
-	want_skips(&node, LINKS_TUNNEL, false, "-- -- io i- [cni0][rule]");
-	want_skips(&node, LINKS_FREE, true, "-- -- io i- [cni0][an IPsec policy ]");
-	links[POD].filters = links[OVERLAY].software_checksums = true;
-	want_skips(&node, LINKS_FREE, false, "-- -- io -- [cni0][flannel.1!]");
-	assert_int_equal(links[POD].alone, FAST_ALONE_FILTERS);
-	links[POD].isolated = links[OVERLAY].queue = true;
-	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [veth1!][flannel.1!]");
-	node.audits = links[UPLINK].filters = true;
-	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [the policy audit][eth0!]");
-	links[BRIDGE].programs = true;
+	want_skips(&node, LINKS_OF_CACHE, false, "io io -- -- [flannel.1]");
+	links[POD].filters = links[BRIDGE].programs = true;
+	want_skips(&node, LINKS_FREE, false, "io io -- -- [flannel.1]");
+	want_skips(&node, LINKS_TUNNEL, false, "-- -- -- -- [rule]");
+	want_skips(&node, LINKS_FREE, true, "-- -- -- -- [an IPsec policy ]");
+	links[OVERLAY].software_checksums = true;
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [flannel.1!]");
+	links[OVERLAY].queue = true;
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [flannel.1!]");
+	links[UPLINK].filters = true;
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [eth0!]");
 	links[UPLINK].ethernet = false;
-	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [cni0!][eth0!]");
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [eth0!]");
 	node = node_with(BACKEND_HOST_GW, false);
-	want_skips(&node, LINKS_FREE, false, "-- -- io i- [cni0][it needs the bac]");
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [it needs the bac]");
 	node = node_with(BACKEND_VXLAN, false);
 	node.probes = true;
 	node.devs.dev[DEV_BRIDGE].ifindex = node.devs.dev[DEV_UPLINK].ifindex = 0;
-	want_skips(&node, LINKS_FREE, false, "-- -- -- -- [][]");
+	want_skips(&node, LINKS_FREE, false, "-- -- -- -- []");
 }
 
 static void packets(void **state)
@@ -223,7 +218,6 @@ static void nodes_differ_by_each_field(void **state _unused_)
 	assert_unless(links_node_eq(&a, &b), b.uplink_ip[IPV6], as_ip("fd00::1"));
 	assert_unless(links_node_eq(&a, &b), b.remote, true);
 	assert_unless(links_node_eq(&a, &b), b.vni, 2);
-	assert_unless(links_node_eq(&a, &b), b.audits, true);
 }
 
 static bool is_counted(const struct fast_link *l)

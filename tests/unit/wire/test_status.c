@@ -425,18 +425,17 @@ static void the_shortcut_says_what_it_does_not_skip(void **state _unused_)
 	*shortcut = (struct shortcut_status){true, false, "no tcx"};
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(screen, "\nfast path  shortcut: OFF: no tcx\npeers"));
-	*shortcut = (struct shortcut_status){true, false, "", {"a rule", "IPsec"}};
+	*shortcut = (struct shortcut_status){true, false, "", "IPsec"};
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(screen,
 			       "\nfast path  shortcut: OFF\n"
-			       "           it does not skip the bridge: a rule\n"
 			       "           it does not skip the VXLAN interface: IPsec\npeers"));
-	*shortcut = (struct shortcut_status){true, true, "a typo", .n_pods = 2,
+	*shortcut = (struct shortcut_status){true, true, "a typo",
 					     .peers = {{1}, {3, ip_from_v4(0x01020304)}}};
 	s.fast.paused = true;
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(
-		screen, "\nfast path  shortcut: on; 2 pod addresses and 1 peer use it now\n"
+		screen, "\nfast path  shortcut: on; 1 peer uses it now\n"
 			"           shortcut: a typo\n"
 			"           3 peer(s) stay on the normal path, such as 1.2.3.4: probes get "
 			"lost on the shortcut, and pass on the normal path\n"
