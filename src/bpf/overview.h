@@ -146,7 +146,7 @@
  *     a NetworkPolicy ends a connection, and when it is notified of a change of firewall rules,
  *     interfaces or IPsec policies. While flows have grants, routes and neighbours count, too.
  *
- *   - A contradiction: the normal path does something to a flow that the programs cannot repeat.
+ *   - A contradiction: the normal path does something that the programs cannot repeat.
  *
  *   - A packet capture. The agent looks for one in /proc/net/packet, and the shortcut works only
  *     for a second after each check that finds none. The programs request the next check after half

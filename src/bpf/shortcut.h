@@ -9,7 +9,7 @@
 #define TOKEN_MASK    0xfffcu
 #define TOKEN_OUT     0x7000u
 #define TOKEN_IN      0x7001u /* its outer addresses are those of its peer */
-#define TOKEN_UNKNOWN 0x7002u /* it has come from no peer in the table */
+#define TOKEN_UNKNOWN 0x7002u /* it has come in, but cannot earn a peer's permit */
 
 INLINE struct shortcut_table *shortcut(void)
 {

@@ -61,6 +61,13 @@ INLINE bool count_unproven(const uint8_t *mac, bool v6, uint64_t now)
 	return true;
 }
 
+/* Returns whether the packet has a mark, a priority or a DSCP. Each can select another route, rule
+ * or outer header, and a peer has only one permit for each direction. */
+INLINE bool is_classified(const struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	return skb->mark || skb->priority || class_of(f, v6) >> 2;
+}
+
 INLINE bool has_probe_data(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 {
 	return has(skb, f, AT_L4 + UDP_BYTES + 4) && U32(f, AT_L4 + UDP_BYTES) == PROBE_WORD &&

@@ -93,7 +93,8 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 	if (!is_vxlan(skb, f, v6))
 		return NEXT;
 	p = peer_of(f + OUTER_BYTES + MAC_BYTES, v6);
-	if (!p || !same(f + AT_FROM, p->addresses_be, 2 * ADDRESS_BYTES) ||
+	if (!p || is_classified(skb, f, v6) ||
+	    !same(f + AT_FROM, p->addresses_be, 2 * ADDRESS_BYTES) ||
 	    !same(f + OUTER_BYTES, p->macs_in, sizeof(p->macs_in)))
 		return leave_to_overlay(skb, TOKEN_UNKNOWN);
 	if (skb->tc_index || !may_come_in(skb, f, v6, p, now) || !remove_outer(skb, v6))
@@ -118,8 +119,12 @@ INLINE void learn_in(struct __sk_buff *skb, bool v6)
 		return;
 	cpu->for_overlay_ns = 0;
 	p = peer_of(f + MAC_BYTES, v6);
-	if (skb->tc_index == TOKEN_IN && p && !holds(&p->in, now))
-		give(&p->in, table()->epoch, now);
+	if (skb->tc_index == TOKEN_IN && p) {
+		if (skb->mark || skb->priority) /* a rule has set it, which cannot be repeated */
+			p->in.until_ns = 0;
+		else if (!holds(&p->in, now))
+			give(&p->in, table()->epoch, now);
+	}
 	if (!p || now >= p->due_ns)
 		count_unproven(f + MAC_BYTES, v6, now);
 }

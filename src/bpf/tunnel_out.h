@@ -53,13 +53,6 @@ INLINE bool may_go_out(const uint8_t *f, bool v6, const struct shortcut_peer *p,
 	       same(f, p->macs_out, sizeof(p->macs_out));
 }
 
-/* Returns whether the packet has a mark, a priority or a DSCP. Each can select another route or
- * outer header, and a peer's permit has only one. */
-INLINE bool is_classified(const struct __sk_buff *skb, const uint8_t *f, bool v6)
-{
-	return skb->mark || skb->priority || class_of(f, v6) >> 2;
-}
-
 /* Encapsulates a packet at the VXLAN interface's egress, or asks for a permit. It passes on merged
  * packets, because only that interface can ask the NIC for their outer checksums. */
 INLINE int to_peer(struct __sk_buff *skb, bool v6)

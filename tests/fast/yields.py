@@ -143,6 +143,17 @@ def never_accelerated(result, words):
 
 
 @case
+def incoming_mark():
+    """each inner packet keeps the mark that a rule has given to its VXLAN packet"""
+    for v6 in False, True:
+        flow = Flow(UDP, v6).short()
+        with chain('b', 'prerouting', 'iifname eth0 meta mark set 1'):
+            heard('b')
+            with chain('b', 'forward', 'iifname "flannel*" meta mark != 1 drop', name='y'):
+                flow.stays(through_overlay, 'b', least=100)
+
+
+@case
 def lost_probes():
     """if full-size packets get lost only on the shortcut, no pod's packet takes it"""
     # Only the normal path has this identification.
