@@ -23,9 +23,6 @@ INLINE void learn_outside(const struct __sk_buff *skb, bool v6, const struct fas
 	if (!d->wrap_bytes) {
 		copy(d->outer, f, OUTER_BYTES);
 		note_exit(skb, &d->outer_out);
-		/* wrap() adds n_packets again, so its IP ids continue from this one. */
-		if (!v6)
-			U16(d->outer, AT_ID) = SWAP(SWAP(U16(f, AT_ID)) - (uint16_t)d->n_packets);
 	}
 	PUBLISH(d->wrap_bytes, note->bytes);
 }

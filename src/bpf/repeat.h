@@ -96,8 +96,17 @@ INLINE uint8_t *put_outer(const struct __sk_buff *skb, const uint32_t *outer, bo
 	return f;
 }
 
-/* Sets the outer fields that differ from packet to packet. `id` is used only for IPv4. */
-INLINE void finish_outer(const struct __sk_buff *skb, uint8_t *f, bool v6, uint16_t id)
+/* Returns the next IPv4 identification for the frame's destination. */
+INLINE uint16_t next_id(const uint8_t *f, bool v6)
+{
+	uint64_t *counter =
+		&table()->outer_ids[below(f[AT_TO + ADDRESS_BYTES - 1], FAST_OUTER_IDS)];
+
+	return (uint16_t)__sync_fetch_and_add(counter, FAST_OUTER_ID_STEP);
+}
+
+/* Sets the outer fields that differ from packet to packet. */
+INLINE void finish_outer(const struct __sk_buff *skb, uint8_t *f, bool v6)
 {
 	const uint8_t ecn = class_of(f + OUTER_BYTES, v6) & 3;
 	const uint16_t udp_bytes = (uint16_t)(skb->len - AT_L4);
@@ -106,7 +115,7 @@ INLINE void finish_outer(const struct __sk_buff *skb, uint8_t *f, bool v6, uint1
 	U16(f, AT_LENGTH) = SWAP(udp_bytes + (v6 ? 0 : IP_BYTES));
 	U16(f, AT_UDP_LENGTH) = SWAP(udp_bytes);
 	if (!v6) {
-		U16(f, AT_ID) = SWAP(id);
+		U16(f, AT_ID) = SWAP(next_id(f, v6));
 		U16(f, AT_IP_SUM) = 0;
 		U16(f, AT_IP_SUM) = minus(sum(f + ETH_BYTES, IP_BYTES));
 	}
@@ -126,7 +135,7 @@ INLINE int wrap(struct __sk_buff *skb, const struct fast_direction *d, bool v6)
 	f = put_outer(skb, d->outer, v6);
 	if (!f)
 		return DROP;
-	finish_outer(skb, f, v6, SWAP(U16(f, AT_ID)) + (uint16_t)d->n_packets);
+	finish_outer(skb, f, v6);
 	return send_by(skb, &d->outer_out);
 }
 

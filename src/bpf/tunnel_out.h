@@ -32,7 +32,7 @@ INLINE int ask_out(struct __sk_buff *skb)
 	return NEXT;
 }
 
-INLINE int encapsulate(struct __sk_buff *skb, struct shortcut_peer *p, bool v6)
+INLINE int encapsulate(struct __sk_buff *skb, const struct shortcut_peer *p, bool v6)
 {
 	const uint32_t hash = hash_of_skb(skb);
 	uint8_t *f;
@@ -43,7 +43,7 @@ INLINE int encapsulate(struct __sk_buff *skb, struct shortcut_peer *p, bool v6)
 	if (!f)
 		return DROP;
 	U16(f, AT_L4) = source_port_be(hash, v6, shortcut()->omits_last_port);
-	finish_outer(skb, f, v6, v6 ? 0 : (uint16_t)++p->id);
+	finish_outer(skb, f, v6);
 	return (int)redirect(shortcut()->uplink, 0);
 }
 
@@ -128,7 +128,6 @@ INLINE void learn_out(struct __sk_buff *skb, bool v6)
 	now = now_ns();
 	if (!holds(&p->out, now)) {
 		copy(p->outer, f, OUTER_BYTES);
-		p->id = SWAP(U16(f, AT_ID));
 		p->longest_bytes = 0;
 		give(&p->out, table()->epoch, now);
 	}

@@ -14,8 +14,12 @@
 #define FAST_BUCKETS	8192
 #define FAST_BUCKET	4	     /* directions in one */
 #define FAST_WAKE_BYTES (256u << 20) /* the agent is woken each time a direction carries these */
+#define FAST_OUTER_IDS	256
 #define FAST_PERMIT_NS	1000000000ull
 #define FAST_RING_BYTES (64u << 10) /* 1,365 flows; a multiple of each size of pages */
+
+/* Odd, so that all values occur; and large, so that they never follow the kernel's own counter. */
+#define FAST_OUTER_ID_STEP 40503u
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader puts the
  * map in its place. */
@@ -115,6 +119,8 @@ struct fast_table {
 	uint32_t external;	 /* flows with one end outside the pod network may be fast */
 	struct fast_family families[2];
 	struct shortcut_table shortcut;
+	/* The next outer IPv4 identification of both levels, by the destination's last byte. */
+	uint64_t outer_ids[FAST_OUTER_IDS];
 
 	/* The rest exists only with the flow cache. */
 	/* A bit for each bucket that is not empty. It spares most other packets a cache miss. */

@@ -38,8 +38,8 @@ struct shortcut_peer {
 	/* The programs write these. */
 	struct shortcut_passed passed;
 	struct shortcut_permit in, out;
-	uint32_t longest_bytes, id; /* of packets that go out; the next IPv4 identification */
-	uint32_t outer[18];	    /* the headers that the kernel has put in front of one */
+	uint32_t longest_bytes; /* of packets that go out */
+	uint32_t outer[18];	/* the headers that the kernel has put in front of one */
 };
 
 /* For the MAC addresses that have one hash. */

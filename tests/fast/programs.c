@@ -240,6 +240,8 @@ static void rewrites(void **state)
 
 static void wraps(void **state)
 {
+	uint16_t ids[FAST_OUTER_IDS] = {0}; /* all flows to one node share a counter */
+
 	(void)state;
 	for (int i = 0; i < ROUNDS; i++) {
 		struct __sk_buff skb = {0};
@@ -255,7 +257,9 @@ static void wraps(void **state)
 		assert_int_equal(run(PROGRAMS_ENTER, &frame, &skb, 0), REDIRECT);
 		inner = build(&f.out);
 		f.outer.class = (f.outer.class & ~3) | ((f.in.class & 3) == 3 ? 2 : f.in.class & 3);
-		f.outer.id += f.in.tuple.v6 ? 0 : (uint16_t)f.d->n_packets;
+		if (!f.in.tuple.v6)
+			f.outer.id = (uint16_t)(FAST_OUTER_ID_STEP *
+						ids[fast_ip(f.outer.tuple.to_be).b[15]]++);
 		want_frame(&frame, wrapped(f.outer, &inner));
 		assert_int_equal(skb.mark, 9);
 
