@@ -144,7 +144,7 @@
  *
  *   - A new epoch (fast_agent_doubt()). The agent begins one after each plan that it applies, when
  *     a NetworkPolicy ends a connection, and when it is notified of a change of firewall rules,
- *     interfaces or IPsec policies. While flows have grants, routes and neighbours count, too.
+ *     interfaces, IPsec policies, routes or neighbours.
  *
  *   - A contradiction: the normal path does something that the programs cannot repeat.
  *

@@ -48,6 +48,18 @@ def silent_rule():
 
 
 @case
+def new_mac_address():
+    """a peer's new MAC address applies as soon as the agent is notified"""
+    flow = Flow(UDP)
+    on('b', 'sysctl -w net.ipv4.conf.eth0.arp_notify=1 net.ipv6.conf.eth0.ndisc_notify=1')
+    for last in range(4):
+        flow.short()
+        on('b', f'ip link set eth0 address 02:00:00:00:77:0{last}')
+        heard('a')
+        assert flow.arrives(wait_s=5)
+
+
+@case
 def port_guard():
     """VXLAN packets with a peer's MAC address are dropped if a pod or another host sends them"""
     flow = Flow(UDP, to=None).short()

@@ -156,6 +156,7 @@ static void look(void *arg)
 
 	f->look_ms = UINT64_MAX;
 	attach_check_in(f, r == -EAGAIN ? PAUSE_MS : is_busy(f) ? LOOK_BUSY_MS : LOOK_IDLE_MS);
+	attach_watch_routes(f);
 	arena_fini(r == 0 ? &f->arena : &arena);
 	if (r == 0)
 		f->arena = arena;
@@ -198,8 +199,10 @@ static void hear(struct fast_agent *f, enum inventory_news news, bool wanted)
 	}
 }
 
-void attach_watch_routes(struct fast_agent *f, bool wanted)
+void attach_watch_routes(struct fast_agent *f)
 {
+	const bool wanted = is_busy(f);
+
 	hear(f, INVENTORY_ROUTES, wanted);
 	if (wanted)
 		attach_check_in(f, LOOK_BUSY_MS);

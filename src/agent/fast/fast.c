@@ -96,6 +96,7 @@ static void on_news(void *arg, int fd _unused_)
 	struct fast_tuple news;
 
 	fast_check_captures(f, FAST_CHECK_IF_OLD);
+	attach_watch_routes(f);
 	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
 		if (news.protocol == FAST_NEWS_PEER)
 			shortcut_prove(f, &news);

@@ -25,7 +25,7 @@ static void go_on(struct fast_agent *f, uint64_t at_ms)
 		fast_check_captures(f, FAST_CHECK_IF_OLD);
 	if (f->choice.on && !f->captured)
 		f->programs.table->alive_until_ns = (clock_ms() + ALIVE_MS) * 1000000;
-	attach_watch_routes(f, f->grants->n_granted);
+	attach_watch_routes(f);
 	f->visit_ms = MIN(f->visit_ms, at_ms);
 	loop_timer_at(f->visit_timer, f->visit_ms);
 }

@@ -104,9 +104,8 @@ void attach_check_in(struct fast_agent *f, uint64_t ms);
 /* Decides again what each level may do. Call it when the interfaces or the firewall have
  * changed. */
 void attach_choose(struct fast_agent *f);
-/* Turns notifications of routes and neighbours on or off. They matter only while flows have
- * grants. */
-void attach_watch_routes(struct fast_agent *f, bool hear);
+/* Turns notifications of routes and neighbours on while packets use the fast path, and else off. */
+void attach_watch_routes(struct fast_agent *f);
 void attach_stop(struct fast_agent *f);
 
 /* rules.c: finds a rule that must see every packet. */
