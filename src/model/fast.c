@@ -41,8 +41,9 @@ const char *const shortcut_result_names[] = {
 const char *const shortcut_result_texts[] = {
 	[SHORTCUT_PROVEN] = "probes have passed the shortcut in both directions",
 	[SHORTCUT_FAILED] = "probes get lost on the shortcut, and pass on the normal path",
-	[SHORTCUT_UNANSWERED] = "full-size probes get no answer on the normal path. Allow ICMP "
-				"between the pod subnets, and check the MTU between the nodes",
+	[SHORTCUT_UNANSWERED] =
+		"full-size probes get no answer on the normal path. If pods "
+		"reach that node, check the MTU, and rules for ICMP between pod subnets",
 	[SHORTCUT_BYPASSED] = "probes are answered, but do not take the shortcut. NAT, a packet "
 			      "mark, a smaller MTU or another interface may be on their path",
 };

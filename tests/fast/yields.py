@@ -177,9 +177,10 @@ def lost_probes():
 
 @case
 def no_answer():
-    """nor does it if the peer ignores the probes, which is no fault of the shortcut"""
+    """nor does it if the peer ignores the probes, until it answers them again"""
     with chain('b', 'input', 'iifname flannel.1 icmp type echo-request drop'):
         never_accelerated('unanswered', 'full-size probes get no answer on the normal path')
+    Flow(UDP).short()
 
 
 @case

@@ -22,7 +22,6 @@ blocks_until_fixed() {
 	wait_for 10 'doctor finds the closed port' finds vxlan-port-closed
 	want_exit 'doctor opens the firewall' 0 on a loden doctor --fix --yes --allow=firewall
 	wait_for 10 'connections work again' connects
-	# A peer whose probes got lost is tested again after two minutes.
 	wait_for 150 "packets take the shortcut beside $1" cases shortcut on_a_nic
 }
 

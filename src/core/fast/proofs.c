@@ -132,6 +132,15 @@ static enum shortcut_result judge(const struct proof *proof, const struct shortc
 	return SHORTCUT_UNANSWERED;
 }
 
+static uint64_t pause_ms(const struct proof *proof)
+{
+	if (proof->result == SHORTCUT_PROVEN)
+		return PROOFS_RENEW_MS;
+	if (proof->n_results < PROOFS_TRIES)
+		return PROOFS_RETRY_MS;
+	return proof->result == SHORTCUT_UNANSWERED ? PROOFS_SILENT_MS : PROOFS_GIVE_UP_MS;
+}
+
 /* Ends an attempt. A loss on the shortcut ends the proof at once; other bad results let it
  * expire. */
 static void conclude(struct proofs *p, struct shortcut_table *t, size_t i, uint64_t now_ms)
@@ -139,7 +148,6 @@ static void conclude(struct proofs *p, struct shortcut_table *t, size_t i, uint6
 	struct proof *proof = &p->v[i];
 	struct shortcut_peer *entry = &t->peers[i];
 	const enum shortcut_result result = judge(proof, entry);
-	uint64_t wait_ms = PROOFS_RENEW_MS;
 
 	proof->n_results = result == proof->result ? proof->n_results + 1 : 1;
 	proof->result = result;
@@ -147,12 +155,10 @@ static void conclude(struct proofs *p, struct shortcut_table *t, size_t i, uint6
 	p->n_open--;
 	if (result == SHORTCUT_PROVEN)
 		entry->proven_until_ns = NS(now_ms + PROOFS_VALID_MS);
-	else
-		wait_ms = proof->n_results < PROOFS_TRIES ? PROOFS_RETRY_MS : PROOFS_GIVE_UP_MS;
 	if (result == SHORTCUT_FAILED)
 		entry->proven_until_ns = 0;
 	entry->on_trial = false;
-	entry->due_ns = NS(now_ms + wait_ms);
+	entry->due_ns = NS(now_ms + pause_ms(proof));
 }
 
 const struct proof *proofs_begin(struct proofs *p, struct shortcut_table *t,

@@ -24,6 +24,7 @@
 #define PROOFS_RENEW_MS	  20000
 #define PROOFS_VALID_MS	  40000
 #define PROOFS_GIVE_UP_MS 120000 /* after PROOFS_TRIES with the same bad result */
+#define PROOFS_SILENT_MS  5000	 /* in its place if the normal path fails, too, as in an outage */
 #define PROOFS_TRIES	  3
 #define LIMIT_PROOFS_OPEN 16 /* at once; their answers must fit into a socket */
 

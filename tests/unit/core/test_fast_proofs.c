@@ -140,6 +140,18 @@ static void only_all_of_it_proves(void **state)
 	}
 }
 
+static void a_peer_returns_soon_after_an_outage(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 3 * PROOFS_TRIES; i++) {
+		wait_for_answers(begin(7));
+		now_ms += PROOFS_SILENT_MS;
+	}
+	assert_int_equal(count(SHORTCUT_UNANSWERED), 1);
+	try(7, ALL_PASSED, true, true);
+	assert_int_equal(count(SHORTCUT_PROVEN), 1);
+}
+
 static void only_a_loss_on_the_shortcut_ends_a_proof(void **state)
 {
 	const struct proof *proof = try(7, ALL_PASSED, true, true);
@@ -237,6 +249,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(a_proof_is_renewed_or_runs_out, set_up),
 		cmocka_unit_test_setup(only_all_of_it_proves, set_up),
+		cmocka_unit_test_setup(a_peer_returns_soon_after_an_outage, set_up),
 		cmocka_unit_test_setup(only_a_loss_on_the_shortcut_ends_a_proof, set_up),
 		cmocka_unit_test_setup(other_answers_do_not_count, set_up),
 		cmocka_unit_test_setup(another_path_needs_another_proof, set_up),
