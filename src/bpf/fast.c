@@ -16,11 +16,12 @@
 
 INLINE int enter(struct __sk_buff *skb, bool v6, bool flows)
 {
+	const uint32_t token = skb->tc_index;
 	int verdict = UNCACHED;
 
-	if (skb->tc_index && skb->ifindex == shortcut()->families[v6].overlay)
-		learn_in(skb, v6);
 	forget_token(skb);
+	if (token && skb->ifindex == shortcut()->families[v6].overlay)
+		learn_in(skb, token, v6);
 	if (flows && table()->caches)
 		verdict = arrive(skb, v6);
 	return verdict == UNCACHED ? NEXT : verdict;

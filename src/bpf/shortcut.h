@@ -24,7 +24,6 @@ INLINE struct shortcut_cpu *shortcut_cpu(void)
 /* Clears any token of the shortcut on a packet, because a pod can set tc_index, too. */
 INLINE void forget_token(struct __sk_buff *skb)
 {
-	FORGET(skb); /* or the compiler reuses the field's address, which the verifier refuses */
 	if ((skb->tc_index & TOKEN_MASK) == TOKEN_OUT)
 		skb->tc_index = 0;
 }

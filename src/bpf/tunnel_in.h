@@ -108,7 +108,7 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 /* Gives a peer its incoming permit when a packet with its token leaves the normal path, at the
  * VXLAN interface's ingress. Only such packets count towards a busy peer, so one that only sends is
  * proven again after its proof has expired. */
-INLINE void learn_in(struct __sk_buff *skb, bool v6)
+INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 {
 	const uint64_t now = now_ns();
 	struct shortcut_cpu *cpu = shortcut_cpu();
@@ -119,7 +119,7 @@ INLINE void learn_in(struct __sk_buff *skb, bool v6)
 		return;
 	cpu->for_overlay_ns = 0;
 	p = peer_of(f + MAC_BYTES, v6);
-	if (skb->tc_index == TOKEN_IN && p) {
+	if (token == TOKEN_IN && p) {
 		if (skb->mark || skb->priority) /* a rule has set it, which cannot be repeated */
 			p->in.until_ns = 0;
 		else if (!holds(&p->in, now))
