@@ -64,7 +64,7 @@ count_logged_drops() { agent_log a | grep -c policy.dropped; }
 policy shop web '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress]}'
 wait_for 5 'the policy is in force' in_force a 2
 # As on a busy node, this read of the counters is slow. That must not put off the next one.
-on_bg a slow strace -p "$(pid_of agent-a)" -o /dev/null -e trace=sendto -e inject=sendto:delay_enter=60ms
+on_bg a slow strace -p "$(pid_of agent-a)" -o /dev/null -e trace=sendto -e inject=sendto:delay_enter=100ms
 wait_for 5 'the agent is slow' grep attached "$T/slow.log"
 in_pod a1 "$TALK" send 10.244.1.99 192.168.77.3 7009u
 wait_for 5 'a false source is counted' counts address 1

@@ -8,7 +8,6 @@
 
 #include "base/hash.h"
 #include "os/nft/impl.h"
-#include "wire/nft/content.h"
 #include "wire/nft/set.h"
 
 struct dump {
@@ -20,7 +19,8 @@ struct dump {
 	struct nft_found *in;
 	struct nft_mirror *old;
 	struct nft_chain chain;
-	struct arena arena; /* for its rules */
+	struct nft_rules rules; /* of the table `in` */
+	struct arena arena;	/* for them */
 };
 
 static void feed(struct dump *d, const void *value)
@@ -105,10 +105,33 @@ static int on_set(void *arg, const struct nl_msg *m)
 static void on_rule(void *arg, const struct nft_msg_rule *rule)
 {
 	struct dump *d = arg;
+
+	list_add_rule(&d->rules, rule, &d->arena);
+}
+
+/* Reads the rules of all chains of the table, with one request. */
+static int read_rules(struct dump *d)
+{
+	const struct nft_table *table = &d->in->table;
+	const struct list_chain all = {
+		.family = table->family, .table = table->name, .fn = on_rule, .arg = d};
+
+	arena_reset(&d->arena);
+	d->rules = (struct nft_rules){0};
+	return result_of(list_each_rule(&d->n->request, all, d->err));
+}
+
+/* Gives the current chain its rules. */
+static void collect_rules(struct dump *d)
+{
 	struct nft_chain *c = &d->chain;
 
-	c->rules = arena_room(&d->arena, c->rules, c->n_rules, &c->room, sizeof(*c->rules));
-	c->rules[c->n_rules++] = nft_content_get(rule, &d->arena);
+	for (size_t i = 0; i < d->rules.n; i++) {
+		if (strcmp(d->rules.v[i].chain, c->name) != 0)
+			continue;
+		c->rules = arena_room(&d->arena, c->rules, c->n_rules, &c->room, sizeof(*c->rules));
+		c->rules[c->n_rules++] = d->rules.v[i].rule;
+	}
 }
 
 static int on_chain(void *arg, const struct nl_msg *m)
@@ -117,7 +140,6 @@ static int on_chain(void *arg, const struct nl_msg *m)
 	struct nft_table *table = &d->in->table;
 	struct nft_msg msg;
 	const struct nft_msg_chain *c = &msg.chain;
-	int r;
 
 	if (!nft_msg_decode(m, &msg) || c->family != table->family ||
 	    strcmp(c->table, table->name) != 0)
@@ -136,19 +158,9 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		.priority = c->priority,
 		.policy_drop = c->policy_drop,
 	};
-	r = result_of(list_each_rule(&d->n->request,
-				     (struct list_chain){
-					     .family = c->family,
-					     .table = c->table,
-					     .chain = c->name,
-					     .fn = on_rule,
-					     .arg = d,
-				     },
-				     d->err));
-	if (r == 0)
-		feed(d, &d->chain);
-	arena_reset(&d->arena);
-	return r;
+	collect_rules(d);
+	feed(d, &d->chain);
+	return 0;
 }
 
 /* Of flannel's table only the table itself is an object. */
@@ -161,7 +173,9 @@ static int dump_table(struct dump *d)
 	struct nl_buf b = NL_BUF(n->tx);
 	int r = 0;
 
-	if (d->kind == (ours ? OBJECT_NFT_CHAIN : OBJECT_NFT_TABLE))
+	if (ours && d->kind == OBJECT_NFT_CHAIN)
+		r = read_rules(d);
+	if (r == 0 && d->kind == (ours ? OBJECT_NFT_CHAIN : OBJECT_NFT_TABLE))
 		r = nft_chains_each(&n->foreign.chains, &n->request, on_chain, d, d->err);
 	if (r == 0 && d->kind == OBJECT_NFT_TABLE)
 		feed(d, table);
