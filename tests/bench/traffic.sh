@@ -22,6 +22,8 @@
 #				egress		from a pod to an outside host, masqueraded
 #	--services=iptables-100	kube-proxy's mode, iptables or nftables, and the number of Services
 #	--policies		NetworkPolicies isolate client and server; flannel's pods have none
+#	--realistic		as on a real node: segments on the wire, GRO, no kernel feature newer than Linux 6.12,
+#				and the agents' CPU time included (README.md)
 #	--backend=vxlan
 #	--rounds=200
 #	--under=COMMAND		runs the measuring program under it, as in --under='perf record -g -o /tmp/perf.data'
@@ -32,16 +34,18 @@
 #	sh tests/bench/traffic.sh --rounds=100 --policies before=loden,../old/build after=loden
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build.sh" cni || exit 1
 . "$(dirname "$0")/../kube/policies.sh"
+. "$ROOT/tests/bench/realistic.sh"
 BENCH=$ROOT/tests/bench MANIFEST=$ROOT/deploy/kube-loden.yml
 SERVICE=10.96.0.10 SERVICE_PORT=7000 NODE_PORT=30001 FAR_NODE_PORT=30002 OUTSIDE=192.168.77.200
 PORTS=9 # of the servers that show what the policies deny
 
-paths=service services=iptables-100 policies='' backend=vxlan rounds=200 under='' json='' networks=''
+paths=service services=iptables-100 policies='' realistic='' backend=vxlan rounds=200 under='' json='' networks=''
 for word; do
 	case $word in
 	--paths=*) paths=$(echo "${word#*=}" | tr , ' ') ;;
 	--services=iptables-[1-9]* | --services=nftables-[1-9]*) services=${word#*=} ;;
 	--policies) policies=yes ;;
+	--realistic) realistic=yes ;;
 	--backend=*) backend=${word#*=} ;;
 	--rounds=*) rounds=${word#*=} ;;
 	--under=*) under=${word#*=} ;;
@@ -77,6 +81,7 @@ add_nodes() {
 	done
 	for node in "$a:$at_a" "$b:$at_b"; do
 		node_add "${node%:*}" "${node#*:}"
+		[ -z "$realistic" ] || realistic_wire "${node%:*}"
 		on "${node%:*}" sysctl -qw net.bridge.bridge-nf-call-iptables=1
 		on "${node%:*}" "$BENCH/kube_proxy.py" "${services%-*}" "${services#*-}" "192.168.77.${node#*:}" "$@"
 	done
@@ -117,6 +122,7 @@ start_agents() {
 	for flag in $flags; do
 		"$programs/loden" agent --help | grep -Eq -- "^ +${flag%%=*}( |\$)" || fail "$name: its agent has no $flag"
 	done
+	[ -z "$realistic" ] || programs=$(realistic_programs "$programs")
 	usual_path=$PATH PATH=$programs:$PATH
 	# shellcheck disable=SC2046,SC2086 # lists
 	for node in "$a" "$b"; do kube_agent_start "$node" $(shipped_flags) $flags; done
@@ -237,8 +243,10 @@ each_network add_pods
 # shellcheck disable=SC2046 # three words for each
 on_bg outside busy "$BENCH/busy.py" $(each_network print_pod_path)
 wait_for 15 'the nodes are busy' grep -qx busy "$T/busy.log"
+[ -z "$realistic" ] || each_network realistic_agent_times >"$T/agent-times"
 # shellcheck disable=SC2046,SC2086 # lists
 $under "$BUILD/tests/bench/bench-traffic" "$rounds" $(each_network print_paths) >"$T/results"
+[ -z "$realistic" ] || realistic_include_agents
 [ "$backend" != vxlan ] || each_network count_outer_entries >>"$T/results"
 stop busy
 want_eq 'the nodes were busy to the end' busy "$(cat "$T/busy.log")"

@@ -5,8 +5,8 @@ from targets import KINDS
 
 GROUPS = {
     "A new cluster, with the shortcut": {
-        "through a Service": "shortcut/open/service",
-        "with policies": "shortcut/isolated/service",
+        "through a Service": "shortcut/realistic/service",
+        "with policies": "shortcut/realistic-isolated/service",
         "with policies and --fast-path": "shortcut/isolated-cached/service",
         "within a node, with policies": "shortcut/isolated/local",
     },

@@ -3,6 +3,7 @@
 """Writes the results of one run into docs/measurements.md, its chart, tests/bench/results.md and the list of misses.
 
     page.py [--provisional] build/bench.json    publishes that run, and keeps it as tests/bench/published.json
+    page.py --update build/bench.json           publishes its benches, and keeps the other published ones
     page.py                                     writes all again from the published run
     page.py --check                             fails if a file does not match the published run
 
@@ -84,9 +85,14 @@ class Report:
 
     def about(self) -> str:
         benches = self.run.benches.values()
-        dates, commits = (" and ".join(sorted({getattr(bench, key) for bench in benches})) for key in ("date", "commit"))
+        origins = defaultdict(list)
+        for name, bench in self.run.benches.items():
+            origins[bench.date, bench.commit, bench.machine or self.run.machine].append(f"`{name}`")
+        lines = []
+        for (date, commit, machine), names in sorted(origins.items()):
+            subject = f"For {', '.join(names)}, commit" if lines else "Commit"
+            lines.append(f"{subject} {commit} was measured on {date}. Test machine: {machine}.")
         absent = [f"`{name}`" for name in self.table.benches() if name not in self.run.benches]
-        lines = [f"Commit {commits} was measured on {dates}. Test machine: {self.run.machine}."]
         if absent:
             lines.append(f"This run does not include {', '.join(absent)}.")
         spans = sorted((bench.ended - bench.seconds, bench.ended) for bench in benches if bench.ended)
@@ -156,6 +162,7 @@ def main() -> int:
     parser.add_argument("file", nargs="?", type=Path, default=PUBLISHED)
     parser.add_argument("--check", action="store_true")
     parser.add_argument("--provisional", action="store_true", help="say that the machine had other work")
+    parser.add_argument("--update", action="store_true")
     options = parser.parse_args()
     whole = load_run(options.file)
     run = without_invalid(whole)
@@ -164,6 +171,9 @@ def main() -> int:
         sys.exit(f"{options.file} has no bench that ran to its end at its full size")
     for name in sorted(whole.benches.keys() - run.benches.keys()):
         print(f"{name} is left out: it was reduced, or has failed")
+    if options.update:
+        later, run = run, load_run(PUBLISHED)
+        run.update(later)
     stale = {path: text for path, text in files_of(run).items() if not path.exists() or path.read_text() != text}
     for path, text in stale.items():
         if options.check:

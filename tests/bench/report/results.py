@@ -2,7 +2,7 @@
 """The figures of one run, as build/bench.json stores them, and their verdicts."""
 import json
 import math
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from statistics import median
 
@@ -28,6 +28,7 @@ class Bench:
     load: float  # the machine's load average before it
     exit_code: int = 0
     ended: int = 0  # in seconds since 1970
+    machine: str = ""  # if it is not that of the run
     reduced: list[str] = field(default_factory=list)  # the variables that made it smaller
     errors: list[str] = field(default_factory=list)
     rows: dict[str, Row] = field(default_factory=dict)
@@ -43,6 +44,12 @@ class Run:
     def row(self, row_id: str) -> Row | None:
         bench = self.benches.get(bench_of(row_id))
         return bench.rows.get(row_id) if bench else None
+
+    def update(self, later: "Run") -> None:
+        """Takes the benches of a later run, and keeps the others."""
+        self.provisional |= later.provisional
+        for name, bench in later.benches.items():
+            self.benches[name] = replace(bench, machine="" if later.machine == self.machine else later.machine)
 
     def to_json(self) -> str:
         return json.dumps(asdict(self), indent="\t") + "\n"

@@ -34,6 +34,10 @@ bench_shortcut() {
 	path_rows
 	traffic --policies --paths=service,local isolated=shortcut isolated-cached=both
 	path_rows
+	traffic --realistic "--rounds=${LODEN_BENCH_ROUNDS:-2000}" realistic=shortcut
+	path_rows
+	traffic --realistic "--rounds=${LODEN_BENCH_ROUNDS:-2000}" --policies realistic-isolated=shortcut
+	path_rows
 	traffic --backend=host-gw host-gw=shortcut
 	path_rows
 }
