@@ -23,10 +23,10 @@ loden:
   networkPolicyRouters: []
   ## How long flow history keeps connections, such as "7d", or "off". Empty: the cluster keeps its setting.
   flowHistory: ""
-  ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Needs Linux 6.6.
+  ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Tested from Linux 6.12.
   ## Empty: the cluster keeps its setting, and `helm install` turns it on.
   shortcut: ""
-  ## Speeds up busy connections between pods with eBPF. Needs Linux 6.6.
+  ## Speeds up busy connections between pods with eBPF. Tested from Linux 6.12.
   fastPath: false
   ## Also speeds up NodePort, LoadBalancer, host port and egress traffic. It implies loden.fastPath.
   fastPathExternal: false

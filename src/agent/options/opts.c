@@ -242,13 +242,13 @@ const struct opts_row opts_table[] = {
 
 	{SECTION("Fast path, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
 	 .help = "Speed up pod traffic by skipping the kernel's VXLAN code. "
-		 "Firewall rules still see each packet of a pod. Needs Linux 6.6 and the "
-		 "capability BPF. Overrides the key shortcut of the ConfigMap"},
+		 "Firewall rules still see each packet of a pod. Needs the capability BPF; "
+		 "tested from Linux 6.12. Overrides the key shortcut of the ConfigMap"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,
 	 .help = "Speed up busy connections between pods by caching the kernel's forwarding "
-		 "decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall "
+		 "decision for up to a second. Has the requirements of --shortcut. Firewall "
 		 "counters miss these packets"},
 	{.name = "fast-path-external",
 	 BOOL(fast_path_external),
