@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs each step in the three clusters of a seed, and compares what they observe."""
+import collections
+import re
+
+import counters
+from cluster import FLOW_CACHE, LEVELS, OFF, SHORTCUT
+from sockets import Sockets
+
+# The differences that docs/reference/fast-path.md lists: level, and regular expressions for step and subject.
+ACCEPTED = [
+    (FLOW_CACHE, 'generic XDP', 'sockets|datagram in a pod'),
+]
+
+# What each level must skip, of counters.normal_path().
+SKIPS = {SHORTCUT: ('out', 'in'), FLOW_CACHE: ('forward',)}
+
+
+def is_accepted(level, step, subject):
+    return any(level == row[0] and re.fullmatch(row[1], step) and re.fullmatch(row[2], subject) for row in ACCEPTED)
+
+
+class Comparison:
+    def __init__(self, clusters):
+        self.clusters = dict(zip(LEVELS, clusters))
+        self.sockets = {cluster.level: Sockets(cluster) for cluster in clusters}
+        for sockets in self.sockets.values():
+            sockets.start_captures()
+        self.first_errors = self.each(counters.errors)
+        self.differences = collections.defaultdict(list)  # examples by level, step and subject
+        self.n_observations = 0
+
+    def each(self, function):
+        return {level: function(cluster) for level, cluster in self.clusters.items()}
+
+    def observations(self):
+        return {level: sockets.observations() for level, sockets in self.sockets.items()}
+
+    def step(self, name, action, *arguments):
+        """`action` is a method of Sockets."""
+        for sockets in self.sockets.values():
+            sockets.forget()
+            action(sockets, *arguments)
+            sockets.settle()
+        self.compare(name, self.observations(), f'{action.__name__}{arguments}')
+
+    def compare(self, step, seen, context):
+        self.n_observations += len(seen[OFF])
+        for level in SKIPS:
+            lines = collections.defaultdict(list)
+            for key in sorted({key for key, _ in seen[OFF].items() ^ seen[level].items()}):
+                lines[key[0]].append(f'off {seen[OFF].get(key, 0)}, {level} {seen[level].get(key, 0)}: {key[1]}')
+            for subject in lines:
+                if not is_accepted(level, step, subject):
+                    self.differences[level, step, subject].append([context, *lines[subject]])
+
+    def compare_totals(self):
+        seen = {}
+        for level, sockets in self.sockets.items():
+            seen[level] = counters.errors(sockets.cluster) - self.first_errors[level]
+            seen[level].update(sockets.headers)
+            seen[level]['outer ids', 'they repeat'] = int(sockets.decoder.repeats_ids())
+        self.compare('total', seen, 'of all steps')
+
+    def accelerated(self, traffic):
+        """Calls `traffic`. Returns for each level the share of packets that it took, where that is smallest."""
+        before = self.each(counters.normal_path)
+        traffic()
+        n = {level: after - before[level] for level, after in self.each(counters.normal_path).items()}
+        return {level: min(1 - n[level][key] / n[OFF][key] for key in before[OFF] if key[0] in parts)
+                for level, parts in SKIPS.items()}
