@@ -54,9 +54,11 @@ state() {
 			/proc/sys/net/ipv4/conf/lo /proc/sys/net/ipv6/conf/lo || :
 	done
 	part paths "after $1: file"
-	find /var/lib /run/cni /run/data \( -type f -printf '%p %M %s\n' -o -printf '%p %M\n' \) 2>/dev/null || :
+	# The cache of veths differs in each run; unreserved.sh tests it.
+	find /var/lib /run/cni /run/data ! -name '.loden-veths.*' \
+		\( -type f -printf '%p %M %s\n' -o -printf '%p %M\n' \) 2>/dev/null || :
 	part files "after $1: file"
-	grep -rasZ '' /var/lib /run/cni /run/data || :
+	grep -rasZ --exclude='.loden-veths.*' '' /var/lib /run/cni /run/data || :
 	firewall "$1"
 	shapers "$1"
 }

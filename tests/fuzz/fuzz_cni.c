@@ -102,6 +102,7 @@ static void read_others(const json_t *root, const char *args, struct arena *a)
 
 	cni_decode_version(root, &text, &(struct cni_error){0});
 	cni_conf_mac_check(root);
+	cni_conf_bridge_name(root);
 	cni_links_ptp(root, a, &(struct cni_ptp_conf){0}, &err);
 	cni_links_macvlan(root, args, a, &upper, &err);
 	cni_links_ipvlan(root, a, &upper, &err);

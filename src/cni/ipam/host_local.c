@@ -131,7 +131,7 @@ static int choose(struct adding *x, size_t i, const struct ip *wanted, struct cn
 {
 	struct ipam_facts facts = {.last = reserve_last(&x->store, i), .wanted = wanted};
 
-	unreserved_add(x->c, &x->conf->sets[i], &x->view);
+	unreserved_add(x->c, &x->store, &x->conf->sets[i], i, &x->view);
 	facts.taken = x->view.taken;
 	facts.n_taken = x->view.n_taken;
 	return ipam_choose(&x->conf->sets[i], &facts, x->c->arena, ret, err);

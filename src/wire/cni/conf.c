@@ -22,6 +22,14 @@ bool cni_conf_masq(const json_t *root)
 	return masq;
 }
 
+const char *cni_conf_bridge_name(const json_t *root)
+{
+	const char *name = BRIDGE_NAME_DEFAULT;
+
+	gojson_get_text(root, "bridge", &name, NULL);
+	return name;
+}
+
 bool cni_conf_mac_check(const json_t *root)
 {
 	bool check = false;

@@ -15,6 +15,8 @@
 /* `args` is the value of CNI_ARGS. */
 int cni_conf_bridge(const json_t *root, const char *args, struct arena *a, struct bridge_conf *ret,
 		    struct err *err);
+/* The name of the bridge; the default also if it is invalid. */
+const char *cni_conf_bridge_name(const json_t *root);
 /* macspoofchk, for DEL. False also if it is invalid. */
 bool cni_conf_mac_check(const json_t *root);
 
