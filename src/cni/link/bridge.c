@@ -30,6 +30,15 @@ static int look_at_gateway(struct attach *x, bool *ret_works, struct err *err)
 	return MIN(r, 0);
 }
 
+static bool has_family(const struct attach *x, bool v6)
+{
+	for (size_t i = 0; x->ipam && i < x->ipam->n_ips; i++) {
+		if (ip_is_v4(&x->ipam->ips[i].address.ip) == !v6)
+			return true;
+	}
+	return false;
+}
+
 /* Reads the gateway's addresses of the families that the pod has. */
 static int read_addrs(struct attach *x, uint32_t ifindex, struct cni_plan_bridge *ret,
 		      struct err *err)
@@ -39,11 +48,7 @@ static int read_addrs(struct attach *x, uint32_t ifindex, struct cni_plan_bridge
 	int r = 0;
 
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
-		bool used = false;
-
-		for (size_t i = 0; x->ipam && i < x->ipam->n_ips; i++)
-			used |= ip_is_v4(&x->ipam->ips[i].address.ip) == !v6;
-		if (used)
+		if (has_family(x, v6))
 			r = pod_addrs(&x->pod->host, ifindex, v6, x->c->arena, &addrs[v6], err);
 	}
 	all = arena_array(x->c->arena, struct cidr, addrs[0].n + addrs[1].n);
@@ -118,8 +123,8 @@ static int plan_and_run(struct attach *x, struct err *err)
 	int r;
 
 	if (conf->local_traffic == LOCAL_TRAFFIC_AUTO && conf->is_default_gateway) {
-		in.bridged_filtered = pod_is_filtered(false);
-		in.bridged_filtered6 = pod_is_filtered(true);
+		in.bridged_filtered = has_family(x, false) && pod_is_filtered(false);
+		in.bridged_filtered6 = has_family(x, true) && pod_is_filtered(true);
 	}
 	cni_plan_veth_name(&gateway, 0, gateway_port);
 	r = look_at_bridge(x, &in.bridge, err);
