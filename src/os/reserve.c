@@ -93,8 +93,11 @@ static struct ipam_origin read_origin(int fd, const char *boot)
 	ssize_t n = fgetxattr(fd, ORIGIN, text, sizeof(text) - 1);
 
 	if (n >= 0) {
+		char *netns = text;
+
 		text[n] = '\0';
-		sscanf(text, "%36s %" SCNu64, o.boot, &o.netns);
+		text_copy(o.boot, sizeof(o.boot), strsep(&netns, " "));
+		o.netns = netns ? strtoull(netns, NULL, 10) : 0;
 	} else if (errno == ENODATA && boot) {
 		text_copy(o.boot, sizeof(o.boot), boot);
 		write_origin(fd, &o);
@@ -292,12 +295,12 @@ int reserve_set_last(const struct reserve *r, size_t set, const struct ip *ip, s
 	int fd;
 
 	snprintf(name, sizeof(name), LAST_NAME "%zu", set);
-	fd = openat(r->dir_fd, name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+	fd = openat(r->dir_fd, name, O_WRONLY | O_CREAT | O_CLOEXEC, FILE_MODE);
 	if (fd < 0)
 		return file_fail(err, "open", name);
 	ip_format(ip, text);
 	n = write(fd, text, strlen(text));
-	if (n < 0) {
+	if (n < 0 || ftruncate(fd, n) < 0) { /* after O_TRUNC, ext4 would write to disk at once */
 		int rc = file_fail(err, "write", name);
 
 		close(fd);
