@@ -334,8 +334,8 @@ struct ip cidr_last(const struct cidr *c)
 
 bool cidr_contains(const struct cidr *c, const struct ip *ip)
 {
-	return cidr_is_set(c) && ip_is_set(ip) && ip_is_v4(&c->ip) == ip_is_v4(ip) &&
-	       same_prefix(&c->ip, ip, mapped_len(c));
+	return same_prefix(&c->ip, ip, mapped_len(c)) && cidr_is_set(c) && ip_is_set(ip) &&
+	       ip_is_v4(&c->ip) == ip_is_v4(ip);
 }
 
 bool cidr_covers(const struct cidr *outer, const struct cidr *inner)
