@@ -87,6 +87,8 @@ struct kube_node {
 	char pod_cidr[KUBE_CIDR_SIZE]; /* "" = none; spec.podCIDRs wins if it exists */
 	unsigned n_pod_cidrs;	       /* there may be more than two */
 	char pod_cidrs[2][KUBE_CIDR_SIZE];
+	/* With metadata_only: the podCIDRs in metadata.managedFields, with commas; "" = unknown. */
+	char managed_cidrs[2 * KUBE_CIDR_SIZE];
 	struct kube_anns anns;
 	char new_pods[NETPOL_EARLY_SIZE]; /* the annotation KUBE_NEW_PODS; "" = none, or too long */
 	struct kube_condition network_unavailable;

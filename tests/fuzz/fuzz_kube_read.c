@@ -64,6 +64,7 @@ static void node(const struct kube_node *n, uint64_t *sum)
 	mix_text(sum, n->pod_cidrs[0], sizeof(n->pod_cidrs[0]));
 	mix_text(sum, n->pod_cidrs[1], sizeof(n->pod_cidrs[1]));
 	mix(sum, &n->created_s, sizeof(n->created_s));
+	mix_text(sum, n->managed_cidrs, sizeof(n->managed_cidrs));
 	mix(sum, &n->n_pod_cidrs, sizeof(n->n_pod_cidrs));
 	must(n->anns.present >> KUBE_ANN__COUNT == 0);
 	must((n->anns.cut & ~n->anns.present) == 0);

@@ -21,6 +21,17 @@ more_than() { # N REGEX
 has_lost_more_than() { # N
 	[ "$(fact a .watch_restarts.lost)" -gt "$1" ]
 }
+# join N FIRST: these Nodes have an empty claim, so the agent must fetch each for its podCIDR
+join() {
+	jq -n --argjson n "$1" --argjson first "$2" 'range($first; $first + $n) |
+		(. / 100 | floor) as $high | (. % 100) as $low |
+		{apiVersion: "v1", kind: "Node", spec: {podCIDR: "10.10\($high).\($low).0/24"},
+		metadata: {name: "worker-\(.)", annotations: ({"loden-pod-cidrs": "", "kube-subnet-manager": "true",
+			"backend-type": "vxlan", "public-ip": "172.16.\($high).\($low + 1)",
+			"backend-data": ({VNI: 1, VtepMAC: "02:00:00:00:0\($high):\("0\($low)"[-2:])"} | tojson)}
+			| with_entries(.key |= "flannel.alpha.coreos.com/" + .))}}' >"$T/nodes.json"
+	want_exit "$1 Nodes join" 0 kubectl create --validate=false -f "$T/nodes.json"
+}
 
 kube_up
 kube_conf '{"Network":"10.0.0.0/8","Backend":{"Type":"vxlan"}}'
@@ -30,9 +41,8 @@ kube_agent_start a --iface=eth0
 wait_for 60 'a: settled' settled a
 watches=$(asked '^watch ')
 
-echo '--- 300 Nodes that run flannel join: each is asked for, and the server says goodbye now and then'
-kube -cidr 10.100.0.0/14 nodes 150
-kube -cidr 10.100.0.0/14 nodes 150 150
+echo '--- 300 Nodes join: each is asked for, and the server says goodbye now and then'
+join 300 0
 wait_for 60 'a: has a route to each' routes_are 300
 [ "$(asked '^watch ')" -gt "$watches" ] || fail 'the server never said goodbye: this showed nothing'
 pass "$(($(asked '^watch ') - watches)) watches went on over another connection"
@@ -49,7 +59,7 @@ for i in 1 2; do
 		"$LODEN_PEERS/kube-probe" -server "$KUBE_URL" -ca "$C/ca.pem" -token "$KUBE_CONF/flannel.token" \
 		request GET "/api/v1/nodes?limit=$((300 + i))"
 done
-kube -cidr 10.100.0.0/14 nodes 10 300
+join 10 300
 wait_for 45 'a: has a route to each' routes_are 310
 more_than 0 '^get /api/v1/nodes/worker.* 429$' || fail 'no request of the agent was refused: this showed nothing'
 pass "$(asked '^get /api/v1/nodes/worker.* 429$') requests were refused and asked again"
@@ -58,7 +68,7 @@ want_eq 'the source is up' true "$(fact a .source.up)"
 echo '--- the connection also ends while 10 more join'
 lost=$(fact a .watch_restarts.lost)
 on a nft 'table ip cut { chain output { type filter hook output priority 0; tcp dport 6443 reject with tcp reset; }; }'
-kube -cidr 10.100.0.0/14 nodes 10 310
+join 10 310
 wait_for 30 'a: has lost the connection' has_lost_more_than "$lost"
 watches=$(asked '^watch /api/v1/nodes.* 200$')
 on a nft delete table ip cut

@@ -42,6 +42,12 @@ echo "--- an agent's token"
 want_eq 'writes to another Node' 200 "$(as_agent PATCH /api/v1/nodes/e/status \
 	'{"metadata": {"labels": {"x": "y"}}, "spec": {"unschedulable": true}}')"
 want_eq 'its labels, but not its spec' 'y null' "$(kube_node e '"\(.metadata.labels.x) \(.spec.unschedulable)"')"
+want_eq 'tries to change the podCIDRs in managedFields' 200 "$(as_agent PATCH /api/v1/nodes/e/status \
+	'{"spec": {"podCIDR": "10.244.7.0/24", "podCIDRs": ["10.244.7.0/24"]}, "metadata": {"managedFields": [{
+	"manager": "x", "operation": "Update", "apiVersion": "v1", "fieldsType": "FieldsV1",
+	"fieldsV1": {"f:spec": {"f:podCIDRs": {".": {}, "v:\"10.244.7.0/24\"": {}}}}}]}}')"
+want_eq 'which the API server ignores' '. v:"10.244.9.0/24"' \
+	"$(kube_node e '.metadata.managedFields[].fieldsV1["f:spec"]["f:podCIDRs"] // empty | keys | join(" ")')"
 for path in secrets configmaps nodes/a/proxy/pods; do
 	want_eq "cannot read $path" 403 "$(as_agent GET /api/v1/$path)"
 done
@@ -70,9 +76,20 @@ wait_for 10 'a subnet outside Network is refused' condition_has a '^peer-left-ou
 want_eq 'and gets no route' '' "$(must on a ip route show 198.51.100.0/24)"
 kube_node_del x
 
+kube_node_add y 10.244.8.0/24
+quiet kubectl patch node y --type json -p '[{"op": "replace", "path": "/metadata/managedFields/0/fieldsV1/f:spec",
+	"value": {"f:podCIDRs": {".": {}, "v:\"10.244.2.0/24\"": {}}}}]'
+want_match "names b's podCIDR in managedFields" 10.244.2.0 "$(kube_node y '.metadata.managedFields | tojson')"
+quiet kubectl annotate node y $A/kube-subnet-manager=true $A/backend-type=vxlan $A/public-ip=192.168.77.8 \
+	$A/backend-data='{"VNI":1,"VtepMAC":"02:00:00:00:00:08"}'
+wait_for 10 'a routes the real one' has_route a 10.244.8.0/24
+all_ping 'and b keeps its traffic' a1 b1
+kube_node_del y
+
 echo "--- e publishes b's address"
 publish vxlan 192.168.77.2 '{"VNI":1,"VtepMAC":"02:00:00:00:00:09"}'
 wait_for 10 "a routes e's subnet" routes_e flannel.1
+want_no_match 'without a request for that Node' '^get /api/v1/nodes/e' "$(must_print kube_asked "$KUBE_ACCOUNT")"
 b_loses_nothing vxlan
 publish vxlan 192.168.77.2 "$(kube_node b ".metadata.annotations[\"$A/backend-data\"]")"
 has_one_entry() { [ "$(on a bridge fdb show dev flannel.1 | grep -c ' dst ')" = 1 ]; }

@@ -3,7 +3,7 @@
 #define AGENT_KUBE_FETCH_H
 /* A queue of whole Nodes that are fetched by name, one after the other.
  *
- * When a Node joins, each agent of the cluster fetches it, and the API server counts all agents as
+ * All agents of a cluster need a new Node at the same time, and the API server counts all agents as
  * one client (API priority and fairness). So the first request waits for a random time, which the
  * caller limits. Each request names a version, which the server can answer from its cache. After a
  * 429 the queue waits, and then continues.

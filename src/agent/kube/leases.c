@@ -277,9 +277,8 @@ static void doubt_claims(struct kube_leases *t, const struct kube_known *k)
 		kube_watch_relist(t->watch, KUBE_WATCH_FULL, t->nodes.known.n);
 }
 
-/* Uses the podCIDRs that the Node's own agent publishes in an annotation. If they contradict what
- * is known, the whole Node is fetched instead: a kubelet may write its Node's annotations, so they
- * prove nothing. */
+/* Uses the podCIDRs that the Node's metadata repeat. If they contradict what is known, the whole
+ * Node is fetched instead: a kubelet may write its Node's metadata, so they prove nothing. */
 static void take_claim(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	struct kube_known claim = {.id = k->id, .derived = k->derived};

@@ -6,7 +6,8 @@
  * A Node has 13 kB, its metadata 1.4 kB, and each kubelet writes its Node every few minutes. So
  * only metadata are watched. They do not contain the podCIDRs. But podCIDRs never change, and are
  * remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). Whole Nodes
- * are listed only by an agent that knows none, and a whole Node is fetched when it has joined.
+ * are listed only by an agent that knows none, and a Node that has joined is fetched unless its
+ * metadata repeat its podCIDRs (kube_lease_claimed()).
  *
  * The end of a list is reported when the podCIDRs of all its Nodes are known. Earlier, core would
  * delete routes that are still needed.

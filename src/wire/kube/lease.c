@@ -89,12 +89,36 @@ int kube_lease_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *r
 	return r;
 }
 
+void kube_lease_take_managed(struct kube_node *node, const char *fields)
+{
+	static const char set[] = "\"f:podCIDRs\":{\".\":{}";
+	static const char before[] = ",\"v:\\\"", after[] = "\\\"\":{}";
+	const char *at = strstr(fields, set);
+	char cidrs[sizeof(node->managed_cidrs)] = "";
+	struct text t = TEXT(cidrs);
+
+	if (!at)
+		return;
+	at += strlen(set);
+	while (text_begins(at, before)) {
+		const char *value = at + strlen(before);
+		const size_t n = strcspn(value, "\\");
+
+		if (!text_begins(value + n, after))
+			return;
+		text_add(&t, "%s%.*s", t.len ? "," : "", (int)n, value);
+		at = value + n + strlen(after);
+	}
+	if (*at == '}' && !t.cut)
+		text_copy(node->managed_cidrs, sizeof(cidrs), cidrs);
+}
+
 int kube_lease_claimed(const struct kube_node *n, struct cidr *ret, struct cidr *ret6)
 {
-	const char *text = kube_anns_get(&n->anns, KUBE_ANN_POD_CIDRS);
+	const char *text = kube_anns_get(&n->anns, KUBE_ANN_POD_CIDRS) ?: n->managed_cidrs;
 	struct kube_node claim = {0};
 
-	while (text && *text) {
+	while (*text) {
 		const size_t len = strcspn(text, ",");
 		struct text t = {.buf = claim.pod_cidrs[claim.n_pod_cidrs],
 				 .size_bytes = sizeof(claim.pod_cidrs[0])};
@@ -121,6 +145,20 @@ void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret)
 }
 
 /* ---- annotations ---- */
+
+void kube_lease_take_annotation(struct kube_node *n, const char *suffix, const char *value,
+				bool cut)
+{
+	if (strcmp(suffix, KUBE_NEW_PODS) == 0 && !cut)
+		text_copy(n->new_pods, sizeof(n->new_pods), value);
+	for (unsigned i = 0; i < KUBE_ANN__COUNT; i++) {
+		if (strcmp(suffix, kube_ann_suffixes[i]) != 0)
+			continue;
+		kube_anns_set(&n->anns, (enum kube_ann)i, value);
+		if (cut)
+			n->anns.cut |= KUBE_ANN_BIT(i);
+	}
+}
 
 /* The annotations of each half. */
 static const struct half {

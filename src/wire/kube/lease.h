@@ -31,9 +31,18 @@ enum kube_lease {
 int kube_lease_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *ret6,
 		     struct err *err);
 
-/* Reads the networks from the annotation in which the Node's agent repeats them. Use it only if
- * n->metadata_only: whoever may write the annotation can claim any network, so kube_lease_cidrs()
- * of the complete Node wins. Returns WHOLE, or UNASSIGNED if the annotation is missing or wrong. */
+/* Stores an annotation with our prefix, if its suffix is known. */
+void kube_lease_take_annotation(struct kube_node *n, const char *suffix, const char *value,
+				bool cut);
+/* Takes the podCIDRs from one manager's fields. They are a set, so the API server names each value:
+ *	"f:podCIDRs":{".":{},"v:\"10.244.1.0/24\"":{}}
+ * "." marks the manager that created the set, which cannot change later. Any other form is ignored.
+ * Each heartbeat has this text, so it is not parsed as JSON. */
+void kube_lease_take_managed(struct kube_node *node, const char *fields);
+/* Reads the networks from the annotation in which the Node's agent repeats them, or without one
+ * from managedFields. Use it only if n->metadata_only: whoever may write these can claim any
+ * network, so kube_lease_cidrs() of the complete Node wins. Returns WHOLE, or UNASSIGNED if the
+ * claim is missing or wrong. */
 int kube_lease_claimed(const struct kube_node *n, struct cidr *ret, struct cidr *ret6);
 /* Sets this annotation for the Node `n`, which must be complete. */
 void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret);

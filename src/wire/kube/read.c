@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "wire/kube/fields.h"
+#include "wire/kube/lease.h"
 #include "wire/kube/read_json.h"
 
 const char *const kube_event_names[] = {
@@ -49,6 +50,7 @@ enum part {
 	PART_LABEL,
 	PART_ANNOTATION,
 	PART_ANNOTATION_VALUE,
+	PART_MANAGED_FIELDS,
 	PART_SPEC,
 	PART_POD_CIDR,
 	PART_POD_CIDRS,
@@ -80,6 +82,7 @@ static const char *const part_names[] = {
 	[PART_LABEL] = "metadata.labels",
 	[PART_ANNOTATION] = "metadata.annotations",
 	[PART_ANNOTATION_VALUE] = "metadata.annotations",
+	[PART_MANAGED_FIELDS] = "metadata.managedFields",
 	[PART_SPEC] = "spec",
 	[PART_POD_CIDR] = "spec.podCIDR",
 	[PART_POD_CIDRS] = "spec.podCIDRs",
@@ -115,6 +118,16 @@ static const struct pb_want annotation_wants[] = {
 	PB_WANT_END,
 };
 
+static const struct pb_want fields_wants[] = {
+	TEXT_(FIELDS_V1_RAW, raw.value, PART_MANAGED_FIELDS),
+	PB_WANT_END,
+};
+
+static const struct pb_want manager_wants[] = {
+	PB_WANT_MESSAGE(MANAGED_FIELDS_ENTRY_FIELDS_V1, fields_wants),
+	PB_WANT_END,
+};
+
 static const struct pb_want meta_wants[] = {
 	TEXT_(OBJECT_META_NAME, node.name, PART_NAME),
 	TEXT_(OBJECT_META_UID, node.uid, PART_UID),
@@ -122,6 +135,7 @@ static const struct pb_want meta_wants[] = {
 	PB_WANT_MESSAGE(OBJECT_META_CREATION_TIMESTAMP, time_wants, PART_CREATED),
 	PB_WANT_MESSAGE(OBJECT_META_LABELS, label_wants, PART_LABEL),
 	PB_WANT_MESSAGE(OBJECT_META_ANNOTATIONS, annotation_wants, PART_ANNOTATION),
+	PB_WANT_MESSAGE(OBJECT_META_MANAGED_FIELDS, manager_wants, PART_MANAGED_FIELDS),
 	PB_WANT_END,
 };
 
@@ -332,23 +346,6 @@ static void label_end(struct kube_read *r)
 		r->node.windows = strcmp(r->raw.value, "windows") == 0;
 }
 
-static void annotation_end(struct kube_read *r)
-{
-	const char *key = r->raw.key;
-
-	if (strncmp(key, r->prefix, r->n_prefix) != 0)
-		return;
-	if (strcmp(key + r->n_prefix, KUBE_NEW_PODS) == 0 && !r->raw.value_cut)
-		text_copy(r->node.new_pods, sizeof(r->node.new_pods), r->raw.value);
-	for (unsigned i = 0; i < KUBE_ANN__COUNT; i++) {
-		if (strcmp(key + r->n_prefix, kube_ann_suffixes[i]) != 0)
-			continue;
-		kube_anns_set(&r->node.anns, (enum kube_ann)i, r->raw.value);
-		if (r->raw.value_cut)
-			r->node.anns.cut |= KUBE_ANN_BIT(i);
-	}
-}
-
 static void condition_begin(struct kube_read *r)
 {
 	r->raw.condition = (struct kube_condition){0};
@@ -500,8 +497,9 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 	case PART_ANNOTATION:
 		if (begins)
 			map_entry_begin(r);
-		else
-			annotation_end(r);
+		else if (strncmp(r->raw.key, r->prefix, r->n_prefix) == 0)
+			kube_lease_take_annotation(&r->node, r->raw.key + r->n_prefix, r->raw.value,
+						   r->raw.value_cut);
 		return 0;
 	case PART_CONDITION:
 		if (begins)
@@ -535,6 +533,12 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 		return 0;
 	case PART_ANNOTATION_VALUE:
 		r->raw.value_cut = s->cut;
+		return 0;
+	case PART_MANAGED_FIELDS:
+		if (begins && (r->kind || !r->node.metadata_only))
+			pb_walk_choose(&r->walk, NULL);
+		else if (s->type == PB_STEP_FIELD)
+			kube_lease_take_managed(&r->node, r->raw.value);
 		return 0;
 	case PART_POD_CIDRS:
 		pod_cidr_add(r);

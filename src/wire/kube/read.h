@@ -68,7 +68,8 @@ struct kube_list {
 struct kube_read_raw {
 	char kind[32];
 	char event[16];
-	char key[320], value[NETPOL_EARLY_SIZE]; /* of an annotation; a key has at most 317 bytes */
+	char key[320];		       /* of an annotation; it has at most 317 bytes */
+	char value[NETPOL_EARLY_SIZE]; /* of an annotation, or a manager's fields */
 	bool value_cut;
 	char cidr[KUBE_CIDR_SIZE];
 	char condition_type[32];

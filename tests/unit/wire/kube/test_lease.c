@@ -403,6 +403,37 @@ static void claims(void **state _unused_)
 	}
 }
 
+#define SET	     "{\"f:spec\":{\"f:podCIDRs\":{\".\":{}"
+#define MEMBER(cidr) ",\"v:\\\"" cidr "\\\"\":{}"
+#define LONG_MEMBER  MEMBER("fd00:1111:2222:3333:4444:5555:6666:7700/120")
+
+static void managed_fields_name_the_pod_cidrs(void **state _unused_)
+{
+	static const struct {
+		const char *fields, *want;
+	} cases[] = {
+		{SET MEMBER("10.1.1.0/24") "}}}", "10.1.1.0/24"},
+		{SET MEMBER("10.1.1.0/24") MEMBER("fd00::/64") "}}}", "10.1.1.0/24,fd00::/64"},
+		{SET "}}}", ""},
+		/* The text is cut, so a network may be missing. */
+		{SET MEMBER("10.1.1.0/24"), ""},
+		{SET MEMBER("10.1.1.0/24") ",\"v:\\\"fd00", ""},
+		{SET LONG_MEMBER LONG_MEMBER LONG_MEMBER "}}}", ""},
+		/* This manager may own only a part of the set. */
+		{"{\"f:spec\":{\"f:podCIDRs\":{\"v:\\\"10.1.1.0/24\\\"\":{}}}}", ""},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct kube_node n = {.name = "n"};
+		struct cidr c, c6;
+
+		kube_lease_take_managed(&n, cases[i].fields);
+		assert_string_equal(n.managed_cidrs, cases[i].want);
+		assert_int_equal(kube_lease_claimed(&n, &c, &c6),
+				 *cases[i].want ? KUBE_LEASE_WHOLE : KUBE_LEASE_UNASSIGNED);
+	}
+}
+
 /* Anybody may write the annotation, and tables and pages show it. */
 static void versions(void **state _unused_)
 {
@@ -554,6 +585,7 @@ int main(void)
 		cmocka_unit_test(only_others_confirm_an_address),
 		cmocka_unit_test(overwrites_as_people_write_them),
 		cmocka_unit_test(claims),
+		cmocka_unit_test(managed_fields_name_the_pod_cidrs),
 		cmocka_unit_test(versions),
 		cmocka_unit_test(reads_networks),
 		cmocka_unit_test(reads_leases),

@@ -325,6 +325,30 @@ static void values_that_do_not_fit_are_never_used(void **state _unused_)
 	assert_int_equal(strlen(reader.node.pod_cidrs[1]), KUBE_CIDR_SIZE - 1);
 }
 
+static void put_manager(const char *fields)
+{
+	const size_t entry = pb_begin(&o, 17), v1 = pb_begin(&o, 7);
+
+	pb_put_text(&o, 1, fields);
+	pb_end(&o, v1);
+	pb_end(&o, entry);
+}
+
+static void managed_fields_name_the_pod_cidrs(void **state _unused_)
+{
+	size_t at, meta;
+
+	body_begin();
+	at = wrap_begin("PartialObjectMetadata");
+	meta = meta_begin("a", "u");
+	put_manager("{\"f:spec\":{\"f:podCIDRs\":{\".\":{},\"v:\\\"10.1.1.0/24\\\"\":{}}}}");
+	put_manager("{\"f:status\":{}}");
+	pb_end(&o, meta);
+	pb_end(&o, at);
+	read_body(KUBE_READ_MODE_OBJECT, body_end(), 1, 1);
+	assert_string_equal(reader.node.managed_cidrs, "10.1.1.0/24");
+}
+
 /* A map's entry without a key, without a value, value first: protobuf allows all of them. */
 static void entries_come_in_any_order(void **state _unused_)
 {
@@ -529,10 +553,11 @@ static const struct {
 	{BYTES("\x62\x7f"), "metadata.annotations"}, /* longer than the rest */
 	{BYTES("\x62\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"), "metadata.annotations"},
 	{BYTES("\x62\x03\x12\x7f\x01"), "metadata.annotations"}, /* its value */
-	{BYTES("\x8a\x01\x7f"), "metadata"}, /* managedFields, which is not wanted */
-	{BYTES("\x63"), "metadata"},	     /* a group */
-	{BYTES("\x62"), "metadata"},	     /* a tag that ends its message */
-	{BYTES("\x00\x01"), "metadata"},     /* field 0 */
+	{BYTES("\x8a\x01\x7f"), "metadata.managedFields"},
+	{BYTES("\x72\x7f"), "metadata"}, /* finalizers, which are not wanted */
+	{BYTES("\x63"), "metadata"},	 /* a group */
+	{BYTES("\x62"), "metadata"},	 /* a tag that ends its message */
+	{BYTES("\x00\x01"), "metadata"}, /* field 0 */
 };
 
 static void put_lie(size_t i)
@@ -741,6 +766,7 @@ int main(void)
 		cmocka_unit_test(the_reason_survives_any_name),
 		cmocka_unit_test(fields_of_a_wrong_type_cost_their_object),
 		cmocka_unit_test(values_that_do_not_fit_are_never_used),
+		cmocka_unit_test(managed_fields_name_the_pod_cidrs),
 		cmocka_unit_test(entries_come_in_any_order),
 		cmocka_unit_test(a_pod_says_where_it_runs),
 		cmocka_unit_test(an_api_server_says_where_it_is),
