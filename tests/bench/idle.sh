@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # What a process costs in the next seconds. Prints a line of JSON.
+# It leaves out child processes, so comparisons with flanneld use idle-pods.sh.
 #
 #	idle.sh PID SECONDS
 set -euo pipefail

@@ -85,8 +85,7 @@ bench_agent() {
 	link_rows
 	both peak-rss 'memory after damage' .peak_rss_kb
 	both anonymous-memory 'memory after damage' .anonymous_kb
-	both idle-wake-ups idle .wakeups_per_minute
-	both idle-cpu idle .cpu_us_per_s
+	row idle-wake-ups "$(ours idle .wakeups_per_minute)"
 	# Against a bare loop that lists the objects of all peers every 30 s.
 	row idle-cpu-loop "$(ours idle .cpu_us_per_s)" "$(jq -n "$look_ms * 1000 / 30")"
 }

@@ -22,11 +22,23 @@ bench_kube() {
 	both heartbeats/cpu "$n" heartbeats '.[0].cpu_us / 1000'
 	both heartbeats/bytes "$n" heartbeats '.[0].bytes / 1000'
 	for kind in requests patches writes; do both "heartbeats/$kind" "$n" heartbeats ".[0].$kind"; done
-	both quiet/cpu "$n" quiet '.[0].cpu_us / 1000'
 	both quiet/requests "$n" quiet '.[0].requests'
 	both new-flannel-node/median "$n" 'a new Node with flannel, to its route' '.[0].p50_us / 1000'
 	both new-loden-node/median $((n + 10)) 'a new Node with Loden, to its route' '.[0].p50_us / 1000'
 	both new-loden-node/worst $((n + 10)) 'a new Node with Loden, to its route' '.[0].most_us / 1000'
+}
+
+bench_idle() {
+	local size
+	reduced_by PEERS IDLE
+	measure idle-pods.sh $((2 * idle)) "$peers"
+	of() { json "select(.who == \"$1\" and .size == \"$size\") | $2"; }
+	both() { row "$size/$1" "$(of loden "$2")" "$(of flannel "$2")"; } # ID FILTER
+
+	for size in small large; do
+		both pod .pod
+		both node '.pod + .system'
+	done
 }
 
 # `kubectl get` shows less: only the tables of Nodes and agents.
