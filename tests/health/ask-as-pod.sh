@@ -73,6 +73,17 @@ want_doctor 'the others are no fault' 0 'nothing wrong'
 want_why 0 '^OK: ' b1 web:80
 want_why 3 dns-not-tested b1 web:80 --quick
 
+echo "--- the node does not probe a tenant's nameserver past its policy"
+on api ip address add 192.168.77.99/24 dev eth0
+on api nft 'table ip chosen { chain in { type filter hook input priority 0; ip daddr 192.168.77.99 counter drop; }; }'
+set_policy default '{podSelector: {matchLabels: {run: b3}}, policyTypes: [Egress]}'
+want_why 1 policy-denied b3 www.example.org:80
+want_match 'nothing has arrived' 'packets 0 ' "$(on api nft list table ip chosen)"
+quiet kubectl delete networkpolicy p
+want_why 1 '^BROKEN: ' b3 www.example.org:80
+want_match 'without the policy, the node compares' 'probe/near ' \
+	"$(must_print on b loden why "$(cat "$T/b3.ip")" www.example.org:80 --facts)"
+
 echo '--- policies'
 set_policy kube-system '{podSelector: {}, ingress: [{from: [{namespaceSelector: {}}]}]}'
 wait_for 60 'the node may not ask' has_fact '^dns/denied/node ingress'

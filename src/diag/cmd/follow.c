@@ -447,6 +447,7 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 	if (!r->watch && !outcome_can_probe(&asked, &r->arena, &w))
 		return keep(&w, (struct review_flow){0}, r);
 	path.named = r->named;
+	path.is_untrusted = r->is_untrusted;
 	return follow(path, r);
 }
 

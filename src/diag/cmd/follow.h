@@ -23,6 +23,7 @@ struct follow {
 	const char *next;     /* "A B": a path that other nodes can tell more about; NULL = none */
 	const char *endpoint; /* the first pod of the last Service; NULL = none */
 	bool has_read;	      /* what the other nodes have seen */
+	bool is_untrusted;    /* as in struct path, for the paths after a lookup */
 
 	const struct opts *opts;
 	char *const *words; /* A and B, or B */

@@ -332,9 +332,9 @@ static void ask_more(const struct ends *e, uint16_t port, struct text *facts)
 void path_gather(const struct path *path, struct text *facts)
 {
 	_cleanup_(close_ends) struct ends e;
-	struct probe probes[PROBES_MAX];
-	size_t n, before;
-	bool unseen;
+	struct probe probes[PROBES_MAX], all[PROBES_MAX];
+	size_t n, n_all, before;
+	bool unseen, compares;
 
 	if (pod_may_enter())
 		pod_sweep_all();
@@ -344,15 +344,20 @@ void path_gather(const struct path *path, struct text *facts)
 		facts_add(facts, "pod/unseen", "yes");
 	before = facts->len;
 	tables_read(&e.tables, facts);
-	n = why_ask_probes(facts->buf, probes);
+	n = why_ask_probes(facts->buf, !path->is_untrusted, probes);
+	n_all = path->is_untrusted ? why_ask_probes(facts->buf, true, all) : 0;
+	if (path->is_untrusted && e.from.fd < 0) /* the node would send in the pod's place */
+		n = 0;
 	if (n) {
 		facts->len = before;
 		facts->buf[before] = '\0';
 		send_probes(&e, probes, n, unseen, facts);
-		if (enter_target(&e, facts)) {
+		compares = n_all > n && why_ask_next(facts->buf).lost_outside;
+		if (compares || enter_target(&e, facts)) {
 			facts->len = before;
 			facts->buf[before] = '\0';
-			send_probes(&e, probes, n, unseen, facts);
+			send_probes(&e, compares ? all : probes, compares ? n_all : n, unseen,
+				    facts);
 		}
 		e.tables.mark = why_ask_next(facts->buf).mark;
 		tables_read(&e.tables, facts);

@@ -18,6 +18,8 @@ struct path {
 	bool frontend; /* a NodePort or the like: paths to its endpoints run at the same time */
 	bool turned;   /* the question was about the other direction; the port is one of `from` */
 	const char *named; /* facts of the API about its ends; NULL = none */
+	/* The client pod has chosen `to`, so the node must not send there past its policies. */
+	bool is_untrusted;
 };
 
 /* Begins the facts with where the two addresses are. */

@@ -226,6 +226,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	    kube_ref_member(n.name, ends[0].kube_ref.space, &member, &service))
 		n.member = member_explain(names_member(r->names, &member, &service), &member,
 					  &service, &r->arena);
+	r->is_untrusted = in_pod;
 	found = lookup_suspect(lookup, in_pod, &udp);
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);

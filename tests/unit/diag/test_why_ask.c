@@ -124,7 +124,7 @@ static const char *probes(const char *more)
 	struct probe p[PROBES_MAX];
 	struct text t = TEXT(said);
 	char buf[IP_STRLEN];
-	size_t n = why_ask_probes(with(more), p);
+	size_t n = why_ask_probes(with(more), true, p);
 
 	said[0] = '\0';
 	for (size_t i = 0; i < n; i++)
@@ -176,9 +176,28 @@ static const char *kubelet(const char *more)
 	return ip_is_set(&to) ? ip_format(&to, buf) : "";
 }
 
+#define TO_HOST \
+	"way/from 10.244.1.5\nway/to 203.0.113.9\nholder/203.0.113.9 none\nway/port 53 udp\n"
+#define SILENT TO_HOST "probe/from pod\nconnect/to silent\n"
+#define PASSED SILENT "seen/there/node/postrouting-end which 1 to "
+
+static void test_node_follows_only_passed_packets(void **state _unused_)
+{
+	struct probe p[PROBES_MAX];
+	const size_t n = why_ask_probes(with(TO_HOST), false, p);
+
+	assert_true(n > 0);
+	for (size_t i = 0; i < n; i++)
+		assert_true(p[i].inside);
+	assert_non_null(strstr(probes(TO_HOST), "probe/near"));
+	assert_false(why_ask_next(with(SILENT)).lost_outside);
+	assert_true(why_ask_next(with(PASSED "203.0.113.9\n")).lost_outside);
+	/* The pod has redirected them to an address that it may reach. */
+	assert_false(why_ask_next(with(PASSED "203.0.113.8\n")).lost_outside);
+}
+
 static void test_connections(void **state)
 {
-
 	(void)state;
 	assert_true(why_ask_next(with(TO_POD "way/port 80\nconnect/to answer 7\n")).connects);
 
@@ -292,10 +311,15 @@ static void test_unmask(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_here),	    cmocka_unit_test(test_peer),
-		cmocka_unit_test(test_firewall),    cmocka_unit_test(test_probes),
-		cmocka_unit_test(test_connections), cmocka_unit_test(test_path),
-		cmocka_unit_test(test_doctor),	    cmocka_unit_test(test_unmask),
+		cmocka_unit_test(test_here),
+		cmocka_unit_test(test_peer),
+		cmocka_unit_test(test_firewall),
+		cmocka_unit_test(test_probes),
+		cmocka_unit_test(test_connections),
+		cmocka_unit_test(test_node_follows_only_passed_packets),
+		cmocka_unit_test(test_path),
+		cmocka_unit_test(test_doctor),
+		cmocka_unit_test(test_unmask),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

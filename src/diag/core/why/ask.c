@@ -318,13 +318,13 @@ static bool may_be_shadowed(const struct walk *w)
 }
 
 static struct probe *add_control_probes(const struct walk *w, const struct probe *first,
-					struct probe *p)
+					bool compares, struct probe *p)
 {
 	const bool external = w->q.to_place == PLACE_EXTERNAL && !w->q.service;
 
 	if (w->q.to_place == PLACE_PEER_POD && w->q.has_peer)
 		p = add_peer_probes(w, p);
-	if (source_may_matter(w))
+	if (compares && source_may_matter(w))
 		*p++ = (struct probe){
 			.name = "probe/near",
 			.to = w->q.to,
@@ -342,7 +342,7 @@ static struct probe *add_control_probes(const struct walk *w, const struct probe
 		};
 	if (external && ip_is_global_unicast(&w->r.via))
 		*p++ = (struct probe){"probe/gateway", w->r.via, .mute = true};
-	if (may_be_shadowed(w))
+	if (compares && may_be_shadowed(w))
 		*p++ = (struct probe){
 			.name = "probe/beside",
 			.to = w->q.to,
@@ -359,7 +359,7 @@ static struct probe *add_control_probes(const struct walk *w, const struct probe
 	return p;
 }
 
-size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
+size_t why_ask_probes(const char *facts, bool compares, struct probe ret[PROBES_MAX])
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct walk *w = walk_new(facts, &a);
@@ -377,7 +377,7 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	step_route(w);
 	*end++ = main_probe(w);
 	/* A NodePort need not be open on all addresses of a node. */
-	if (secondary_ip && w->q.port && w->q.port != SSH)
+	if (compares && secondary_ip && w->q.port && w->q.port != SSH)
 		*end++ = (struct probe){
 			.name = "probe/published",
 			.to = w->q.own,
@@ -386,7 +386,7 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 			.mute = true,
 		};
 	end = w->q.from_place == PLACE_EXTERNAL ? add_client_probes(w, end)
-						: add_control_probes(w, ret, end);
+						: add_control_probes(w, ret, compares, end);
 	for (struct probe *p = ret + 1; p < end; p++)
 		p->n_packets = FEW;
 	return (size_t)(end - ret);
@@ -420,6 +420,14 @@ static bool is_closed_on_node(const struct walk *w)
 	return w->e.sockets && evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INPUT_END, NULL)->known;
 }
 
+static bool is_lost_outside(const struct walk *w)
+{
+	const struct sighting *passed =
+		evidence_seen(&w->e, TRAFFIC_REQUEST, AT_POSTROUTING_END, NULL);
+
+	return w->q.to_place == PLACE_EXTERNAL && w->r.lossy && ip_eq(&passed->to, &w->q.to);
+}
+
 struct why_ask_next why_ask_next(const char *facts)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -432,6 +440,7 @@ struct why_ask_next why_ask_next(const char *facts)
 	next.unanswered =
 		evidence_saw_any(&w->e, TRAFFIC_REQUEST) && !evidence_saw_any(&w->e, TRAFFIC_REPLY);
 	next.closed_on_node = is_closed_on_node(w);
+	next.lost_outside = is_lost_outside(w);
 	next.connects = should_connect(w);
 	if (w->r.lossy && w->r.at_pod_port && !w->r.last.reply && !ip_eq(&w->r.dnat.to, &w->q.from))
 		next.target = w->r.dnat.to;

@@ -29,17 +29,18 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 void why_ask_path(const char *facts, struct probe_path *ret);
 
 /* What to send. Nothing if the tables have already ended the path: the packets could go anywhere.
- */
-size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX]);
+ * With `compares`, this node also probes the destination from its own address. */
+size_t why_ask_probes(const char *facts, bool compares, struct probe ret[PROBES_MAX]);
 
 /* ---- after the probes ---- */
 
 struct why_ask_next {
-	struct ip target; /* the pod here to which NAT has sent unanswered packets; unset = none */
-	uint32_t mark;	  /* that the firewall has given them before their route was chosen */
-	bool connects;	  /* to the port, as a program would, whose packets use checksum offload */
-	bool resolves;	  /* a Service answers queries of DNS, so it gets one for a name outside */
-	bool unanswered;  /* this node saw requests, but no reply */
+	struct ip target;  /* the pod here to which NAT has sent unanswered packets; unset = none */
+	uint32_t mark;	   /* that the firewall has given them before their route was chosen */
+	bool connects;	   /* to the port, as a program would, whose packets use checksum offload */
+	bool resolves;	   /* a Service answers queries of DNS, so it gets one for a name outside */
+	bool unanswered;   /* this node saw requests, but no reply */
+	bool lost_outside; /* this node let them pass to an external address, and some fail */
 	bool closed_on_node; /* they were delivered to this node, where nothing listens */
 	/* The other node, if it is about that node, or if no answer came so far; unset = no. Nodes
 	 * may ignore pings, but each API server needs their kubelet. */
