@@ -84,6 +84,20 @@ want_why 1 '^BROKEN: ' b3 www.example.org:80
 want_match 'without the policy, the node compares' 'probe/near ' \
 	"$(must_print on b loden why "$(cat "$T/b3.ip")" www.example.org:80 --facts)"
 
+echo '--- pods of two namespaces drop their own queries'
+quiet kubectl create namespace other
+quiet kubectl config set-context --current --namespace=other
+wait_for 30 'it has a ServiceAccount' kubectl get serviceaccount default
+start_pod b7
+quiet kubectl config set-context --current --namespace=default
+for name in b1 b7; do
+	in_pod $name nft 'table ip own { chain in { type filter hook input priority 0; udp sport 53 drop; }; }'
+done
+want_exit 'that is no fault of the node' 0 kubectl loden doctor b
+want_match 'but a hint' 'HINT: .*pod-dns-fails' "$out"
+in_pod b1 nft delete table ip own
+quiet kubectl -n other delete pod b7
+
 echo '--- policies'
 set_policy kube-system '{podSelector: {}, ingress: [{from: [{namespaceSelector: {}}]}]}'
 wait_for 60 'the node may not ask' has_fact '^dns/denied/node ingress'

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether pods resolve names. A tenant controls its pod, so one pod alone proves no fault while
- * another client succeeds. The node is such a client, and the only one if it has no usable pod. */
+/* Whether pods resolve names. Tenants control their pods, so a fault needs a failure of the node's
+ * own lookup, or a policy of the DNS pods. One pod that succeeds refutes it. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -16,8 +16,8 @@
 
 enum inside {
 	INSIDE_NO_FINDING,
-	INSIDE_DENIED,	/* by the ingress policy of the DNS pods */
-	INSIDE_ONE_POD, /* fails, while the node succeeds */
+	INSIDE_DENIED,	  /* by the ingress policy of the DNS pods */
+	INSIDE_ONLY_PODS, /* fail, and the node does not confirm that */
 	INSIDE_SILENT,
 	INSIDE_REFUSED,
 	INSIDE_NO_RECORD,
@@ -33,9 +33,8 @@ static enum inside failure_of(const struct fact *lookup)
 /* Judges the lookups of all clients. One that a policy denies is no evidence against the server. */
 static enum inside judge_inside(struct ask *a)
 {
-	enum inside worst = INSIDE_NO_FINDING;
-	bool node_works = false, is_denied = false;
-	size_t n_failed_pods = 0, n_denied = 0;
+	enum inside of_node = INSIDE_NO_FINDING;
+	bool pod_fails = false, any_denied = false, server_denies = false;
 	struct fact f, denial;
 
 	if (!cluster_joined(a) || !ask_fact(a, "service/dns", &f))
@@ -50,24 +49,25 @@ static enum inside judge_inside(struct ask *a)
 		ask_prove(a, &f);
 		if (failure == INSIDE_NO_FINDING && is_pod)
 			return INSIDE_NO_FINDING;
-		if (failure == INSIDE_NO_FINDING) {
-			node_works = true;
-		} else if (facts_find(a->facts, FACT_NAME("dns/denied/%s", client), &denial)) {
+		if (facts_find(a->facts, FACT_NAME("dns/denied/%s", client), &denial)) {
 			ask_prove(a, &denial);
-			n_denied++;
-			is_denied |= is_pod && text_begins(denial.value, "ingress ");
+			any_denied = true;
+			server_denies |= is_pod && text_begins(denial.value, "ingress ");
+		} else if (is_pod) {
+			pod_fails = true;
 		} else {
-			n_failed_pods += is_pod;
-			worst = MAX(worst, failure);
+			of_node = failure;
 		}
 	}
-	if (is_denied && !n_failed_pods)
+	if (server_denies && !pod_fails)
 		return INSIDE_DENIED;
 	if (!ask_fact(a, INSIDE "node", &f))
 		return INSIDE_NO_FINDING;
-	if (worst == INSIDE_NO_FINDING && n_denied)
+	if (of_node != INSIDE_NO_FINDING)
+		return of_node;
+	if (any_denied)
 		ask_miss(a, INSIDE, "policies may deny the queries of the clients that were tried");
-	return node_works && n_failed_pods == 1 ? INSIDE_ONE_POD : worst;
+	return pod_fails ? INSIDE_ONLY_PODS : INSIDE_NO_FINDING;
 }
 
 static bool is_unanswered(struct ask *a)
@@ -141,9 +141,9 @@ static bool lacks_record(struct ask *a)
 	return judge_inside(a) == INSIDE_NO_RECORD;
 }
 
-static bool one_pod_fails(struct ask *a)
+static bool only_pods_fail(struct ask *a)
 {
-	return judge_inside(a) == INSIDE_ONE_POD;
+	return judge_inside(a) == INSIDE_ONLY_PODS;
 }
 
 /* ---- the external name ---- */
@@ -159,8 +159,8 @@ static bool is_hijacked(const struct fact *lookup)
 	return fact_has(lookup, "address") && fact_has(lookup, "search");
 }
 
-/* Returns whether some client has looked up the external name, and `holds` is true for all. */
-static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struct fact *ret_last)
+/* Returns whether `holds` is true for all lookups of the external name, including the node's. */
+static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struct fact *ret_of_node)
 {
 	bool found = false;
 	struct fact f;
@@ -171,9 +171,8 @@ static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struc
 		if (!holds(&f))
 			return false;
 		ask_prove(a, &f);
-		*ret_last = f;
 	}
-	return found;
+	return found && ask_fact(a, "dns/outside/node", ret_of_node);
 }
 
 /* Returns whether external names fail, and reads what the node's own nameserver says. */
@@ -349,10 +348,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.hint = true,
 		.after = CAUSES_OF_CUT_PODS " pods-not-isolated",
-		.found = one_pod_fails,
-		.cause = "One pod gets no address from cluster DNS, although this node does",
-		.effect = "That pod cannot resolve names. No other pod has confirmed this",
-		.remedy = "# check the rules in that pod, and this node's rules for "
+		.found = only_pods_fail,
+		.cause = "Some pods get no address from cluster DNS",
+		.effect = "They cannot resolve names. The node's own lookup shows no fault",
+		.remedy = "# check the rules in these pods, and this node's rules for "
 			  "forwarded packets",
 	},
 };
