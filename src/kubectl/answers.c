@@ -249,7 +249,7 @@ struct answers_story answers_read_story(const char *text, struct arena *a)
 }
 
 /* ---- suggested commands ----
- * They run with the user's permissions, so only this grammar passes:
+ * They run with the user's permissions, so only the Corefile's command and this grammar pass:
  *
  *	kubectl [-n WORD] VERB [RESOURCE] [NAME] [FLAG]… [[-o yaml] | grep -wF WORD] */
 
@@ -284,8 +284,7 @@ static bool take_verb(struct words *rest, struct answers_read *r)
 		r->verb = ANSWERS_DESCRIBE;
 		return take_one_of(rest, "pod\nservice");
 	}
-	r->verb = ANSWERS_GET;
-	if (take(rest, WORDS("get", "configmap", "coredns")))
+	if (take(rest, WORDS("get", "configmap", "coredns"))) /* from agents up to 0.5.0 */
 		return true;
 	return take(rest, WORDS("get")) &&
 	       take_one_of(rest, "pods\nservice\nservices\nnodes\nnetworkpolicies\nendpointslices");
@@ -301,18 +300,22 @@ static bool read_command(const char *line, struct arena *a, struct answers_read 
 {
 	const struct words all = words_split(a, line, ' ');
 	struct words rest = all;
-	bool is_yaml;
+	bool is_yaml = false;
 
 	if (!take(&rest, WORDS("kubectl")))
 		return false;
 	take(&rest, WORDS("-n", NULL));
-	if (!take_verb(&rest, r))
-		return false;
-	if (rest.n && words_is_name(rest.v[0]))
-		take(&rest, WORDS(rest.v[0]));
-	while (take_flag(&rest))
-		;
-	is_yaml = take(&rest, WORDS("-o", "yaml"));
+	r->verb = ANSWERS_GET;
+	/* No flag may follow this command, because a second -o would show other keys. */
+	if (!take(&rest, WORDS("get", "configmaps", "-o", "jsonpath={..Corefile}"))) {
+		if (!take_verb(&rest, r))
+			return false;
+		if (rest.n && words_is_name(rest.v[0]))
+			take(&rest, WORDS(rest.v[0]));
+		while (take_flag(&rest))
+			;
+		is_yaml = take(&rest, WORDS("-o", "yaml"));
+	}
 	r->line = arena_strdup(a, line);
 	r->words = (struct words){all.v + 1, all.n - 1 - rest.n};
 	r->filter = NULL;

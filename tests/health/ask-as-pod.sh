@@ -167,6 +167,7 @@ wait_for 60 'CoreDNS keeps the old one' has_fact '^dns/outside/node (silent|rcod
 want_doctor 'which is a fault' 3 cluster-dns-upstream
 want_why 1 '^BROKEN: .*external' b6 www.example.org:80
 want_match 'it names the old server' 'still uses 192.168.77.253' "$report"
+want_match 'and reads the Corefile' '^ +forward \. /etc/resolv.conf' "$out"
 on api nft delete table ip old
 
 echo '--- the Service of the API server leads to an unreachable address'

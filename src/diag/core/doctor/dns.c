@@ -5,11 +5,11 @@
 
 #include "diag/core/doctor/check.h"
 #include "diag/core/doctor/cluster.h"
+#include "diag/core/why/remedies.h"
 
 #define INSIDE	 "dns/inside/"
 #define DNS_PODS "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide"
 #define DNS_LOG	 "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20"
-#define COREFILE "kubectl -n kube-system get configmap coredns -o yaml"
 #define NO_NAMES "Pods on this node cannot resolve any name"
 
 /* ---- the cluster name ---- */
@@ -248,8 +248,7 @@ static const struct check checks[] = {
 		.found = cache_is_dead,
 		.cause = "The node-local DNS cache at {dns} does not answer",
 		.effect = NO_NAMES,
-		.remedy = "# check its pod on this node:\n"
-			  "kubectl get pods -A -l k8s-app=node-local-dns -o wide",
+		.remedy = "# check its pod on this node:\n" WALK_DNS_CACHE,
 	},
 	{
 		.id = "cluster-dns-denied",
@@ -301,7 +300,7 @@ static const struct check checks[] = {
 		.cause = "Cluster DNS at {dns} returns an error for the Service kubernetes",
 		.effect = "Pods on this node may not resolve cluster names",
 		.remedy = "# compare kubelet's clusterDomain with the Corefile, and "
-			  "read the log:\n" COREFILE "\n" DNS_LOG,
+			  "read the log:\n" WALK_COREFILE "\n" DNS_LOG,
 	},
 	{
 		.id = "cluster-dns-upstream",

@@ -60,7 +60,10 @@ static bool add_filled(struct text *t, const char *words, size_t n, const struct
 		if (words == end)
 			break;
 		len = strcspn(++words, "}");
-		more |= add_word(t, a, words, len, i);
+		if (*words == '.') /* kubectl's JSONPath */
+			text_add(t, "{%.*s}", (int)len, words);
+		else
+			more |= add_word(t, a, words, len, i);
 		words += len + (words[len] == '}');
 	}
 	return more;

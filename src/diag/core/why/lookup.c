@@ -256,8 +256,8 @@ static struct hop unknown_name(const struct lookup *l, const struct lookup_name 
 		fix = SAY(l, "# the Service is in another namespace, so use %s.%s", n->name,
 			  n->space);
 	else if (n->kind == LOOKUP_SERVICE)
-		fix = "# compare kubelet's clusterDomain with the zone in the Corefile:\n"
-		      "kubectl -n kube-system get configmap coredns -o yaml | grep -wF kubernetes";
+		fix = "# compare kubelet's clusterDomain with the zone "
+		      "in the Corefile:\n" WALK_COREFILE " | grep -wF kubernetes";
 	return lookup_broken(CAUSE_DNS_NO_RECORD,
 			     SAY(l, "nameserver %s has no such record", l->server),
 			     SAY(l, "tried %s", tried), fix);
