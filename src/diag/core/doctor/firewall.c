@@ -212,14 +212,19 @@ static bool is_dropped(const struct ask *a, const char *packets)
 	return false;
 }
 
-/* Returns whether the agent reports that the node at this address is NotReady and silent. */
-static bool is_peer_down(const char *facts, const char *address)
+/* Returns whether the node at this address may be NotReady. The agent names only the first such
+ * node, but it reports a silent one that is Ready in another condition. */
+static bool may_be_down(const char *facts, const char *address)
 {
+	bool any_down = false;
+
 	for (struct fact f; facts_next(&facts, "agent/condition/", &f);) {
-		if (fact_says(&f, "id", "peer-down") && fact_says(&f, "peer", address))
-			return true;
+		if (fact_says(&f, "id", "peer-down"))
+			any_down = true;
+		else if (fact_says(&f, "peer", address))
+			return false;
 	}
-	return false;
+	return any_down;
 }
 
 /* Returns whether a WireGuard peer lacks a handshake. Idle peers need none, so it counts only if
@@ -238,7 +243,7 @@ static bool handshake_is_missing(struct ask *a)
 	for (at = NULL; encrypted && ask_next(a, &at, "handshake/", &f);) {
 		if (!closed && !fact_has(&f, "unanswered"))
 			continue;
-		if (is_peer_down(a->facts, fact_after(&f, "at", word)))
+		if (may_be_down(a->facts, fact_after(&f, "at", word)))
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "node", fact_after(&f, "at", word));
