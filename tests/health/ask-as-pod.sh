@@ -158,8 +158,23 @@ want_doctor 'an address without a Service' 4 '10.96.0.53.* 10.96.0.10 .*cluster-
 want_why 1 dns-wrong-server b5 web:80
 set_cluster_dns 10.96.0.10
 
-echo '--- the upstream server moves'
+echo '--- the upstream server takes 1.5 s'
 start_pod b6
+stop upstream
+serve_dns upstream api 127.0.0.1
+on_bg api slow /usr/bin/python3 -c 'import socket, socketserver, time
+def relay(request, client, _):
+    time.sleep(1.5)
+    s = socket.socket(type=socket.SOCK_DGRAM)
+    s.sendto(request[0], ("127.0.0.1", 53))
+    request[1].sendto(s.recv(4096), client)
+socketserver.ThreadingUDPServer(("192.168.77.253", 53), relay).serve_forever()'
+sleep 6 # CoreDNS caches the answer for 5 s
+want_exit 'doctor waits for it' 0 has_fact '^dns/outside/10\..* rcode 0'
+want_match 'so does why' 'slow.example.com rcode 0' \
+	"$(must_print on b loden why "$(cat "$T/b6.ip")" slow.example.com:80 --facts)"
+
+echo '--- the upstream server moves'
 on api nft 'table ip old { chain in { type filter hook input priority 0; udp dport 53 drop; }; }'
 serve_dns moved a 192.168.77.1
 echo nameserver 192.168.77.1 >"$T/resolv.conf"

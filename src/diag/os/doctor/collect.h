@@ -4,8 +4,8 @@
 /* Collects the facts about this node that `loden doctor` judges (model/facts.h).
  *
  * Each collector runs in a process of its own, at the same time as the others. One that hangs or
- * crashes costs only its own facts. It waits for answers from others for about 2 s in all; only a
- * slow node, or a disk that hangs, needs up to COLLECT_MS. Collectors only read: they load no
+ * crashes costs only its own facts. It waits for answers from others for about 2 s in all; a slow
+ * node, disk or upstream DNS server needs up to COLLECT_MS. Collectors only read: they load no
  * module, write no file, and send packets only to this node, its nameservers and the cluster's own
  * machines. They start programs only to ask for a version or for defaults
  * (diag/os/doctor/runnable.h).

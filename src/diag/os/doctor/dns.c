@@ -49,18 +49,18 @@ static bool read_defaults(const struct kubelet *k, struct lookup_conf *ret)
 }
 
 /* Looks up a name, and writes the fact. Returns whether the last query has succeeded. */
-static bool add_lookup(struct text *facts, const char *fact, const char *name, int pod_fd,
+static bool add_lookup(struct text *facts, const char *fact, struct lookup_ask ask,
 		       const struct lookup_conf *conf)
 {
 	char queries[16 << 10] = "", *result;
 	const char *at = queries, *suffix;
 	struct fact f, last = {0};
 
-	lookup_with(&(struct lookup_ask){.name = name, .pod_fd = pod_fd}, conf, &TEXT(queries));
+	lookup_with(&ask, conf, &TEXT(queries));
 	while (facts_next(&at, "lookup/asked/", &f))
 		last = f;
 	result = last.value;
-	suffix = strsep(&result, " ") + strlen(name);
+	suffix = strsep(&result, " ") + strlen(ask.name);
 	if (!result)
 		return false;
 	if (*suffix)
@@ -74,10 +74,13 @@ static bool add_lookup(struct text *facts, const char *fact, const char *name, i
 static bool add_client(struct text *facts, const char *client, int pod_fd,
 		       const struct lookup_conf *conf)
 {
-	if (!add_lookup(facts, FACT_NAME("dns/inside/%s", client),
-			FACT_NAME("kubernetes.default.svc.%s.", conf->domain), pod_fd, conf))
+	const struct lookup_ask inside = {FACT_NAME("kubernetes.default.svc.%s.", conf->domain),
+					  pod_fd};
+	const struct lookup_ask outside = {SERVICE_DNS_OUTSIDE, pod_fd, .is_alive = true};
+
+	if (!add_lookup(facts, FACT_NAME("dns/inside/%s", client), inside, conf))
 		return false;
-	add_lookup(facts, FACT_NAME("dns/outside/%s", client), SERVICE_DNS_OUTSIDE, pod_fd, conf);
+	add_lookup(facts, FACT_NAME("dns/outside/%s", client), outside, conf);
 	return true;
 }
 
@@ -196,10 +199,11 @@ void collect_dns(struct text *facts)
 	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
 	read_conf(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
 	if (ip_is_set(&upstream.server))
-		add_lookup(facts, "dns/upstream", SERVICE_DNS_OUTSIDE ".", -1, &upstream);
+		add_lookup(facts, "dns/upstream", (struct lookup_ask){SERVICE_DNS_OUTSIDE ".", -1},
+			   &upstream);
 	if (!add_client(facts, "node", -1, &defaults))
 		add_dns_rules(facts, &defaults.server);
 	read_conf("/etc/resolv.conf", &own);
 	if (ip_is_loopback(&own.server))
-		add_lookup(facts, "dns/stub", "localhost.", -1, &own);
+		add_lookup(facts, "dns/stub", (struct lookup_ask){"localhost.", -1}, &own);
 }

@@ -20,17 +20,19 @@
 #include "os/file.h"
 #include "os/proc.h"
 
-#define QUERY_MS  450
-#define FILE_SIZE 8192
-#define CUT	  2 /* the bit TC */
-#define SILENT	  (-1)
-#define CLOSED	  (-2)
+#define QUERY_MS    450
+#define UPSTREAM_MS 3000 /* longer than the 2 s for which CoreDNS waits for an upstream server */
+#define FILE_SIZE   8192
+#define CUT	    2 /* the bit TC */
+#define SILENT	    (-1)
+#define CLOSED	    (-2)
 
 struct asker {
 	struct ip server;
 	int pod_fd;
 	bool resolved; /* the last answer had an address */
 	bool by_tcp;   /* the last answer did not fit into UDP */
+	bool is_alive; /* it has answered before, so it may be waiting for an upstream server */
 };
 
 /* Returns the size of the answer, SILENT or CLOSED. A lost datagram is sent again. */
@@ -47,11 +49,12 @@ static ssize_t exchange(const struct asker *a, const uint8_t *query, size_t n_qu
 	if (a->by_tcp)
 		send(fd, size, sizeof(size), MSG_MORE | MSG_NOSIGNAL);
 	for (int i = a->by_tcp; i < 2; i++) {
+		const unsigned wait_ms = i && a->is_alive ? UPSTREAM_MS : ms;
 		ssize_t n;
 
 		if (send(fd, query, n_query, MSG_NOSIGNAL) < 0)
 			return CLOSED;
-		if (!client_wait(fd, POLLIN, clock_ms() + ms) ||
+		if (!client_wait(fd, POLLIN, clock_ms() + wait_ms) ||
 		    (a->by_tcp &&
 		     (recv(fd, ret, 2, 0) != 2 || !client_wait(fd, POLLIN, clock_ms() + ms))))
 			continue;
@@ -84,6 +87,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 			 a->by_tcp ? " tcp" : "");
 		return n;
 	}
+	a->is_alive = true;
 	text_add(words, "rcode %d", answer[3] & 0xf);
 	if ((v6 ? ares_parse_aaaa_reply(answer, n, &host, NULL, NULL)
 		: ares_parse_a_reply(answer, n, &host, NULL, NULL)) == ARES_SUCCESS &&
@@ -170,10 +174,11 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 static void ask_spares(const struct lookup_ask *a, const char servers[][IP_STRLEN],
 		       const char *name, struct text *facts)
 {
-	struct asker asker = {.pod_fd = a->pod_fd};
 	char words[FACT_VALUE_SIZE];
 
 	for (size_t i = 1; i < LOOKUP_SERVERS_MAX; i++) {
+		struct asker asker = {.pod_fd = a->pod_fd};
+
 		if (ip_parse(servers[i], &asker.server) &&
 		    ask(&asker, name, a->v6, &TEXT(words)) < 0) {
 			facts_add(facts, "lookup/spare", "%s %s", servers[i], words);
@@ -210,7 +215,7 @@ void lookup_read_conf(int pid, struct lookup_conf *ret)
 void lookup_with(const struct lookup_ask *a, const struct lookup_conf *conf, struct text *facts)
 {
 	char order[sizeof(conf->search) + 4] = "", *rest = order;
-	struct asker asker = {.server = conf->server, .pod_fd = a->pod_fd};
+	struct asker asker = {.server = conf->server, .pod_fd = a->pod_fd, .is_alive = a->is_alive};
 	bool found = false;
 	unsigned dots = 0, n = 0;
 

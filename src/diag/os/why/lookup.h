@@ -37,9 +37,10 @@ struct lookup_ask {
 	const char
 		*space; /* of a pod in this node's network that has the cluster's DNS; else NULL */
 	bool v6;
-	bool all;    /* go on after an address has come */
-	bool spares; /* also ask the further servers for the name that is found */
-	bool any;    /* ask also if the file is the node's */
+	bool all;      /* go on after an address has come */
+	bool spares;   /* also ask the further servers for the name that is found */
+	bool any;      /* ask also if the file is the node's */
+	bool is_alive; /* the server has just answered, so it gets more time */
 };
 
 void lookup_name(const struct lookup_ask *ask, struct text *facts);
