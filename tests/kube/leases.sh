@@ -242,6 +242,10 @@ on g cp "$KUBE_CONF/loden.token" /var/run/secrets/kubernetes.io/serviceaccount/t
 kube_service g
 kube_agent_start g --iface=eth0
 wait_for 20 'g: the cause' problem_is g 'Node g has no podCIDR.*allocate-node-cidrs'
+on g sysctl -qw net.ipv4.ip_forward=0
+out=$(must_print on g loden doctor)
+want_match 'g: doctor names it' '^BROKEN: .*no podCIDR' "$out"
+want_no_match 'g: and not what the agent does next' '\[forwarding-off' "$out"
 echo '--- a podCIDR outside Network is not routed'
 kube_node_add h 10.99.1.0/24
 node_add h 9

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "diag/core/doctor/agent.h"
 #include "diag/core/doctor/check.h"
 #include "diag/core/doctor/cluster.h"
 #include "model/module.h"
@@ -12,6 +13,17 @@
 static bool forwarding_is_off(struct ask *a)
 {
 	return ask_is(a, "/proc/sys/net/ipv4/ip_forward", "0");
+}
+
+/* Returns whether forwarding is off, unless the agent waits for its subnet: it then turns it on. */
+static bool forwarding_is_missing(struct ask *a)
+{
+	char subnet[FACT_VALUE_SIZE];
+	struct fact f;
+	const bool is_unready = facts_find(a->facts, "agent/problem", &f) && agent_fact_holds(&f) &&
+				f.value[0] != '?';
+
+	return forwarding_is_off(a) && (!is_unready || ask_network(a, "subnet", subnet));
 }
 
 /* Returns whether a file turns forwarding off: "0 by line 3 of /etc/sysctl.d/60-x.conf". */
@@ -285,7 +297,7 @@ static const struct check checks[] = {
 		.fix = "",
 		.severity = SEVERITY_BROKEN,
 		.after = "forwarding-set-off sysctl-conf-unread",
-		.found = forwarding_is_off,
+		.found = forwarding_is_missing,
 		.cause = "The kernel does not forward IPv4 packets",
 		.effect = "Pods on this node reach only each other",
 		.remedy = FORWARD,
