@@ -72,6 +72,7 @@ wait_for 60 'the pod with the defaults is asked' has_fact "^dns/inside/$B1 rcode
 want_doctor 'the others are no fault' 0 'nothing wrong'
 want_why 0 '^OK: ' b1 web:80
 want_why 3 dns-not-tested b1 web:80 --quick
+want_why 3 '^NOT SURE: a probe with the address' b1 "$(cat "$T/a1.ip"):80" --quick
 
 echo "--- the node does not probe a tenant's nameserver past its policy"
 on api ip address add 192.168.77.99/24 dev eth0

@@ -128,7 +128,7 @@ want_eq 'it stops at the failure' 2 "$(grep -c rotate-key "$T/calls")"
 
 echo '--- why, to a Service with endpoints on five other nodes'
 MOCK_SIZE=6
-want_plugin_prints 0 '^OK: it works' why a svc/b:80 --quick
+want_plugin_prints 3 '^NOT SURE: it works' why a svc/b:80 --quick
 want_eq 'the verdict takes 8 calls' 8 "$(wc -l <"$T/calls")"
 want_eq 'it names the nodes that did not watch' 'n04. n05.' "$(echo "$out" | sed -n 's/.*not watched on node //p' | xargs)"
 want_match 'and what agents cannot see' '^The agents cannot see' "$out"

@@ -27,6 +27,7 @@ struct inquiry {
 	struct trace_route route;
 	struct trace_result result; /* the one that counts */
 	bool lacks_inside_view;	    /* privileged pods could tell more, and have not run */
+	bool is_observed;	    /* the client itself has tried the connection */
 };
 
 /* ---- suggested commands ---- */
@@ -115,7 +116,7 @@ static const char *without_label(const char *report)
 	return text_begins(end, ": ") ? end + strlen(": ") : report;
 }
 
-/* Turns a failure into an unknown result. */
+/* Turns the verdict into an unknown result. */
 static void make_unsure(struct session *s, struct inquiry *q, const char *reason)
 {
 	const char **report = &q->result.story.report;
@@ -208,6 +209,8 @@ static int inquire(struct session *s, struct inquiry *q)
 	q->lacks_inside_view = leaves_cause_open(&q->result) || q->result.story.is_blind;
 	if (q->lacks_inside_view && !request_has(&s->request, "--quick"))
 		look_closer(s, q);
+	if (q->result.story.is_blind && q->result.exit_code <= EXIT_FAILS && !q->is_observed)
+		make_unsure(s, q, "The client's own packets were not traced.");
 	return 0;
 }
 
@@ -252,13 +255,14 @@ static int ask_doctor(struct session *s, struct inquiry *q)
 {
 	const struct trace_result *result = &q->result;
 	const bool works = result->exit_code == EXIT_WORKS;
+	const bool may_work = works || result->story.is_blind;
 	const bool lacks_ends = result->exit_code == EXIT_UNKNOWN && !result->story.is_tagged &&
-				!result->story.is_open;
+				!result->story.is_open && !result->story.is_blind;
 	const bool on_hosts =
 		lacks_ends || (result->exit_code == EXIT_CANNOT && result->is_unreachable);
 	int r;
 
-	if (!on_hosts && !leaves_cause_open(result) && !(works && result->story.is_tagged))
+	if (!on_hosts && !leaves_cause_open(result) && !(may_work && result->story.is_tagged))
 		return 0;
 	r = run_doctor_on(s, &q->route.nodes, (struct words){0}, on_hosts);
 	if (r == 0)
@@ -284,7 +288,8 @@ static int inquire_json(struct session *s, struct inquiry *q, const char **ret)
 
 int run_why_json(struct session *s, const char *from, const char *to, const char **ret)
 {
-	struct inquiry q = {.question = {from, to, .namespace = "default", .json = true}};
+	struct inquiry q = {.question = {from, to, .namespace = "default", .json = true},
+			    .is_observed = true};
 	struct session_deletion *earlier = s->deletions;
 	const int r = inquire_json(s, &q, ret);
 
