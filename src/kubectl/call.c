@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "kubectl/messages.h"
 #include "kubectl/session.h"
 
 #define TICK_MS	       50 /* deadlines are checked this often */
@@ -214,6 +215,7 @@ bool call_wait(struct session *s, struct kubectl_call *c)
 {
 	while (c->code < 0)
 		step(s, TICK_MS);
+	s->saw_outage |= c->code == CALL_KILLED || messages_is_outage(buffer_text(&c->err));
 	return c->code == 0;
 }
 

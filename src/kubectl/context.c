@@ -20,6 +20,7 @@ static void on_error_line(void *arg, const char *line)
 {
 	struct login *l = arg;
 
+	l->s->saw_outage |= messages_is_outage(line);
 	if (messages_is_unreachable(line))
 		l->failure = arena_printf(&l->s->a, ": %s", line);
 	else if (!messages_is_log(line))
@@ -73,7 +74,7 @@ static bool take_config(struct session *s, const char *json)
 	const char *mode = listings_text_at(user, "user.exec.interactiveMode");
 	struct arena *a = &s->lasting;
 
-	if (*name)
+	if (*name && !s->context.namespace)
 		words_add(a, &s->request.connection, arena_printf(a, "--context=%s", name));
 	s->context.namespace = arena_strdup(a, listings_text_at(context, "context.namespace"));
 	s->context.needs_terminal = strcmp(mode, "Always") == 0;
@@ -87,7 +88,7 @@ int context_open(struct session *s)
 	bool may_log_in;
 	int r;
 
-	if (s->context.namespace)
+	if (s->context.is_open)
 		return 0;
 	/* This fails without a kubeconfig, as in a pod. It ignores --user. */
 	c = call_run(s, NULL, WORDS("config", "view", "--minify", "-o", "json", s->request.kuberc));
@@ -98,13 +99,16 @@ int context_open(struct session *s)
 		return session_fail(s, "cannot read the kubeconfig: %s", messages_reason(c, &s->a));
 	may_log_in = take_config(s, buffer_text(&c->out)) || s->request.names_user;
 	r = may_log_in ? log_in(s) : 0;
+	if (r < 0)
+		return r;
 	/* The defaults in a kuberc change kubectl's output. But it can also forbid a login program,
 	 * so it is turned off only if there is none, or it has allowed that one. */
-	if (r == 0 && c->code == 0)
+	if (c->code == 0)
 		putenv(no_kuberc);
 	else
 		words_add(&s->lasting, &s->request.connection, s->request.kuberc);
-	return r;
+	s->context.is_open = true;
+	return 0;
 }
 
 /* Asks kubectl in which namespace it would create a policy. */

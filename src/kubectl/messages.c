@@ -6,6 +6,7 @@
 #include "base/text.h"
 
 #define TERMINATED     "command terminated"
+#define UNREACHABLE    "Unable to connect to the server"
 #define NO_COMMAND     "there is no command"
 #define FIRST_OF_SHELL 126 /* from this exit code on, the command has not run */
 
@@ -136,7 +137,16 @@ bool messages_is_list_forbidden(const char *errors)
 
 bool messages_is_unreachable(const char *line)
 {
-	return text_begins(line, "Unable to connect to the server");
+	return text_begins(line, UNREACHABLE);
+}
+
+bool messages_is_outage(const char *errors)
+{
+	if (strstr(errors, "getting credentials"))
+		return false;
+	return find_line(errors, UNREACHABLE) ||
+	       find_line(errors, "The connection to the server") ||
+	       strstr(errors, "(ServiceUnavailable)");
 }
 
 bool messages_is_not_found(const struct kubectl_call *c)

@@ -87,7 +87,12 @@ for user in admin user; do
 	want_exit "--timeout holds for $user" 2 env HOME="$T" KUBECONFIG="$KUBE_CONF/$user.conf" \
 		timeout 20 kubectl-loden status --timeout 2s
 done
+on api nft insert rule ip away i ip saddr 192.168.77.254 tcp dport 6443 reject with tcp reset
+as_user status --wait >"$T/early" 2>&1 &
+early=$!
+wait_for 30 'a wait begins while it refuses connections' grep 'Trying again' "$T/early"
 on api nft delete table ip away
+wait $early || fail "that wait has failed: $(cat "$T/early")"
 
 echo '--- a node does not answer'
 block b 'tcp dport 10250 reject with tcp reset'

@@ -299,15 +299,13 @@ int run_status(struct session *s)
 	if (limit_s)
 		r->timeout_s = MIN(first_s, (unsigned)REQUEST_S);
 	code = code ?: context_open(s);
-	if (code < 0)
-		return code;
 	began_ms = system_now_ms();
 	if (limit_s)
 		s->deadline_ms = began_ms + first_s * 1000ull;
-	code = agents_find_loden(s);
+	code = code ?: agents_find_loden(s);
 	output_progress(&s->output, "Reading the status");
 	code = code ?: check(s, &out);
-	if (code > 0 && limit_s) {
+	if (limit_s && (code > 0 || s->saw_outage)) {
 		s->deadline_ms = began_ms + limit_s * 1000ull;
 		code = wait_until_ready(s, code, &out);
 	}
