@@ -38,9 +38,11 @@ static struct system_child *start_program(const struct session *s, const struct 
 					  const char *program)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct words first = words_join(&a, WORDS(program), s->request.connection);
+	struct words first = words_join(&a, WORDS(program), s->request.connection);
 	const bool has_input = c->conf.awaits_input || (c->conf.input && c->conf.input->len);
 
+	if (has_input && s->context.relaxed)
+		first = words_join(&a, first, WORDS("--kubeconfig", s->context.relaxed));
 	return system_start(words_join(&a, first, c->words).v,
 			    c->conf.waits_for_user || (s->context.needs_terminal && !has_input));
 }

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "kubectl/messages.h"
 #include "kubectl/session.h"
@@ -62,6 +63,29 @@ static int log_in(struct session *s)
 	return r < 0 && system_now_ms() > outlasted_ms ? request_version(s) : r;
 }
 
+/* Copies the context to a private file, with `interactiveMode: IfAvailable`. With Always, kubectl
+ * refuses each call that has an input, even if the login program has cached its token. */
+static void write_relaxed(struct session *s)
+{
+	const char *dir = getenv("TMPDIR") ?: getenv("TEMP") ?: "/tmp";
+	char *path = arena_printf(&s->lasting, "%s/kubectl-loden-XXXXXX", dir);
+	const struct kubectl_call *c =
+		call_run(s, NULL, WORDS("config", "view", "--minify", "--flatten", "-o", "json"));
+	json_auto_t *config = json_loads(buffer_text(&c->out), 0, NULL);
+	const json_t *user = json_array_get(json_object_get(config, "users"), 0);
+	json_t *exec = json_object_get(json_object_get(user, "user"), "exec");
+	const int fd = exec ? mkstemp(path) : -1;
+	FILE *file;
+
+	if (fd < 0)
+		return;
+	s->context.relaxed = path;
+	json_object_set_new(exec, "interactiveMode", json_string("IfAvailable"));
+	file = MUST(fdopen(fd, "w"));
+	json_dumpf(config, file, 0);
+	fclose(file);
+}
+
 /* ---- the context ---- */
 
 /* Takes the output of `config view`. Returns whether its user has a login program. */
@@ -107,6 +131,8 @@ int context_open(struct session *s)
 		putenv(no_kuberc);
 	else
 		words_add(&s->lasting, &s->request.connection, s->request.kuberc);
+	if (s->context.needs_terminal && !s->request.names_user)
+		write_relaxed(s);
 	s->context.is_open = true;
 	return 0;
 }

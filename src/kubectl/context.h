@@ -11,7 +11,8 @@ struct session;
 struct kubectl_context {
 	const char *namespace; /* "" = it names none */
 	bool needs_terminal;   /* its login program refuses to run without one */
-	bool is_open;	       /* it is read, and the login has succeeded */
+	const char *relaxed; /* then a temporary kubeconfig that needs none; NULL = there is none */
+	bool is_open;	     /* it is read, and the login has succeeded */
 };
 
 /* Sets s->context unless that is done, pins the context for all later calls, and logs in. */

@@ -84,6 +84,8 @@ static void clean_up(struct session *s)
 	calls_fini(&s->calls);
 	session_delete_now(s, NULL);
 	calls_fini(&s->calls);
+	if (s->context.relaxed)
+		remove(s->context.relaxed);
 	output_fini(&s->output);
 }
 

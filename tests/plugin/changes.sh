@@ -79,6 +79,10 @@ login_mode Always
 want_exit 'a login that always needs the terminal' 0 env HOME="$T" KUBECONFIG="$KUBE_CONF/user.conf" TERM=xterm \
 	script -qec 'kubectl-loden status' /dev/null
 want_match 'which shows the progress' 'Reading the status \.\.\.' "$out"
+mkdir "$T/private"
+want_exit 'calls that have an input work, too' 0 env HOME="$T" TMPDIR="$T/private" \
+	script -qec "kubectl-loden --kubeconfig $KUBE_CONF/user.conf why -n shop deploy/web $db:8080" /dev/null
+want_exit 'and their kubeconfig is removed' 0 rmdir "$T/private"
 
 echo '--- the address of the API server drops packets'
 login_mode IfAvailable
