@@ -13,7 +13,8 @@
 static void add_service(const struct ip *server, const struct opts *o, struct arena *a,
 			struct text *more)
 {
-	static const struct kube_ref ref = {KUBE_REF_SERVICE, "kube-system", "kube-dns"};
+	static const struct kube_ref ref = {KUBE_REF_SERVICE, SERVICE_DNS_NAMESPACE,
+					    SERVICE_DNS_APP};
 	char answer[4 * FACT_VALUE_SIZE] = "";
 	struct kube_ask *ask = NULL;
 	const struct ip *ip;
@@ -27,7 +28,7 @@ static void add_service(const struct ip *server, const struct opts *o, struct ar
 		facts_add(more, "dns/other-service", "%s", ip_format(ip, (char[IP_STRLEN]){""}));
 }
 
-/* Writes the fact if a policy denies the client's queries to this address, and returns whether. */
+/* Returns whether a policy denies the client's queries to `to`, and if so, writes the fact. */
 static bool add_denial(struct review *r, const char *client, const struct ip *to, uint16_t port,
 		       bool is_enforced, struct text *more)
 {
@@ -37,7 +38,7 @@ static bool add_denial(struct review *r, const char *client, const struct ip *to
 	struct review_verdict v;
 	const char *side;
 
-	ip_parse(client, &f.flow.from);
+	ip_parse(client, &f.flow.from); /* the client "node" keeps the node's address */
 	v = review_judge(r, &f);
 	side = judge_denies(&v.reason[NETPOL_OUT]) ? "egress" : "ingress";
 	review_summarize(r, &f, &TEXT(headline), &TEXT(reason));

@@ -151,10 +151,10 @@ static struct kubectl_call *create_next(struct test_run *t, const char *field)
  * Otherwise the clients and servers stay non-isolated, as most pods are. */
 static void allow_own_traffic(struct test_run *t)
 {
-	const bool is_allowed = t->plan.has_policy && t->plan.has_cluster_policies;
+	const bool is_created = t->plan.has_policy && t->plan.has_cluster_policies;
 	char manifest[1024];
 
-	if (!t->input.has_other_policy || t->input.no_policy || is_allowed)
+	if (!t->input.has_other_policy || t->input.no_policy || is_created)
 		return;
 	conntest_output_open_policy(&t->input, &TEXT(manifest));
 	create(t->s, manifest, ".metadata.name");

@@ -30,8 +30,8 @@ const struct lookup *lookup_parse(const char *facts, struct arena *a);
 /* Does the server say that there is no address? */
 bool lookup_is_unknown(const struct lookup *l);
 
-/* The server, if it is silent or fails: the path there may tell why. Else unset.
- * No path leads to a loopback address `in_pod`. */
+/* Returns the server if it is silent or fails, because the path there may tell why. Otherwise, and
+ * for a loopback address in a pod, the result is unset. */
 struct ip lookup_suspect(const struct lookup *l, bool in_pod, bool *ret_udp);
 
 /* The address that is found, if it is not the one that is meant. Else unset. */

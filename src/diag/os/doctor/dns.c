@@ -70,7 +70,7 @@ static bool add_lookup(struct text *facts, const char *fact, struct lookup_ask a
 	return text_begins(result, "rcode 0");
 }
 
-/* Looks up a cluster name, and if that resolves, an external one. Returns whether it does. */
+/* Returns whether a cluster name resolves, and if so, also looks up an external one. */
 static bool add_client(struct text *facts, const char *client, int pod_fd,
 		       const struct lookup_conf *conf)
 {
@@ -173,9 +173,9 @@ static void add_dns_rules(struct text *facts, const struct ip *to)
 /* Returns whether the address is one of NodeLocal DNSCache, also while its interface is missing. */
 static bool is_cache(const struct ip *server)
 {
-	return ip_is_link_local(server) ||
-	       (if_nametoindex(SERVICE_DNS_CACHE_LINK) &&
-		route_link_with(server) == if_nametoindex(SERVICE_DNS_CACHE_LINK));
+	const uint32_t link = if_nametoindex(SERVICE_DNS_CACHE_LINK);
+
+	return ip_is_link_local(server) || (link && route_link_with(server) == link);
 }
 
 void collect_dns(struct text *facts)

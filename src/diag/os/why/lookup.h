@@ -33,9 +33,8 @@ void lookup_read_conf(int pid, struct lookup_conf *ret);
 
 struct lookup_ask {
 	const char *name;
-	int pod_fd; /* the sender's network namespace; -1 = this node's */
-	const char
-		*space; /* of a pod in this node's network that has the cluster's DNS; else NULL */
+	int pod_fd;	   /* the sender's network namespace; -1 = this node's */
+	const char *space; /* of a hostNetwork pod that uses cluster DNS; else NULL */
 	bool v6;
 	bool all;      /* go on after an address has come */
 	bool spares;   /* also ask the further servers for the name that is found */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What lies on the links that the packets have passed, or were about to; and policies of IPsec. */
-#include "model/own_traffic.h"
 #include "wire/nl/between.h"
 
 #include <linux/netlink.h>
@@ -8,6 +7,7 @@
 #include <string.h>
 
 #include "diag/os/why/impl.h"
+#include "model/own_traffic.h"
 #include "model/port.h"
 #include "os/file.h"
 #include "wire/nl/link.h"

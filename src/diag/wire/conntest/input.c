@@ -60,6 +60,7 @@ static void read_ips(const json_t *o, const char *key, struct ip ret[IPV__COUNT]
 	}
 }
 
+/* Notes a policy that is not one of the test's own two. */
 static void read_policy(struct reader *r, const char *name, const json_t *spec)
 {
 	if (strcmp(name, "isolated") == 0 || strcmp(name, "open") == 0)
