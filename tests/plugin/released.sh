@@ -51,6 +51,7 @@ is_cut_off() {
 }
 
 cluster_up
+upstream_start # without it, doctor's proofs vary with the rate limit of ICMP errors
 image_test
 image_loden
 manifest=$T/manifests/kubeadm.yml
