@@ -11,6 +11,7 @@
 #include "diag/os/doctor/client.h"
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/kubelet.h"
+#include "diag/os/why/lookup.h"
 #include "diag/wire/flags.h"
 #include "os/file.h"
 #include "wire/proxy.h"
@@ -18,7 +19,6 @@
 
 #define HEALTHZ_PORT 10248
 #define HEALTHZ_MS   800
-#define FILE_BYTES   (64u << 10)
 
 /* ---- files ---- */
 
@@ -71,25 +71,17 @@ static bool add_setting(struct text *facts, const char *name, const struct kubel
 static void add_nameservers(struct text *facts, const struct kubelet *k)
 {
 	const char *path = k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text;
-	static char text[FILE_BYTES];
-	char name[FACT_NAME_SIZE], *rest;
+	struct lookup_conf conf;
 	size_t n = 0;
 
 	if (!add_setting(facts, "kubelet/resolv-conf", k, KUBELET_CONFIG_RESOLV_CONF))
 		return;
-	if (*path && file_read(path, text, sizeof(text), NULL) != 0) {
+	if (!lookup_read_file(path, &conf) && *path) {
 		facts_unknown(facts, "kubelet/nameserver/", "the file cannot be read");
 		return;
 	}
-	for (char *line = strtok_r(text, "\r\n", &rest); line;
-	     line = strtok_r(NULL, "\r\n", &rest)) {
-		line += strspn(line, " \t");
-		if (!text_begins(line, "nameserver") || !isblank((unsigned char)line[10]))
-			continue;
-		line += 10 + strspn(line + 10, " \t");
-		snprintf(name, sizeof(name), "kubelet/nameserver/%zu", ++n);
-		facts_add(facts, name, "%.*s", (int)strcspn(line, " \t#;"), line);
-	}
+	for (; n < LOOKUP_SERVERS_MAX && conf.servers[n][0]; n++)
+		facts_add(facts, FACT_NAME("kubelet/nameserver/%zu", n + 1), "%s", conf.servers[n]);
 	facts_add(facts, "kubelet/nameserver/", "%zu", n);
 }
 

@@ -26,21 +26,13 @@
 #define POD_NDOTS	5 /* kubelet's default */
 #define CLUSTER_DOMAINS 3 /* with which kubelet begins the search list */
 
-static void read_conf(const char *path, struct lookup_conf *ret)
-{
-	char text[8192] = "";
-
-	file_read(path ?: "", text, sizeof(text), NULL);
-	lookup_parse_conf(text, ret);
-}
-
 /* Derives what kubelet gives to pods, without the cluster's own search domains. Returns false if it
  * has no clusterDNS. */
 static bool read_defaults(const struct kubelet *k, struct lookup_conf *ret)
 {
 	const char *domain = k->settings.of[KUBELET_CONFIG_DOMAIN].text;
 
-	read_conf(k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text, ret);
+	lookup_read_file(k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text, ret);
 	text_add(&TEXT(ret->domain), "%s", domain && *domain ? domain : "cluster.local");
 	if (text_ends(ret->domain, "."))
 		ret->domain[strlen(ret->domain) - 1] = '\0';
@@ -116,9 +108,8 @@ static bool find_source(int pod_fd, const struct ip *server, struct ip *ret)
 	const bool has_route = watch_enter(pod_fd) && watch_find_source(server, ret) == 0;
 
 	watch_enter(-1);
-	if (!has_route)
-		return false;
-	return cidr_is_set(subnet) && cidr_contains(subnet, ret) && !route_link_with(ret);
+	return has_route && cidr_is_set(subnet) && cidr_contains(subnet, ret) &&
+	       !route_link_with(ret);
 }
 
 /* Tries pods of different namespaces, until one resolves the cluster name. */
@@ -197,13 +188,13 @@ void collect_dns(struct text *facts)
 	if (is_cache(&defaults.server))
 		facts_add(facts, "dns/cache", "yes");
 	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
-	read_conf(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
+	lookup_read_file(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
 	if (ip_is_set(&upstream.server))
 		add_lookup(facts, "dns/upstream", (struct lookup_ask){SERVICE_DNS_OUTSIDE ".", -1},
 			   &upstream);
 	if (!add_client(facts, "node", -1, &defaults))
 		add_dns_rules(facts, &defaults.server);
-	read_conf("/etc/resolv.conf", &own);
+	lookup_read_file("/etc/resolv.conf", &own);
 	if (ip_is_loopback(&own.server))
 		add_lookup(facts, "dns/stub", (struct lookup_ask){"localhost.", -1}, &own);
 }

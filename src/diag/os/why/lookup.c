@@ -187,14 +187,14 @@ static void ask_spares(const struct lookup_ask *a, const char servers[][IP_STRLE
 	}
 }
 
-void lookup_parse_conf(char *text, struct lookup_conf *ret)
+static void parse_conf(char *text, struct lookup_conf *ret)
 {
 	unsigned n = 0;
 
 	*ret = (struct lookup_conf){.ndots = 1};
 	for (const char *line; (line = strsep(&text, "\n"));) {
 		if (n < LOOKUP_SERVERS_MAX)
-			n += sscanf(line, "nameserver %45[0-9a-fA-F.:]", ret->servers[n]) == 1;
+			n += sscanf(line, " nameserver %45[0-9a-fA-F.:]", ret->servers[n]) == 1;
 		sscanf(line, "search %2047[-A-Za-z0-9._ ]", ret->search);
 		if (text_begins(line, "options") && strstr(line, "ndots:"))
 			ret->ndots =
@@ -209,7 +209,16 @@ void lookup_read_conf(int pid, struct lookup_conf *ret)
 	char text[FILE_SIZE];
 
 	read_etc(pid, "resolv.conf", text);
-	lookup_parse_conf(text, ret);
+	parse_conf(text, ret);
+}
+
+bool lookup_read_file(const char *path, struct lookup_conf *ret)
+{
+	char text[FILE_SIZE] = "";
+	const int r = file_read(path ?: "", text, sizeof(text), NULL);
+
+	parse_conf(text, ret);
+	return r == 0;
 }
 
 void lookup_with(const struct lookup_ask *a, const struct lookup_conf *conf, struct text *facts)

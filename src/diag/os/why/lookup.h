@@ -27,7 +27,8 @@ struct lookup_conf {
 	unsigned ndots;
 };
 
-void lookup_parse_conf(char *text, struct lookup_conf *ret);
+/* Reads a resolv.conf. If that fails, it returns false, and sets the defaults. */
+bool lookup_read_file(const char *path, struct lookup_conf *ret);
 /* Reads the resolv.conf of a process. */
 void lookup_read_conf(int pid, struct lookup_conf *ret);
 
