@@ -14,15 +14,14 @@
 struct login {
 	struct session *s;
 	struct buffer lines;
-	const char *failure; /* kubectl's own error, which waits for the last attempt */
+	const char *failure; /* kubectl's report of an outage, which waits for the last attempt */
 };
 
 static void on_error_line(void *arg, const char *line)
 {
 	struct login *l = arg;
 
-	l->s->saw_outage |= messages_is_outage(line);
-	if (messages_is_unreachable(line))
+	if (messages_is_outage(line))
 		l->failure = arena_printf(&l->s->a, ": %s", line);
 	else if (!messages_is_log(line))
 		buffer_add_line(&l->s->output.notes, line);
@@ -51,6 +50,7 @@ static int request_version(struct session *s)
 
 	call_wait(s, c);
 	buffer_fini(&l.lines);
+	s->saw_outage |= *l.failure != 0;
 	return c->code == 0 ? 0 : session_fail(s, "kubectl cannot reach the cluster%s", l.failure);
 }
 

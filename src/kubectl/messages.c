@@ -6,7 +6,6 @@
 #include "base/text.h"
 
 #define TERMINATED     "command terminated"
-#define UNREACHABLE    "Unable to connect to the server"
 #define NO_COMMAND     "there is no command"
 #define FIRST_OF_SHELL 126 /* from this exit code on, the command has not run */
 
@@ -135,16 +134,11 @@ bool messages_is_list_forbidden(const char *errors)
 	return strstr(errors, " cannot list resource ");
 }
 
-bool messages_is_unreachable(const char *line)
-{
-	return text_begins(line, UNREACHABLE);
-}
-
 bool messages_is_outage(const char *errors)
 {
 	if (strstr(errors, "getting credentials"))
 		return false;
-	return find_line(errors, UNREACHABLE) ||
+	return find_line(errors, "Unable to connect to the server") ||
 	       find_line(errors, "The connection to the server") ||
 	       strstr(errors, "(ServiceUnavailable)");
 }

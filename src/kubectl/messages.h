@@ -25,7 +25,6 @@ bool messages_is_exec_forbidden(const struct kubectl_call *c);
 bool messages_is_list_forbidden(const char *errors);
 /* Returns whether it is a line of client-go's log. */
 bool messages_is_log(const char *line);
-bool messages_is_unreachable(const char *line);
 /* Returns whether the API server was down, so that the same call may succeed later. */
 bool messages_is_outage(const char *errors);
 bool messages_is_not_found(const struct kubectl_call *c);

@@ -76,7 +76,6 @@ static void read_lines(const char *text, struct arena *a)
 
 	for (char *line; (line = buffer_next_line(&copy, &text));) {
 		messages_is_log(line);
-		messages_is_unreachable(line);
 		messages_is_outage(line);
 		messages_input_error(line);
 		require(text_ends(line, messages_without_program(line)));
