@@ -16,11 +16,6 @@ static bool is(const char *word, const char *other)
 	return strcmp(word, other) == 0;
 }
 
-static bool is_one_of(const char *word, const char *lines)
-{
-	return *word && text_has_line(lines, word, strlen(word));
-}
-
 /* ---- lists ---- */
 
 static const char *cell(const json_t *cells, size_t i)
@@ -198,7 +193,7 @@ bool answers_read_ends(const char *text, struct arena *a, struct answers_ends *r
 	if (!line)
 		return false;
 	e.node = arena_strdup(a, text_take_word(&line));
-	if (is_one_of(e.node, "-\n+"))
+	if (words_is_one_of(e.node, "-\n+"))
 		e.place = is(e.node, "-") ? ANSWERS_OUTSIDE : ANSWERS_ANYWHERE;
 	else if (!words_is_name(e.node))
 		return false;
@@ -271,7 +266,7 @@ static bool take(struct words *rest, struct words wanted)
 
 static bool take_one_of(struct words *rest, const char *lines)
 {
-	return rest->n && is_one_of(rest->v[0], lines) && take(rest, WORDS(rest->v[0]));
+	return rest->n && words_is_one_of(rest->v[0], lines) && take(rest, WORDS(rest->v[0]));
 }
 
 static bool take_verb(struct words *rest, struct answers_read *r)

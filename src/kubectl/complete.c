@@ -16,11 +16,6 @@ struct completion {
 	const char *last_choice;
 };
 
-static bool is_one_of(const char *word, const char *lines)
-{
-	return text_has_line(lines, word, strlen(word));
-}
-
 static void offer(struct completion *c, const char *choice)
 {
 	if (text_begins(choice, c->current) && strcmp(choice, c->last_choice) != 0)
@@ -91,15 +86,15 @@ static bool takes_value(const struct completion *c, const char *flag)
 /* Offers the values of the previous flag. Returns the directive, as offer_operand() does. */
 static const char *offer_value(struct completion *c)
 {
-	if (is_one_of(c->previous, "-o\n--output"))
+	if (words_is_one_of(c->previous, "-o\n--output"))
 		offer(c, "json");
-	else if (is_one_of(c->previous, "-n\n--namespace\n--loden-namespace"))
+	else if (words_is_one_of(c->previous, "-n\n--namespace\n--loden-namespace"))
 		offer_objects(c, "namespaces", "");
-	else if (is_one_of(c->previous, "--node"))
+	else if (words_is_one_of(c->previous, "--node"))
 		offer_objects(c, "nodes", "");
-	else if (is_one_of(c->previous, "--context"))
+	else if (words_is_one_of(c->previous, "--context"))
 		offer_listed(c, WORDS("config", "get-contexts", "-o", "name"), NULL);
-	return is_one_of(c->previous, "-f\n--filename\n--kubeconfig") ? FILES : NO_FILES;
+	return words_is_one_of(c->previous, "-f\n--filename\n--kubeconfig") ? FILES : NO_FILES;
 }
 
 static const char *offer_operand(struct completion *c)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/files.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "kubectl/messages.h"
+#include "view/json_writer.h"
 
 #define LIMIT_STREAM_BYTES (64u << 20)
 #define OBJECT_LINES	   2 /* in the stream: "---", and its JSON */
@@ -68,7 +68,7 @@ static void strip(json_t *o)
 
 	json_object_foreach(o, key, value)
 	{
-		if (!text_has_line("apiVersion\nkind\nspec", key, strlen(key)))
+		if (!words_is_one_of(key, "apiVersion\nkind\nspec"))
 			json_object_set_new(o, key, json_null());
 	}
 	json_object_set_new(o, "metadata", names);
@@ -76,12 +76,10 @@ static void strip(json_t *o)
 
 static void add_object(struct session *s, struct files *f, const char *file, json_t *o)
 {
-	char *json;
-
 	strip(o);
-	json = MUST(json_dumps(o, 0));
-	buffer_printf(&f->stream, "---\n%s\n", json);
-	free(json);
+	buffer_add_line(&f->stream, "---");
+	json_writer_value(&f->stream, json_incref(o));
+	buffer_add_text(&f->stream, "\n");
 	f->objects = arena_room(&s->a, f->objects, f->n_objects, &f->room, sizeof(*f->objects));
 	f->objects[f->n_objects++] =
 		arena_printf(&s->a, "%s: %s %s", file, listings_text_at(o, "kind"),

@@ -5,6 +5,7 @@
 
 #include "diag/model/tags.h"
 #include "kubectl/messages.h"
+#include "view/json_writer.h"
 #include "wire/lines_json.h"
 
 #define CONTAINER  "loden"
@@ -38,17 +39,10 @@ static const char *pod_name(const struct batch *b, size_t i)
 
 /* ---- manifests ---- */
 
-static int add_bytes(const char *bytes, size_t n, void *out)
-{
-	buffer_add(out, bytes, n);
-	return 0;
-}
-
 static void add_manifest(json_t *o, struct buffer *out)
 {
-	json_dump_callback(MUST(o), add_bytes, out, 0);
+	json_writer_value(out, MUST(o));
 	buffer_add_text(out, "\n");
-	json_decref(o);
 }
 
 /* Returns an array with `first`, if that is set, and the elements of `more`. */

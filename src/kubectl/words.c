@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/text.h"
 #include "model/kube.h"
 
 #define SMALL_OR_DIGIT "abcdefghijklmnopqrstuvwxyz0123456789"
@@ -46,6 +47,11 @@ struct words words_split(struct arena *a, const char *text, char separator)
 static bool consists_of(const char *word, const char *bytes)
 {
 	return *word && !word[strspn(word, bytes)];
+}
+
+bool words_is_one_of(const char *word, const char *lines)
+{
+	return *word && text_has_line(lines, word, strlen(word));
 }
 
 bool words_is_name(const char *word)

@@ -24,6 +24,7 @@ void words_add(struct arena *a, struct words *list, const char *word);
 /* Returns the parts of `text` between the separators, without empty ones. */
 struct words words_split(struct arena *a, const char *text, char separator);
 
+bool words_is_one_of(const char *word, const char *lines);
 /* Returns whether the word can be the name of a Node, a pod or a Secret. */
 bool words_is_name(const char *word);
 /* Returns whether the word is a name or an address as `why` takes them, and so not a flag. */

@@ -7,9 +7,9 @@ static int on_bytes(const char *bytes, size_t n, void *out)
 	return 0;
 }
 
-static void add_value(struct json_writer *w, json_t *value)
+void json_writer_value(struct buffer *out, json_t *value)
 {
-	json_dump_callback(value ?: json_null(), on_bytes, w->out, JSON_ENCODE_ANY);
+	json_dump_callback(value ?: json_null(), on_bytes, out, JSON_ENCODE_ANY);
 	json_decref(value);
 }
 
@@ -29,7 +29,7 @@ static void begin_member(struct json_writer *w, const char *name)
 void json_writer_member(struct json_writer *w, const char *name, json_t *value)
 {
 	begin_member(w, name);
-	add_value(w, value);
+	json_writer_value(w->out, value);
 }
 
 void json_writer_array(struct json_writer *w, const char *name)
@@ -43,7 +43,7 @@ void json_writer_array(struct json_writer *w, const char *name)
 void json_writer_element(struct json_writer *w, json_t *value)
 {
 	buffer_add_text(w->out, w->n_elements++ ? ",\n    " : "\n    ");
-	add_value(w, value);
+	json_writer_value(w->out, value);
 }
 
 void json_writer_end(struct json_writer *w)

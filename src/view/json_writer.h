@@ -15,6 +15,8 @@ struct json_writer {
 	bool in_array;
 };
 
+/* Appends one value, on one line. */
+void json_writer_value(struct buffer *out, json_t *value);
 void json_writer_member(struct json_writer *w, const char *name, json_t *value);
 /* Begins an array member, which json_writer_element() fills. */
 void json_writer_array(struct json_writer *w, const char *name);

@@ -9,6 +9,7 @@
 
 #include "diag/os/doctor/client.h"
 #include "diag/os/why/connect.h"
+#include "diag/os/why/lookup.h"
 #include "model/facts.h"
 #include "os/clock.h"
 #include "os/file.h"
@@ -120,21 +121,19 @@ static bool resolve(struct probing *p, const char *name)
 /* The name is absolute and in the cluster's domain, so no query is forwarded to the outside. */
 static int probe_dns(struct probing *p)
 {
-	char conf[4096] = "", domain[200] = "", server[IP_STRLEN] = "";
+	struct lookup_conf conf;
 
-	file_read("/etc/resolv.conf", conf, sizeof(conf), NULL);
-	sscanf(strstr(conf, "search ") ?: "", "search %199s", domain);
-	sscanf(strstr(conf, "nameserver ") ?: "", "nameserver %45s", server);
-	p->ip = (struct ip){{0}};
-	if (!text_begins(domain, FACT_NAME("%s.svc.", p->space)) || !ip_parse(server, &p->ip))
+	lookup_read_file("/etc/resolv.conf", &conf);
+	p->ip = conf.server;
+	if (!text_begins(conf.search, FACT_NAME("%s.svc.", p->space)) || !ip_is_set(&p->ip))
 		return err_set(&p->detail, CONNTEST_BROKEN,
 			       "kubelet has not set the cluster DNS in the pod's resolv.conf");
 	p->port = 53;
-	if (!resolve(p, FACT_NAME("%s.%s.", p->check->name, domain)))
+	if (!resolve(p, FACT_NAME("%s.%s.svc.%s.", p->check->name, p->space, conf.domain)))
 		return CONNTEST_BROKEN;
 	if (!ip_eq(&p->resolved, &p->check->ip))
 		return err_set(&p->detail, CONNTEST_BROKEN, "the name resolves to a wrong address");
-	return err_set(&p->detail, CONNTEST_OK, "from %s", server);
+	return err_set(&p->detail, CONNTEST_OK, "from %s", conf.servers[0]);
 }
 
 static int probe_tls(struct probing *p)

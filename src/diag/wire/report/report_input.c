@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/wire/report/report_input.h"
+#include "wire/lines_json.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -36,11 +37,6 @@ static size_t split(char *text, struct arena *a, struct part **ret)
 	return n;
 }
 
-static const char *text_of(const json_t *o, const char *key)
-{
-	return json_string_value(json_object_get(o, key)) ?: "";
-}
-
 static void read_status(const struct part *p, struct arena *a, struct report_node *ret)
 {
 	json_t *o = json_loads(p->body, JSON_DISABLE_EOF_CHECK, NULL);
@@ -50,12 +46,13 @@ static void read_status(const struct part *p, struct arena *a, struct report_nod
 	ret->answered = json_is_boolean(ready);
 	ret->ready = json_is_true(ready);
 	ret->problem = ret->answered
-			       ? arena_strdup(a, text_of(o, "problem"))
+			       ? arena_strdup(a, lines_json_text(o, "problem"))
 			       : arena_printf(a, "%.*s", (int)strcspn(p->body, "\n"), p->body);
-	ret->backend = arena_strdup(a, text_of(json_object_get(o, "backend"), "type"));
-	ret->policy_mode = arena_strdup(a, text_of(json_object_get(o, "network_policy"), "mode"));
-	ip_parse(text_of(uplink, "public_ip"), &ret->ip[IPV4]);
-	ip_parse(text_of(uplink, "public_ip6"), &ret->ip[IPV6]);
+	ret->backend = arena_strdup(a, lines_json_text(json_object_get(o, "backend"), "type"));
+	ret->policy_mode =
+		arena_strdup(a, lines_json_text(json_object_get(o, "network_policy"), "mode"));
+	ip_parse(lines_json_text(uplink, "public_ip"), &ret->ip[IPV4]);
+	ip_parse(lines_json_text(uplink, "public_ip6"), &ret->ip[IPV6]);
 	json_decref(o);
 }
 
@@ -104,11 +101,11 @@ static void read_path(const json_t *o, struct arena *a, struct report_path *path
 			   {"yes", REACH_ANSWERS}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(worst_first); i++) {
-		if (strcmp(text_of(o, "answers"), worst_first[i].name) == 0)
+		if (strcmp(lines_json_text(o, "answers"), worst_first[i].name) == 0)
 			*path = (struct report_path){
 				true, worst_first[i].state,
 				(uint32_t)json_integer_value(json_object_get(o, "round_trip_us")),
-				arena_strdup(a, text_of(o, "why"))};
+				arena_strdup(a, lines_json_text(o, "why"))};
 		if (path->probed && path->state == worst_first[i].state)
 			return;
 	}
@@ -124,7 +121,7 @@ static void read_paths(const struct report_input *in, const struct part *p, stru
 		const json_t *peer = json_array_get(peers, i);
 		struct ip ip;
 
-		if (!ip_parse(text_of(peer, "node"), &ip))
+		if (!ip_parse(lines_json_text(peer, "node"), &ip))
 			continue;
 		for (size_t to = 0; to < in->n_nodes; to++) {
 			if (ip_eq(&in->nodes[to].ip[!ip_is_v4(&ip)], &ip))
