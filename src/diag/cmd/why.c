@@ -10,7 +10,6 @@
 #include "diag/cmd/policies.h"
 #include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
-#include "diag/cmd/where.h"
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/why/lookup.h"
 #include "diag/core/why/member.h"
