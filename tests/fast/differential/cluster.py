@@ -27,7 +27,10 @@ MARKS = {
 EFFECTS = {
     'drop': ['meta mark & {bit} == 0 drop'],
     'dscp': ['meta mark & {bit} != 0 ip dscp set {bit}', 'meta mark & {bit} != 0 ip6 dscp set {bit}'],
+    'ttl': ['meta mark & {bit} != 0 ip ttl set 4{bit}', 'meta mark & {bit} != 0 ip6 hoplimit set 4{bit}'],
 }
+# An outer DSCP would turn the shortcut off on node a. The own packets of b lack the mark of inner-out, and must pass.
+OUTER_EFFECTS = {'inner-out': ['ttl'], 'outer-out': ['drop', 'ttl']}
 OFFLOADS = {'all': 'tx on', 'none': 'tx off rx off', 'gro': 'tx off gro on'}
 
 
@@ -48,8 +51,7 @@ class Settings:
     def draw(cls, random, has_ipvs):
         proxy = random.choice(list(kube_proxy.PARTS))
         fallback = random.choice(('iptables', 'nftables'))
-        # The node's own packets are not forwarded, and so lack the mark of inner-out.
-        marks = {name: random.choice(['dscp'] if name == 'inner-out' else list(EFFECTS))
+        marks = {name: random.choice(OUTER_EFFECTS.get(name, ['drop', 'dscp']))
                  for name in random.sample(list(MARKS), random.randrange(3))}
         return cls(families=random.choice(((0,), (1,), (0, 1), (0, 1))),
                    br_netfilter=random.choice(('ab', 'ab', 'a', 'b', '')),
