@@ -7,7 +7,8 @@ import counters
 from cluster import FLOW_CACHE, LEVELS, OFF, SHORTCUT
 from sockets import Sockets
 
-# The differences that docs/reference/fast-path.md lists: level, and regular expressions for step and subject.
+# Those of the differences in docs/reference/fast-path.md that this test can observe. A row has the level, and regular
+# expressions for the step and the subject.
 ACCEPTED = [
     (FLOW_CACHE, 'generic XDP', 'sockets|datagram in a pod'),
 ]
