@@ -106,11 +106,12 @@ INLINE uint16_t next_id(const uint8_t *f, bool v6)
 }
 
 /* Sets the outer fields that differ from packet to packet. */
-INLINE void finish_outer(const struct __sk_buff *skb, uint8_t *f, bool v6)
+INLINE void finish_outer(struct __sk_buff *skb, uint8_t *f, bool v6)
 {
 	const uint8_t ecn = class_of(f + OUTER_BYTES, v6) & 3;
 	const uint16_t udp_bytes = (uint16_t)(skb->len - AT_L4);
 
+	skb->queue_mapping = 0; /* as the VXLAN interface does, so the hash selects the TX queue */
 	set_ecn(f, v6, ecn == 3 ? 2 : ecn); /* RFC 3168 9.1.1, as the kernel does */
 	U16(f, AT_LENGTH) = SWAP(udp_bytes + (v6 ? 0 : IP_BYTES));
 	U16(f, AT_UDP_LENGTH) = SWAP(udp_bytes);
