@@ -73,7 +73,7 @@
  * A packet that finds no permits takes the normal path, and earns them:
  *
  *   1-2  It gets a token, and the kernel encapsulates it. If the token arrives at the uplink, the
- *        outer headers are recorded in B's outgoing permit.
+ *        outer headers are recorded in B's outgoing permit. Each other CPU must confirm them.
  *   3-4  It gets a token if its outer addresses are A's, and passes the firewall and the port
  *        guard. If the token arrives at flannel.1, A gets an incoming permit.
  *

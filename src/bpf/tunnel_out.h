@@ -53,6 +53,13 @@ INLINE bool may_go_out(const uint8_t *f, bool v6, const struct shortcut_peer *p,
 	       same(f, p->macs_out, sizeof(p->macs_out));
 }
 
+INLINE bool is_confirmed_here(const struct shortcut_peer *p)
+{
+	const struct shortcut_cpu *cpu = shortcut_cpu();
+
+	return cpu && cpu->confirmed[below(p->number, SHORTCUT_PEERS)] == p->serial;
+}
+
 /* Encapsulates a packet at the VXLAN interface's egress, or asks for a permit. It passes on merged
  * packets, because only that interface can ask the NIC for their outer checksums. */
 INLINE int to_peer(struct __sk_buff *skb, bool v6)
@@ -82,7 +89,7 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
 	} else if (now >= p->proven_until_ns || !has_ports(skb, f, v6) ||
 		   !is_single(skb, f, v6, 0) || is_on_last_hop(f, v6)) {
 		return NEXT;
-	} else if (!may_go_out(f, v6, p, now)) {
+	} else if (!may_go_out(f, v6, p, now) || !is_confirmed_here(p)) {
 		return ask_out(skb);
 	}
 	return encapsulate(skb, p, v6);
@@ -113,11 +120,12 @@ INLINE bool is_repeatable(const struct __sk_buff *skb, const uint8_t *f, bool v6
 	return same(f + AT_TO, p->addresses_be, ADDRESS_BYTES) && has_expected_port(f, v6, cpu);
 }
 
-/* Gives a peer its outgoing permit when a packet with a token reaches the uplink's egress. A longer
- * packet raises the length limit of a valid permit, but does not extend its time. */
+/* Gives a peer its outgoing permit when a packet with a token reaches the uplink's egress. A later
+ * one with the same next hop extends a valid permit to its CPU and its length, but not in time. */
 INLINE void learn_out(struct __sk_buff *skb, bool v6)
 {
 	const uint8_t *f = frame_of(skb);
+	struct shortcut_cpu *cpu;
 	struct shortcut_peer *p;
 	uint64_t now;
 
@@ -129,8 +137,12 @@ INLINE void learn_out(struct __sk_buff *skb, bool v6)
 	if (!holds(&p->out, now)) {
 		copy(p->outer, f, OUTER_BYTES);
 		p->longest_bytes = 0;
+		p->serial++;
 		give(&p->out, table()->epoch, now);
 	}
+	if (!same(f, p->outer, 2 * MAC_BYTES) || !(cpu = shortcut_cpu()))
+		return;
+	cpu->confirmed[below(p->number, SHORTCUT_PEERS)] = p->serial;
 	if (length_of(f + OUTER_BYTES, v6) > p->longest_bytes)
 		p->longest_bytes = length_of(f + OUTER_BYTES, v6);
 }

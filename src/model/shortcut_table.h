@@ -32,6 +32,7 @@ struct shortcut_peer {
 	uint32_t addresses_be[8];	  /* of the outer header that comes in */
 	uint64_t proven_until_ns;	  /* until then all packets may take the shortcut */
 	uint64_t due_ns;		  /* from then on the agent wants to know if it is busy */
+	uint16_t number;		  /* its index in peers[] */
 	bool v6;
 	bool on_trial; /* probes take the shortcut */
 
@@ -39,6 +40,7 @@ struct shortcut_peer {
 	struct shortcut_passed passed;
 	struct shortcut_permit in, out;
 	uint32_t longest_bytes; /* of packets that go out */
+	uint32_t serial;	/* counts the outgoing permits */
 	uint32_t outer[18];	/* the headers that the kernel has put in front of one */
 };
 
@@ -71,6 +73,9 @@ struct shortcut_cpu {
 	uint32_t hash; /* of the last packet that asked for an outgoing permit */
 	/* Since when a packet waits in a VXLAN interface, which none may overtake; 0 = none does. */
 	uint64_t for_overlay_ns;
+	/* For each peer, the serial of the outgoing permit that this CPU's normal path agrees with.
+	 * Linux caches the outer route for each CPU, so with ECMP their next hops differ. */
+	uint32_t confirmed[SHORTCUT_PEERS];
 };
 
 /* Returns an index of places[]. `last` is the last four bytes of the MAC address. */

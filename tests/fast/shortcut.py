@@ -2,15 +2,16 @@
 """Packets take the shortcut, and nothing else changes for them."""
 import contextlib
 import itertools
+import os
 import signal
 import socket
 import struct
 import subprocess
 import time
 
-from lab import (MASQUERADED, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, enter, forwarded, heard,
-                 link_of, on, read, serve, sock, start_agent, start_flanneld, stop_agent, tap, through_bridge,
-                 through_overlay, until, whole_status)
+from lab import (MASQUERADED, SERVICE, TCP, UDP, Flow, TooSlow, address, case, change_backend, changed, enter,
+                 forwarded, heard, link_of, on, read, serve, sock, start_agent, start_flanneld, stop_agent, tap,
+                 through_bridge, through_overlay, until, whole_status)
 
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
@@ -123,6 +124,23 @@ def own_dscp():
                 flow.server.recv(100)
             seen = {(frame[-5:], frame[15]) for frame in outer_packets(wire) if frame[-5:] in (b'plain', b'voice')}
         assert seen == {(b'plain', 0), (b'voice', 0xb8)}, seen
+
+
+@case
+def each_cpu():
+    """each CPU asks the normal path for itself, because with ECMP it can have another next hop"""
+    own = os.sched_getaffinity(0)
+    others = os.sched_getaffinity(os.getppid()) - own
+    if not others:
+        raise TooSlow('it has one CPU')
+    flow = Flow(UDP).short()
+    before = through_overlay('a')
+    os.sched_setaffinity(0, {min(others)})
+    try:
+        assert flow.arrives(wait_s=5) and through_overlay('a') > before
+        flow.short()
+    finally:
+        os.sched_setaffinity(0, own)
 
 
 @case

@@ -6,5 +6,5 @@
 
 fast_cluster '{"Type":"vxlan"}' --shortcut
 [ $# != 0 ] || set -- two_nodes first_packet shown same_on_the_wire own_dscp in_order tcpdump tcpdump_without_pause \
-	capture_after_change why agent_ends one_node with_flow_cache with_flanneld
+	each_cpu capture_after_change why agent_ends one_node with_flow_cache with_flanneld
 cases shortcut "$@"

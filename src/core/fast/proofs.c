@@ -57,7 +57,8 @@ static void occupy(struct proofs *p, struct shortcut_table *t, size_t i,
 
 	release(p, t, i);
 	p->v[i].peer = *peer;
-	*entry = (struct shortcut_peer){.v6 = is_v6(peer)};
+	*entry = (struct shortcut_peer){
+		.number = (uint16_t)i, .v6 = is_v6(peer), .serial = entry->serial};
 	memcpy(entry->macs_out, (struct mac[]){peer->mac, own->mac}, sizeof(entry->macs_out));
 	memcpy(entry->macs_in, (struct mac[]){own->mac, peer->mac}, sizeof(entry->macs_in));
 	memcpy(entry->addresses_be, address, n);
