@@ -86,6 +86,20 @@ wait_for 10 'a routes the real one' has_route a 10.244.8.0/24
 all_ping 'and b keeps its traffic' a1 b1
 kube_node_del y
 
+echo '--- a Node is restored from a backup without its podCIDR, and gets another one'
+kubectl create -f - >/dev/null <<END
+{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "z", "annotations": {
+  "$A/kube-subnet-manager": "true", "$A/backend-type": "vxlan", "$A/public-ip": "192.168.77.6",
+  "$A/backend-data": "{\"VNI\":1,\"VtepMAC\":\"02:00:00:00:00:06\"}"}}}
+END
+quiet kubectl patch node z --type json -p '[{"op": "add", "path": "/metadata/managedFields/0/fieldsV1/f:spec",
+	"value": {"f:podCIDRs": {".": {}, "v:\"10.244.5.0/24\"": {}}}}]'
+wait_for 10 'a routes the one in managedFields' has_route a 10.244.5.0/24
+quiet kubectl patch node z -p '{"spec": {"podCIDR": "10.244.6.0/24", "podCIDRs": ["10.244.6.0/24"]}}'
+wait_for 10 'and then the new one' has_route a 10.244.6.0/24
+want_eq 'in its place' '' "$(must on a ip route show 10.244.5.0/24)"
+kube_node_del z
+
 echo "--- e publishes b's address"
 publish vxlan 192.168.77.2 '{"VNI":1,"VtepMAC":"02:00:00:00:00:09"}'
 wait_for 10 "a routes e's subnet" routes_e flannel.1

@@ -282,12 +282,16 @@ static void doubt_claims(struct kube_leases *t, const struct kube_known *k)
 static void take_claim(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	struct kube_known claim = {.id = k->id, .derived = k->derived};
+	bool is_valid;
 
-	if (k->whole || k->refetch ||
-	    kube_lease_claimed(n, &claim.subnet, &claim.subnet6) != KUBE_LEASE_WHOLE)
+	if (k->whole || k->refetch)
+		return;
+	is_valid = kube_lease_claimed(n, &claim.subnet, &claim.subnet6) == KUBE_LEASE_WHOLE;
+	if (!is_valid && !k->claimed)
 		return;
 	prefer_derived(&claim, n);
-	if (is_other(&k->subnet, &claim.subnet) || is_other(&k->subnet6, &claim.subnet6)) {
+	if (!is_valid || is_other(&k->subnet, &claim.subnet) ||
+	    is_other(&k->subnet6, &claim.subnet6)) {
 		k->claimed = false;
 		fetch(t, n);
 	} else if (cidr_is_set(&k->subnet) || cidr_is_set(&k->subnet6) ||
@@ -450,6 +454,8 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	if (!k)
 		return;
 	take_new_pods(t, k, n);
+	if (n->metadata_only && !k->whole) /* a restored Node begins with stale managedFields */
+		anns = hash_text(anns, n->managed_cidrs);
 	/* Nearly all changes are heartbeats of kubelets. */
 	if (n->metadata_only && !t->listing && k->anns == anns)
 		return;
