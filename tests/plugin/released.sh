@@ -116,7 +116,8 @@ quiet kubectl -n shop apply -f "$T/deny.yml"
 wait_for 90 'the drop is recorded' eval 'kubectl loden flows -n shop --dropped | grep DENIED'
 same 0 . flows -n shop
 same 0 . flows -n shop --dropped
-same 1 . why -n shop deploy/web deploy/db:8080
+# After a proven failure, only the plugin traces again from inside the pod.
+same 1 'del(.hops)' why -n shop deploy/web deploy/db:8080
 # The page has times and counts.
 page() { HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$1" report -n shop | sed 's/[0-9][0-9.]*/0/g'; }
 same_page() { page "$T/script" >"$T/old" && page kubectl-loden >"$T/new" && diff "$T/old" "$T/new"; }
@@ -131,7 +132,7 @@ on b nft 'add table ip other; add chain ip other forward { type filter hook forw
 wait_for 60 'its Node says so' is_cut_off
 same 1 . status
 same 4 . doctor
-same 1 . why -n shop deploy/web deploy/db:8080
+same 1 'del(.hops)' why -n shop deploy/web deploy/db:8080
 same 1 . test --quick
 kube_node_add new
 same 1 . status
