@@ -135,7 +135,7 @@ class Traffic:
         """Has connections refused more slowly than Linux limits ICMP errors by default, beside other traffic."""
         self.comparison.each(lambda cluster: cluster.hosts['a'].sysctl({'ipv4/icmp_ratemask': 6168}))
         flows = [self.connect('a1', UDP, 0, (SERVICE[pod][0], service_port(OPEN))) for pod in ('b1', 'a2')]
-        for _ in range(12):
+        for _ in range(20):  # Linux backs off from redirects for 10 s, and then allows a burst of six errors
             for _ in range(4):
                 time.sleep(PERMIT_S / 4)
                 for flow in flows:
@@ -171,7 +171,6 @@ class Traffic:
     def run(self):
         """Returns the share of packets that each level has accelerated."""
         settings = self.settings
-        has_rate_limit = self.random.random() < .4
         if not settings.late_marks:
             self.add_marks()
         first = self.mix()
@@ -180,7 +179,7 @@ class Traffic:
         second = self.mix()
         # Otherwise the normal path sends redirects, too, which use up the same allowance.
         bridges_services = 'a' in settings.br_netfilter and settings.proxy != 'ipvs'
-        if has_rate_limit and bridges_services and 0 in settings.families:
+        if bridges_services and 0 in settings.families:
             self.rate_limit()
         for flow in self.flows:
             self.step('close', Sockets.close, flow, self.random.random() < .3)
