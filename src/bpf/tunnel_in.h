@@ -7,6 +7,10 @@
 
 #define ALL_HEADERS (OUTER_BYTES + AT_L4 + TCP_BYTES)
 
+/* How long packets follow one that this CPU does not see again, as with RPS. It is two ticks of the
+ * coarsest clock, because a tick can fall between two packets. */
+#define FOLLOW_NS 20000000
+
 /* BPF_F_ADJ_ROOM_DECAP_L4_UDP: clears the tunnel's bits of a merged packet. Older kernels refuse
  * it, and leave the packet as it is. */
 #define DECAPSULATE_UDP (1ull << 10)
@@ -51,7 +55,7 @@ INLINE bool may_come_in(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 	if (has_probe_data(skb, inner, v6) && is_echo(inner, v6, ECHO_REPLY))
 		return p->passed.reply = p->on_trial;
 	return now < p->proven_until_ns && may_decapsulate(skb, inner, v6) &&
-	       (cpu = shortcut_cpu()) && cpu->for_overlay_ns != now;
+	       (cpu = shortcut_cpu()) && now >= cpu->follow_until_ns;
 }
 
 /* Removes the outer headers. An inner checksum that the NIC has verified stays verified. */
@@ -68,10 +72,11 @@ INLINE bool remove_outer(struct __sk_buff *skb, bool v6)
 /* Sends a packet to the normal path with a token, and notes that the next ones must follow it. */
 INLINE int leave_to_overlay(struct __sk_buff *skb, uint32_t token)
 {
+	const uint64_t now = now_ns();
 	struct shortcut_cpu *cpu = shortcut_cpu();
 
-	if (cpu)
-		cpu->for_overlay_ns = now_ns();
+	if (cpu && now >= cpu->follow_until_ns)
+		cpu->follow_until_ns = now + FOLLOW_NS;
 	if (!skb->tc_index)
 		skb->tc_index = token;
 	return NEXT;
@@ -117,7 +122,7 @@ INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 
 	if (!cpu || !has(skb, f, ETH_BYTES))
 		return;
-	cpu->for_overlay_ns = 0;
+	cpu->follow_until_ns = 0;
 	p = peer_of(f + MAC_BYTES, v6);
 	if (token == TOKEN_IN && p) {
 		if (skb->mark || skb->priority) /* a rule has set it, which cannot be repeated */

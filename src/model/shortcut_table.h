@@ -71,8 +71,8 @@ struct shortcut_table {
 /* One for each CPU. Only the programs use it. */
 struct shortcut_cpu {
 	uint32_t hash; /* of the last packet that asked for an outgoing permit */
-	/* Since when a packet waits in a VXLAN interface, which none may overtake; 0 = none does. */
-	uint64_t for_overlay_ns;
+	/* Not 0 while a packet waits in a VXLAN interface. Until then, none may overtake it. */
+	uint64_t follow_until_ns;
 	/* For each peer, the serial of the outgoing permit that this CPU's normal path agrees with.
 	 * Linux caches the outer route for each CPU, so with ECMP their next hops differ. */
 	uint32_t confirmed[SHORTCUT_PEERS];
