@@ -12,6 +12,7 @@ ICMP, TCP, UDP, FRAGMENT, ICMP6 = 1, 6, 17, 44, 58
 ERRORS = {(ICMP, 3), (ICMP, 11), (ICMP, 12), (ICMP6, 1), (ICMP6, 2), (ICMP6, 3), (ICMP6, 4)}
 REDIRECTS = {(ICMP, 5), (ICMP6, 137)}
 NEIGHBOUR_DISCOVERY = {(ICMP6, 135), (ICMP6, 136)}
+RAW_BYTES = 400  # of the datagrams that are sent as two fragments
 VXLAN_PORT = struct.pack('!H', 8472)
 
 UPLINKS = {ip for node in NODES for ip in ADDRESS[node]}
@@ -145,6 +146,8 @@ class Decoder:
         if inner.offset or 'MF' in inner.flags or inner.protocol not in (TCP, UDP):
             return 'any'
         if inner.protocol == TCP and len(inner.data) == inner.data[12] // 16 * 4:
+            return 'any'
+        if inner.protocol == UDP and len(inner.data) == 8 + RAW_BYTES:  # a raw socket has another hash
             return 'any'
         flow = p.source, inner.source, inner.target, inner.protocol, inner.flags, inner.data[:4]
         return 'same' if self.outer_ports.setdefault(flow, p.data[:2]) == p.data[:2] else 'changed'

@@ -194,7 +194,8 @@ class Sockets:
 
     def send_and_wait(self, flow, size):
         self.send(flow, size)
-        until('the echo is complete', lambda: self.settle() or self.streams.get(str(flow)) == size)
+        if self.clients[flow].fileno() >= 0:
+            until('the echo is complete', lambda: self.settle() or self.streams.get(str(flow)) == size)
 
     def send_with(self, flow, size, option, value, usual):
         self.set_option(flow, option, value)
@@ -206,7 +207,7 @@ class Sockets:
             s.sendmsg([DATA[:3 * size - 1]], [(socket.IPPROTO_UDP, UDP_SEGMENT, struct.pack('H', size))])
 
     def send_fragment(self, flow, ident, index):
-        packets = frames.fragments((ADDRESS[flow.client][flow.v6], flow.port), flow.target, ident, DATA[:400])
+        packets = frames.fragments((ADDRESS[flow.client][flow.v6], flow.port), flow.target, ident, DATA[:frames.RAW_BYTES])
         with self.hosts[flow.client].socket(FAMILY[flow.v6], socket.SOCK_RAW, socket.IPPROTO_RAW) as s:
             s.sendto(packets[index], (flow.target[0], 0))
 

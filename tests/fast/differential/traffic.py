@@ -65,7 +65,7 @@ class Traffic:
         self.step('close', Sockets.close, flow, self.random.random() < .3)
 
     def bulk(self):
-        self.step('bulk', Sockets.send, self.any_flow(TCP), self.random.randrange(1000, 12000))
+        self.step('bulk', Sockets.send_and_wait, self.any_flow(TCP), self.random.randrange(1000, 12000))
 
     def fragments(self):
         size = self.settings.mtu + self.random.randrange(3000)
