@@ -113,8 +113,9 @@ static void want_skips(const struct fast_node *node, enum links_obstacle rules, 
 	for (const struct fast_link *l = links; l < links + LINKS; l++)
 		text_add(&t, "%c%c ", l->wants[FAST_IN] ? 'i' : '-',
 			 l->wants[FAST_OUT] ? 'o' : '-');
-	text_add(&t, "[%s%s%s%.16s]", s.overlays[IPV4] ? s.overlays[IPV4]->name : "", h->by_rule ? "rule" : "",
-			 h->link ? h->link->name : "", h->link ? "!" : h->text ?: "");
+	text_add(&t, "[%s%s%s%.16s]", s.overlays[IPV4] ? s.overlays[IPV4]->name : "",
+		 h->by_rule ? "rule" : "", h->link ? h->link->name : "",
+		 h->link ? "!" : h->text ?: "");
 	assert_string_equal(was, wanted);
 }
 
