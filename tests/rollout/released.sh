@@ -36,7 +36,8 @@ has_fast_flows() {
 
 has_proven_shortcut() { # NODE
 	on "$1" loden status | grep 'no tcx' ||
-		fact "$1" .shortcut | tee /dev/stderr | jq -en 'input | .on and (.pod_addresses | type) == "number" and .peers.proven > 0'
+		fact "$1" .shortcut | tee /dev/stderr |
+		jq -en 'input | .on and (.pod_addresses | type) == "number" and .peers.proven > 0'
 }
 
 # The cluster has neither kube-proxy nor DNS, so those outcomes stay unknown.
