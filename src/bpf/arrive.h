@@ -14,6 +14,7 @@
  *     tunnel GSO bits, and it merges what the NIC has not.
  *   - Packets behind one that waits in the interface, because they would overtake it.
  *   - Packets with a congestion mark on the outer header, which the interface passes on.
+ *   - Packets with another hash, which get another source port. TCP changes it after a timeout.
  *   - UDP without a checksum, because the outer checksum is derived from the inner one.
  *   - All packets with GBP, or while the interface's TX checksum offload is off (core/fast/links.c
  *     has the reasons).
@@ -85,7 +86,8 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	f = rewrite(skb, d, v6);
 	if (!f)
 		return DROP;
-	if (length_of(f, v6) <= d->wrap_bytes && is_single(skb, f, v6, 0))
+	if (length_of(f, v6) <= d->wrap_bytes && skb->hash == d->wrap_hash &&
+	    is_single(skb, f, v6, 0))
 		return wrap(skb, d, v6);
 	return send_by(skb, &d->out);
 }

@@ -23,6 +23,7 @@ INLINE void learn_outside(const struct __sk_buff *skb, bool v6, const struct fas
 	if (!d->wrap_bytes) {
 		copy(d->outer, f, OUTER_BYTES);
 		note_exit(skb, &d->outer_out);
+		d->wrap_hash = note->hash;
 	}
 	PUBLISH(d->wrap_bytes, note->bytes);
 }

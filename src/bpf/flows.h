@@ -147,6 +147,7 @@ INLINE void ask(struct __sk_buff *skb, const uint8_t *f, bool v6, struct fast_di
 	note->epoch = table()->epoch;
 	note->in.hop_limit = f[AT_HOP_LIMIT];
 	note->bytes = size_of(skb, f, v6);
+	note->hash = skb->hash;
 	note->in.ifindex = skb->ifindex;
 	copy(note->in.macs, f, sizeof(note->in.macs));
 	note->in.dscp = class_of(f, v6) >> 2;

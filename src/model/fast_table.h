@@ -93,6 +93,7 @@ struct fast_direction {
 	uint64_t wrap_bytes; /* the longest packet that got them; 0 = none */
 	struct fast_exit outer_out;
 	uint32_t outer[18];
+	uint32_t wrap_hash; /* with which that packet arrived; it selects the source port */
 
 	/* Out of VXLAN: the outer addresses of a packet, and a number that changes with them. They
 	 * are proven once a packet with them has come out of the VXLAN interface, during that
@@ -140,7 +141,7 @@ struct fast_cpu {
 	struct fast_note {
 		uint64_t at_ns;
 		uint32_t token; /* the packet has it in its tc_index */
-		uint32_t direction, epoch, bytes;
+		uint32_t direction, epoch, bytes, hash;
 		struct fast_arrival in;
 		bool left, in_overlay;
 	} note;

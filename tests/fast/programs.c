@@ -263,7 +263,11 @@ static void wraps(void **state)
 		want_frame(&frame, wrapped(f.outer, &inner));
 		assert_int_equal(skb.mark, 9);
 
-		f.d->wrap_bytes--; /* the VXLAN link gets a longer one */
+		/* The VXLAN interface gets a longer packet, and one with another hash. */
+		if (i % 2)
+			f.d->wrap_bytes--;
+		else
+			f.d->wrap_hash++;
 		frame = build(&f.in);
 		assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0), REDIRECT);
 		want_frame(&frame, inner);
