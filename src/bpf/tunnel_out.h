@@ -47,10 +47,19 @@ INLINE int encapsulate(struct __sk_buff *skb, const struct shortcut_peer *p, boo
 	return (int)redirect(shortcut()->uplink, 0);
 }
 
-INLINE bool may_go_out(const uint8_t *f, bool v6, const struct shortcut_peer *p, uint64_t now)
+/* Returns whether all kernels choose the same source port for this hash. */
+INLINE bool has_one_port(uint32_t hash, bool v6)
 {
-	return holds(&p->out, now) && length_of(f, v6) <= p->longest_bytes &&
-	       same(f, p->macs_out, sizeof(p->macs_out));
+	return source_port_be(hash, v6, false) == source_port_be(hash, v6, true);
+}
+
+INLINE bool may_go_out(struct __sk_buff *skb, const uint8_t *f, bool v6,
+		       const struct shortcut_peer *p, uint64_t now)
+{
+	if (!holds(&p->out, now) || length_of(f, v6) > p->longest_bytes ||
+	    !same(f, p->macs_out, sizeof(p->macs_out)))
+		return false;
+	return shortcut()->knows_last_port || has_one_port(hash_of_skb(skb), v6);
 }
 
 INLINE bool is_confirmed_here(const struct shortcut_peer *p)
@@ -80,7 +89,7 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
 	if (!has(skb, f, AT_L4) || is_classified(skb, f, v6))
 		return NEXT;
 	if (is_own_probe(skb, f, v6)) {
-		if (!p->on_trial || !may_go_out(f, v6, p, now))
+		if (!p->on_trial || !may_go_out(skb, f, v6, p, now))
 			return ask_out(skb);
 		if (f[AT_PROTOCOL] == UDP)
 			p->passed.datagram = true;
@@ -89,7 +98,7 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
 	} else if (now >= p->proven_until_ns || !has_ports(skb, f, v6) ||
 		   !is_single(skb, f, v6, 0) || is_on_last_hop(f, v6)) {
 		return NEXT;
-	} else if (!may_go_out(f, v6, p, now) || !is_confirmed_here(p)) {
+	} else if (!may_go_out(skb, f, v6, p, now) || !is_confirmed_here(p)) {
 		return ask_out(skb);
 	}
 	return encapsulate(skb, p, v6);
@@ -99,13 +108,14 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
  * path between the nodes. It also learns whether this kernel uses the last port of the range. */
 INLINE bool has_expected_port(const uint8_t *f, bool v6, const struct shortcut_cpu *cpu)
 {
-	const bool omits_last = shortcut()->omits_last_port;
+	const bool omits_last = U16(f, AT_L4) != source_port_be(cpu->hash, v6, false);
 
-	if (U16(f, AT_L4) == source_port_be(cpu->hash, v6, omits_last))
-		return true;
-	if (U16(f, AT_L4) != source_port_be(cpu->hash, v6, !omits_last))
+	if (U16(f, AT_L4) != source_port_be(cpu->hash, v6, omits_last))
 		return false;
-	shortcut()->omits_last_port = !omits_last;
+	if (!has_one_port(cpu->hash, v6)) {
+		shortcut()->omits_last_port = omits_last;
+		shortcut()->knows_last_port = true;
+	}
 	return true;
 }
 

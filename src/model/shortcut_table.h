@@ -62,6 +62,7 @@ struct shortcut_table {
 	uint64_t check_ns, until_ns;
 	uint32_t uplink;
 	bool omits_last_port; /* of the source ports, as older kernels do; the programs find out */
+	bool knows_last_port; /* they have */
 	struct shortcut_family families[2];
 	uint32_t n_unchecked; /* packets after check_ns, since the agent was last woken */
 	struct shortcut_place places[SHORTCUT_PLACES];
