@@ -96,13 +96,15 @@ INLINE uint8_t *put_outer(const struct __sk_buff *skb, const uint32_t *outer, bo
 	return f;
 }
 
-/* Returns the next IPv4 identification for the frame's destination. */
+/* Returns the next IPv4 identification for the frame's destination. Two CPUs can get the same one:
+ * newer clang has no atomic fetch for this instruction set, nor has the JIT of armv7. */
 INLINE uint16_t next_id(const uint8_t *f, bool v6)
 {
-	uint64_t *counter =
+	uint16_t *counter =
 		&table()->outer_ids[below(f[AT_TO + ADDRESS_BYTES - 1], FAST_OUTER_IDS)];
 
-	return (uint16_t)__sync_fetch_and_add(counter, FAST_OUTER_ID_STEP);
+	*counter += FAST_OUTER_ID_STEP;
+	return *counter;
 }
 
 /* Sets the outer fields that differ from packet to packet. */

@@ -120,8 +120,8 @@ struct fast_table {
 	uint32_t external;	 /* flows with one end outside the pod network may be fast */
 	struct fast_family families[2];
 	struct shortcut_table shortcut;
-	/* The next outer IPv4 identification of both levels, by the destination's last byte. */
-	uint64_t outer_ids[FAST_OUTER_IDS];
+	/* The last outer IPv4 identification of both levels, by the destination's last byte. */
+	uint16_t outer_ids[FAST_OUTER_IDS];
 
 	/* The rest exists only with the flow cache. */
 	/* A bit for each bucket that is not empty. It spares most other packets a cache miss. */

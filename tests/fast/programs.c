@@ -259,7 +259,7 @@ static void wraps(void **state)
 		f.outer.class = (f.outer.class & ~3) | ((f.in.class & 3) == 3 ? 2 : f.in.class & 3);
 		if (!f.in.tuple.v6)
 			f.outer.id = (uint16_t)(FAST_OUTER_ID_STEP *
-						ids[fast_ip(f.outer.tuple.to_be).b[15]]++);
+						++ids[fast_ip(f.outer.tuple.to_be).b[15]]);
 		want_frame(&frame, wrapped(f.outer, &inner));
 		assert_int_equal(skb.mark, 9);
 
