@@ -95,7 +95,8 @@ static uint64_t context_of(const struct call *c, const struct ipam_set *set, con
 /* Returns a checksum that fails for a damaged record, and for one of another name or context. */
 static uint64_t sum_of(const struct search *s, const char *veth, const struct cached *record)
 {
-	return hash_bytes(hash_text(s->context, veth), record, offsetof(struct cached, sum));
+	return hash_bytes(hash_text(s->context ^ record->inode, veth), record->ip.b,
+			  sizeof(record->ip.b));
 }
 
 static void read_cache(struct search *s, int dir_fd, const char *name)
