@@ -110,7 +110,7 @@ static int read_rules(void *arg, struct err *err)
 	return r < 0 || f->shortcut ? r : r | LINKS_TUNNEL;
 }
 
-/* Turns both levels off, because the rules are not known. */
+/* Turns off the shortcut and the flow cache until the firewall rules have been read. */
 static void assume_obstacles(struct fast_agent *f, const char *why)
 {
 	f->rules |= LINKS_ALL | LINKS_TUNNEL;

@@ -82,7 +82,7 @@ static bool is_unknown_veth(const struct veths *known, const char *name)
 	return text_begins(name, "veth") && !own_traffic_is_link(name);
 }
 
-/* Hashes the boot and the configuration, on which the result of an inspection depends. */
+/* Hashes the boot ID and the network configuration. A change of either invalidates the cache. */
 static uint64_t context_of(const struct call *c, const struct ipam_set *set, const char *boot)
 {
 	uint64_t h = hash_text(HASH_SEED, boot);
@@ -127,7 +127,7 @@ static bool is_unreserved(const struct reserve_view *view, const struct ip *ip)
 	return ip_is_set(ip);
 }
 
-/* Returns whether the cache shows that the veth has no unreserved address. */
+/* Returns whether the veth can be skipped: its cached address is reserved, or it has none. */
 static bool find_cached(const struct search *s, const struct dirent *veth, struct ip *ret)
 {
 	for (const struct cached *r = s->old; r < s->old + s->n_old; r++) {
