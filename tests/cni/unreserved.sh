@@ -43,6 +43,18 @@ want_match 'and says so' 'no IP addresses available' "$out"
 pod_del a a3
 starts a7 4
 
+echo '--- a pod of another plugin changes its reserved addresses'
+pod_del a a4
+pod_del a a5
+pod_del a a7
+on a sh -ec "echo other | tee $STORE/10.244.1.3 >$STORE/fd00::3; rm $STORE/last_reserved_ip.*"
+starts a8 4
+on a sh -ec 'ip -n a2 address flush dev eth0 scope global
+	ip -n a2 address add 10.244.1.5/29 dev eth0; ip -n a2 address add fd00::5/64 dev eth0 nodad'
+wait_for 5 'the new bridge can solicit' on a sh -c 'ip address show cni0 scope link -tentative | grep -q fe80'
+wait_for 5 'the pod has the address' on a sh -c 'ip -n a2 -6 route show table local fd00::5 | grep -q .'
+starts a9 6
+
 # --- the cache of inspected veths: an ADD has seen each veth before it changes ---
 
 # next_is WHAT N: the lowest free address is the Nth. $requests is the number of that ADD's netlink requests.
@@ -84,9 +96,31 @@ for n in 2 3 4; do
 done
 next_is 'the first ADD' 6
 want_exit 'inspects them' 0 test "$requests" -ge $((alone + 10))
-next_is 'the second ADD' 6
-# The wait for the pod's carrier may take two more requests.
-want_exit 'does not' 0 test "$requests" -le $((alone + 2))
+for n in 5 6 7 8; do container docker$n 172.17.0.$n docker0; done
+next_is 'after four more containers' 6
+next_is 'the next ADD' 6
+# The ARP request takes up to seven requests, and the wait for the pod's carrier two more.
+want_exit 'inspects none of the ten' 0 test "$requests" -le $((alone + 9))
+want_eq 'and leaves no incomplete neighbour entry' '' "$(on b ip neigh show 10.244.2.6 nud incomplete)"
+
+echo '--- cached veths take the next free address'
+on b ip -n b4 address add 10.244.2.6/25 dev eth0
+next_is 'a reply for a second address does not count' 6
+on b sh -ec 'ip -n b4 -4 address flush dev eth0; ip -n b4 address add 10.244.2.6/25 dev eth0
+	ip neigh replace 10.244.2.6 dev cni0 lladdr 02:00:00:00:00:01 nud stale'
+next_is "a pod's only address counts" 7
+on b sh -ec 'ip -n b4 -4 address flush dev eth0; ip -n b4 address add 10.244.2.5/25 dev eth0
+	ip neigh replace 10.244.2.6 dev cni0 lladdr 02:00:00:00:00:01 nud permanent'
+next_is 'until it changes back' 6
+want_match 'a permanent neighbour entry stays' PERMANENT "$(on b ip neigh show 10.244.2.6)"
+on b sh -ec 'ip neigh del 10.244.2.6 dev cni0; ip link set docker0 up; ip link set vethdocker5 up
+	ip -n docker5 link set eth0 up; ip -n docker5 address add 10.244.2.6/24 dev eth0
+	ip route add 10.244.2.6 dev docker0'
+wait_for 3 'the other bridge forwards' on b grep -qx up /sys/class/net/docker0/operstate
+next_is 'a container that the node reaches on another bridge' 7
+on b sh -ec 'ip route del 10.244.2.6; ip link del vethdocker5'
+
+echo '--- a cached pod'
 on b rm $STORE/10.244.2.3
 next_is 'one loses its reservation' 6
 on b ip link set "$(veth_of b2)" down nomaster

@@ -126,34 +126,24 @@ static void strike_off(const struct ipam_conf *conf, struct ip given)
 	}
 }
 
-static int choose(struct adding *x, size_t i, const struct ip *wanted, struct cni_ip *ret,
-		  struct err *err)
-{
-	struct ipam_facts facts = {.last = reserve_last(&x->store, i), .wanted = wanted};
-
-	unreserved_add(x->c, &x->store, &x->conf->sets[i], i, &x->view);
-	facts.taken = x->view.taken;
-	facts.n_taken = x->view.n_taken;
-	return ipam_choose(&x->conf->sets[i], &facts, x->c->arena, ret, err);
-}
-
 static int add_from_set(struct adding *x, size_t i, struct err *err)
 {
 	const struct reserve_owner owner = owner_of(x->c);
 	const struct ipam_set *set = &x->conf->sets[i];
 	const struct ip *wanted = ipam_requested(x->conf, set);
+	const struct unreserved_request request = {&x->store, set, i, wanted};
 	struct cni_ip got;
 	char text[IP_STRLEN];
 	int r;
 
 	if (!wanted && (r = refuse_second(x, set, err)) < 0)
 		return r;
-	r = choose(x, i, wanted, &got, err);
+	r = unreserved_choose(x->c, &request, &x->view, &got, err);
 	if (r == IPAM_NONE) {
 		free_ended(x->c, &x->store, &x->view, NULL);
 		r = reserve_read(&x->store, x->c->arena, &x->view, err);
 		if (r == 0)
-			r = choose(x, i, wanted, &got, err);
+			r = unreserved_choose(x->c, &request, &x->view, &got, err);
 	}
 	if (r != 0)
 		return -EINVAL;

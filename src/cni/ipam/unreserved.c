@@ -28,17 +28,20 @@
 struct cached {
 	uint64_t inode; /* in INTERFACES */
 	struct ip ip;	/* its address in the set; unset = it belongs to another network */
-	uint64_t sum;	/* sum_of() */
+	uint64_t
+		link; /* the ifindex of its bridge, or else its own; 0 = its addresses never count */
+	uint64_t sum; /* sum_of() */
 };
 
 struct search {
 	const struct call *c;
 	const struct ipam_set *set;
-	const struct reserve_view *view;
+	struct reserve_view *view;
 	uint64_t context; /* context_of() */
 	struct cached *old, *new;
 	size_t n_old, n_new;
-	bool is_open; /* the next two are set */
+	bool has_skipped; /* a veth, because of the cache */
+	bool is_open;	  /* the next two are set */
 	struct pod pod;
 	struct nl_link bridge;
 };
@@ -95,8 +98,9 @@ static uint64_t context_of(const struct call *c, const struct ipam_set *set, con
 /* Returns a checksum that fails for a damaged record, and for one of another name or context. */
 static uint64_t sum_of(const struct search *s, const char *veth, const struct cached *record)
 {
-	return hash_bytes(hash_text(s->context ^ record->inode, veth), record->ip.b,
-			  sizeof(record->ip.b));
+	const uint64_t h = hash_text(s->context ^ record->inode, veth);
+
+	return hash_bytes(h ^ record->link, record->ip.b, sizeof(record->ip.b));
 }
 
 static void read_cache(struct search *s, int dir_fd, const char *name)
@@ -128,23 +132,22 @@ static bool is_unreserved(const struct reserve_view *view, const struct ip *ip)
 }
 
 /* Returns whether the veth can be skipped: its cached address is reserved, or it has none. */
-static bool find_cached(const struct search *s, const struct dirent *veth, struct ip *ret)
+static bool find_cached(const struct search *s, const struct dirent *veth, struct cached *ret)
 {
 	for (const struct cached *r = s->old; r < s->old + s->n_old; r++) {
 		if (r->inode != veth->d_ino || r->sum != sum_of(s, veth->d_name, r))
 			continue;
 		if (is_unreserved(s->view, &r->ip))
 			return false;
-		*ret = r->ip;
+		*ret = *r;
 		return true;
 	}
 	return false;
 }
 
-static void add_cached(struct search *s, const struct dirent *veth, const struct ip *ip)
+static void add_cached(struct search *s, const struct dirent *veth, struct cached record)
 {
-	struct cached record = {.inode = veth->d_ino, .ip = *ip};
-
+	record.inode = veth->d_ino;
 	record.sum = sum_of(s, veth->d_name, &record);
 	if (s->n_new < LIMIT_CACHED)
 		s->new[s->n_new++] = record;
@@ -161,7 +164,7 @@ static bool open_netlink(struct search *s)
 
 /* Reads the pod's first address in the set. Further ones do not count: a pod may be able to add all
  * that are free. Returns whether it has one, or belongs to another network. */
-static bool inspect(struct search *s, const char *veth, struct ip *ret)
+static bool inspect(struct search *s, const char *veth, struct cached *ret)
 {
 	struct nlsock *host = &s->pod.host;
 	struct nl_list all = {s->c->arena};
@@ -175,13 +178,14 @@ static bool inspect(struct search *s, const char *veth, struct ip *ret)
 	/* Other networks may use the same range, unless it is the node's subnet. */
 	if (!s->c->subnet_file && !cni_plan_is_of(s->c->conf.name, link.alias))
 		return true;
+	ret->link = link.master ?: link.ifindex;
 	nl_port_dump_addrs(&b, &(struct nl_port){.peer = link.peer, .peer_nsid = link.peer_nsid},
 			   !ip_is_v4(&s->set->ranges[0].subnet.ip), nlsock_seq(host));
 	r = nlsock_list(host, &b, &all, NULL);
 	for (size_t i = 0; i < all.n; i++) {
 		if (nl_addr_decode(&all.v[i], &addr) == 0 &&
 		    ipam_set_contains(s->set, &addr.cidr.ip)) {
-			*ret = addr.cidr.ip;
+			ret->ip = addr.cidr.ip;
 			return true;
 		}
 	}
@@ -203,35 +207,115 @@ static void insert_sorted(struct reserve_view *view, const struct ip *ip, struct
 	view->n_taken++;
 }
 
-void unreserved_add(const struct call *c, const struct reserve *store, const struct ipam_set *set,
-		    size_t set_index, struct reserve_view *view)
+/* Adds the unreserved addresses of all unknown veths to the view, and lists the others in s->new. */
+static void scan(struct search *s)
 {
-	static struct cached old[LIMIT_CACHED], new[LIMIT_CACHED]; /* unused pages cost nothing */
-	const struct veths known = known_veths(c, set, view);
-	struct search s = {.c = c, .set = set, .view = view, .old = old, .new = new};
+	const struct veths known = known_veths(s->c, s->set, s->view);
 	DIR *dir = opendir(INTERFACES);
-	char cache[40];
 
 	if (!dir)
 		return;
-	s.context = context_of(c, set, store->boot);
-	snprintf(cache, sizeof(cache), CACHE_NAME, set_index);
-	read_cache(&s, store->dir_fd, cache);
 	for (const struct dirent *e = readdir(dir); e; e = readdir(dir)) {
-		struct ip ip = {{0}};
+		struct cached found = {0};
 
 		if (!is_unknown_veth(&known, e->d_name))
 			continue;
-		if (!find_cached(&s, e, &ip) && !inspect(&s, e->d_name, &ip))
+		if (find_cached(s, e, &found))
+			s->has_skipped = true;
+		else if (!inspect(s, e->d_name, &found))
 			continue;
-		if (is_unreserved(view, &ip))
-			insert_sorted(view, &ip, c->arena);
+		if (is_unreserved(s->view, &found.ip))
+			insert_sorted(s->view, &found.ip, s->c->arena);
 		else
-			add_cached(&s, e, &ip);
+			add_cached(s, e, found);
+	}
+	closedir(dir);
+}
+
+static int on_neigh(void *ret, const struct nl_msg *m)
+{
+	return nl_neigh_decode(m, ret);
+}
+
+static int request_neigh(struct nlsock *host, enum nl_lookup_neigh_verb verb, struct nl_neigh *n)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_ack ack;
+
+	nl_lookup_neigh(&b, verb, n->ifindex, &n->ip, nlsock_seq(host));
+	return nlsock_request(host, &b, on_neigh, n, &ack);
+}
+
+/* Returns whether an ARP request or a neighbour solicitation for the address gets no reply. It does
+ * not wait, because a veth normally delivers both packets within the system call. */
+static bool is_unanswered(struct nlsock *host, uint32_t ifindex, const struct ip *ip)
+{
+	struct nl_neigh n = {.ifindex = ifindex, .ip = *ip};
+
+	if (request_neigh(host, NL_LOOKUP_NEIGH_GET, &n) == 0) {
+		if (mac_is_set(&n.mac) && !n.stale)
+			return false;
+		request_neigh(host, NL_LOOKUP_NEIGH_DELETE, &n);
+	}
+	if (request_neigh(host, NL_LOOKUP_NEIGH_RESOLVE, &n) < 0 ||
+	    request_neigh(host, NL_LOOKUP_NEIGH_GET, &n) < 0 || mac_is_set(&n.mac))
+		return false;
+	/* An incomplete entry would hold the new pod's first packets back until the next request. */
+	request_neigh(host, NL_LOOKUP_NEIGH_DELETE, &n);
+	return true;
+}
+
+/* Returns whether a veth may have taken the address since it was cached. */
+static bool is_cache_in_doubt(struct search *s, const struct ip *ip)
+{
+	struct nl_route route;
+
+	if (!s->has_skipped || !open_netlink(s))
+		return false;
+	if (nlsock_route(&s->pod.host, &(struct nl_lookup_packet){.to = *ip}, &route) < 0)
+		return true;
+	for (const struct cached *r = s->old; r < s->old + s->n_old; r++) {
+		if (r->link == route.oif)
+			return ip_is_set(&route.via) || !is_unanswered(&s->pod.host, route.oif, ip);
+	}
+	return false;
+}
+
+static int scan_and_choose(struct search *s, struct ipam_facts facts, struct cni_ip *ret,
+			   struct err *err)
+{
+	scan(s);
+	facts.taken = s->view->taken;
+	facts.n_taken = s->view->n_taken;
+	return ipam_choose(s->set, &facts, s->c->arena, ret, err);
+}
+
+int unreserved_choose(const struct call *c, const struct unreserved_request *request,
+		      struct reserve_view *view, struct cni_ip *ret, struct err *err)
+{
+	static struct cached old[LIMIT_CACHED], new[LIMIT_CACHED]; /* unused pages cost nothing */
+	const struct reserve *store = request->store;
+	const struct ipam_facts facts = {.last = reserve_last(store, request->set_index),
+					 .wanted = request->wanted};
+	struct search s = {.c = c, .set = request->set, .view = view, .old = old, .new = new};
+	struct cni_ip chosen;
+	char cache[40];
+	int r;
+
+	s.context = context_of(c, s.set, store->boot);
+	snprintf(cache, sizeof(cache), CACHE_NAME, request->set_index);
+	read_cache(&s, store->dir_fd, cache);
+	r = scan_and_choose(&s, facts, &chosen, err);
+	if (r == 0 && is_cache_in_doubt(&s, &chosen.address.ip)) {
+		unlinkat(store->dir_fd, cache, 0);
+		s.n_old = s.n_new = 0;
+		r = scan_and_choose(&s, facts, &chosen, err);
 	}
 	if (s.n_new != s.n_old || memcmp(old, new, s.n_new * sizeof(*new)) != 0)
 		write_cache(&s, store->dir_fd, cache);
 	if (s.is_open)
 		pod_close(&s.pod);
-	closedir(dir);
+	if (r == 0)
+		*ret = chosen;
+	return r;
 }

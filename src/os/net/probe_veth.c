@@ -129,7 +129,7 @@ int probe_veth_delete_neighbour(const struct probe_veth *s, const struct ip *ip)
 
 	if (r < 0)
 		return r;
-	nl_neigh_delete(&b, s->bridge, ip, nlsock_seq(&sock));
+	nl_lookup_neigh(&b, NL_LOOKUP_NEIGH_DELETE, s->bridge, ip, nlsock_seq(&sock));
 	return nlsock_link(&sock, &b, NULL);
 }
 

@@ -357,6 +357,7 @@ int nl_neigh_decode(const struct nl_msg *m, struct nl_neigh *ret)
 	ret->what = neigh_what(&head);
 	ret->ifindex = (uint32_t)head.ndm_ifindex;
 	ret->permanent = (head.ndm_state & NUD_PERMANENT) && !raw.special;
+	ret->stale = head.ndm_state == NUD_STALE && !(head.ndm_flags & NTF_EXT_LEARNED);
 	return 0;
 }
 

@@ -111,6 +111,7 @@ struct nl_neigh {
 	struct mac mac;
 	uint8_t protocol; /* who has made it; 0 = unspecified */
 	bool permanent;	  /* and it has no port, VNI, link or nexthop of its own */
+	bool stale;	  /* the kernel has learned `mac`, but not confirmed it lately */
 };
 
 int nl_neigh_decode(const struct nl_msg *m, struct nl_neigh *ret);

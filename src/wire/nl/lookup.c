@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/lookup.h"
 
+#include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 
@@ -26,5 +27,26 @@ bool nl_lookup_ask(struct nl_buf *b, const struct nl_lookup_packet *p, uint32_t 
 		nl_put_u32(b, RTA_OIF, p->oif);
 	if (p->mark)
 		nl_put_u32(b, RTA_MARK, p->mark);
+	return nl_end(b);
+}
+
+bool nl_lookup_neigh(struct nl_buf *b, enum nl_lookup_neigh_verb verb, uint32_t ifindex,
+		     const struct ip *ip, uint32_t seq)
+{
+	static const uint16_t types[] = {
+		[NL_LOOKUP_NEIGH_GET] = RTM_GETNEIGH,
+		[NL_LOOKUP_NEIGH_DELETE] = RTM_DELNEIGH,
+		[NL_LOOKUP_NEIGH_RESOLVE] = RTM_NEWNEIGH,
+	};
+	const bool resolves = verb == NL_LOOKUP_NEIGH_RESOLVE;
+	const struct ndmsg head = {
+		.ndm_family = ip_is_v4(ip) ? AF_INET : AF_INET6,
+		.ndm_ifindex = (int)ifindex,
+		.ndm_flags = resolves ? NTF_USE : 0,
+	};
+
+	nl_begin(b, types[verb], NLM_F_REQUEST | (resolves ? NLM_F_CREATE : 0), seq, &head,
+		 sizeof(head));
+	nl_put_ip(b, NDA_DST, ip);
 	return nl_end(b);
 }

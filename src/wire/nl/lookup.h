@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_LOOKUP_H
 #define WIRE_NL_LOOKUP_H
-/* Asks the kernel by which route it would send a packet. */
+/* Asks the kernel by which route, and to which neighbour, it would send a packet. */
 
 #include "wire/nl/decode.h"
 
@@ -18,5 +18,15 @@ struct nl_lookup_packet {
 /* False: the message does not fit. The answer is one RTM_NEWROUTE, or an error that says why the
  * kernel would not send the packet. */
 bool nl_lookup_ask(struct nl_buf *b, const struct nl_lookup_packet *p, uint32_t seq);
+
+enum nl_lookup_neigh_verb {
+	NL_LOOKUP_NEIGH_GET, /* the answer is one RTM_NEWNEIGH, or ENOENT */
+	NL_LOOKUP_NEIGH_DELETE,
+	NL_LOOKUP_NEIGH_RESOLVE, /* sends an ARP request or a neighbour solicitation */
+};
+
+/* Encodes a request about one entry of the neighbour table. Returns false if it does not fit. */
+bool nl_lookup_neigh(struct nl_buf *b, enum nl_lookup_neigh_verb verb, uint32_t ifindex,
+		     const struct ip *ip, uint32_t seq);
 
 #endif

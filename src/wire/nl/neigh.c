@@ -64,14 +64,6 @@ void nl_neigh_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 		nl_put(b, NDA_LLADDR, &n->mac, sizeof(n->mac));
 }
 
-bool nl_neigh_delete(struct nl_buf *b, uint32_t ifindex, const struct ip *ip, uint32_t seq)
-{
-	const struct op op = {.verb = OP_DEL, .object.neigh = &(struct neigh){.ip = *ip}};
-
-	nl_neigh_encode(b, &op, ifindex, seq);
-	return nl_end(b);
-}
-
 /* Encodes an FDB op. A MAC can have several destinations, so a deletion includes the destination.
  * An entry with its own port or VNI (not `permanent` in struct fdb) would need these, too, so all
  * destinations of its MAC are deleted. */

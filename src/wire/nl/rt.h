@@ -49,9 +49,6 @@ int nl_rt_dump(struct nl_buf *b, enum object_kind kind, uint32_t ifindex, bool v
  * The kind must be one that nl_rt_decode() knows. */
 int nl_rt_encode(struct nl_buf *b, const struct op *op, const struct devmap *map, uint32_t seq);
 
-/* Deletes a neighbour entry that is not ours. Returns false if the message does not fit. */
-bool nl_neigh_delete(struct nl_buf *b, uint32_t ifindex, const struct ip *ip, uint32_t seq);
-
 /* Returns whether `code` means success. Deleting an object that is gone is a success. */
 bool nl_rt_done(const struct op *op, int code);
 

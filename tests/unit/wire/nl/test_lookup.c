@@ -71,6 +71,33 @@ static void test_question(void **state)
 	assert_false(nl_lookup_ask(&b, &p, 1));
 }
 
+static void test_neighbour(void **state)
+{
+	const struct ip v4 = ip("10.244.1.5"), v6 = ip("fd00::5");
+	struct nl_buf b = NL_REQUEST;
+	struct nl_bytes attrs;
+	struct ndmsg head;
+	struct nl_neigh n;
+	struct nl_msg m;
+
+	(void)state;
+	assert_true(nl_lookup_neigh(&b, NL_LOOKUP_NEIGH_RESOLVE, 7, &v4, 1));
+	m = message(&b);
+	assert_true(nl_header(&m, &head, sizeof(head), &attrs));
+	assert_int_equal(head.ndm_flags, NTF_USE);
+	assert_int_equal(nl_neigh_decode(&m, &n), 0);
+	assert_int_equal(n.ifindex, 7);
+	assert_true(ip_eq(&n.ip, &v4));
+
+	b.len = 0;
+	assert_true(nl_lookup_neigh(&b, NL_LOOKUP_NEIGH_GET, 7, &v6, 1));
+	m = message(&b);
+	assert_int_equal(m.type, RTM_GETNEIGH);
+	assert_true(nl_header(&m, &head, sizeof(head), &attrs));
+	assert_int_equal(head.ndm_family, AF_INET6);
+	assert_int_equal(head.ndm_flags, 0); /* the kernel refuses others */
+}
+
 static void test_route(void **state)
 {
 	struct rtmsg head = {.rtm_family = AF_INET,
@@ -164,6 +191,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_question),
+		cmocka_unit_test(test_neighbour),
 		cmocka_unit_test(test_route),
 		cmocka_unit_test(test_rule),
 	};
