@@ -221,6 +221,7 @@ static int agent_open(struct agent *a, struct err *err)
 	r = kernel_open(&a->os, err);
 	if (r < 0)
 		return r;
+	a->conf.has_realms = kernel_has_realms();
 	a->conf.no_nf_tables = !kernel_has_nf_tables(a->os);
 	if (a->conf.vxlan_guard && a->conf.no_nf_tables) {
 		log_warn("guard.impossible",

@@ -335,6 +335,7 @@ static void step(struct node *n)
 		"loden_policy",
 		{{node_ip("10.0.1.0"), 24}, {node_ip("fd00:1::"), 64}},
 		.bridge = "cni0",
+		.has_realms = true,
 		.network = {{node_ip("10.0.0.0"), 16}, {node_ip("fd00::"), 16}}};
 
 	if (!n->np.ports_known)

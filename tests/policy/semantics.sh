@@ -54,6 +54,9 @@ done
 wait_for 5 'it ends a connection from another node' stands_still held
 wait_for 5 'and one on the same node' stands_still held6
 reaches 'an isolated pod gets answers' a1 'a2:80 b2:53u' 'b1:80'
+ttl_of_reply() { in_pod "$1" ping -c1 -W2 "$(cat "$T/$2.ip")" | grep -o 'ttl=[0-9]*'; }
+want_eq 'its local traffic is routed without br_netfilter' ttl=63 "$(ttl_of_reply b1 b2)"
+[ ! -e /proc/net/rt_acct ] || want_eq 'and bridged with it' ttl=64 "$(ttl_of_reply a1 a2)"
 reaches 'a node reaches its own pods, and not those of others' a 'a1:80 a1:53u' 'b1:80 b1:53u'
 want_eq 'other pods are not watched yet' '' "$(kube_asked "$KUBE_ACCOUNT" | grep -E 'nodeName(!|%21)' || :)"
 

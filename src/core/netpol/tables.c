@@ -614,11 +614,10 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
  * broadcast by its IP address, because a pod can send unicast to the broadcast MAC address. */
 static void want_detour(struct writer *w, const struct tables_bridge *t)
 {
-	begin_optional_chain(w, "filtered"); /* it needs CONFIG_IP_ROUTE_CLASSID */
-	RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
 	begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
+	if (w->conf->has_realms) /* br_netfilter has handled a packet that has a route */
+		RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
 	RULE(w, NFT_MATCHES(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
-	RULE(w, .action = NFT_DO_JUMP, .chain = "filtered");
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const char *isolated = t->isolated[v6].name;

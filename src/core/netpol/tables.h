@@ -92,6 +92,7 @@ struct tables_conf {
 	struct mac bridge_mac;		/* unset = there is no bridge */
 	bool audit;
 	char bridge[LINK_NAME_SIZE];
+	bool has_realms;		 /* the kernel can match NFT_FIELD_REALM */
 	bool ptp;			 /* the node has had a ptp pod */
 	struct cidr network[IPV__COUNT]; /* of all pods; no rule depends on it */
 };

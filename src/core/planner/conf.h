@@ -16,6 +16,7 @@ struct planner_conf {
 	bool forward_rules, blackhole_route, bridge, vxlan_guard;
 	struct link_ports source_ports; /* of a new VXLAN link */
 	bool no_nf_tables;		/* the kernel has no nf_tables */
+	bool has_realms;		/* the kernel has routing realms */
 	bool probes;			/* the agent can send echo requests */
 	bool kubernetes;		/* leases come from its API */
 	bool allow_commands;

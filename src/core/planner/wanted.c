@@ -138,6 +138,7 @@ void wanted_netpol(struct planner *pl)
 	planner_net(pl, &net);
 	names_table(&pl->conf, NFT_ROLE_POLICY, conf.name);
 	names_link(&pl->conf, &net, DEV_BRIDGE, conf.bridge);
+	conf.has_realms = pl->conf.has_realms;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!net.enabled[v6])
 			continue;

@@ -6,8 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "os/kernel/impl.h"
+
+/* syscalls: access faccessat */
 
 void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FILE_PATH_SIZE])
 {
@@ -165,6 +168,11 @@ static void close_os(struct os **os)
 bool kernel_has_nf_tables(const struct os *os)
 {
 	return nft_is_there(os->nft);
+}
+
+bool kernel_has_realms(void)
+{
+	return access("/proc/net/rt_acct", F_OK) == 0;
 }
 
 int kernel_open(struct os **ret_os, struct err *err)

@@ -13,5 +13,7 @@ void kernel_close(struct os *os);
 
 /* Without nf_tables all changes to the firewall fail, and dumps find nothing. */
 bool kernel_has_nf_tables(const struct os *os);
+/* Returns whether the kernel has CONFIG_IP_ROUTE_CLASSID, which NFT_FIELD_REALM needs. */
+bool kernel_has_realms(void);
 
 #endif
