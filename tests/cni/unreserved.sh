@@ -101,7 +101,7 @@ next_is 'after four more containers' 6
 next_is 'the next ADD' 6
 # The ARP request takes up to seven requests, and the wait for the pod's carrier two more.
 want_exit 'inspects none of the ten' 0 test "$requests" -le $((alone + 9))
-want_eq 'and leaves no incomplete neighbour entry' '' "$(on b ip neigh show 10.244.2.6 nud incomplete)"
+want_eq 'and leaves no incomplete neighbour entry' '' "$(must on b ip neigh show 10.244.2.6 nud incomplete)"
 
 echo '--- cached veths take the next free address'
 on b ip -n b4 address add 10.244.2.6/25 dev eth0

@@ -28,9 +28,8 @@
 struct cached {
 	uint64_t inode; /* in INTERFACES */
 	struct ip ip;	/* its address in the set; unset = it belongs to another network */
-	uint64_t
-		link; /* the ifindex of its bridge, or else its own; 0 = its addresses never count */
-	uint64_t sum; /* sum_of() */
+	uint64_t link;	/* the ifindex of its bridge, or else its own; 0 = it never counts */
+	uint64_t sum;	/* sum_of() */
 };
 
 struct search {
@@ -207,7 +206,7 @@ static void insert_sorted(struct reserve_view *view, const struct ip *ip, struct
 	view->n_taken++;
 }
 
-/* Adds the unreserved addresses of all unknown veths to the view, and lists the others in s->new. */
+/* Adds the unreserved addresses of all unknown veths to the view, and caches the others. */
 static void scan(struct search *s)
 {
 	const struct veths known = known_veths(s->c, s->set, s->view);
@@ -260,7 +259,7 @@ static bool is_unanswered(struct nlsock *host, uint32_t ifindex, const struct ip
 	if (request_neigh(host, NL_LOOKUP_NEIGH_RESOLVE, &n) < 0 ||
 	    request_neigh(host, NL_LOOKUP_NEIGH_GET, &n) < 0 || mac_is_set(&n.mac))
 		return false;
-	/* An incomplete entry would hold the new pod's first packets back until the next request. */
+	/* An incomplete entry would delay packets to the new pod until the next request. */
 	request_neigh(host, NL_LOOKUP_NEIGH_DELETE, &n);
 	return true;
 }
