@@ -14,6 +14,7 @@
 #include "agent/state/recorder.h"
 #include "agent/state/subnet_file.h"
 #include "base/log.h"
+#include "os/child.h"
 #include "os/file.h"
 #include "os/kernel/cleanup.h"
 #include "os/kernel/tun.h"
@@ -401,8 +402,8 @@ int agent_run(const struct opts *o, struct err *err)
 		loop_run(a.loop);
 		if (a.removed_dir)
 			process_remounting(&a.process, a.removed_dir, is_conf_in_use(&a));
-		else if (cni_installer_needs_restart(a.cni))
-			process_replacing_writer(&a.process);
+		else if (child_lost_helper())
+			process_replacing_helper(&a.process, child_lost_helper());
 		else
 			hand_over(&a);
 	}

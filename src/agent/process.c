@@ -245,14 +245,14 @@ void process_remounting(struct process *p, const char *dir, bool is_conf_in_use)
 	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path), record, NULL);
 }
 
-void process_replacing_writer(struct process *p)
+void process_replacing_helper(struct process *p, const char *name)
 {
-	char path[FILE_PATH_SIZE];
+	char path[FILE_PATH_SIZE], record[LAST_EXIT_MAX];
 
-	log_warn("agent.child_ended",
-		 "why=\"loden-installer has ended, so the agent exits to get a new one\"");
-	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path),
-			   "ended_child=loden-installer\n", NULL);
+	log_warn("agent.child_ended", "why=\"%s has ended, so the agent exits to get a new one\"",
+		 name);
+	text_add(&TEXT(record), "ended_child=%s\n", name);
+	(void)file_replace(file_in_dir(p->run_dir, "last-exit", path), record, NULL);
 }
 
 void process_notify(const char *state)

@@ -49,8 +49,8 @@ void process_stopping(struct process *p);
 /* Logs and records that the agent exits to get a new mount of this directory. `is_conf_in_use` is
  * true if it is the CNI configuration's directory, and the runtime had a network until now. */
 void process_remounting(struct process *p, const char *dir, bool is_conf_in_use);
-/* Logs and records that the agent exits to get a new writer of the CNI files. */
-void process_replacing_writer(struct process *p);
+/* Logs and records that the agent exits to replace this helper process. */
+void process_replacing_helper(struct process *p, const char *name);
 
 /* Sends systemd a state such as "READY=1" or "STATUS=…" (sd_notify(3)), if asked to. */
 void process_notify(const char *state);

@@ -127,6 +127,19 @@ void child_free(struct child *c)
 		forget(c, WNOHANG); /* a child that still runs is inherited by init later */
 }
 
+static const char *lost_helper;
+
+void child_restart_for(struct loop *loop, const char *name)
+{
+	lost_helper = name;
+	loop_stop(loop);
+}
+
+const char *child_lost_helper(void)
+{
+	return lost_helper;
+}
+
 /* syscalls: getrusage */
 uint64_t child_cpu_ms(void)
 {

@@ -37,6 +37,11 @@ void child_run(const struct child_conf *conf, struct child **running);
 /* Does not end the child, but `done` is not called. NULL is fine. */
 void child_free(struct child *c);
 
+/* Stops the loop because the helper process `name` has ended. Only a new agent can replace a helper
+ * that must not inherit the sandbox. child_lost_helper() then returns the name; before, NULL. */
+void child_restart_for(struct loop *loop, const char *name);
+const char *child_lost_helper(void);
+
 /* The processor time of all children that have ended. */
 uint64_t child_cpu_ms(void);
 

@@ -23,10 +23,11 @@
 /* Only those of the agent: the keeper is not in the sandbox.
  * syscalls: read write close wait4 */
 
-#define TICK_MS	  50  /* between two checks whether the program has ended */
-#define LINE_SIZE 200 /* of its standard error */
-#define READS_MAX 32  /* between two looks at the clock; a pipe holds 16 */
-#define KEEPER_FD 3
+#define TICK_MS	    50	/* between two checks whether the program has ended */
+#define LINE_SIZE   200 /* of its standard error */
+#define READS_MAX   32	/* between two looks at the clock; a pipe holds 16 */
+#define KEEPER_NAME "loden-keeper"
+#define KEEPER_FD   3
 
 /* The keeper's answer. The program's output follows it. */
 struct answer {
@@ -36,6 +37,8 @@ struct answer {
 };
 
 struct plugin {
+	struct loop *loop;
+	bool has_answered;
 	pid_t keeper;
 	int fd;
 	struct loop_watch *watch;
@@ -286,6 +289,7 @@ _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 	}
 	fcntl(fd, F_SETFD, FD_CLOEXEC);
 	child_close_fds(KEEPER_FD + 1);
+	prctl(PR_SET_NAME, KEEPER_NAME);
 	if (conf->menu) {
 		serve_menu(conf, fd);
 		_exit(0);
@@ -368,10 +372,13 @@ static void on_answer(void *arg, int fd)
 	if (n < 0 && errno == EINTR)
 		return;
 	if (n <= 0) {
+		if (p->has_answered) /* else a restart could become a crash loop */
+			child_restart_for(p->loop, KEEPER_NAME);
 		tell(p, "cannot be run any more: the process that starts it has ended; restart "
 			"the agent");
 		return;
 	}
+	p->has_answered = true;
 	p->n += (size_t)n;
 	a = (const void *)p->got;
 	if (p->n >= sizeof(*a) && p->n == sizeof(*a) + a->n)
@@ -387,6 +394,7 @@ void plugin_send(struct plugin *p, const void *bytes, size_t n)
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg)
 {
 	assert(!p->watch);
+	p->loop = loop;
 	p->done = done;
 	p->arg = arg;
 	plugin_send(p, "?", 1);

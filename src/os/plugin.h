@@ -56,7 +56,8 @@ typedef void plugin_done_fn(void *arg, const char *output, size_t n, const char 
 int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *err);
 /* With a menu: sends that, once, and then an order before each plugin_run(). */
 void plugin_send(struct plugin *p, const void *bytes, size_t n);
-/* Runs the program; `done` is called once, from the loop. Only one run at a time. */
+/* Runs the program; `done` is called once, from the loop. Only one run at a time. If the
+ * keeper has ended, it also stops the loop: see child_restart_for(). */
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg);
 /* Did the last run end with code 127, for a program that does not exist? */
 bool plugin_was_not_found(const struct plugin *p);

@@ -127,6 +127,19 @@ put_peer 96 null
 wait_for 5 'a command hangs' pgrep -fx 'sleep 1000'
 agent_stop l
 want_exit 'it ends with the agent' 1 pgrep -fx 'sleep 1000'
+
+echo '--- the process that runs the commands is killed'
+rm "$T/l.hang"
+agent_start l --ip-masq --allow-extension
+wait_for 20 'Loden is ready' settled l
+kill -KILL "$(pgrep -P "$(pid_of agent-l)" -x loden-keeper)"
+put_peer 95 null
+wait_for 10 'the agent exits for a restart' agent_says 2 l
+agent_stop l
+agent_start l --ip-masq --allow-extension
+wait_for 20 'the next one runs the command' has_run l 10.244.95.0
+want_match 'and knows the reason' 'agent.last_exit ended_child=loden-keeper' "$(agent_log l)"
+agent_stop l
 flanneld_stop f
 
 echo '--- alloc, with the routes that are there'

@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "core/planner/step.h"
+#include "os/child.h"
 #include "os/dirwatch.h"
 #include "os/file.h"
 
@@ -42,7 +43,6 @@ struct cni_installer {
 	int fd; /* -1 = no notifications: only the timer finds changes */
 	bool is_ready, has_news;
 	bool has_worked; /* the writer has completed a pass on the ready node */
-	bool needs_restart;
 	uint64_t not_before_ms, contested_ms;
 	unsigned n_contested;
 	struct conditions problems;
@@ -103,9 +103,8 @@ static void on_writer_ended(struct cni_installer *k)
 		"CNI files are no longer repaired: the agent's process loden-installer has ended");
 
 	condition_advise(c, "Restart the agent");
-	k->needs_restart = k->has_worked && planner_source_is_up(k->planner);
-	if (k->needs_restart)
-		loop_stop(k->loop);
+	if (k->has_worked && planner_source_is_up(k->planner))
+		child_restart_for(k->loop, "loden-installer");
 }
 
 static void pass(void *arg)
@@ -205,11 +204,6 @@ void cni_installer_tell(const struct cni_installer *k, struct conditions *ret)
 {
 	if (k)
 		conditions_append(ret, &k->problems);
-}
-
-bool cni_installer_needs_restart(const struct cni_installer *k)
-{
-	return k && k->needs_restart;
 }
 
 bool cni_installer_has_replaced(const struct cni_installer *k)

@@ -28,9 +28,6 @@ void cni_installer_ready(struct cni_installer *k);
 /* Adds the installer's conditions. If no pod can start, the node is not ready. */
 void cni_installer_tell(const struct cni_installer *k, struct conditions *ret);
 
-/* Returns whether the installer has stopped the loop, because its writer process has ended. */
-bool cni_installer_needs_restart(const struct cni_installer *k);
-
 /* Returns whether the installer has replaced foreign files. cni_installer_roll_back() restores
  * them; the loop must not run after that. */
 bool cni_installer_has_replaced(const struct cni_installer *k);
