@@ -179,49 +179,53 @@ static void print_new_conditions(const struct agent *a, const struct planner *pr
 	plan_print_lines("note", now, then, out);
 }
 
-/* Answers `loden plan FILE`. It opens its own view of the kernel, because the agent's view
- * identifies our links by the names of the present configuration. */
-static enum control_exit tell_preview(struct agent *a, const char *config, FILE *out)
+/* Answers `loden plan FILE`. */
+static enum control_exit tell_preview(struct agent *a, struct os *os, const char *config, FILE *out)
 {
-	struct planner *pl = NULL;
-	struct err err = {0};
-	struct os *os = NULL;
-	int n = -1;
+	struct planner *pl = preview(a, os, config, out);
+	char lost[600] = "";
+	int n;
 
-	if (kernel_open(&os, &err) < 0)
-		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
-	else
-		pl = preview(a, os, config, out);
-	if (pl) {
-		char lost[600] = "";
-
-		preview_lost_subnets(a->planner, planner_config(pl), &TEXT(lost));
-		plan_print_lines("FIRST", "", lost, out);
-		foretell(a, planner_config(pl), out);
-		reconcile_names(a, os, pl, planner_config(pl));
-		n = plan_print(os, pl, out);
-		print_new_conditions(a, pl, out);
-		planner_free(pl);
-	}
-	kernel_close(os);
+	if (!pl)
+		return CONTROL_NO_AGENT;
+	preview_lost_subnets(a->planner, planner_config(pl), &TEXT(lost));
+	plan_print_lines("FIRST", "", lost, out);
+	foretell(a, planner_config(pl), out);
+	reconcile_names(a, os, pl, planner_config(pl));
+	n = plan_print(os, pl, out);
+	print_new_conditions(a, pl, out);
+	planner_free(pl);
 	return n < 0 ? CONTROL_NO_AGENT : n > 0 ? CONTROL_NOT_READY : CONTROL_READY;
 }
 
-static enum control_exit tell_plan(void *arg, const char *config, FILE *out)
+static enum control_exit tell_pending(struct agent *a, struct os *os, FILE *out)
 {
-	struct agent *a = arg;
 	_cleanup_(status_fini) struct status s = {0};
 	int n;
 
-	if (config)
-		return tell_preview(a, config, out);
-	reconcile_own_names(a);
-	n = plan_print(a->os, a->planner, out);
+	reconcile_names(a, os, a->planner, planner_config(a->planner));
+	n = plan_print(os, a->planner, out);
 	if (planner_phase(a->planner) != PHASE_RUN) {
 		give_status(a, &s);
 		fprintf(out, "The agent is not ready, and the plan is incomplete: %s\n", s.problem);
 	}
 	return n == 0 ? CONTROL_READY : CONTROL_NOT_READY;
+}
+
+/* Opens its own view of the kernel, because it runs in a child. */
+static enum control_exit tell_plan(void *arg, const char *config, FILE *out)
+{
+	enum control_exit code;
+	struct err err;
+	struct os *os;
+
+	if (kernel_open(&os, &err) < 0) {
+		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
+		return CONTROL_NO_AGENT;
+	}
+	code = config ? tell_preview(arg, os, config, out) : tell_pending(arg, os, out);
+	kernel_close(os);
+	return code;
 }
 
 /* Gives the node a new WireGuard key. It refuses while the lease source is down: other nodes could

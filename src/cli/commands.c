@@ -108,7 +108,6 @@ int commands_relay(const char *command, const char *request, const char *run_dir
 {
 	struct err err;
 	char buf[4096];
-	bool whole;
 	int code;
 	size_t n;
 	FILE *answer = agent_socket_ask(run_dir, request, &code, &err);
@@ -116,11 +115,8 @@ int commands_relay(const char *command, const char *request, const char *run_dir
 	if (answer) {
 		while ((n = fread(buf, 1, sizeof(buf), answer)) > 0)
 			fwrite(buf, 1, n, stdout);
-		whole = !ferror(answer);
-		fclose(answer);
-		if (whole)
+		if (agent_socket_close(answer, &err) == 0)
 			return code;
-		err_set(&err, -EPROTO, "the agent's answer was cut off. Try again");
 	}
 	fprintf(stderr, "loden %s: %s\n", command, err.text);
 	return CONTROL_NO_AGENT;

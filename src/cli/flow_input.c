@@ -24,33 +24,23 @@ static bool read_line(FILE *in, char text[FLOW_LINE_SIZE])
 	return true;
 }
 
-/* Reads the agent's whole history before any of it is used, because the agent disconnects a slow
- * reader. */
-static int ask_agent(const struct opts *o, struct buffer *history, struct err *err)
+/* Calls `on_line` for each line of the agent's history. */
+static int ask_agent(const struct opts *o, line_fn *on_line, void *arg, struct err *err)
 {
-	char piece[BUFSIZ];
+	char text[FLOW_LINE_SIZE] = "";
 	int code;
 	FILE *answer = agent_socket_ask(o->run_dir, "flow-history\n", &code, err);
 
 	if (!answer)
 		return -ENOTCONN;
-	for (size_t n; code == 0 && (n = fread(piece, 1, sizeof(piece), answer));)
-		buffer_add(history, piece, n);
-	fclose(answer);
-	if (!history->len) /* also an agent that is too old for it */
-		buffer_add_line(history, FLOW_QUERY_OFF);
-	else if (!text_ends(history->text, "\nend\n"))
+	while (code == 0 && read_line(answer, text) && !ferror(answer) && !feof(answer))
+		on_line(arg, text);
+	/* Agents up to 0.5.0 mark the end only by the last line. */
+	if (agent_socket_close(answer, NULL) < 0 || (text[0] && strcmp(text, "end") != 0))
 		return err_set(err, -EPIPE, "the agent's flow history is truncated. Try again");
+	if (!text[0]) /* also an agent that is too old for it */
+		on_line(arg, FLOW_QUERY_OFF);
 	return 0;
-}
-
-static void each_line(const struct buffer *history, line_fn *on_line, void *arg)
-{
-	_cleanup_(buffer_fini) struct buffer copy = {0};
-	const char *rest = buffer_text(history);
-
-	for (const char *line; (line = buffer_next_line(&copy, &rest));)
-		on_line(arg, line);
 }
 
 /* ---- combining ---- */
@@ -105,14 +95,14 @@ static void on_own_line(void *combine, const char *line)
 int flow_input_ask_agent(const struct opts *o, struct combine *c, struct flow_history *ret,
 			 struct err *err)
 {
-	_cleanup_(buffer_fini) struct buffer history = {0};
-	const int r = ask_agent(o, &history, err);
+	int r;
 
-	if (r < 0)
-		return r;
 	combine_node(c, TEXT_VALUE(getenv("NODE_NAME") ?: "this-node"));
-	each_line(&history, on_own_line, c);
-	return finish(o, c, ret, err);
+	r = ask_agent(o, on_own_line, c, err);
+	if (r == 0)
+		return finish(o, c, ret, err);
+	combine_finish(c);
+	return r;
 }
 
 /* ---- exporting ---- */
@@ -139,6 +129,13 @@ static void note_workloads(void *arg, const char *text)
 		MAP_GET(&r->workloads, uint64_t, &key->to.workload);
 }
 
+/* Returns whether the first reading has seen the workloads of this entry, which may be newer. */
+static bool are_noted(const struct recent *r, const struct flow_key *k)
+{
+	return (k->from_kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &k->from.workload)) &&
+	       (k->to_kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &k->to.workload));
+}
+
 static bool is_recent(const struct recent *r, const char *text)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -148,7 +145,8 @@ static bool is_recent(const struct recent *r, const char *text)
 		return true;
 	if (line.type == FLOW_LINE_WORKLOAD)
 		return map_find(&r->workloads, &(uint64_t){flow_id_of_workload(&line.workload)});
-	return line.type != FLOW_LINE_ENTRY || line.entry.last_s >= r->since_s;
+	return line.type != FLOW_LINE_ENTRY ||
+	       (line.entry.last_s >= r->since_s && are_noted(r, &line.entry.key));
 }
 
 static void print_if_recent(void *arg, const char *text)
@@ -162,14 +160,9 @@ static void print_if_recent(void *arg, const char *text)
 int flow_input_export(const struct opts *o, uint32_t since_s, struct err *err)
 {
 	struct recent recent = {since_s};
-	_cleanup_(buffer_fini) struct buffer history = {0};
-	const int r = ask_agent(o, &history, err);
+	int r = since_s ? ask_agent(o, note_workloads, &recent, err) : 0;
 
-	if (r < 0)
-		return r;
-	if (since_s)
-		each_line(&history, note_workloads, &recent);
-	each_line(&history, print_if_recent, &recent);
+	r = r ?: ask_agent(o, print_if_recent, &recent, err);
 	map_fini(&recent.workloads);
-	return 0;
+	return r;
 }

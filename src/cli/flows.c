@@ -92,7 +92,7 @@ static int by_address(const void *a, const void *b)
 	return ip_cmp(a, b);
 }
 
-static void list_nodes(struct run *r)
+static int list_nodes(struct run *r, struct err *err)
 {
 	FILE *answer = agent_socket_ask(r->o.run_dir, "addresses\n", &(int){0}, NULL);
 	char word[IP_STRLEN];
@@ -104,8 +104,7 @@ static void list_nodes(struct run *r)
 	}
 	if (r->nodes)
 		qsort(r->nodes, r->n_nodes, sizeof(*r->nodes), by_address);
-	if (answer)
-		fclose(answer);
+	return agent_socket_close(answer, err);
 }
 
 static struct node_name *find_node(const struct run *r, const struct ip *ip)
@@ -155,7 +154,9 @@ static int load(struct run *r, bool samples, struct err *err)
 	target_choose(&r->o);
 	r->mode = policies_mode(&r->o, false);
 	policies_begin(p, &r->o);
-	list_nodes(r);
+	code = list_nodes(r, err);
+	if (code < 0)
+		return code;
 	bridge = pod_network()->of[!cidr_is_set(&p->subnet[IPV4])].bridge;
 	if (samples && sample_pods(bridge, ptp_pods(), p->subnet, on_sample, &p->packets, err) < 0)
 		printf("Source addresses of pods are not checked: %s\n", err->text);
@@ -251,9 +252,7 @@ static int read_traffic(struct run *r, struct review review, struct err *err)
 		.fast = fast,
 	};
 	code = traffic_read(&r->traffic, err);
-	if (fast)
-		fclose(fast);
-	return code;
+	return agent_socket_close(fast, err) ?: code;
 }
 
 /* ---- tables ---- */

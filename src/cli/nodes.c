@@ -124,7 +124,8 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 		else if (code != CONTROL_READY)
 			err_set(err, 0, "%.*s", (int)strcspn(line, "\n"), line);
 	}
-	fclose(answer);
+	if (agent_socket_close(answer, err) < 0)
+		return -EPIPE;
 	return code == CONTROL_READY ? 0 : -EPROTO;
 }
 
@@ -136,6 +137,7 @@ static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t
 	FILE *answer = agent_socket_ask(run_dir, "handshakes\n", &code, NULL);
 	struct reach_handshakes all = {0};
 	struct arena arena = {0};
+	struct err err;
 	char line[200];
 
 	while (answer && code == CONTROL_READY && fgets(line, sizeof(line), answer)) {
@@ -149,8 +151,8 @@ static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t
 		if (word && cidr_parse(word, &subnet))
 			reach_handshakes_add(&all, &subnet, last, &arena);
 	}
-	if (answer)
-		fclose(answer);
+	if (agent_socket_close(answer, &err) < 0)
+		fprintf(stderr, "Warning: some handshakes are unknown: %s\n", err.text);
 	reach_handshakes_give(&all, peers, n);
 	arena_fini(&arena);
 	return all.n > 0;

@@ -2,20 +2,84 @@
 #include "os/agent_socket.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/arena.h"
 #include "base/text.h"
 #include "os/file.h"
 #include "os/net/ask.h"
+#include "os/net/serve.h"
 
 #define ANSWER_TIMEOUT_S 5
 
-/* Returns the connection, or -errno. */
-static int send_request(const char *run_dir, const char *request, struct err *err)
+struct reading {
+	int fd;
+	bool is_in_frame; /* os/net/serve.h */
+};
+
+/* Reads a piece of the answer, without its frame. */
+static ssize_t read_piece(void *cookie, char *bytes, size_t size)
+{
+	struct reading *r = cookie;
+	ssize_t n, n_kept = 0;
+
+	while (!n_kept && (n = read(r->fd, bytes, size)) != 0) {
+		if (n < 0 && errno != EINTR)
+			return -1;
+		for (ssize_t i = 0; i < n; i++) {
+			if (bytes[i])
+				bytes[n_kept++] = bytes[i];
+			else
+				r->is_in_frame = !r->is_in_frame;
+		}
+	}
+	if (n_kept || !r->is_in_frame)
+		return n_kept;
+	errno = EPIPE;
+	return -1;
+}
+
+static int end_reading(void *cookie)
+{
+	struct reading *r = cookie;
+
+	close(r->fd);
+	free(r);
+	return 0;
+}
+
+int agent_socket_open(const char *path, const char *request, unsigned patience_s, FILE **ret)
+{
+	const cookie_io_functions_t calls = {.read = read_piece, .close = end_reading};
+	_cleanup_(arena_fini) struct arena a = {0};
+	const int fd =
+		ask_socket(path, arena_printf(&a, "%s" SERVE_ASK_FRAME, request), patience_s);
+	struct reading *r;
+
+	if (fd < 0)
+		return fd;
+	r = MUST(calloc(1, sizeof(*r)));
+	r->fd = fd;
+	*ret = MUST(fopencookie(r, "r", calls));
+	return 0;
+}
+
+int agent_socket_close(FILE *answer, struct err *err)
+{
+	const bool is_cut = answer && ferror(answer);
+
+	if (answer)
+		fclose(answer);
+	return is_cut ? err_set(err, -EPIPE, "the agent's answer was cut off. Try again") : 0;
+}
+
+static int send_request(const char *run_dir, const char *request, FILE **ret, struct err *err)
 {
 	char path[FILE_PATH_SIZE];
-	const int r =
-		ask_socket(file_in_dir(run_dir, "loden.sock", path), request, ANSWER_TIMEOUT_S);
+	const int r = agent_socket_open(file_in_dir(run_dir, "loden.sock", path), request,
+					ANSWER_TIMEOUT_S, ret);
 
 	if (r == -ENAMETOOLONG)
 		return err_set(err, r, "--run-dir is too long for the path of a socket: %s",
@@ -34,13 +98,11 @@ static int send_request(const char *run_dir, const char *request, struct err *er
 
 FILE *agent_socket_ask(const char *run_dir, const char *request, int *ret_code, struct err *err)
 {
-	const int fd = send_request(run_dir, request, err);
 	char line[4096];
-	FILE *answer;
+	FILE *answer = NULL;
 
-	if (fd < 0)
+	if (send_request(run_dir, request, &answer, err) < 0)
 		return NULL;
-	answer = MUST(fdopen(fd, "r"));
 	errno = 0;
 	if (fgets(line, sizeof(line), answer) && sscanf(line, "%d", ret_code) == 1)
 		return answer;

@@ -10,5 +10,11 @@
 /* Sends a request. Returns the response after its first line, which is the exit code; the caller
  * closes it. NULL: `err` says why there is none. */
 FILE *agent_socket_ask(const char *run_dir, const char *request, int *ret_code, struct err *err);
+/* Closes a response that was read to its end, or NULL. Returns -EPIPE if it was cut off. */
+int agent_socket_close(FILE *answer, struct err *err);
+
+/* Sends a request as ask_socket() does. The stream has the whole response, and ends with a read
+ * error if that is cut off. Returns 0, or -errno if the request cannot be sent. */
+int agent_socket_open(const char *path, const char *request, unsigned patience_s, FILE **ret);
 
 #endif

@@ -46,6 +46,8 @@ _Noreturn static void run(const struct child_conf *conf, int fd)
 
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
+	if (conf->output_fd)
+		dup2(conf->output_fd, STDOUT_FILENO);
 	/* Keep the standard streams and the pipe, close all else. */
 	if (fd != STDERR_FILENO + 1) {
 		dup2(fd, STDERR_FILENO + 1);

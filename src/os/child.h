@@ -26,6 +26,7 @@ struct child_conf {
 	child_work_fn *work;
 	child_done_fn *done;
 	void *arg;
+	int output_fd; /* becomes the child's standard output; 0 = the agent's */
 };
 
 /* NULL if no child can be started: `err` says why, and `done` is not called. */

@@ -24,3 +24,13 @@ grep -E '^(VmHWM|VmRSS|RssAnon)' "/proc/$(pid_of a)/status"
 # starts.
 anon=$(sed -n 's/^RssAnon:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(pid_of a)/status")
 want_memory 'anonymous memory of the source at rest' 1300 "$anon"
+
+echo '--- a plan for all of them is a long answer'
+node_add b
+agent_start b
+wait_for 30 'an agent is ready' settled b
+echo '{"Network":"10.0.0.0/8","Backend":{"Type":"vxlan","VNI":2}}' >"$T/new.json"
+want_exit 'a new VNI changes something' 1 on b loden plan "$T/new.json"
+n=$(echo "$out" | sed -n 's/ changes\.$//p')
+[ "$n" -gt 5000 ] || fail "the plan has only $n changes"
+want_eq 'a reader that pauses gets each change' "$n" "$(on b loden plan "$T/new.json" | { sleep 4 && grep -c ^would; })"

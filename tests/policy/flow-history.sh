@@ -185,11 +185,12 @@ on_bg a cut /usr/bin/python3 -c 'import socket, sys
 server = socket.create_server(sys.argv[1], family=socket.AF_UNIX)
 while True:
     with server.accept()[0] as client:
-        if client.recv(100) == b"flow-history\n":
+        if client.recv(100).startswith(b"flow-history\n"):
             client.sendall(b"0\nflows 1 1 2\n")' "$T/cut/loden.sock"
 wait_for 10 'a mock agent listens' test -S "$T/cut/loden.sock"
 want_exit 'an export without its end fails' 3 on a loden flows --export --run-dir="$T/cut"
-want_eq 'and prints no record' "loden flows: the agent's flow history is truncated. Try again" "$out"
+want_match 'and says so' "loden flows: the agent's flow history is truncated. Try again" "$out"
+want_no_match 'what it has printed has no end either' '^end' "$out"
 stop cut
 
 echo '--- off again'

@@ -24,6 +24,7 @@
 /* syscalls: unlink unlinkat uname clock_gettime */
 
 #define SCREEN_MAX	  8192
+#define SHORT_PLAN_BYTES  32768
 #define LOOKUP_TIMEOUT_MS 5000
 #define POLL_MS		  1000
 
@@ -225,18 +226,18 @@ static void answer_node_of(struct control *f, const char *address, FILE *out)
 	free(facts.buf);
 }
 
+/* The exit code comes first, but is known last. So a long plan is made twice. */
 static void answer_plan(struct control *f, const char *config, FILE *out)
 {
-	char *text = NULL;
-	size_t n;
-	FILE *words = MUST(open_memstream(&text, &n));
-	enum control_exit code;
+	char text[SHORT_PLAN_BYTES] = "";
+	FILE *words = MUST(fmemopen(text, sizeof(text), "w"));
 
-	code = f->conf.plan(f->conf.arg, config, words);
-	if (fclose(words) != 0)
-		abort();
-	fprintf(out, "%d\n%s", code, text);
-	free(text);
+	fprintf(out, "%d\n", f->conf.plan(f->conf.arg, config, words));
+	fclose(words);
+	if (strnlen(text, sizeof(text)) < sizeof(text) - 1)
+		fputs(text, out);
+	else
+		f->conf.plan(f->conf.arg, config, out);
 }
 
 static void answer_nodes(struct control *f, bool json, FILE *out)
@@ -338,9 +339,19 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 			CONTROL_NO_AGENT, LODEN_VERSION);
 }
 
+/* Returns whether the answer grows with the cluster or its traffic. Its function runs in a child,
+ * so it cannot change the agent or use its descriptors. */
+static bool is_long(const char *request)
+{
+	static const char verbs[] = "peers\nhandshakes\naddresses\nflow-history\nfast\nplan\n";
+
+	return text_has_line(verbs, request, strcspn(request, " \n"));
+}
+
 static void open_socket(struct control *f)
 {
-	const struct serve_conf conf = {.loop = f->conf.loop, .end = "\n", .fn = answer, .arg = f};
+	const struct serve_conf conf = {
+		.loop = f->conf.loop, .end = "\n", .fn = answer, .arg = f, .is_long = is_long};
 	char path[FILE_PATH_SIZE];
 	int fd;
 

@@ -11,7 +11,8 @@
  * "addresses", "flow-history", "name ADDRESS", "pod NAMESPACE NAME UID LINK ADDRESS…" (cni/admit.h)
  * or "alive".
  * The first line of the answer is the exit code for the client, the rest is the text to print. So
- * the client can be of another version than the agent.
+ * the client can be of another version than the agent. os/net/serve.h says how it detects a
+ * truncated answer.
  *
  * The network does not need any of this. If the socket or a port is not available, the status gets
  * a note, and the agent tries again.

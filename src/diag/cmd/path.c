@@ -149,8 +149,7 @@ static void add_fast(const struct path *path, struct text *facts)
 			n_packets += f.n_packets;
 		}
 	}
-	fclose(told);
-	if (n)
+	if (agent_socket_close(told, NULL) == 0 && n)
 		facts_add(facts, "connect/fast", "flows %zu packets %llu", n, n_packets);
 }
 

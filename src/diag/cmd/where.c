@@ -82,6 +82,7 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 {
 	struct survey_node found = {0}, peer;
 	char line[200];
+	struct err err;
 	int code;
 	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, NULL);
 
@@ -90,8 +91,8 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 		    (cidr_contains(&peer.subnet, ip) || ip_eq(&peer.node, ip)))
 			found = peer;
 	}
-	if (answer)
-		fclose(answer);
+	if (agent_socket_close(answer, &err) < 0)
+		fprintf(stderr, "Warning: some nodes are unknown: %s\n", err.text);
 	return found;
 }
 

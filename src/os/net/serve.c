@@ -6,6 +6,7 @@
 #include <event2/bufferevent.h>
 #include <event2/event.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -13,10 +14,11 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "os/child.h"
 #include "os/denied.h"
 #include "os/sockaddr.h"
 
-/* syscalls: socket bind listen accept4 setsockopt shutdown close */
+/* syscalls: socket bind listen accept4 setsockopt shutdown close ppoll */
 /* syscalls: chmod fchmod fchmodat unlink unlinkat */
 
 #define BACKLOG 16
@@ -34,6 +36,13 @@ struct serve {
 	struct loop_watch *listening;
 	uint64_t n_accepted;
 	struct client clients[SERVE_CLIENTS_MAX];
+	struct child *children[SERVE_CLIENTS_MAX];
+};
+
+struct answering {
+	const struct serve_conf *conf;
+	struct serve_request request;
+	bool is_framed;
 };
 
 int serve_listen_unix(const char *path, unsigned mode, int *ret_fd, struct err *err)
@@ -116,26 +125,92 @@ static size_t limit_of(const struct serve *s)
 	return s->conf.limit_bytes ? s->conf.limit_bytes : SERVE_REQUEST_MAX;
 }
 
-static void client_answer(struct client *c, const char *text, bool too_long)
+static void set_timeout(struct client *c, unsigned ms)
 {
-	const struct serve_request request = {
-		.text = text, .too_long = too_long, .local = c->local};
+	const struct timeval timeout = {.tv_sec = ms / 1000, .tv_usec = ms % 1000 * 1000};
+
+	bufferevent_set_timeouts(c->bev, &timeout, &timeout);
+}
+
+static void write_answer(const struct answering *a, FILE *out)
+{
+	if (a->is_framed)
+		fputc('\0', out);
+	a->conf->fn(a->conf->arg, &a->request, out);
+	if (a->is_framed)
+		fputc('\0', out);
+}
+
+/* Sends a piece of a child's answer. A failure ends the child, because stdio would go on with the
+ * next piece. */
+static ssize_t send_piece(void *cookie _unused_, const char *bytes, size_t n)
+{
+	const struct timespec patience = {SERVE_READER_MS / 1000};
+	struct pollfd client = {STDOUT_FILENO, POLLOUT};
+
+	for (size_t at = 0; at < n;) {
+		const ssize_t n_sent = send(client.fd, bytes + at, n - at, MSG_NOSIGNAL);
+
+		if (n_sent >= 0)
+			at += (size_t)n_sent;
+		else if (errno != EAGAIN || ppoll(&client, 1, &patience, NULL) == 0)
+			_exit(1);
+	}
+	return (ssize_t)n;
+}
+
+static int stream_answer(void *answering, struct err *err _unused_)
+{
+	FILE *out = MUST(fopencookie(NULL, "w", (cookie_io_functions_t){.write = send_piece}));
+
+	write_answer(answering, out);
+	return fclose(out);
+}
+
+/* Does nothing, because it is the client that reports a failure. */
+static void on_streamed(void *arg _unused_, int code _unused_, const struct err *err _unused_)
+{
+}
+
+static void hand_to_child(struct client *c, struct answering *a)
+{
+	const struct child_conf conf = {
+		.loop = a->conf->loop,
+		.work = stream_answer,
+		.done = on_streamed,
+		.arg = a,
+		.output_fd = bufferevent_getfd(c->bev),
+	};
+
+	for (size_t i = 0; i < SERVE_CLIENTS_MAX; i++) {
+		if (!c->serve->children[i]) {
+			child_run(&conf, &c->serve->children[i]);
+			break;
+		}
+	}
+	client_drop(c);
+}
+
+static void client_answer(struct client *c, const struct answering *a)
+{
 	char *buf = NULL;
 	size_t n = 0;
 	FILE *answer = MUST(open_memstream(&buf, &n));
 	ssize_t n_sent;
 
-	c->serve->conf.fn(c->serve->conf.arg, &request, answer);
+	write_answer(a, answer);
 	if (fclose(answer) != 0)
 		abort();
 	c->answered = true;
 	/* At once, because a CNI plugin may wait, and timers run before the next poll. */
 	n_sent = send(bufferevent_getfd(c->bev), buf, n, MSG_NOSIGNAL);
 	n_sent = MAX(n_sent, (ssize_t)0);
-	if ((size_t)n_sent == n)
+	if ((size_t)n_sent == n) {
 		shutdown(bufferevent_getfd(c->bev), SHUT_WR);
-	else
+	} else {
 		bufferevent_write(c->bev, buf + n_sent, n - (size_t)n_sent);
+		set_timeout(c, SERVE_READER_MS);
+	}
 	free(buf);
 }
 
@@ -146,6 +221,7 @@ static void on_read(struct bufferevent *bev, void *arg)
 	struct evbuffer *in = bufferevent_get_input(bev);
 	const char *end = c->serve->conf.end;
 	struct evbuffer_ptr at = evbuffer_search(in, end, strlen(end), NULL);
+	struct answering a = {&c->serve->conf};
 	char *request;
 	size_t n;
 
@@ -161,9 +237,14 @@ static void on_read(struct bufferevent *bev, void *arg)
 	}
 	n = at.pos < 0 ? evbuffer_get_length(in) : (size_t)at.pos + strlen(end);
 	request = MUST(calloc(1, n + 1));
-	evbuffer_copyout(in, request, n);
+	evbuffer_remove(in, request, n);
+	a.request = (struct serve_request){request, .too_long = at.pos < 0, .local = c->local};
+	a.is_framed = a.conf->is_long && evbuffer_search(in, SERVE_ASK_FRAME, 1, NULL).pos == 0;
 	evbuffer_drain(in, evbuffer_get_length(in));
-	client_answer(c, request, at.pos < 0);
+	if (a.conf->is_long && a.conf->is_long(request))
+		hand_to_child(c, &a);
+	else
+		client_answer(c, &a);
 	free(request);
 }
 
@@ -213,8 +294,6 @@ static bool is_local(const union sockaddr_ip *from)
 
 static void on_connect(void *arg, int fd)
 {
-	const struct timeval timeout = {.tv_sec = SERVE_TIMEOUT_MS / 1000,
-					.tv_usec = SERVE_TIMEOUT_MS % 1000 * 1000};
 	struct serve *s = arg;
 	union sockaddr_ip from = {.v6 = {0}};
 	socklen_t size = sizeof(from);
@@ -229,7 +308,7 @@ static void on_connect(void *arg, int fd)
 	c->local = is_local(&from);
 	bufferevent_setcb(c->bev, on_read, on_written, on_end, c);
 	bufferevent_setwatermark(c->bev, EV_READ, 0, limit_of(s));
-	bufferevent_set_timeouts(c->bev, &timeout, &timeout);
+	set_timeout(c, SERVE_TIMEOUT_MS);
 	bufferevent_enable(c->bev, EV_READ | EV_WRITE);
 }
 
@@ -249,8 +328,10 @@ void serve_close(struct serve *s)
 {
 	if (!s)
 		return;
-	for (size_t i = 0; i < SERVE_CLIENTS_MAX; i++)
+	for (size_t i = 0; i < SERVE_CLIENTS_MAX; i++) {
 		client_drop(&s->clients[i]);
+		child_free(s->children[i]);
+	}
 	loop_watch_free(s->listening);
 	close(s->listen_fd);
 	free(s);

@@ -7,6 +7,9 @@
  * The costs of clients are bounded: their number (one more, and the oldest is dropped), the size of
  * a request, and the time without progress. libevent's own HTTP server (2.1) can limit only the
  * last, so idle clients could take all descriptors of the agent.
+ *
+ * With `is_long`, a client that sends SERVE_ASK_FRAME right after its request gets a NUL before and
+ * after the answer, and so can tell whether it was cut off. Releases up to 0.5.0 send no NUL.
  */
 
 #include <stdio.h>
@@ -18,6 +21,8 @@
 #define SERVE_CLIENTS_MAX 8
 #define SERVE_REQUEST_MAX 4096
 #define SERVE_TIMEOUT_MS  2000
+#define SERVE_READER_MS	  300000 /* instead, while a client does not read its answer */
+#define SERVE_ASK_FRAME	  "+"
 
 struct serve;
 
@@ -39,6 +44,10 @@ struct serve_conf {
 	size_t limit_bytes;
 	serve_fn *fn;
 	void *arg;
+	/* Returns whether the answer may be long. `fn` then runs in a child (os/child.h), and
+	 * writes straight to the client. Beyond SERVE_CLIENTS_MAX children, a client is dropped.
+	 * May be NULL. */
+	bool (*is_long)(const char *request);
 };
 
 /* Open a listening socket. A unix socket replaces an old one of the same name: the caller holds the

@@ -19,5 +19,6 @@ unit_os = [
 	'ports',
 	'reserve',
 	'sandbox',
+	'serve',
 	'tls',
 ]

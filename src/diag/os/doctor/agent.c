@@ -9,6 +9,7 @@
 #include "backend/node_of.h"
 #include "diag/os/doctor/client.h"
 #include "diag/os/doctor/collect.h"
+#include "os/agent_socket.h"
 #include "os/file.h"
 #include "os/net/ask.h"
 
@@ -45,14 +46,21 @@ int agent_pid(void)
 int agent_ask(const char *request, struct text *facts)
 {
 	static char answer[NODE_OF_FACTS_SIZE];
-	_cleanup_(file_close) int fd = ask(request);
-	ssize_t n;
+	char path[FILE_PATH_SIZE];
+	FILE *in;
+	size_t n;
+	int r;
 
-	if (fd < 0)
-		return fd;
-	n = file_read_fd(fd, answer, sizeof(answer) - 1);
-	if (n <= 0)
-		return n < 0 ? -errno : -ECONNRESET;
+	if (agent_place.is_another)
+		return -ESRCH;
+	r = agent_socket_open(socket_path(path), request, client_patience(PATIENCE_MS) / 1000, &in);
+	if (r < 0)
+		return r;
+	n = fread(answer, 1, sizeof(answer) - 1, in);
+	r = ferror(in) ? -errno : 0;
+	fclose(in);
+	if (r < 0 || !n)
+		return r ?: -ECONNRESET;
 	answer[n] = '\0';
 	if (!text_begins(answer, "0\n"))
 		return AGENT_OLDER;
