@@ -57,13 +57,12 @@ static bool is_local_pod(const struct tracks_round *r, const struct ip *ip)
 	return kind_of(r, ip) == FLOW_END_POD && cidr_contains(&r->subnet[!ip_is_v4(ip)], ip);
 }
 
-/* Returns whether `to` is the target of agents' probes: a subnet's last address, which no pod
- * has. */
-static bool is_probe(const struct tracks_round *r, const struct ip *to)
+/* Returns whether `ip` is an end of agents' probes: a subnet's last address, which no pod has. */
+static bool is_probe(const struct tracks_round *r, const struct ip *ip)
 {
-	const struct ip last = cidr_last(&(struct cidr){*to, r->subnet[!ip_is_v4(to)].len});
+	const struct ip last = cidr_last(&(struct cidr){*ip, r->subnet[!ip_is_v4(ip)].len});
 
-	return kind_of(r, to) == FLOW_END_POD && ip_eq(to, &last);
+	return kind_of(r, ip) == FLOW_END_POD && ip_eq(ip, &last);
 }
 
 static enum flow_side side_of(const struct tracks_round *r, const struct track_key *k)
@@ -102,7 +101,7 @@ static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_
 
 	if (!is_local_pod(&t->round, &f->from) && !is_local_pod(&t->round, &f->to))
 		return NULL;
-	if (is_probe(&t->round, &f->to))
+	if (is_probe(&t->round, &f->to) || is_probe(&t->round, &f->from))
 		return NULL;
 	if (t->all.n >= (t->most_tracks ?: LIMIT_TRACKS) && !map_find(&t->all, &key)) {
 		t->has_missed = true;
