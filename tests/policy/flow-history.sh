@@ -167,9 +167,9 @@ has_only_recent() {
 }
 wait_for 30 'an export for --watch lacks the earlier entries and their workloads' has_only_recent
 
-echo '--- a large history, and a truncated one'
+echo '--- a large history from before the clock jumped by a year, and a truncated one'
 agent_stop a
-awk -v now="$(date +%s)" 'BEGIN {
+awk -v now=$(($(date +%s) - 365 * 86400)) 'BEGIN {
 	print "flows 1", now - 600, now
 	for (i = 0; i < 6000; i++)
 		printf "flow node/10.244.%d.0 pod/10.244.1.%d 6 7777 allowed server answered 1 %d %d\n",
@@ -177,7 +177,7 @@ awk -v now="$(date +%s)" 'BEGIN {
 	print "end"
 }' | on a sh -c 'cat >/var/lib/loden/flows'
 kube_agent_start a --ip-masq
-wait_for 20 'a has read it' eval 'on a loden flows --export | grep -q " 7777 "'
+wait_for 20 'a has read it' eval 'on a loden flows --export | grep -q "^gap not-running"'
 want_eq 'a reader that pauses gets all of it' 6000 \
 	"$(on a loden flows --export | { read -r _ && sleep 3 && grep -c ' 7777 '; })"
 mkdir "$T/cut"

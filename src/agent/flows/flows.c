@@ -58,6 +58,7 @@ struct flows_agent {
 	char refusal[300];
 	uint64_t listed_ms, relist_wait_ms;
 
+	uint64_t saved_ms;
 	uint64_t save_ms; /* not before */
 	struct child *child;
 	struct err save_problem;
@@ -87,7 +88,7 @@ static void on_pod(void *arg, const struct flow_pod *pod)
 {
 	struct flows_agent *f = arg;
 
-	workloads_put_pod(&f->ledger.workloads, pod, now_s(f));
+	ledger_put_pod(&f->ledger, pod, now_s(f));
 	flows_agent_follow(f); /* a known workload can get more labels */
 }
 
@@ -160,10 +161,15 @@ static void on_written(void *arg, int code, const struct err *err)
 
 static void save_if_due(struct flows_agent *f)
 {
-	if (f->child || loop_now_ms(f->conf.loop) < f->save_ms)
+	const uint64_t now_ms = loop_now_ms(f->conf.loop);
+
+	if (f->child || now_ms < f->save_ms)
 		return;
-	f->save_ms = loop_now_ms(f->conf.loop) + SAVE_MS;
+	f->save_ms = now_ms + SAVE_MS;
 	tracks_sweep(&f->tracks, &f->ledger);
+	if (now_ms < f->saved_ms + ledger_save_interval_ms(&f->ledger))
+		return;
+	f->saved_ms = now_ms;
 	child_run(&(struct child_conf){f->conf.loop, write_out, on_written, f}, &f->child);
 }
 
@@ -190,7 +196,7 @@ static void begin(struct flows_agent *f)
 	round.has_names = !lacks_pods(f);
 	round.is_bridged = is_bridged(&f->wanted);
 	round.turned_on_wall_s = f->turned_on_wall_s;
-	tracks_begin(&f->tracks, &round);
+	tracks_begin(&f->tracks, &f->ledger, &round);
 	f->turned_on_wall_s = 0;
 	f->family = 0;
 	f->n_missed = 0;
@@ -335,8 +341,7 @@ void flows_agent_export(struct flows_agent *f, FILE *out)
 {
 	if (!f)
 		return;
-	if (f->tracks.last_round_s)
-		tracks_sweep(&f->tracks, &f->ledger);
+	tracks_sweep(&f->tracks, &f->ledger);
 	flows_store_print(&f->ledger, out);
 }
 
@@ -374,6 +379,7 @@ struct flows_agent *flows_agent_new(const struct flows_agent_conf *conf)
 	f->began_ms = loop_now_ms(conf->loop);
 	if (planner_phase(conf->planner) == PHASE_RUN) /* the table has just been added */
 		f->turned_on_wall_s = (uint32_t)time(NULL);
+	f->saved_ms = f->began_ms;
 	f->save_ms = f->began_ms + SAVE_MS;
 	f->timer = loop_timer(conf->loop, on_timer, f);
 	loop_timer_at(f->timer, f->began_ms + FIRST_MS);

@@ -81,6 +81,7 @@ void flows_store_load(struct ledger *l, const char *state_dir)
 	if (!n_damaged && line.type == FLOW_LINE_END)
 		return;
 	log_warn("flows.saved_damaged", "file=%s lines=%zu", TEXT_VALUE(path), n_damaged);
+	ledger_import(l, &(struct flow_line){FLOW_LINE_END});
 	if (l->to_s)
 		ledger_add_gap(l, FLOW_GAP_UNREACHABLE, l->from_s, l->to_s);
 }

@@ -4,8 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/flows/one_offs.h"
+
 #define EVICTED_SHARE 10  /* of the entries, at once */
 #define GAP_JOIN_S    120 /* closer gaps with the same reason are one */
+#define OVER_PERCENT  105 /* the last workload that fits may reach beyond 100 */
+#define LINE_BYTES    100 /* of an entry in the file, roughly */
+#define DAY_MS	      86400000
 
 /* ---- quotas ---- */
 
@@ -44,6 +49,13 @@ static struct quota_use use_of(const struct ledger *l, struct quota_key key)
 	const struct quota_use *use = map_find(&l->quotas, &key);
 
 	return use ? *use : (struct quota_use){0};
+}
+
+static bool goes_to_one_off(const struct ledger *l, const struct flow_key *k)
+{
+	const struct known_workload *to = map_find(&l->workloads.by_id, &k->to.workload);
+
+	return k->to_kind == FLOW_END_WORKLOAD && to && to->is_one_off;
 }
 
 static void charge(struct ledger *l, const struct flow_entry *e)
@@ -103,12 +115,54 @@ static void recount(struct ledger *l)
 	const struct flow_entry *e;
 
 	map_fini(&l->quotas);
+	one_offs_mark(&l->workloads, &l->entries);
 	for (size_t at = MAP_END; (known = map_previous(&l->workloads.by_id, &at));)
 		known->has_entries = false;
 	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
-		charge(l, e);
+		/* Past Jobs must not use up the quota of kubelet, or of a metrics scraper. */
+		if (!goes_to_one_off(l, &e->key))
+			charge(l, e);
 		mark_workload(l, e->key.from_kind, &e->key.from);
 		mark_workload(l, e->key.to_kind, &e->key.to);
+	}
+}
+
+static bool lacks_workload(const struct ledger *l, const struct flow_key *k)
+{
+	const struct map *known = &l->workloads.by_id;
+
+	return (k->from_kind == FLOW_END_WORKLOAD && !map_find(known, &k->from.workload)) ||
+	       (k->to_kind == FLOW_END_WORKLOAD && !map_find(known, &k->to.workload));
+}
+
+/* Removes the entries of forgotten workloads. */
+static void remove_orphans(struct ledger *l)
+{
+	uint32_t from_s = UINT32_MAX, to_s = 0;
+	struct flow_entry *e;
+
+	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
+		if (!lacks_workload(l, &e->key))
+			continue;
+		from_s = MIN(from_s, e->first_s);
+		to_s = MAX(to_s, e->last_s);
+		map_remove(&l->entries, e);
+	}
+	if (from_s <= to_s)
+		ledger_add_gap(l, FLOW_GAP_EVICTED, from_s, to_s);
+	recount(l);
+}
+
+/* Evicts one-offs while there are `n_entries` entries, or the workloads reach this percentage of
+ * their limit. */
+static void evict_one_offs(struct ledger *l, size_t n_entries, unsigned percent)
+{
+	struct workloads *w = &l->workloads;
+	const size_t n_at_once = w->by_id.n / EVICTED_SHARE + 1;
+
+	while (w->n_one_offs && (l->entries.n >= n_entries || workloads_are_many(w, percent))) {
+		one_offs_forget(w, &l->entries, n_at_once);
+		remove_orphans(l);
 	}
 }
 
@@ -168,7 +222,8 @@ static void put(struct ledger *l, const struct flow_key *key, const struct flow_
 		flow_entry_add(sum, e);
 		return;
 	}
-	/* The last places are for answered connections, so that a scan causes no eviction. */
+	evict_one_offs(l, e->answered ? most_entries(l) : kept_entries(l), OVER_PERCENT);
+	/* The last places are for answered connections, so that a scan evicts only one-offs. */
 	if (!e->answered && l->entries.n >= kept_entries(l)) {
 		ledger_add_gap(l, FLOW_GAP_EVICTED, e->first_s, e->last_s);
 		return;
@@ -187,27 +242,17 @@ void ledger_add(struct ledger *l, const struct flow_entry *e)
 	put(l, &key, e);
 }
 
-static bool lacks_workload(const struct ledger *l, const struct flow_key *k)
+void ledger_put_pod(struct ledger *l, const struct flow_pod *pod, uint32_t now_s)
 {
-	const struct map *known = &l->workloads.by_id;
-
-	return (k->from_kind == FLOW_END_WORKLOAD && !map_find(known, &k->from.workload)) ||
-	       (k->to_kind == FLOW_END_WORKLOAD && !map_find(known, &k->to.workload));
+	evict_one_offs(l, SIZE_MAX, 100);
+	workloads_put_pod(&l->workloads, pod, now_s);
 }
 
 static void shrink_workloads(struct ledger *l)
 {
-	struct flow_entry *e;
-
 	recount(l);
 	workloads_shrink(&l->workloads);
-	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
-		if (!lacks_workload(l, &e->key))
-			continue;
-		ledger_add_gap(l, FLOW_GAP_EVICTED, e->first_s, e->last_s);
-		map_remove(&l->entries, e);
-	}
-	recount(l);
+	remove_orphans(l);
 }
 
 bool ledger_limit(struct ledger *l, size_t workload_bytes, size_t entry_bytes)
@@ -216,9 +261,10 @@ bool ledger_limit(struct ledger *l, size_t workload_bytes, size_t entry_bytes)
 
 	l->workloads.most_bytes = workload_bytes;
 	l->most_entries = MIN(entry_bytes / LEDGER_ENTRY_BYTES, (size_t)LIMIT_FLOW_ENTRIES);
+	evict_one_offs(l, most_entries(l) + 1, OVER_PERCENT);
 	if (l->entries.n > most_entries(l))
 		evict(l);
-	if (workloads_exceed(&l->workloads, 105)) /* the last one that fits may reach beyond 100 */
+	if (workloads_exceed(&l->workloads, OVER_PERCENT))
 		shrink_workloads(l);
 	return l->entries.n + l->workloads.by_id.n + l->workloads.by_address.n < n;
 }
@@ -274,6 +320,26 @@ void ledger_sweep(struct ledger *l, const struct workloads_sweep *s)
 
 /* ---- lines ---- */
 
+static void count_bytes(void *arg, const struct flow_line *line)
+{
+	const struct workload *w = &line->workload;
+	uint64_t *bytes = arg;
+
+	if (line->type == FLOW_LINE_WORKLOAD)
+		*bytes += sizeof("workload    1234567890 ") + strlen(w->namespace) +
+			  strlen(w->kind) + strlen(w->name) + strlen(w->labels);
+	else
+		*bytes += LINE_BYTES;
+}
+
+uint64_t ledger_save_interval_ms(const struct ledger *l)
+{
+	uint64_t bytes = 0;
+
+	ledger_export(l, count_bytes, &bytes);
+	return bytes * DAY_MS / LEDGER_DAILY_BYTES;
+}
+
 void ledger_export(const struct ledger *l, flow_line_fn *fn, void *arg)
 {
 	fn(arg, &(struct flow_line){FLOW_LINE_PERIOD, l->from_s, l->to_s});
@@ -322,6 +388,7 @@ void ledger_import(struct ledger *l, const struct flow_line *line)
 		ledger_add_gap(l, line->reason, line->from_s, line->to_s);
 		break;
 	case FLOW_LINE_END:
+		recount(l);
 		break;
 	}
 }

@@ -4,16 +4,18 @@
 /* The flow history of this node: entries, gaps and workloads, within fixed limits.
  *
  * Each source has a quota of entries. Beyond it, its further ports and addresses share an entry.
- * Only an answered connection can evict other entries. Times are those of the wall clock. */
+ * A full ledger forgets one-off workloads first. Only an answered connection can evict other
+ * entries. Times are those of the wall clock. */
 
 #include "core/flows/workloads.h"
 
 #define LIMIT_FLOW_ENTRIES    20000
 #define LIMIT_FLOW_GAPS	      64
-#define FLOW_QUOTA_SOURCE     1000 /* entries with the same source */
-#define FLOW_QUOTA_UNANSWERED 100  /* of those */
-#define FLOW_QUOTA_ADDRESSES  200  /* entries between one workload and addresses */
-#define LEDGER_ENTRY_BYTES    110  /* with its share of the index and of the quotas */
+#define FLOW_QUOTA_SOURCE     1000     /* entries with the same source */
+#define FLOW_QUOTA_UNANSWERED 100      /* of those */
+#define FLOW_QUOTA_ADDRESSES  200      /* entries between one workload and addresses */
+#define LEDGER_ENTRY_BYTES    110      /* with its share of the index and of the quotas */
+#define LEDGER_DAILY_BYTES    20000000 /* written on average; many nodes have SD cards */
 
 /* All zero = empty. */
 struct ledger {
@@ -24,6 +26,7 @@ struct ledger {
 	struct flow_gap gaps[LIMIT_FLOW_GAPS];
 	size_t n_gaps;
 	uint32_t from_s, to_s; /* the period that it covers */
+	uint32_t doubted_s;    /* `to_s` when the wall clock fell behind it; 0 = it has not */
 };
 
 void ledger_fini(struct ledger *l);
@@ -31,6 +34,7 @@ void ledger_fini(struct ledger *l);
 /* Sets the memory for workloads and for entries. Returns whether it had to forget some. */
 bool ledger_limit(struct ledger *l, size_t workload_bytes, size_t entry_bytes);
 
+void ledger_put_pod(struct ledger *l, const struct flow_pod *pod, uint32_t now_s);
 void ledger_add(struct ledger *l, const struct flow_entry *e);
 /* Marks the entry of a connection that is still open as seen now. Returns false if there is
  * none. */
@@ -39,6 +43,8 @@ void ledger_add_gap(struct ledger *l, enum flow_gap_reason reason, uint32_t from
 /* Forgets what is older than the retention. */
 void ledger_sweep(struct ledger *l, const struct workloads_sweep *s);
 
+/* Returns the time between two saves that keeps them within LEDGER_DAILY_BYTES. */
+uint64_t ledger_save_interval_ms(const struct ledger *l);
 /* Calls `fn` for each line of the history. Call ledger_sweep() first. */
 void ledger_export(const struct ledger *l, flow_line_fn *fn, void *arg);
 void ledger_import(struct ledger *l, const struct flow_line *line);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/map.h"
+#include "core/flows/workloads.h"
 #include "core/netpol/say.h"
 
 #define DENIERS_SIZE 2000 /* enough for three of the longest names in each direction */
@@ -35,7 +36,7 @@ struct replay {
 static bool may_be_of(const struct netpol_item *pod, const struct workload *w)
 {
 	if (strcmp(pod->profile->namespace, w->namespace) != 0 ||
-	    !text_begins(NETPOL_NAME(pod), w->name))
+	    strncmp(NETPOL_NAME(pod), w->name, workloads_stem_length(w)) != 0)
 		return false;
 	for (const char *line = w->labels; *line; line += strcspn(line, "\n") + 1) {
 		const bool varies =

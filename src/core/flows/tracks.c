@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "backend/node_of.h"
+#include "core/flows/timeline.h"
 #include "core/want/flows.h"
 #include "model/own_traffic.h"
 
@@ -138,11 +139,13 @@ bool tracks_limit(struct tracks *t, struct ledger *l, size_t spare_bytes)
 	       t->all.n < n;
 }
 
-void tracks_begin(struct tracks *t, const struct tracks_round *round)
+void tracks_begin(struct tracks *t, struct ledger *l, const struct tracks_round *round)
 {
+	const uint32_t elapsed_s = t->last_round_s ? round->now_s - t->last_round_s : 0;
 	struct track *track;
 
 	t->round = *round;
+	t->round.wall_s = timeline_follow(l, round->wall_s, elapsed_s);
 	for (size_t at = MAP_END; (track = map_previous(&t->all, &at));)
 		track->is_listed = false;
 }
@@ -178,7 +181,7 @@ static bool has_vanished(const struct tracks *t, const struct track *track)
 bool tracks_end_count(struct tracks *t, struct ledger *l, uint64_t n_missed)
 {
 	const struct tracks_round *r = &t->round;
-	const uint32_t since_s = t->last_round_s ? wall_of(r, t->last_round_s) : l->to_s;
+	const uint32_t since_s = l->to_s;
 	bool was_away = since_s && r->wall_s > (uint64_t)since_s + FLOWS_TIMEOUT_S;
 	bool lacks_answers = false;
 	struct track *track;
@@ -381,8 +384,10 @@ void tracks_sweep(const struct tracks *t, struct ledger *l)
 {
 	const struct tracks_round *r = &t->round;
 
+	if (!t->last_round_s)
+		return;
 	ledger_sweep(l, &(struct workloads_sweep){r->subnet, r->now_s, r->wall_s,
-						  r->wall_s - MIN(r->retention_s, r->wall_s)});
+						  timeline_oldest_s(l, r->retention_s)});
 }
 
 void tracks_fini(struct tracks *t)

@@ -41,11 +41,11 @@ struct tracks {
 void tracks_fini(struct tracks *t);
 
 /* Keeps all of flow history within half of the memory that policies leave, but allows it 1 MiB.
- * The other half is for the kernel's sets, and for the text of an export. What does not fit becomes
+ * The other half is for the kernel's sets, and for a child that exports. What does not fit becomes
  * a gap. Returns whether it had to forget something. O(1) if not. */
 bool tracks_limit(struct tracks *t, struct ledger *l, size_t spare_bytes);
 
-void tracks_begin(struct tracks *t, const struct tracks_round *round);
+void tracks_begin(struct tracks *t, struct ledger *l, const struct tracks_round *round);
 /* Counts the new connections of one element. `idle_s` is the time since its last connection. */
 void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_flow *flow,
 		  uint64_t counter, uint32_t idle_s);
@@ -61,7 +61,7 @@ void tracks_deny(struct tracks *t, const struct netpol_packet *packet, bool enfo
 
 /* Commits what still waits for names, before the agent ends. */
 void tracks_flush(struct tracks *t, struct ledger *l);
-/* Forgets what is older than the retention. */
+/* Forgets what is older than the retention. Before the first round it does nothing. */
 void tracks_sweep(const struct tracks *t, struct ledger *l);
 
 #endif

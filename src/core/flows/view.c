@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/flows/workloads.h"
 #include "model/netpol.h"
 
 /* ---- names ---- */
@@ -147,7 +148,7 @@ bool view_parse_port(const char *text, struct view_filter *ret)
  * random letters and digits without vowels. */
 static bool is_pod_of(const char *name, const struct workload *w)
 {
-	const size_t n = strlen(w->name);
+	const size_t n = workloads_stem_length(w);
 	const char *last;
 
 	if (strncmp(name, w->name, n) != 0 || name[n] != '-')
@@ -161,6 +162,7 @@ static bool is_pod_of(const char *name, const struct workload *w)
 static bool has_workload(const struct view_end *e, const struct workload *w)
 {
 	const bool may_be_pod = !e->kind || strcmp(e->kind, "Pod") == 0;
+	const bool has_runs = w->name[workloads_stem_length(w)]; /* they are named like pods */
 
 	if (e->namespace && strcmp(e->namespace, w->namespace) != 0)
 		return false;
@@ -168,7 +170,9 @@ static bool has_workload(const struct view_end *e, const struct workload *w)
 		return netpol_selects(e->selector, w->labels);
 	if (may_be_pod && is_pod_of(e->name, w))
 		return true;
-	return strcmp(e->name, w->name) == 0 && (!e->kind || strcasecmp(e->kind, w->kind) == 0);
+	if (e->kind && strcasecmp(e->kind, w->kind) != 0)
+		return false;
+	return strcmp(e->name, w->name) == 0 || (has_runs && is_pod_of(e->name, w));
 }
 
 static bool has_end(const struct view_end *e, const struct flow_end *end)

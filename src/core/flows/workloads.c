@@ -11,6 +11,8 @@
 #define CRON_LATE_S    (30 * 86400) /* from the schedule of a Job to its last pod */
 #define CRON_EARLY_S   3600
 #define CRON_DIGITS_N  8
+#define RANDOM_LETTERS "bcdfghjklmnpqrstvwxz2456789" /* of generateName */
+#define RANDOM_N       5
 #define SLOT_BYTES     32 /* of a record in a map's index and spare room */
 #define SHRUNK_PERCENT 85
 
@@ -37,6 +39,7 @@ static const char unstable_labels[] = "pod-template-hash\n"
 				      "topology.kubernetes.io/region\n"
 				      "topology.kubernetes.io/zone\n";
 static const char job_labels[] = "job-name\nbatch.kubernetes.io/job-name\n";
+static const char lasting_kinds[] = "Deployment\nStatefulSet\nDaemonSet\nCronJob\nRollout\n";
 
 static size_t line_length(const char *line)
 {
@@ -111,6 +114,34 @@ static const char *kind_above(const struct flow_pod *pod, const char *suffix, st
 	return NULL;
 }
 
+/* Returns the name that a Job shares with its other runs: a hash of its pods' labels replaces a
+ * generated suffix. A Job without labels keeps its name, by which policies must select it. */
+static const char *name_of_runs(const struct workload *job, struct arena *a)
+{
+	const char *dash = strrchr(job->name, '-');
+	uint64_t hash = 0;
+
+	if (!dash || strspn(dash + 1, RANDOM_LETTERS) != RANDOM_N || dash[1 + RANDOM_N])
+		return job->name;
+	for (const char *line = job->labels; *line; line += line_length(line)) {
+		if (!text_has_line(job_labels, line, strcspn(line, " ")))
+			hash = netpol_hash(hash, line, line_length(line));
+	}
+	if (!hash)
+		return job->name;
+	return arena_printf(a, "%.*s_%08x", (int)(dash - job->name), job->name, (uint32_t)hash);
+}
+
+size_t workloads_stem_length(const struct workload *w)
+{
+	return strcspn(w->name, "_"); /* no name in Kubernetes has one */
+}
+
+bool workloads_is_lasting(const struct workload *w)
+{
+	return text_has_line(lasting_kinds, w->kind, strlen(w->kind));
+}
+
 struct workload workloads_derive(const struct flow_pod *pod, struct arena *a)
 {
 	const char *dash = strrchr(pod->owner_name, '-');
@@ -126,14 +157,14 @@ struct workload workloads_derive(const struct flow_pod *pod, struct arena *a)
 		w.name = pod->generate_name[0] ? pod->generate_name : pod->name;
 	}
 	w.labels = stable_labels(pod->labels, strcmp(w.kind, "CronJob") == 0, a);
+	if (strcmp(w.kind, "Job") == 0)
+		w.name = name_of_runs(&w, a);
 	return w;
 }
 
 /* ---- limits ---- */
 
-/* Returns whether the workloads reach this percentage of their limit. Workloads may take three
- * quarters of the bytes, and addresses the rest. */
-static bool has_many_workloads(const struct workloads *w, unsigned percent)
+bool workloads_are_many(const struct workloads *w, unsigned percent)
 {
 	const size_t bytes =
 		w->text_bytes + w->by_id.n * (sizeof(struct known_workload) + SLOT_BYTES);
@@ -152,7 +183,7 @@ static bool has_many_addresses(const struct workloads *w, unsigned percent)
 
 bool workloads_exceed(const struct workloads *w, unsigned percent)
 {
-	return has_many_workloads(w, percent) || has_many_addresses(w, percent);
+	return workloads_are_many(w, percent) || has_many_addresses(w, percent);
 }
 
 bool workloads_are_complete(const struct workloads *w)
@@ -160,8 +191,31 @@ bool workloads_are_complete(const struct workloads *w)
 	return !w->is_full && !w->lacks_pods && !w->lacked_pods;
 }
 
-static void forget(struct workloads *w, struct known_workload *known)
+/* Returns whether half of the room is taken. One-offs do not count, because they make room. */
+static bool is_half_full(const struct workloads *w)
 {
+	const size_t n_staying = w->by_id.n - w->n_one_offs;
+	const size_t percent = 50 * (w->by_id.n + 1) / (n_staying + 1);
+
+	return has_many_addresses(w, 50) || workloads_are_many(w, MIN(percent, (size_t)100));
+}
+
+void workloads_mark_pods(struct workloads *w)
+{
+	struct known_workload *known;
+	const struct address *address;
+
+	for (size_t at = MAP_END; (known = map_previous(&w->by_id, &at));)
+		known->has_pods = false;
+	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
+		known = map_find(&w->by_id, &address->workload);
+		known->has_pods = true;
+	}
+}
+
+void workloads_forget(struct workloads *w, struct known_workload *known)
+{
+	w->n_one_offs -= known->is_one_off;
 	w->text_bytes -= shared_bytes(known->workload);
 	shared_unref(known->workload);
 	map_remove(&w->by_id, known);
@@ -174,10 +228,10 @@ void workloads_shrink(struct workloads *w)
 
 	/* First those without entries and local pods, then those without entries, then any. */
 	for (int most_worth = 0; most_worth < 3; most_worth++) {
-		for (size_t at = MAP_END; has_many_workloads(w, SHRUNK_PERCENT) &&
+		for (size_t at = MAP_END; workloads_are_many(w, SHRUNK_PERCENT) &&
 					  (known = map_previous(&w->by_id, &at));) {
 			if ((known->has_entries ? 2 : known->local_s != 0) <= most_worth)
-				forget(w, known);
+				workloads_forget(w, known);
 		}
 	}
 	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
@@ -246,7 +300,7 @@ struct known_workload *workloads_put(struct workloads *w, const struct workload 
 	if (known) {
 		w->text_bytes -= shared_bytes(known->workload);
 		merge_labels(known, workload);
-	} else if (!has_many_workloads(w, 100)) {
+	} else if (!workloads_are_many(w, 100)) {
 		known = MAP_GET(&w->by_id, struct known_workload, &id);
 		known->workload = copy(workload, workload->labels);
 	}
@@ -296,7 +350,7 @@ void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t
 	if (!ip_is_set(&pod->ip[IPV4]) && !ip_is_set(&pod->ip[IPV6]))
 		return;
 	/* A list may have many pods that have ended. They must leave room for the others. */
-	if (pod->has_ended && workloads_exceed(w, 50) && !has_address_of(w, pod)) {
+	if (pod->has_ended && is_half_full(w) && !has_address_of(w, pod)) {
 		w->is_full = true;
 		return;
 	}
@@ -358,9 +412,9 @@ void workloads_sweep(struct workloads *w, const struct workloads_sweep *s)
 	struct known_workload *known;
 	struct address *address;
 
+	workloads_mark_pods(w);
 	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
 		known = map_find(&w->by_id, &address->workload);
-		known->has_pods = true;
 		if (cidr_contains(&s->subnet[!ip_is_v4(&address->ip)], &address->ip) &&
 		    !own_traffic_is_namespace(known->workload->namespace))
 			known->local_s = s->wall_s;
@@ -371,11 +425,9 @@ void workloads_sweep(struct workloads *w, const struct workloads_sweep *s)
 		if (known->local_s < s->oldest_wall_s)
 			known->local_s = 0;
 		/* Without room, forget those that are kept only because they had a local pod. */
-		if (known->has_pods || known->has_entries || (known->local_s && !w->is_full)) {
-			known->has_pods = false;
+		if (known->has_pods || known->has_entries || (known->local_s && !w->is_full))
 			continue;
-		}
-		forget(w, known);
+		workloads_forget(w, known);
 	}
 	w->is_full = false;
 }

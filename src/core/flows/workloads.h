@@ -17,6 +17,7 @@ struct known_workload {
 	uint32_t local_s;	   /* by the wall clock: its last pod on this node; 0 = none */
 	bool has_entries;	   /* set it before workloads_sweep() */
 	bool has_pods;
+	bool is_one_off; /* core/flows/one_offs.h */
 };
 
 /* All zero = empty. */
@@ -25,15 +26,20 @@ struct workloads {
 	struct map by_address;
 	size_t text_bytes; /* of all struct workload */
 	size_t most_bytes; /* 0 = only the limits above apply */
-	bool is_full;	   /* a pod was refused since the last sweep */
-	bool lacks_pods;   /* a running pod was refused since the last list began */
-	bool lacked_pods;  /* the list under way has to bring such pods */
+	size_t n_one_offs;
+	bool is_full;	  /* a pod was refused since the last sweep */
+	bool lacks_pods;  /* a running pod was refused since the last list began */
+	bool lacked_pods; /* the list under way has to bring such pods */
 };
 
 void workloads_fini(struct workloads *w);
 
 /* Returns the workload of a pod. Its strings are the pod's, or are in `a`. */
 struct workload workloads_derive(const struct flow_pod *pod, struct arena *a);
+/* Returns the length of that part of the workload's name with which its pods' names begin. */
+size_t workloads_stem_length(const struct workload *w);
+/* Returns whether its kind is one that keeps starting pods, such as Deployment or CronJob. */
+bool workloads_is_lasting(const struct workload *w);
 
 /* Adds a workload, or marks the labels in which it differs. Returns NULL if there is no room. */
 struct known_workload *workloads_put(struct workloads *w, const struct workload *workload);
@@ -44,8 +50,15 @@ void workloads_end_list(struct workloads *w, uint32_t now_s);
 
 /* Returns whether every pod that was put is known. */
 bool workloads_are_complete(const struct workloads *w);
+/* Returns whether the workloads reach this percentage of their limit. Workloads may take three
+ * quarters of the bytes, and addresses the rest. */
+bool workloads_are_many(const struct workloads *w, unsigned percent);
 /* Returns whether the workloads or their addresses reach this percentage of their limit. */
 bool workloads_exceed(const struct workloads *w, unsigned percent);
+/* Updates `has_pods`. */
+void workloads_mark_pods(struct workloads *w);
+/* Removes a workload, but not the addresses of its pods. */
+void workloads_forget(struct workloads *w, struct known_workload *known);
 /* Forgets some workloads to get below `most_bytes`, those with `has_entries` last. */
 void workloads_shrink(struct workloads *w);
 

@@ -18,6 +18,7 @@ unit_core = [
 	'fast_grants',
 	'fast_links',
 	'fast_proofs',
+	'flow_age',
 	'flow_rules',
 	'flow_workloads',
 	'flows',

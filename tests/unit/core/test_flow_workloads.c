@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "core/flows/ledger.h"
+#include "core/flows/view.h"
 #include "core/flows/workloads.h"
 #include "model/netpol_limits.h"
 #include "with_arena.h"
@@ -45,6 +46,34 @@ static void pods_belong_to_what_outlives_them(void **state _unused_)
 	assert_string_equal(derived("", "runner-", ""), "Pod/runner- ");
 }
 
+static struct workload job(const char *name, const char *labels)
+{
+	const struct flow_pod pod = {.namespace = "shop",
+				     .labels =
+					     arena_printf(&arena, "%sjob-name %s\n", labels, name),
+				     .owner_kind = "Job",
+				     .owner_name = name};
+
+	return workloads_derive(&pod, &arena);
+}
+
+static void generated_jobs_with_equal_labels_are_one_workload(void **state _unused_)
+{
+	const struct workload w = job("import-x7k2p", "app a\n");
+	const char *const names[] = {w.name, "job/import-x7k2p", "pod/import-x7k2p-bcdfg"};
+	struct view_filter filter = {0};
+
+	assert_string_equal(job("import-99zzt", "app a\n").name, w.name);
+	assert_string_not_equal(job("import-pgsql", "app b\n").name, w.name);
+	assert_string_equal(job("import-x7k2p", "").name, "import-x7k2p");
+	assert_string_equal(job("import-users", "app a\n").name, "import-users");
+	assert_string_equal(job("import-x7k2pa", "app a\n").name, "import-x7k2pa");
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		assert_true(view_parse_end(names[i], "shop", &arena, &filter.from));
+		assert_true(view_selects(&filter, &(struct flow_record){.from.workload = &w}));
+	}
+}
+
 static void an_imported_flow_without_either_workload_becomes_a_gap(void **state _unused_)
 {
 	for (int from = 0; from < 2; from++) {
@@ -73,6 +102,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pods_belong_to_what_outlives_them),
+		cmocka_unit_test(generated_jobs_with_equal_labels_are_one_workload),
 		cmocka_unit_test(an_imported_flow_without_either_workload_becomes_a_gap),
 	};
 

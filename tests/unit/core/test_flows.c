@@ -40,7 +40,7 @@ static void begin_round(struct node *n, uint32_t later_s)
 {
 	n->round.now_s += later_s;
 	n->round.wall_s += later_s;
-	tracks_begin(&n->tracks, &n->round);
+	tracks_begin(&n->tracks, &n->ledger, &n->round);
 }
 
 static void empty_round(struct node *n, uint32_t later_s)
@@ -280,8 +280,8 @@ static void open_connections_count_once_and_stay_recent(void **state _unused_)
 		tracks_commit(&a.tracks, &a.ledger);
 	}
 	assert_string_equal(table(), "shop/sts/web shop/sts/db 5432/tcp 1 allowed\n");
-	empty_round(&a, 60);
-	empty_round(&a, DAY_S + 1);
+	for (unsigned i = 0; i < DAY_S / 60 + 2; i++)
+		empty_round(&a, 60);
 	assert_string_equal(table(), "");
 }
 

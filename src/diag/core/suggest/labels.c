@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "core/flows/workloads.h"
+
 #define DIGITS "0123456789"
 #define SUFFIX_MIN_LONG \
 	4 /* characters of a generated suffix; "-v2" and "-1" are chosen by people */
@@ -22,7 +24,6 @@ static const char *const role_endings[] = {"component", "role", "tier"};
 static const char *const node_keys[] = {"node", "nodename", "node-name", "hostname"};
 static const char *const states[] = {"primary", "master",   "leader",  "active", "replica",
 				     "slave",	"follower", "standby", "true",	 "false"};
-static const char lasting_kinds[] = "Deployment\nStatefulSet\nDaemonSet\nCronJob\nRollout\n";
 
 /* Returns the index of `word` in `words`, or `n` if it is not there. */
 static size_t place_in(const char *const *words, size_t n, const char *word)
@@ -53,7 +54,7 @@ static bool ends_with_one(const char *const *endings, size_t n_endings, const ch
  * with five random consonants and digits. */
 static bool names_a_run(const struct workload *w, const char *key, const char *value)
 {
-	const bool lasts = text_has_line(lasting_kinds, w->kind, strlen(w->kind));
+	const bool lasts = workloads_is_lasting(w);
 	const char *suffix = value + strlen(value);
 
 	while (suffix > value && !strchr("-_", suffix[-1]))

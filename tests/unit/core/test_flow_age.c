@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Flow history after many Jobs, and with a wall clock that jumps. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "core/flows/timeline.h"
+#include "core/flows/tracks.h"
+#include "with_arena.h"
+
+#define T0    1797766200u
+#define DAY_S 86400
+
+static struct tracks tracks;
+static struct ledger ledger;
+static struct tracks_round now;
+
+static void run_for(uint32_t seconds)
+{
+	for (uint32_t s = 0; s < seconds; s += 20) {
+		now.now_s += 20;
+		now.wall_s += 20;
+		tracks_begin(&tracks, &ledger, &now);
+		tracks_end_count(&tracks, &ledger, 0);
+		tracks_commit(&tracks, &ledger);
+	}
+}
+
+static void start(void)
+{
+	tracks_fini(&tracks);
+	ledger_fini(&ledger);
+	now = (struct tracks_round){.wall_s = T0, .retention_s = 7 * DAY_S, .has_names = true};
+	run_for(20);
+}
+
+static void import_line(void *to, const struct flow_line *line)
+{
+	ledger_import(to, line);
+}
+
+static void restart(void)
+{
+	struct ledger next = {0};
+
+	tracks_flush(&tracks, &ledger);
+	ledger_export(&ledger, import_line, &next);
+	tracks_fini(&tracks);
+	ledger_fini(&ledger);
+	ledger = next;
+}
+
+/* Runs a pod, to which one node connects on some ports. Returns the last connection. */
+static struct flow_key run_pod(const char *kind, unsigned n, uint16_t n_ports, bool answered)
+{
+	const char *name = arena_printf(&arena, "w%u", n);
+	struct flow_pod pod = {.id = n,
+			       .namespace = "shop",
+			       .name = name,
+			       .labels = "app x\n",
+			       .owner_kind = kind,
+			       .owner_name = name,
+			       .has_ended = true};
+	struct flow_entry e = {.key.from_kind = FLOW_END_NODE, .count = 1, .answered = answered};
+	const struct workload w = workloads_derive(&pod, &arena);
+
+	assert_true(ip_parse("10.244.1.2", &pod.ip[IPV4]));
+	ledger_put_pod(&ledger, &pod, now.now_s);
+	e.key.to.workload = workloads_at(&ledger.workloads, &pod.ip[IPV4], now.now_s);
+	assert_int_equal(e.key.to.workload, flow_id_of_workload(&w));
+	e.first_s = e.last_s = ledger.to_s;
+	while (e.key.port < n_ports) {
+		e.key.port++;
+		ledger_add(&ledger, &e);
+	}
+	assert_non_null(map_find(&ledger.entries, &e.key));
+	return e.key;
+}
+
+static void one_off_jobs_push_out_only_each_other(void **state _unused_)
+{
+	/* With one port the workloads are full first, and with more the entries. */
+	for (uint16_t n_ports = 1; n_ports <= 4; n_ports += 3) {
+		struct flow_key kept[4], first;
+
+		start();
+		ledger_limit(&ledger, 150000, 2000 * LEDGER_ENTRY_BYTES);
+		kept[0] = run_pod("CronJob", 1, 1, true);
+		kept[1] = run_pod("Deployment", 2, 1, false);
+		run_pod("Job", 3, 1, true);
+		run_for(DAY_S);
+		kept[2] = run_pod("Job", 3, 1, true); /* it recurs */
+		first = run_pod("Job", 4, 1, true);
+		for (unsigned n = 10; n < 5000; n++) {
+			run_for(n % 10 ? 0 : 20);
+			run_pod(n % 2 ? "Job" : "Workflow", n, n_ports, true);
+		}
+		kept[3] = run_pod("Deployment", 5, 1, false);
+		ledger_limit(&ledger, 50000, 500 * LEDGER_ENTRY_BYTES);
+		for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
+			assert_non_null(map_find(&ledger.entries, &kept[i]));
+		assert_null(map_find(&ledger.entries, &first));
+		assert_int_equal(ledger.n_gaps, 1);
+		assert_int_equal(ledger.gaps[0].reason, FLOW_GAP_EVICTED);
+	}
+}
+
+static void a_full_history_opens_whole_and_is_saved_seldom(void **state _unused_)
+{
+	start();
+	assert_true(ledger_save_interval_ms(&ledger) < 1000);
+	for (unsigned n = 1; n <= LIMIT_WORKLOADS; n++) {
+		run_for(n % 500 ? 0 : 60);
+		run_pod("Job", n, 1, true);
+	}
+	restart();
+	run_for(120);
+	assert_int_equal(ledger.entries.n, LIMIT_FLOW_ENTRIES);
+	/* The file has 2.4 MB. */
+	assert_in_range(ledger_save_interval_ms(&ledger), 3 * 3600000, 4 * 3600000);
+}
+
+static void jump_and_return(int32_t jump_s, bool restarts)
+{
+	const struct flow_entry *e;
+	struct flow_key before, during;
+
+	start();
+	before = run_pod("CronJob", 1, 1, true);
+	run_for(6 * DAY_S);
+	now.wall_s += (uint32_t)jump_s;
+	run_for(600);
+	if (restarts)
+		restart();
+	run_for(600);
+	during = run_pod("CronJob", 2, 1, true);
+	now.wall_s -= (uint32_t)jump_s;
+	run_for(600);
+	assert_non_null(e = map_find(&ledger.entries, &before));
+	assert_int_equal(e->last_s, T0 + 20);
+	assert_non_null(e = map_find(&ledger.entries, &during));
+	assert_in_range(e->last_s, now.wall_s - 660, now.wall_s);
+	assert_int_equal(ledger.from_s, T0 + 20);
+	assert_int_equal(ledger.to_s, now.wall_s);
+	assert_int_equal(ledger.n_gaps, 0);
+	run_for(DAY_S);
+	assert_int_equal(ledger.entries.n, 1);
+}
+
+static void a_clock_that_jumps_and_returns_erases_nothing(void **state _unused_)
+{
+	static const int32_t jumps_s[] = {2 * DAY_S, 3650 * DAY_S, -3600, -20000 * DAY_S};
+
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(jumps_s); i++)
+		jump_and_return(jumps_s[i / 2], i % 2);
+}
+
+static void records_expire_after_a_jump_that_stays(void **state _unused_)
+{
+	for (int32_t days = -30; days <= 30; days += 60) {
+		start();
+		run_pod("CronJob", 1, 1, true);
+		now.wall_s += (uint32_t)(days * DAY_S);
+		run_for(TIMELINE_DOUBT_S + 60);
+		assert_int_equal(ledger.to_s, now.wall_s);
+		assert_int_equal(ledger.entries.n, 1);
+		run_for(7 * DAY_S + 60);
+		assert_int_equal(ledger.entries.n, 0);
+		assert_int_equal(ledger.n_gaps, 0);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(one_off_jobs_push_out_only_each_other),
+		cmocka_unit_test(a_full_history_opens_whole_and_is_saved_seldom),
+		cmocka_unit_test(a_clock_that_jumps_and_returns_erases_nothing),
+		cmocka_unit_test(records_expire_after_a_jump_that_stays),
+	};
+
+	return cmocka_run_group_tests(tests, setup, teardown);
+}
