@@ -226,7 +226,8 @@ with_musl = static_programs and fs.exists(musl_dir / 'rcrt1.o')
 executables = []
 loden_sources = ['src/cli/main.c']
 loden_link_args = program_link_args + glibc_link_args + ['-Wl,-Map=loden.map']
-loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # cli/main.c
+wrap_allocations = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # cli/main.c
+loden_link_args += wrap_allocations
 cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
 if static_programs
 	loden_sources += 'src/static/no_resolver.c'

@@ -8,6 +8,7 @@ foreach suite : ['unit', 'trace', 'doctor', 'model', 'fuzz', 'assume', 'guest', 
 		subdir(suite)
 	endif
 endforeach
+subdir('soak')
 if find_program('python3', required: false).found()
 	subdir('kubectl')
 endif

@@ -13,6 +13,7 @@ from typing import Callable, Iterator
 TCP, UDP = socket.SOCK_STREAM, socket.SOCK_DGRAM
 SANDBOX = "/proc/1/ns/net"
 UDP_RETRIES = 2  # path MTU discovery costs one datagram in each direction
+QUICK_RETRIES = 5
 SILENCE_S = 0.4  # probes that are still open after so long without any packet have failed
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -66,6 +67,15 @@ class Traffic:
         for _ in range(UDP_RETRIES):
             if lost := [probe for probe in probes if probe.kind == UDP and probe not in self.answered]:
                 self._attempt(lost, SILENCE_S / UDP_RETRIES)
+        return {probe.name for probe in probes if (probe in self.answered) != probe.allowed}
+
+    def run_quickly(self, probes: list[Probe]) -> set[str]:
+        """Like run(), but it waits only while allowed probes lack their answers."""
+        self.answered.clear()
+        self._attempt(probes, 0)
+        for _ in range(QUICK_RETRIES):
+            if lost := [probe for probe in probes if probe.allowed and probe not in self.answered]:
+                self._attempt(lost, SILENCE_S)
         return {probe.name for probe in probes if (probe in self.answered) != probe.allowed}
 
     def _attempt(self, probes: list[Probe], silence_s: float) -> None:
