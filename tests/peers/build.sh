@@ -30,6 +30,7 @@
 #	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
 #	policy-suite	the conformance tests of that API
 #	helm		a packaged one (packaged-helm.sh), if there is one
+#	flux-sync	applies and prunes objects with Flux's library
 #	etcd containerd containerd-shim-runc-v2 coredns actionlint
 #
 # With LODEN_BENCH=yes, flanneld is compiled with all optimizations.
@@ -59,6 +60,7 @@ describe() {
 	kube-router) module=github.com/cloudnativelabs/kube-router/v2 packages=$module/cmd/kube-router ;;
 	actionlint) module=github.com/rhysd/actionlint packages=$module/cmd/actionlint ;;
 	helm) module=helm.sh/helm/v4 packages=$module/cmd/helm ;;
+	flux-sync) module=github.com/fluxcd/pkg/ssa packages=. ;;
 	netlink-peer) module=github.com/vishvananda/netlink packages=. ;;
 	cnitool) module=github.com/containernetworking/cni packages=$module/cnitool ;;
 	etcd) module=go.etcd.io/etcd/server/v3 packages=$module ;;
@@ -141,7 +143,7 @@ require() {
 	[ "$sources" != kubernetes ] || "$go" list -deps . >/dev/null
 	case $sources in
 	coredns | etcd) share_libraries flanneld ;;
-	helm | metallb | policy-suite) share_libraries kubernetes ;;
+	flux-sync | helm | metallb | policy-suite) share_libraries kubernetes ;;
 	esac
 	# MetalLB keeps its own mdlayher/socket. It does not compile with the one that the shared libraries need.
 	[ "$sources" != metallb ] ||
