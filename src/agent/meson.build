@@ -65,6 +65,7 @@ agent_sources = files(
 	'netpol/sync.c',
 	'netpol/traffic.c',
 	'options/conf.c',
+	'options/flag_keys.c',
 	'options/iface_flags.c',
 	'options/opts.c',
 	'options/opts_names.c',

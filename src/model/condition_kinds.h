@@ -134,6 +134,7 @@
 	X(PODS_WITHOUT_NETWORK, "pods-without-network", SEVERITY_FAULT, FAILS(NEW_PODS)) \
 	/* The agent itself. */ \
 	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK) \
+	X(SETTING_NEEDS_RESTART, "setting-needs-restart", SEVERITY_RISK) \
 	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK) \
 	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK) \
 	X(CHANGE_REFUSED, "change-refused", SEVERITY_RISK) \

@@ -21,6 +21,7 @@
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/service_lookup.h"
 #include "agent/kube/successor.h"
+#include "agent/options/flag_keys.h"
 #include "base/log.h"
 #include "os/file.h"
 #include "os/filewatch.h"
@@ -59,6 +60,7 @@ struct source {
 	uint64_t reported_store;
 	struct ip public_ip[IPV__COUNT]; /* as last published */
 
+	struct flag_keys flag_keys;
 	struct filewatch net_watch;
 	struct loop_watch *net_news;
 	struct loop_watch *net_retry;
@@ -176,6 +178,7 @@ static void read_net(struct source *s)
 		own_node_net(s->own, net);
 		kube_leases_net(s->leases, net);
 	}
+	flag_keys_read(&s->flag_keys, s->conf.opts);
 	if (s->conf.on_shortcut)
 		kube_policy_settings_tell_shortcut(s->conf.opts, s->conf.on_shortcut, s->conf.arg);
 	mode = kube_policy_settings_tell(s->conf.opts, s->conf.fn, s->conf.arg);
@@ -716,6 +719,7 @@ static void kube_conditions(const struct source *s, struct conditions *ret)
 			c,
 			"kubectl get --raw /debug/api_priority_and_fairness/dump_priority_levels");
 	}
+	flag_keys_conditions(&s->flag_keys, ret);
 }
 
 static void kube_absent(const struct source *s, struct text *t)

@@ -704,15 +704,15 @@ static const char *env_value(char *const environment[], const struct opts_row *r
 
 int opts_env(char *const environment[], struct opts *o, struct text *complaints)
 {
-	const uint64_t by_flag = o->given | o->emptied;
 	int n = 0;
 
+	o->by_flag = o->given | o->emptied;
 	for (size_t i = 0; i < opts_table_n; i++) {
 		char name[OPTS_ENV_NAME_SIZE];
 		const char *value = env_value(environment, &opts_table[i], name);
 		struct err err;
 
-		if (!value || !*value || (by_flag & 1ull << i))
+		if (!value || !*value || (o->by_flag & 1ull << i))
 			continue;
 		if (set_named(o, &opts_table[i], name, value, &err) < 0) {
 			text_add(complaints, "%s\n", err.text);

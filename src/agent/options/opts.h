@@ -69,6 +69,8 @@ struct opts {
 	/* Bit i is set if the flag of row i has an empty value. As in flannel, its variable is then
 	 * ignored. */
 	uint64_t emptied;
+	/* Bit i is set if opts_env() has skipped the variable of row i because of a flag. */
+	uint64_t by_flag;
 	/* argv[n_read] is the first word that was not read. */
 	int n_read;
 };

@@ -25,6 +25,7 @@ unit_agent = [
 	'lease_record',
 	'opts',
 	'opts_notes',
+	'flag_keys',
 	'own_lease',
 	'own_lease6',
 	'own_node',

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_OPTIONS_FLAG_KEYS_H
+#define AGENT_OPTIONS_FLAG_KEYS_H
+/* Finds the ConfigMap's FLANNELD_ keys that are not in effect.
+ *
+ * A container gets these keys as variables, but only when it starts. They are also files beside
+ * net-conf.json, which kubelet updates. Keys that an argument overrides are left out. */
+
+#include "agent/options/opts.h"
+#include "model/condition.h"
+
+/* Bit i stands for row i of opts_table. All zero is ready to use. */
+struct flag_keys {
+	uint64_t passed;  /* the variable has matched the key, so the container gets that key */
+	uint64_t pending; /* such a key has changed since */
+	uint64_t ignored; /* the key has never matched the variable */
+};
+
+/* Compares the files with the environment. Call it at the start, and after each change. */
+void flag_keys_read(struct flag_keys *k, const struct opts *o);
+
+/* Adds conditions that name the keys. They have no values, which may be passwords. */
+void flag_keys_conditions(const struct flag_keys *k, struct conditions *ret);
+
+#endif
