@@ -20,6 +20,7 @@
 #include "cni/admit.h"
 #include "cni/delegate.h"
 #include "cni/plugins.h"
+#include "cni/pod.h"
 #include "cni/route_mtu.h"
 #include "os/add_failure.h"
 #include "os/file.h"
@@ -31,13 +32,25 @@
 #define DIR_MODE      0700
 #define SCRATCH_MODE  0600
 
+/* Returns whether this is a Kubernetes pod on a node without br_netfilter. With the reference
+ * bridge, it would reach no Service endpoint on its own node. */
+static bool needs_builtin(struct call *c)
+{
+	const char *args = c->env.args ? c->env.args : "";
+	struct cni_arg pod = {"K8S_POD_NAME"};
+
+	cni_decode_args(arena_printf(c->arena, "IgnoreUnknown=1;%s", args), &pod, 1, c->arena,
+			NULL);
+	return pod.value && !pod_is_filtered(false);
+}
+
 static int load(struct call *c, struct cni_flannel *ret)
 {
 	struct err err = {0};
 
 	if (cni_flannel_conf(c->root, ret, &err) < 0)
 		return call_fail(c, &err);
-	c->builtin_plugins = ret->builtin_plugins;
+	c->builtin_plugins = ret->has_builtin_key ? ret->builtin_plugins : needs_builtin(c);
 	return 0;
 }
 

@@ -48,3 +48,12 @@ want_eq 'the built-in plugins delete the others' '' "$(must flannel new DEL two 
 want_eq 'no address or interface is left' '' "$(must on a find /var/lib/cni -name '10.*')$(must on a ip link show master cni0)"
 want_eq 'other delegates still run from their files' 'ptp host-local' "$(flannel new ADD four true ptp)"
 want_match 'an invalid value is named' 'builtinPlugins: must be' "$(flannel new ADD five '"yes"')"
+
+echo '--- the default'
+want_eq 'outside of Kubernetes, the installed plugins run' 'bridge host-local' "$(flannel new ADD six null)"
+export CNI_ARGS='IgnoreUnknown=1;K8S_POD_NAMESPACE=default;K8S_POD_NAME=web'
+want_eq 'a Kubernetes pod without br_netfilter gets the built-in ones' '' "$(must flannel new ADD seven null)"
+want_eq 'unless the key is false' 'bridge host-local' "$(flannel new ADD eight false)"
+if quiet on a sysctl -w net.bridge.bridge-nf-call-iptables=1; then
+	want_eq 'with br_netfilter, the installed ones run' 'bridge host-local' "$(flannel new ADD nine null)"
+fi

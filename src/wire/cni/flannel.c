@@ -32,6 +32,7 @@ int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *er
 	    (r = gojson_get_object(root, "runtimeConfig", &c.runtime, err)) < 0)
 		return err_wrap(err, r,
 				"failed to load flannel netconf file: failed to load netconf");
+	c.has_builtin_key = json_is_boolean(gojson_get(root, "builtinPlugins"));
 	c.subnet_file = *file ? file : SUBNET_FILE_DEFAULT;
 	c.data_dir = *dir ? dir : DATA_DIR_DEFAULT;
 	*ret = c;

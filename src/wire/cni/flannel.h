@@ -15,7 +15,7 @@
 struct cni_flannel {
 	const char *subnet_file, *data_dir;
 	json_t *delegate, *ipam, *runtime; /* objects, borrowed; NULL = absent */
-	bool builtin_plugins;
+	bool builtin_plugins, has_builtin_key;
 };
 
 /* Does the key builtinPlugins apply to a plugin of this type? */

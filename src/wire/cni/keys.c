@@ -76,9 +76,10 @@ const struct cni_key cni_keys[] = {
 	 .help = "File from which to read this node's subnet. Must be the agent's --subnet-file"},
 	{FLANNEL = "dataDir", .value = "path", .fallback = "/var/lib/cni/flannel",
 	 .help = "Directory where the delegate's configuration is saved for CHECK and DEL"},
-	{FLANNEL = "builtinPlugins", .value = "boolean", .fallback = "false",
+	{FLANNEL = "builtinPlugins", .value = "boolean",
 	 .help = "Use Loden's own bridge and host-local, even if the installed files with these "
-		 "names belong to another project. flannel ignores this key"},
+		 "names belong to another project. By default, only Kubernetes pods on a node "
+		 "without br_netfilter do. flannel ignores this key"},
 	{FLANNEL = "delegate", .value = "object",
 	 .help = "Configuration of the plugin to call. If type, ipMasq, mtu or isGateway is "
 		 "missing, a value that fits the network is added"},
