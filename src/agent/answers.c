@@ -119,7 +119,7 @@ static struct planner *preview(struct agent *a, struct os *os, const char *confi
 	struct err err = {0};
 	int r;
 
-	if (conf_decode_network(a->opts, config, strlen(config), &net, &TEXT(complaints)) != 0) {
+	if (conf_load_network(a->opts, config, strlen(config), &net, &TEXT(complaints)) != 0) {
 		fprintf(out, "Agents would refuse this configuration:\n%s", complaints);
 		return NULL;
 	}

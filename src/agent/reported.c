@@ -74,7 +74,7 @@ const struct netconf *reported_config(struct reported *r, const char *json, size
 	if (trouble)
 		text_add(&complaints, "%s", trouble);
 	else
-		conf_decode_network(r->conf->opts, json, n, &net, &complaints);
+		conf_load_network(r->conf->opts, json, n, &net, &complaints);
 	if (r->by_ipv4 && netconf_leads6(&net))
 		text_add(&complaints,
 			 "EnableIPv4: must be true, because leases in %s need IPv4 (with "

@@ -49,6 +49,12 @@ void filewatch_arm(struct filewatch *w, const char *path)
 		w->wd = inotify_add_watch(w->fd, dir, MASK);
 }
 
+void filewatch_wake_for(const struct filewatch *w, const char *path)
+{
+	/* inotify keeps one watch for a directory, however often it is added. */
+	filewatch_arm(&(struct filewatch){.fd = w->fd, .wd = -1}, path);
+}
+
 bool filewatch_read(struct filewatch *w)
 {
 	_Alignas(struct inotify_event) char buf[4096];

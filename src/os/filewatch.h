@@ -21,6 +21,9 @@ void filewatch_close(struct filewatch *w);
  * may have been created in between. It does nothing if the file is watched already. */
 void filewatch_arm(struct filewatch *w, const char *path);
 
+/* Also makes `fd` readable after each change in the directory of this other file. */
+void filewatch_wake_for(const struct filewatch *w, const char *path);
+
 /* Takes all notifications. True if one of them is about the file. */
 bool filewatch_read(struct filewatch *w);
 

@@ -21,6 +21,7 @@
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/service_lookup.h"
 #include "agent/kube/successor.h"
+#include "agent/options/conf.h"
 #include "agent/options/flag_keys.h"
 #include "base/log.h"
 #include "os/file.h"
@@ -169,6 +170,8 @@ static void read_net(struct source *s)
 	int r;
 
 	filewatch_arm(&s->net_watch, path);
+	if (conf_psk_file())
+		filewatch_wake_for(&s->net_watch, conf_psk_file());
 	r = file_load(path, LIMIT_NETCONF_BYTES, &bytes, &n, &err);
 	text_add(&TEXT(where), "--net-config-path %s", path);
 	net = reported_config(&s->reported, (const char *)bytes, n, r != 0 ? err.text : NULL,

@@ -3,10 +3,12 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 
 #include "agent/control/control.h"
+#include "backend/backend.h"
 #include "base/text.h"
 #include "os/file.h"
 #include "os/proc.h"
@@ -152,6 +154,58 @@ int conf_decode_network(const struct opts *o, const char *json, size_t n, struct
 {
 	return (o->kube_subnet_mgr ? netconf_decode_given : netconf_decode)(json, n, ret,
 									    complaints);
+}
+
+const char *conf_psk_file(void)
+{
+	const char *path = getenv("WIREGUARD_PSK_FILE");
+
+	return path && path[0] ? path : NULL;
+}
+
+/* Returns where the configuration keeps its PSK, or NULL if its backend has none. */
+static struct wg_key *psk_of(struct netconf *net)
+{
+	const struct backend *b = backend_find(net->backend);
+
+	for (size_t i = 0; b && i < b->n_keys; i++) {
+		if (b->keys[i].type == NETCONF_SECRET)
+			return (void *)((uint8_t *)net->backend_conf + b->keys[i].offset);
+	}
+	return NULL;
+}
+
+static int read_psk(const char *path, struct wg_key *ret, struct err *err)
+{
+	char text[128]; /* a key has 44 characters */
+	const int r = file_read(path, text, sizeof(text), err);
+
+	if (r < 0)
+		return r;
+	if (!wg_key_parse(text, strcspn(text, "\r\n"), ret))
+		return err_set(err, -EINVAL, "%s must have %s", path,
+			       netconf_type_wants(NETCONF_SECRET));
+	return 0;
+}
+
+int conf_load_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
+		      struct text *complaints)
+{
+	const char *path = conf_psk_file();
+	struct netconf net;
+	struct wg_key *psk;
+	struct err err;
+	const int n_complaints = conf_decode_network(o, json, n, &net, complaints);
+
+	if (n_complaints)
+		return n_complaints;
+	psk = psk_of(&net);
+	if (path && psk && read_psk(path, psk, &err) < 0) {
+		text_add(complaints, "WIREGUARD_PSK_FILE: %s\n", err.text);
+		return 1;
+	}
+	*ret = net;
+	return 0;
 }
 
 void conf_previous(const struct opts *o, struct envfile_previous *ret)

@@ -18,6 +18,14 @@ int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *e
 int conf_decode_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
 			struct text *complaints);
 
+/* Returns $WIREGUARD_PSK_FILE, or NULL if it is unset or empty. */
+const char *conf_psk_file(void);
+
+/* Does the same as conf_decode_network(). If the backend has a PSK, that file overrides it. A file
+ * without a valid key is a complaint: a node without the PSK would be cut off. */
+int conf_load_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
+		      struct text *complaints);
+
 /* Reads subnet.env as an earlier run of Loden or flanneld left it. */
 void conf_previous(const struct opts *o, struct envfile_previous *ret);
 

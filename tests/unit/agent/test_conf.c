@@ -6,8 +6,12 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
+
+#include "os/file.h"
+#include "wire/netconf.h"
 
 static int conf_of(const char *flag1, const char *flag2, struct planner_conf *ret, struct err *err)
 {
@@ -119,6 +123,41 @@ static void bad_values_are_named(void **state)
 	}
 }
 
+#define PSK_OF_CONF "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="
+#define PSK_OF_FILE "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI="
+
+/* Returns whether the loaded configuration, or else its complaints, contain `wanted`. */
+static bool loads_with(const char *backend, const char *wanted)
+{
+	char json[200], result[NETCONF_JSON_SIZE] = "";
+	struct netconf net;
+
+	text_add(&TEXT(json),
+		 "{\"Network\":\"10.0.0.0/16\",\"Backend\":{\"Type\":\"%s\",\"PSK\":\"%s\"}}",
+		 backend, PSK_OF_CONF);
+	if (conf_load_network(&(struct opts){0}, json, strlen(json), &net, &TEXT(result)) == 0)
+		netconf_encode(&net, &TEXT(result));
+	return strstr(result, wanted);
+}
+
+static void a_file_overrides_the_psk(void **state)
+{
+	char path[] = "/tmp/loden-psk-XXXXXX";
+
+	(void)state;
+	assert_int_equal(close(mkstemp(path)), 0);
+	assert_true(loads_with("wireguard", PSK_OF_CONF));
+	setenv("WIREGUARD_PSK_FILE", path, 1);
+	assert_true(loads_with("wireguard", "must have 32 bytes"));
+	assert_int_equal(file_replace(path, PSK_OF_FILE "\n", NULL), 0);
+	assert_true(loads_with("wireguard", PSK_OF_FILE));
+	assert_int_equal(file_replace(path, "hush hush", NULL), 0);
+	assert_false(loads_with("wireguard", "hush hush"));
+	unlink(path);
+	assert_true(loads_with("wireguard", "WIREGUARD_PSK_FILE: "));
+	assert_true(loads_with("vxlan", "\"Type\":\"vxlan\""));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -126,6 +165,7 @@ int main(void)
 		cmocka_unit_test(flags_mean_something),
 		cmocka_unit_test(networks_as_people_type_them),
 		cmocka_unit_test(bad_values_are_named),
+		cmocka_unit_test(a_file_overrides_the_psk),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
