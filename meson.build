@@ -282,6 +282,14 @@ plugin_program = executable(
 	dependencies: lib['kubectl'],
 	link_args: program_link_args + glibc_link_args,
 )
+# deploy/kubectl-loden is a link to this link. `./dev image` and `./dev plugin` point it at their own program.
+custom_target(
+	'kubectl-loden-latest',
+	input: plugin_program,
+	output: 'kubectl-loden-latest',
+	command: ['ln', '-sf', '@PLAINNAME@', '@OUTPUT@'],
+	build_by_default: true,
+)
 
 doc_dir = get_option('datadir') / 'doc/loden'
 if get_option('static')

@@ -154,6 +154,7 @@ container_image() {
 	# The login goes through a pipe. Other users can see arguments, and the engine stores variables.
 	printf %s "$login" | in_tools --interactive --env LODEN_LOGIN_FOLLOWS=1 --env "LODEN_HOST_ENGINE=$engine" "$@"
 	copy_out loden-oci.tar manifests
+	plugin_link manifests
 }
 
 # container_plugin TARGET: it may download a compiler

@@ -165,10 +165,16 @@ plugin_directory() {
 	echo /usr/local/bin
 }
 
-# plugin_install PROGRAM: with its completion. deploy/kubectl-loden starts the copy in build/plugin.
+# plugin_link FOLDER: lets the link deploy/kubectl-loden lead to the program in this folder of $out, if it was built
+plugin_link() {
+	[ ! -e "$out/$1/kubectl-loden" ] || ln -sf "$1/kubectl-loden" "$out/kubectl-loden-latest"
+}
+
+# plugin_install PROGRAM: with its completion
 plugin_install() {
 	directory=${LODEN_BIN:-$(plugin_directory)} sudo=''
 	install "$1" "$out/plugin"
+	plugin_link plugin
 	mkdir -p "$directory" 2>/dev/null && [ -w "$directory" ] || sudo=sudo
 	[ -d "$directory" ] || run $sudo mkdir -p "$directory" || :
 	run $sudo install "$1" deploy/kubectl_complete-loden "$directory/" ||

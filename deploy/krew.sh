@@ -12,6 +12,27 @@ programs=$(cd "$1" && pwd) out=$2 version=$3 repository=${4:-https://example.inv
 here=$(cd "$(dirname "$0")" && pwd)
 export LC_ALL=C
 
+# pack ARCHIVE ARGUMENT…: of tar
+pack() {
+	file=$out/${1%.gz}
+	shift
+	tar -c --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -f "$file" "$@"
+	gzip -9nf "$file"
+}
+
+# add_universal: writes the files that have no platform in their names, for Linux and macOS
+# shellcheck disable=SC2046 # a list
+add_universal() {
+	pack programs.tar.gz -C "$programs" $(cd "$programs" && printf '%s\n' *-*/* | grep -v ^windows-)
+	sum=$(sha256sum <"$out/programs.tar.gz" | cut -c 1-16)
+	sed "s/^checksum=.*/checksum=$sum/; s/^lines=.*/lines=$(wc -l <"$here/universal.sh")/" "$here/universal.sh" |
+		cat - "$out/programs.tar.gz" >"$out/kubectl-loden"
+	rm "$out/programs.tar.gz"
+	chmod 755 "$out/kubectl-loden"
+	install "$here/kubectl_complete-loden" "$out"
+	pack "kubectl-loden-$version.tar.gz" -C "$out" kubectl-loden kubectl_complete-loden -C "$here/.." LICENSE
+}
+
 # add_platform OS-ARCH: writes its archive, and prints its entry
 add_platform() {
 	archive=kubectl-loden-$version-$1.tar.gz
@@ -19,9 +40,7 @@ add_platform() {
 	windows-*) program=kubectl-loden.exe completion='' ;;
 	*) program=kubectl-loden completion=kubectl_complete-loden ;;
 	esac
-	tar -c --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -f "$out/${archive%.gz}" \
-		-C "$programs/$1" $program copyright -C "$here/.." LICENSE ${completion:+-C "$here" "$completion"}
-	gzip -9nf "$out/${archive%.gz}"
+	pack "$archive" -C "$programs/$1" $program copyright -C "$here/.." LICENSE ${completion:+-C "$here" "$completion"}
 	cat <<END
   - selector:
       matchLabels: {os: ${1%-*}, arch: ${1#*-}}
@@ -54,3 +73,4 @@ END
 for folder in "$programs"/*-*/; do
 	add_platform "$(basename "$folder")" >>"$out/krew-loden.yaml"
 done
+add_universal

@@ -12,7 +12,7 @@ cp -R dev Dockerfile cross deploy "$clone"
 # system NAME MACHINE [PROGRAM…]: a PATH with a few POSIX programs, and with these, which fail
 system() {
 	rm -rf "$bin"
-	link_programs "$bin" awk cat cksum cp cut date dirname grep id install ls mkdir rm sed tar tr
+	link_programs "$bin" awk cat cksum cp cut date dirname grep id install ln ls mkdir rm sed tar tr
 	fake_uname "$bin" "$1" "$2"
 	shift 2
 	for program; do ln -s /bin/false "$bin/$program"; done
@@ -107,7 +107,7 @@ for row in 'Linux x86_64 native' 'Darwin x86_64 darwin-amd64' 'Darwin arm64 darw
 	says "cross/inside.sh plugin $3" 'Now run: kubectl loden status'
 	same 'the installed program' "$3" "$("$bin/kubectl-loden")"
 	same 'the completion starts it' "$3" "$(env PATH="$bin" kubectl_complete-loden)"
-	same 'and the launcher' "$3" "$("$clone/deploy/kubectl-loden")"
+	same 'and the link in deploy' "$3" "$("$clone/deploy/kubectl-loden")"
 done
 with=LODEN_BIN=$bin dev 0 plugin windows-amd64
 says build/plugin/windows-amd64/kubectl-loden

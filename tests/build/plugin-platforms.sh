@@ -50,12 +50,13 @@ cp -R dev meson.build LICENSE cross deploy src "$clone"
 ln -s "$PWD"/build/plugin-cache/zig-* "$PWD"/build/plugin-cache/jansson-* "$clone/build/plugin-cache"
 for platform in linux-amd64 darwin-arm64 windows-amd64; do exits 0 "$clone/dev" plugin $platform; done
 "$clone/deploy/krew.sh" "$clone/build/plugin" "$TMPDIR/again" "$version"
-for archive in "$TMPDIR"/again/*.tar.gz; do cmp "$archive" "$TMPDIR/release/${archive##*/}"; done
+for archive in "$TMPDIR"/again/*64.tar.gz; do cmp "$archive" "$TMPDIR/release/${archive##*/}"; done
 
 echo '--- Linux'
 scenarios() {
 	tests/kubectl/run.py --kubectl "$1" --plugin "$2" tests/kubectl/*.txt
 }
+exits 0 env XDG_CACHE_HOME="$TMPDIR" "$TMPDIR/release/kubectl-loden" version
 scenarios "$BUILD/tests/kubectl/kubectl" "$TMPDIR/linux-amd64/kubectl-loden"
 scenarios "$BUILD/tests/kubectl/kubectl" "$(command -v qemu-aarch64-static) $TMPDIR/linux-arm64/kubectl-loden"
 

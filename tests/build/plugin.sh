@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # ./dev plugin builds the kubectl plugin for this Linux, and installs it with its completion. deploy/kubectl-loden
-# starts the newest program of its clone.
+# leads to that program.
 # timeout: 1800
 . "$(dirname "$0")/lib.sh"
 
@@ -31,18 +31,14 @@ cp /bin/true "$TMPDIR/old/kubectl-loden"
 dev_plugin_exits 2 "$TMPDIR/old:$bin:$PATH"
 says "kubectl finds $TMPDIR/old/kubectl-loden first"
 
-echo '--- the launcher'
+echo '--- the command of release 0.4.0'
 clone=$TMPDIR/'a clone'
-mkdir -p "$clone/deploy" "$clone/build/manifests" "$clone/build/plugin"
-cp deploy/kubectl-loden "$clone/deploy"
-ln -s "$clone/deploy/kubectl-loden" "$TMPDIR/link"
-exits 2 "$clone/deploy/kubectl-loden" version
-says './dev plugin'
-year=2020
-for folder in build/manifests build/plugin build build/manifests; do
-	printf '#!/bin/sh\necho "%s: $*"\n' $folder >"$clone/$folder/kubectl-loden"
-	chmod +x "$clone/$folder/kubectl-loden"
-	touch -d "$((year += 1))-01-01" "$clone/$folder/kubectl-loden"
-	same 'without other programs' "$folder: version" "$(env PATH="$clone/deploy" kubectl-loden version)"
-	same 'through a link' "$folder: version" "$("$TMPDIR/link" version)"
-done
+mkdir "$clone"
+cp -R deploy "$clone"
+exits 1 install "$clone/deploy/kubectl-loden" "$bin"
+exits 0 "$bin/kubectl-loden" version # a clone that is not built replaces nothing
+mv "$TMPDIR/out" "$clone/build"
+exits 0 install "$clone/deploy/kubectl-loden" "$TMPDIR/old"
+rm -r "$clone"
+exits 0 "$TMPDIR/old/kubectl-loden" version
+says kubectl-loden
