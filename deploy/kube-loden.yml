@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Loden for a Kubernetes cluster. In a new cluster, first set Network (below, in net-conf.json) to
 # the pod network of the cluster: with kubeadm the value of --pod-network-cidr. Then run:
-#	kubectl apply -f deploy/kube-loden.yml
-#	kubectl apply -f deploy/helm/manifest/admission.yml    # Kubernetes 1.30 or later
+#     kubectl apply -f deploy/kube-loden.yml
+#     kubectl apply -f deploy/helm/manifest/admission.yml    # Kubernetes 1.30 or later
 #
-# Made by deploy/flat.sh from deploy/helm/manifest. Changes for everybody belong there.
+# Made by deploy/generate.py from deploy/helm/manifest, which explains the values.
 ---
 apiVersion: v1
 kind: Namespace
@@ -24,6 +24,11 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  # The Role loden-rollback explains these.
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 ---
 # The agent needs only the RBAC permissions for Nodes. flannel's ServiceAccount and ClusterRole have
 # other names and are not changed, so that you can roll back to flannel.
@@ -40,9 +45,14 @@ rules:
 - apiGroups: [""]
   resources: [nodes/status]
   verbs: [patch]
+# For kubectl describe node; the agent also works without Events. admission.yml confines this rule. You can
+# remove it if the Role loden-events stays in its namespace, which kustomize's `namespace:` changes.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create, patch]
 # For the names of pods and Services in `loden why`. The price: whoever takes the agent's token from a
 # node can read the specs of all pods (but no Secrets). Without these two rules, `loden why` takes only
-# addresses and nodes' names, and a rollback leaves Loden's firewall tables behind.
+# addresses and nodes' names.
 - apiGroups: [""]
   resources: [pods, services]
   verbs: [get, list]
@@ -80,7 +90,7 @@ subjects:
   name: loden
   namespace: kube-flannel
 ---
-# For kubectl describe node. Events about Nodes are in this namespace. The agent also works without them.
+# Events about Nodes are in this namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -110,6 +120,7 @@ subjects:
   namespace: kube-flannel
 ---
 # For a rollback: an agent that flannel or an earlier Loden replaces removes its policy rules.
+# Agents stop long after the revert of a commit, so Argo CD and Flux must not prune what they need for that.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -117,7 +128,14 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [get]
@@ -129,6 +147,10 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -192,7 +214,7 @@ data:
     }
 ---
 # Has the name of flannel's DaemonSet, so that the two never run together. To replace flannel,
-# use deploy/from-flannel/make-patch.sh: it keeps your flags.
+# use deploy/kustomize/from-flannel or deploy/from-flannel/make-patch.sh: they keep your flags.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Writes the files that install an image, for `./dev image`: flat manifests for each distribution, the way from
-# flannel, and the chart. It needs neither kubectl nor Helm, and gives the same bytes each time.
+# Writes the files that install an image, for `./dev image`: flat manifests for each distribution, the migration
+# from flannel, the chart, and the folders for kustomize. It needs neither kubectl nor Helm, and gives
+# the same bytes each time.
 #
 #	deploy/manifests.sh FOLDER IMAGE ARCH[,ARCH] [NETWORK]
 #
@@ -12,6 +13,8 @@ here=$(dirname "$0")
 base=$here/helm/manifest
 umask 022
 mkdir -p "$out"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
 
 # The values of the label kubernetes.io/arch for which the image has programs.
 cpus=''
@@ -68,7 +71,8 @@ family() {
 with_network() {
 	jq --arg four "$(family "$1" 4)" --arg six "$(family "$1" 6)" '
 		(if $four == "" then {EnableIPv4: false} else {Network: $four} end)
-		+ (if $six == "" then {} else {EnableIPv6: true, IPv6Network: $six} end) + del(.Network)'
+		+ (if $six == "" then {} else {EnableIPv6: true, IPv6Network: $six} end)
+		+ del(.Network, .EnableIPv4, .EnableIPv6, .IPv6Network)'
 }
 
 # distribution NAME FOLDER: FOLDER, of deploy/kustomize, has what is special about it
@@ -126,16 +130,46 @@ objects() {
 	done
 }
 
+# pack FILE: moves the folder $work/loden into this archive
+pack() {
+	tar -c --sort=name --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
+		-C "$work" -f "$work/archive" loden
+	gzip -9n <"$work/archive" >"$out/$1"
+	rm -r "$work/loden"
+}
+
 chart() {
-	work=$(mktemp -d)
-	trap 'rm -rf "$work"' EXIT
 	cp -r "$here/helm" "$work/loden"
 	with_image <"$base/daemonset.yml" >"$work/loden/manifest/daemonset.yml"
 	[ -z "$chosen" ] || sed -i -e "s|^podCidr: .*|podCidr: \"$(family "$chosen" 4)\"|" \
 		-e "s|^podCidrv6: .*|podCidrv6: \"$(family "$chosen" 6)\"|" "$work/loden/values.yaml"
-	tar -c --sort=name --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
-		-C "$work" -f "$work/chart" loden
-	gzip -9n <"$work/chart" >"$out/loden-chart.tgz"
+	pack loden-chart.tgz
+}
+
+kustomize_folders() {
+	cp -r "$here/kustomize" "$work/loden"
+	cp -r "$base" "$work/loden/manifest"
+	mv "$work/loden/manifest/admission.yml" "$work/loden"
+	sed -i 's|\.\./\.\./helm/manifest|../manifest|' "$work/loden/base/kustomization.yaml"
+	for file in "$work"/loden/*/*.yml; do
+		net=$(key_of net-conf.json "$file")
+		[ -z "$chosen" ] || net=$(printf '%s\n' "$net" | with_network "$chosen")
+		with_image <"$file" | with_key net-conf.json "$net" >"$work/file"
+		mv "$work/file" "$file"
+	done
+	pack loden-kustomize.tgz
+}
+
+# migration_script: prints it with its jq files, so that it works alone
+# shellcheck disable=SC2016 # for that script
+migration_script() {
+	sed '/^jq_source() {/q' "$here/from-flannel/make-patch.sh"
+	echo 'for name; do case $name in'
+	for file in "$here"/from-flannel/jq/*.jq; do
+		printf "%s) cat <<'END' ;;\n%s\nEND\n" "$(basename "$file" .jq)" "$(cat "$file")"
+	done
+	printf 'esac; done\n}\n'
+	sed '1,/^jq_source() {/d' "$here/from-flannel/make-patch.sh" | sed '1,/^}/d'
 }
 
 distribution kubeadm base
@@ -145,9 +179,11 @@ distribution rke2 k3s
 distribution k0s base
 distribution talos talos
 distribution microk8s microk8s
-for file in "$here"/from-flannel/*; do
-	with_image <"$file" | with_cpus >"$out/${file##*/}"
+for file in "$here"/from-flannel/*.yml; do
+	with_image <"$file" >"$out/${file##*/}"
 done
+migration_script | with_image | with_cpus >"$out/make-patch.sh"
 cp "$base/admission.yml" "$out"
 chmod 755 "$out/make-patch.sh"
 chart
+kustomize_folders

@@ -1,14 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# deploy/kube-loden.yml is up to date, names the image that `./dev image` makes, and uses flags that
-# exist. The Helm chart has the same version.
+# The generated files of deploy are up to date. The manifest names the image that `./dev image` makes, and uses flags
+# that exist. The Helm chart has the same version.
 set -eu
 
 failed=0
-deploy/flat.sh | diff -u deploy/kube-loden.yml - || {
-	echo 'deploy/kube-loden.yml is old; renew it: deploy/flat.sh >deploy/kube-loden.yml'
-	failed=1
-}
+deploy/generate.py --check || failed=1
 version=$("$BUILD/loden" version | sed -n '1s/loden //p')
 image=localhost/loden:$version
 grep -qx " *image: $image" deploy/kube-loden.yml || {

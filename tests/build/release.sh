@@ -18,7 +18,7 @@ v=$("$BUILD/loden" version | sed -n '1s/loden //p')
 	cd "$TMPDIR/release"
 	sha256sum --check --quiet SHA256SUMS
 	for file in * loden-oci.tar loden-chart.tgz kubeadm.yml k3s-upgrade.yml make-patch.sh patch.yml rights.yml \
-		admission.yml \
+		admission.yml loden-kustomize.tgz kubectl-loden kubectl_complete-loden "kubectl-loden-$v.tar.gz" \
 		"kubectl-loden-$v-darwin-arm64.tar.gz" "kubectl-loden-$v-windows-amd64.tar.gz" krew-loden.yaml \
 		"loden_${v}_amd64.deb" "loden-$v-1.aarch64.rpm" "loden-$v-linux-arm64.tar.gz" "loden-$v-linux-amd64.spdx.json"; do
 		[ "$file" = SHA256SUMS ] || grep -q "  $file\$" SHA256SUMS || fail "$file is missing, or has no checksum"

@@ -4,7 +4,8 @@
 # seldom: real kubelets in the guest need many minutes
 # timeout: 3600
 # flannel's release runs with wireguard on real kubelets. The script of deploy/from-flannel replaces it by Loden, and
-# brings it back. On the way to Loden the keys stay, and no packet of a pod leaves in clear.
+# brings it back. On the way to Loden the keys stay, and no packet of a pod leaves in clear. The kustomize
+# components do the same, and take the PSK from a Secret.
 # shellcheck disable=SC2034 # for kube.sh
 GUEST_HELPERS=kube/kubelet.sh
 
@@ -20,7 +21,15 @@ control_plane() {
 	image_loden
 	image_flannel
 	cp "$T"/images/*.tar "$LODEN_GUEST"
-	kube_flannel_manifest | sed 's/"Type": "vxlan"/"Type": "wireguard"/' | kubectl apply -f -
+	kube_flannel_manifest | sed 's/"Type": "vxlan"/"Type": "wireguard"/' >"$T/flannel.yml"
+	kubectl apply -f "$T/flannel.yml"
+	tar -xzf "$T/manifests/loden-kustomize.tgz" -C "$T"
+}
+
+# apply_components LIST
+apply_components() {
+	echo "{resources: [flannel.yml], components: [$1]}" >"$T/kustomization.yaml"
+	kubectl apply -k "$T"
 }
 
 # switch [OPTION]: runs the script, and what it prints
@@ -39,7 +48,7 @@ has_pods() {
 
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/wg.sh"
-run_outside control_plane switch has_pods
+run_outside apply_components control_plane switch has_pods
 
 strategy() {
 	kubectl -n kube-flannel get daemonset kube-flannel-ds -o 'jsonpath={.spec.updateStrategy}'
@@ -83,3 +92,26 @@ switch --back
 wait_for 60 'flannel alone, on both nodes' has_pods flannel
 all_ping 'with flannel again' a1 b1
 want_eq 'with the same keys' "$was" "$(key_of a) $(key_of b) $(strategy)"
+
+echo '--- the components'
+nft 'flush chain bridge wire clear'
+nft "add rule bridge wire clear ip daddr $KUBE_PODS counter"
+: >"$T/ping-a1.log"
+on_bg a ping-a1 ip netns exec a1 ping -Dni 0.05 "$(cat "$T/b1.ip")"
+apply_components loden/from-flannel,loden/wireguard-handover
+wait_for 120 'Loden alone, on both nodes' has_pods loden
+pause_of a1
+echo "      $lost pings of 50 ms were lost; the longest pause was $pause_ms ms"
+want_match 'no packet left unencrypted' 'packets 0 ' "$(nft list table bridge wire)"
+
+has_psk() {
+	for n in a b; do on $n wg show flannel-wg preshared-keys | grep -qF "$1" || return; done
+}
+kubectl -n kube-flannel create secret generic wireguard-psk "--from-literal=psk=$PSK"
+apply_components loden/from-flannel,loden/wireguard-psk
+wait_for 120 "both nodes have the Secret's PSK" has_psk "$PSK"
+want_eq 'keys and strategy are as before' "$was" "$(key_of a) $(key_of b) $(strategy)"
+next_psk=$(wg genpsk)
+kubectl -n kube-flannel patch secret wireguard-psk -p "{\"stringData\":{\"psk\":\"$next_psk\"}}"
+wait_for 120 'a changed Secret needs no restart' has_psk "$next_psk"
+all_ping 'with the PSK' a1 b1

@@ -59,8 +59,21 @@ git.yml kube-flannel apply --server-side
 old.yml kube-system apply
 END
 
-echo '--- make-patch.sh'
+echo '--- the kustomize component'
 namespace=kube-flannel
+cp -r "$ROOT/deploy/kustomize/from-flannel" "$T"
+for file in release.yml git.yml; do
+	echo "{resources: [$file], components: [from-flannel]}" >"$T/kustomization.yaml"
+	quiet kubectl apply --server-side --force-conflicts -f "$T/$file"
+	flannel=$(daemonset .spec)
+	want_exit "over $file" 0 kubectl apply --server-side --force-conflicts -k "$T"
+	want_eq 'makes the agent of the manifest' "$agent" "$(daemonset "$AGENT")"
+	quiet kubectl apply --server-side -f "$T/$file"
+	want_eq 'without it, the DaemonSet is as before' "$flannel" "$(daemonset .spec)"
+	forget
+done
+
+echo '--- make-patch.sh'
 make_patch() {
 	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf PATH=$KUBE_BIN:$PATH "$ROOT/deploy/from-flannel/make-patch.sh" "$@" |
 		grep -v 'rollout status' >"$T/switch.sh"
@@ -74,7 +87,7 @@ make_patch
 want_eq 'makes the agent of the manifest, too' "$agent" "$(daemonset "$AGENT")"
 want_eq 'with its rights' "$rights" "$(rbac_rules)"
 may() { kubectl auth can-i "$@" --as="$KUBE_ACCOUNT" || :; }
-want_eq 'Events only in default' 'yes no' "$(may create events -n default) $(may create events -n kube-flannel)"
+want_eq 'it writes Events, and reads none' 'yes no' "$(may create events -n default) $(may list events -n default)"
 want_eq 'DaemonSets only in its namespace' 'yes no' "$(may get daemonsets -n kube-flannel) $(may get daemonsets -n default)"
 make_patch --back
 patch "$PATCH"

@@ -45,8 +45,9 @@ want_match 'a field that does not exist would be refused' '^[45]..$' \
 for folder in "$ROOT"/deploy/kustomize/*; do
 	from=$folder folder=${folder##*/}
 	n_fast=0
-	if [ "${folder%-external}" = fast-path ]; then
-		n_fast=1
+	[ "${folder%-external}" != fast-path ] || n_fast=1
+	[ "$folder" != from-flannel ] || continue # rollout/flannel-manifests has it
+	if grep -qx 'kind: Component' "$from/kustomization.yaml"; then
 		cp -r "$ROOT/deploy/kustomize" "$ROOT/deploy/helm" "$T"
 		from=$T/kustomize/mine
 		mkdir -p "$from"
@@ -80,7 +81,7 @@ allowed PATCH /api/v1/nodes/b/status 200 '{"metadata":{"annotations":{"loden.tes
 allowed PATCH /api/v1/nodes/b 403 '{"metadata":{"labels":{"loden.test/who":"loden"}}}'
 allowed DELETE /api/v1/nodes/b 403
 allowed PATCH /api/v1/namespaces/default/events/none 404 '{}'
-allowed PATCH /api/v1/namespaces/kube-system/events/none 403 '{}'
+allowed DELETE /api/v1/namespaces/default/events/none 403
 allowed GET /api/v1/namespaces/default/events 403
 allowed GET /api/v1/namespaces/kube-flannel/pods 200
 allowed DELETE /api/v1/namespaces/kube-flannel/pods/none 403

@@ -76,7 +76,7 @@ manifest() {
 	if [ "$KUBE_FAMILY" = 4 ]; then
 		cat "$ROOT/deploy/kube-loden.yml"
 	else
-		kubectl kustomize "$ROOT/deploy/kustomize/$overlay"
+		kubectl kustomize "$ROOT/deploy/kustomize/$overlay" | sed '/^  network-policy: /a\  shortcut: "on"'
 	fi
 }
 

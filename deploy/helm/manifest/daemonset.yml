@@ -1,5 +1,5 @@
 # Has the name of flannel's DaemonSet, so that the two never run together. To replace flannel,
-# use deploy/from-flannel/make-patch.sh: it keeps your flags.
+# use deploy/kustomize/from-flannel or deploy/from-flannel/make-patch.sh: they keep your flags.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -5,6 +5,11 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  # The Role loden-rollback explains these.
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 ---
 # The agent needs only the RBAC permissions for Nodes. flannel's ServiceAccount and ClusterRole have
 # other names and are not changed, so that you can roll back to flannel.
@@ -21,9 +26,14 @@ rules:
 - apiGroups: [""]
   resources: [nodes/status]
   verbs: [patch]
+# For kubectl describe node; the agent also works without Events. admission.yml confines this rule. You can
+# remove it if the Role loden-events stays in its namespace, which kustomize's `namespace:` changes.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create, patch]
 # For the names of pods and Services in `loden why`. The price: whoever takes the agent's token from a
 # node can read the specs of all pods (but no Secrets). Without these two rules, `loden why` takes only
-# addresses and nodes' names, and a rollback leaves Loden's firewall tables behind.
+# addresses and nodes' names.
 - apiGroups: [""]
   resources: [pods, services]
   verbs: [get, list]
@@ -61,7 +71,7 @@ subjects:
   name: loden
   namespace: kube-flannel
 ---
-# For kubectl describe node. Events about Nodes are in this namespace. The agent also works without them.
+# Events about Nodes are in this namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -91,6 +101,7 @@ subjects:
   namespace: kube-flannel
 ---
 # For a rollback: an agent that flannel or an earlier Loden replaces removes its policy rules.
+# Agents stop long after the revert of a commit, so Argo CD and Flux must not prune what they need for that.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -98,7 +109,14 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [get]
@@ -110,6 +128,10 @@ metadata:
   namespace: kube-flannel
   labels:
     k8s-app: flannel
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

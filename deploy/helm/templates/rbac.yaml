@@ -9,11 +9,19 @@
 {{- else if eq $object.kind "ServiceAccount" }}
 {{- $_ := set $object.metadata "namespace" $.Release.Namespace }}
 {{- end }}
-{{- /* rollback.yaml has the chart's version of this Role. */}}
-{{- if ne $object.metadata.name "flannel-rollback" }}
+{{- /* `helm rollback` restores flannel's ClusterRole before the agents stop, so this Role must outlive the revision. */}}
+{{- if eq $object.metadata.name "flannel-rollback" }}
+{{- $name := print $.Release.Name "-rollback" }}
+{{- $_ := set (set $object.metadata "name" $name) "namespace" $.Release.Namespace }}
+{{- $_ := set $object.metadata "labels" (dict "loden-part" "rollback") }}
+{{- $_ := set $object.metadata.annotations "helm.sh/resource-policy" "keep" }}
+{{- with $object.roleRef }}{{ $_ := set . "name" $name }}{{ end }}
+{{- range $object.rules }}
+{{- if has "daemonsets" .resources }}{{ $_ := set . "resourceNames" (list "kube-flannel-ds") }}{{ end }}
+{{- end }}
+{{- end }}
 ---
 {{ toYaml $object }}
-{{- end }}
 {{- end }}
 
 {{- define "loden.rules" }}

@@ -1,0 +1,9 @@
+# Adds the defaults of a new cluster that an upgrade must not turn on. In your kustomization:
+#	resources: [loden/base]
+#	components: [loden/new-cluster]
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+- target: {kind: ConfigMap, name: kube-flannel-cfg}
+  patch: |
+    - {op: add, path: /data/shortcut, value: "on"}
