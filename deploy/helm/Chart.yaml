@@ -1,5 +1,5 @@
 # Installs Loden, or replaces flannel in a release of flannel's chart:
-#	helm upgrade flannel deploy/helm --namespace kube-flannel
+#	helm upgrade flannel deploy/helm --namespace kube-flannel --reset-then-reuse-values --set loden.cluster=from-flannel
 apiVersion: v2
 name: loden
 description: Loden, a pod network for Kubernetes that replaces flannel

@@ -8,6 +8,9 @@ podCidr: "10.244.0.0/16"
 podCidrv6: ""
 
 loden:
+  ## Selects the defaults. "new" turns on both policy modes, the shortcut and the built-in plugins. "from-flannel" only audits policies.
+  ## Empty: Helm keeps the cluster's settings, so the objects depend on the cluster.
+  cluster: ""
   ## The agent's image. Empty: the image that the chart was built with. flannel.image and flannel.flannel_cni are ignored.
   image: ""
   ## Declares the container port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
@@ -15,16 +18,15 @@ loden:
   declarePort: false
   ## Adds IPv6 to a cluster whose Nodes have only an IPv4 podCIDR: sets LodenIPv6FromIPv4. It needs podCidrv6.
   ipv6FromIPv4: false
-  ## The NetworkPolicy mode. Empty: the cluster keeps its mode, and a new cluster only audits.
+  ## The NetworkPolicy mode.
   networkPolicy: ""
   ## The same for ClusterNetworkPolicies. It counts only as far as networkPolicy does.
   clusterNetworkPolicy: ""
   ## Namespaces in which pods may route for other addresses, as a VPN gateway does.
   networkPolicyRouters: []
-  ## How long flow history keeps connections, such as "7d", or "off". Empty: the cluster keeps its setting.
+  ## How long flow history keeps connections, such as "7d", or "off".
   flowHistory: ""
   ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Tested from Linux 6.12.
-  ## Empty: the cluster keeps its setting, and `helm install` turns it on.
   shortcut: ""
   ## Speeds up busy connections between pods with eBPF. Tested from Linux 6.12.
   fastPath: false
@@ -32,10 +34,14 @@ loden:
   fastPathExternal: false
   ## With wireguard: the public address of a node that relays for nodes behind NAT.
   relay: ""
+  ## With wireguard: a Secret whose key "psk" overrides flannel.psk.
+  pskSecret: ""
+  ## With wireguard: starts Loden beside flanneld. Remove it after the migration.
+  wireguardHandover: false
   ## Helm stops if the network, backend, VNI or port would change, or if a setting of the cluster would be lost.
   ## It then prints a code. To make that change, write the code here.
   confirm: ""
-  ## Confines each agent to its own Node, and gives its requests priority, if the cluster has Kubernetes 1.30 or later.
+  ## Confines each agent to its own Node, and gives its requests priority. It needs Kubernetes 1.30.
   admissionPolicies: true
   ## Allows the backend extension, which runs commands as root on all nodes. The image must have their programs.
   allowExtension: false
@@ -80,7 +86,7 @@ flannel:
   # cniBinDir: /opt/cni/bin
   ## The directory in which it looks for CNI configurations.
   # cniConfDir: /etc/cni/net.d
-  ## The CNI configuration, as text. If it is not set, the one in the cluster's ConfigMap stays.
+  ## The CNI configuration, as text.
   # cniConf: '{"name": "cbr0", "cniVersion": "0.3.1", "plugins": [{"type": "flannel"}]}'
   ## Installs no CNI configuration, because another program does.
   # skipCNIConfigInstallation: true

@@ -218,6 +218,9 @@ quiet kubectl create deployment shop --image=localhost/test:1 --replicas=0
 quiet kubectl annotate deployment shop meta.helm.sh/release-name=flannel meta.helm.sh/release-namespace=kube-flannel
 stops 'flannel is a part of a larger chart' 'the Deployment default/shop, which this upgrade would delete'
 quiet kubectl annotate deployment shop --overwrite meta.helm.sh/release-namespace=default
+stops 'the defaults of a new cluster' 'loden.networkPolicy: the cluster has audit, and would get on' --set loden.cluster=new
+want_exit 'those of a migration fit' 0 helm upgrade flannel "$chart" --dry-run=server \
+	--reset-then-reuse-values --set loden.cluster=from-flannel
 
 echo '--- to Loden'
 want_exit 'helm upgrade' 0 helm upgrade flannel "$T/manifests/loden-chart.tgz"
@@ -314,3 +317,24 @@ want_eq 'a value sets it' on "$(upgraded --set loden.networkPolicy=on)"
 want_eq 'it stays when the value is gone' on "$(upgraded)"
 quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg -p '{"data":{"network-policy":"off"}}'
 want_eq 'so does what kubectl has set' off "$(upgraded)"
+
+echo '--- with loden.cluster, only the values count'
+# same_as_template install|upgrade VALUES
+same_as_template() {
+	want_exit "helm $1 with $2" 0 helm "$1" loden "$chart" --force-conflicts --set "flannel.backend=udp,$2"
+	want_eq 'gives the objects of helm template' \
+		"$(must helm template loden "$chart" --set "flannel.backend=udp,$2" | grep .)" "$(helm get manifest loden | grep .)"
+}
+want_exit 'adding it must not change a setting' 1 helm upgrade loden "$chart" --set flannel.backend=udp,loden.cluster=from-flannel
+want_eq 'each is named' 'flannel.cniConf loden.networkPolicy loden.shortcut' \
+	"$(echo "$out" | sed -n 's/: the cluster has.*//p' | xargs)"
+same_as_template upgrade 'loden.cluster=new,loden.networkPolicy=audit,loden.clusterNetworkPolicy=on,loden.flowHistory=7d'
+same_as_template upgrade 'loden.cluster=new,flannel.args={--kube-subnet-mgr}'
+same_as_template upgrade loden.cluster=new
+want_exit 'a change of the network still needs its code' 1 helm upgrade loden "$chart" --set loden.cluster=new
+want_exit 'a new cluster has no stray value' 1 helm upgrade loden "$chart" --reuse-values --set vni=7
+for values in loden.cluster=new loden.cluster=from-flannel,vni=7; do
+	quiet helm uninstall loden --wait
+	same_as_template install $values
+	same_as_template upgrade $values
+done

@@ -1,6 +1,7 @@
 {{- /*
 Helm forgets a release's values as soon as one new value is given, and never knows those in the values.yaml of
 another chart. So the chart looks at what the cluster has. `helm template` sees no cluster, and checks nothing.
+With loden.cluster, what the cluster has can stop Helm, but changes no object.
 */}}
 
 {{- /* The data of the cluster's ConfigMap, as JSON. A copy of flannel's chart may have given it another name. */}}
@@ -12,6 +13,23 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- end }}
 {{- end }}
 {{- toJson $data }}
+{{- end }}
+
+{{- /* The ConfigMap's keys that hold one word, and their values below `loden`. */}}
+{{- define "loden.settings" }}
+network-policy: networkPolicy
+cluster-network-policy: clusterNetworkPolicy
+flow-history: flowHistory
+shortcut: shortcut
+{{- end }}
+
+{{- /* What the data of a ConfigMap sets besides net-conf.json, by the names of the values. */}}
+{{- define "loden.modes" }}
+{{- $is := dict "flannel.cniConf" (omit (get . "cni-conf.json" | fromJson) "cniVersion" | toJson) }}
+{{- range $key, $name := include "loden.settings" "" | fromYaml }}
+{{- $_ := set $is (print "loden." $name) (get $ $key | default (hasSuffix "-policy" $key | ternary "audit" "off")) }}
+{{- end }}
+{{- toJson $is }}
 {{- end }}
 
 {{- /* The backend of a configuration without one depends on flannel's version. With udp the annotation is empty. */}}
@@ -60,7 +78,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 
 {{- /* The same for the pod of a DaemonSet, flannel's or Loden's. */}}
 {{- define "loden.habits" }}
-{{- $is := dict "netpol.enabled" "false" }}
+{{- $is := dict "netpol.enabled" "false" "loden.pskSecret" "none" }}
 {{- range .containers }}
 {{- $words := concat (.command | default list) (.args | default list) }}
 {{- if eq .name "kube-network-policies" }}{{ $_ := set $is "netpol.enabled" "true" }}{{ end }}
@@ -86,6 +104,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- end }}
 {{- end }}
 {{- range .volumes }}
+{{- if and (eq .name "wireguard-psk") .secret }}{{ $_ := set $is "loden.pskSecret" .secret.secretName }}{{ end }}
 {{- $name := get (dict "cni-plugin" "cniBinDir" "cni-bin" "cniBinDir" "cni" "cniConfDir" "cni-conf" "cniConfDir") .name }}
 {{- if and $name .hostPath }}{{ $_ := set $is (print "flannel." $name) (clean .hostPath.path) }}{{ end }}
 {{- end }}
@@ -106,12 +125,15 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $top := .top }}
 {{- $namespace := $top.Release.Namespace }}
 {{- /*
-flannel's chart ignores unknown values, so its releases may have some. Without its DaemonSet they are mistakes, or
-belong to another chart. `helm template` cannot tell, and stops only if one of them looks like the pod network.
+flannel's chart ignores unknown values, so its releases may have some. In a new cluster they are mistakes, or belong to
+another chart. So is one that looks like the pod network. Without loden.cluster, a running DaemonSet excuses all.
 */}}
+{{- $cluster := ($top.Values.loden).cluster | default "" }}
 {{- $running := lookup "apps/v1" "DaemonSet" $namespace "kube-flannel-ds" }}
 {{- $unknown := include "loden.unknown" $top }}
-{{- if and $unknown (not $running) (or (lookup "v1" "Namespace" "" "kube-system") (regexMatch "(?i)cidr" $unknown)) }}
+{{- $isNew := eq $cluster "new" }}
+{{- if not $cluster }}{{ $isNew = lookup "v1" "Namespace" "" "kube-system" }}{{ end }}
+{{- if and $unknown (or $cluster (not $running)) (or $isNew (regexMatch "(?i)cidr" $unknown)) }}
 {{- fail (printf "\n\nThe chart does not have these values: %s. Nothing was changed.\nRemove them, or correct their names. `helm show values` lists all values.\n" $unknown) }}
 {{- end }}
 {{- $level := dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "privileged" (lookup "v1" "Namespace" "" $namespace) }}
@@ -139,6 +161,14 @@ belong to another chart. `helm template` cannot tell, and stops only if one of t
 {{- $new = merge $new (include "loden.habits" $pod | fromJson) (dict "loden.image" "the image on each node") }}
 {{- end }}
 
+{{- /* Once the cluster has the same loden.cluster, a removed value means its default, as after the revert of a commit. */}}
+{{- $declared := dig "metadata" "annotations" "loden-cluster" "" (lookup "v1" "ConfigMap" $namespace "kube-flannel-cfg") }}
+{{- $isDeclared := and $cluster (eq $cluster $declared) }}
+{{- if and $cluster .there }}
+{{- $old = merge $old (include "loden.modes" .there | fromJson) }}
+{{- $new = merge $new (include "loden.modes" .new | fromJson) }}
+{{- end }}
+
 {{- /* A change of the first ones cuts pods off. The others may change, but must not get lost. */}}
 {{- $grave := list "podCidr" "podCidrv6" "flannel.backend" "flannel.vni" "flannel.backendPort" "flannel.GBP"
 	"flannel.backendPortv6" "flannel.tunnelMode" "flannel.psk" "loden.ipv6FromIPv4" }}
@@ -148,11 +178,14 @@ belong to another chart. `helm template` cannot tell, and stops only if one of t
 {{- range $name, $was := $old }}
 {{- $path := splitList "." $name }}
 {{- $given := and (eq (len $path) 2) (hasKey (get $top.Values (first $path) | default dict) (last $path)) }}
+{{- /* Loden's own values have empty defaults. An empty relay means none. */}}
+{{- if and $given (eq (first $path) "loden") (ne $name "loden.relay") }}
+{{- $value := get $top.Values.loden (last $path) }}
+{{- $given = or (kindIs "bool" $value) (not (empty $value)) }}
+{{- end }}
 {{- if eq $name "netpol.enabled" }}{{ $given = eq $was "false" }}{{ end }}
-{{- if eq $name "loden.image" }}{{ $given = not (empty ($top.Values.loden).image) }}{{ end }}
-{{- if eq $name "loden.extension" }}{{ $given = not (empty ($top.Values.loden).extension) }}{{ end }}
 {{- $next := get $new $name }}
-{{- if and (hasKey $new $name) (ne $was $next) (or (has $name $grave) (not $given)) }}
+{{- if and (hasKey $new $name) (ne $was $next) (or (has $name $grave) (not (or $given $isDeclared))) }}
 {{- /* These are secrets, or may hold some. */}}
 {{- if has $name (list "flannel.psk" "loden.extension") }}
 {{- $next = eq $next "none" | ternary $next (eq $was "none" | ternary "one" "another one") }}

@@ -1,11 +1,19 @@
-{{- if and (ne (toString (.Values.loden).admissionPolicies) "false")
-	(.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+{{- $cluster := (.Values.loden).cluster }}
+{{- $hasAPI := .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
+{{- if and (ne (toString (.Values.loden).admissionPolicies) "false") (or $cluster $hasAPI) }}
+{{- if and (not $hasAPI) (lookup "v1" "Namespace" "" "kube-system") }}
+{{- fail "\n\nThe admission policies need Kubernetes 1.30. Nothing was changed.\nAdd: --set loden.admissionPolicies=false\n" }}
+{{- end }}
 {{- /* The agents' --kube-annotation-prefix: a flag overrides the ConfigMap's variable. */}}
-{{- $prefix := get (include "loden.configuration" . | fromJson) "FLANNELD_KUBE_ANNOTATION_PREFIX" }}
+{{- $variable := get (include "loden.configuration" . | fromJson) "FLANNELD_KUBE_ANNOTATION_PREFIX" }}
+{{- $prefix := "" }}
 {{- range regexFindAll "-kube-annotation-prefix[= ][^ ]+" (join " " ((.Values.flannel).args | default list)) -1 }}
 {{- $prefix = regexReplaceAll "^[^= ]*[= ]" . "" }}
 {{- end }}
-{{- $prefix = $prefix | default "flannel.alpha.coreos.com" }}
+{{- if and $cluster $variable (not $prefix) }}
+{{- fail (printf "\n\nThe ConfigMap has FLANNELD_KUBE_ANNOTATION_PREFIX, which the admission policies must know. Nothing was changed.\nAdd --kube-annotation-prefix=%s to flannel.args.\n" $variable) }}
+{{- end }}
+{{- $prefix = $prefix | default $variable | default "flannel.alpha.coreos.com" }}
 {{- if not (contains "/" $prefix) }}{{ $prefix = print $prefix "/" }}{{ end }}
 {{- if not (regexMatch "[/-]$" $prefix) }}{{ $prefix = print $prefix "-" }}{{ end }}
 

@@ -56,37 +56,34 @@
 {{- $_ := set $net "Backend" $backend }}
 {{- $_ := set $object.data "net-conf.json" (toPrettyJson $net) }}
 
+{{- /*
+A key without a value gets its default. With loden.cluster, that depends on nothing else. Without it, the cluster keeps
+what it has, and only `helm install` can see that a cluster is new.
+*/}}
+{{- $loden := .Values.loden | default dict }}
 {{- $there := include "loden.configuration" . | fromJson }}
-
-{{- /* An upgrade neither begins to drop packets, nor opens pods: without a value, the mode stays as it is. */}}
-{{- $mode := (.Values.loden).networkPolicy }}
-{{- /* In a file of values, an on or off without quotes is a boolean. */}}
-{{- if kindIs "bool" $mode }}{{ $mode = ternary "on" "off" $mode }}{{ end }}
-{{- $_ := unset $object.data "network-policy" }}
-{{- with $mode | default (get $there "network-policy") }}{{ $_ := set $object.data "network-policy" . }}{{ end }}
-{{- $tiers := (.Values.loden).clusterNetworkPolicy }}
-{{- if kindIs "bool" $tiers }}{{ $tiers = ternary "on" "off" $tiers }}{{ end }}
-{{- $_ := unset $object.data "cluster-network-policy" }}
-{{- with $tiers | default (get $there "cluster-network-policy") }}{{ $_ := set $object.data "cluster-network-policy" . }}{{ end }}
-{{- with (.Values.loden).networkPolicyRouters }}{{ $_ := set $object.data "network-policy-routers" (join "," .) }}{{ end }}
-{{- $history := (.Values.loden).flowHistory }}
-{{- if kindIs "bool" $history }}{{ $history = "off" }}{{ end }}
-{{- with $history | default (get $there "flow-history") }}{{ $_ := set $object.data "flow-history" . }}{{ end }}
-{{- /* Only a new cluster gets the shortcut without a value. `helm template` cannot see whether it is new. */}}
-{{- $isNew := and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") (not $there) }}
-{{- $shortcut := (.Values.loden).shortcut }}
-{{- if kindIs "bool" $shortcut }}{{ $shortcut = ternary "on" "off" $shortcut }}{{ end }}
-{{- if not $isNew }}{{ $_ := unset $object.data "shortcut" }}{{ end }}
-{{- with $shortcut | default (get $there "shortcut") }}{{ $_ := set $object.data "shortcut" . }}{{ end }}
-
-{{- include "loden.check" (dict "top" . "there" $there "new" $object.data) }}
-
-{{- /* The default has the CNI version of flannel's chart. */}}
+{{- /* The CNI version is that of flannel's chart. */}}
 {{- $cni := index $object.data "cni-conf.json" | replace "0.3.1" "1.0.0" }}
-{{- /* Only a new cluster gets the built-in plugins. `helm template` cannot see whether it is new. */}}
-{{- if not (and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system")) }}
-{{- $cni = regexReplaceAll " *\"builtinPlugins\": true,\n" $cni "" }}
+{{- $ofNew := merge (dict "cni-conf.json" $cni) $object.data }}
+{{- $data := dict "net-conf.json" (get $ofNew "net-conf.json") "cni-conf.json" (regexReplaceAll " *\"builtinPlugins\": true,\n" $cni "") }}
+{{- $settings := include "loden.settings" . | fromYaml }}
+{{- if $loden.cluster }}
+{{- $_ := set $object.metadata "annotations" (dict "loden-cluster" $loden.cluster) }}
+{{- if eq $loden.cluster "new" }}{{ $data = $ofNew }}{{ end }}
+{{- else if $there }}
+{{- range $key := append (keys $settings) "cni-conf.json" }}{{ with get $there $key }}{{ $_ := set $data $key . }}{{ end }}{{ end }}
+{{- else if and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") }}
+{{- $data = omit $ofNew "network-policy" "cluster-network-policy" }}
 {{- end }}
-{{- $cni = $flannel.cniConf | default (get $there "cni-conf.json") | default $cni }}
-{{- $_ := set $object.data "cni-conf.json" (kindIs "string" $cni | ternary $cni (toPrettyJson $cni)) }}
-{{- toYaml $object }}
+
+{{- range $key, $name := $settings }}
+{{- $value := get $loden $name }}
+{{- /* In a file of values, an on or off without quotes is a boolean. */}}
+{{- if kindIs "bool" $value }}{{ $value = ternary "on" "off" $value }}{{ end }}
+{{- with $value }}{{ $_ := set $data $key . }}{{ end }}
+{{- end }}
+{{- with $loden.networkPolicyRouters }}{{ $_ := set $data "network-policy-routers" (join "," .) }}{{ end }}
+{{- with $flannel.cniConf }}{{ $_ := set $data "cni-conf.json" (kindIs "string" . | ternary . (toPrettyJson .)) }}{{ end }}
+
+{{- include "loden.check" (dict "top" . "there" $there "new" $data) }}
+{{- toYaml (set $object "data" $data) }}

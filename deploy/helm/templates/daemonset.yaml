@@ -40,6 +40,13 @@
 {{- /* The commands count towards the limit. */}}
 {{- if not $flannel.resources }}{{ $_ := unset $agent.resources "limits" }}{{ end }}
 {{- end }}
+{{- with (.Values.loden).pskSecret }}
+{{- $_ := set $agent "env" (append $agent.env (dict "name" "WIREGUARD_PSK_FILE" "value" "/etc/wireguard-psk/psk")) }}
+{{- $mount := dict "name" "wireguard-psk" "mountPath" "/etc/wireguard-psk" "readOnly" true }}
+{{- $_ := set $agent "volumeMounts" (append $agent.volumeMounts $mount) }}
+{{- $secret := dict "secretName" . "items" (list (dict "key" "psk" "path" "psk")) }}
+{{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "wireguard-psk" "secret" $secret)) }}
+{{- end }}
 {{- $healthz := $flannel.healthz | default dict }}
 {{- if hasKey $healthz "port" }}
 {{- $_ := set $agent "args" (append $agent.args (printf "--healthz-port=%d" (int $healthz.port))) }}
@@ -49,6 +56,14 @@
 {{- if $port }}
 {{- $_ := set $agent "ports" (list (dict "name" "healthz" "containerPort" $port "protocol" "TCP")) }}
 {{- end }}
+{{- end }}
+{{- /* deploy/kustomize/wireguard-handover explains this. */}}
+{{- if (.Values.loden).wireguardHandover | toString | eq "true" }}
+{{- if (.Values.netpol).enabled }}
+{{- fail "\n\nloden.wireguardHandover would run the container of netpol.enabled twice on each node. Nothing was changed.\nRemove one of the two values.\n" }}
+{{- end }}
+{{- $_ := set $object.spec.updateStrategy "rollingUpdate" (dict "maxSurge" 1 "maxUnavailable" 0) }}
+{{- $_ := unset $agent "ports" }}
 {{- end }}
 {{- range $probe := list "livenessProbe" "readinessProbe" }}
 {{- $_ := mergeOverwrite (get $agent $probe) (get $healthz $probe | default dict) }}

@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: Apache-2.0
+# Replaces flannel's chart. Unpack loden-chart.tgz into the folder charts of your repository. In flannel's Application,
+# change the source, and add loden.cluster. Keep its name and your other values.
+# This file follows Argo CD's documentation, and has never run.
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata:
+  name: flannel
+  namespace: argocd
+spec:
+  project: default
+  source:
+    repoURL: https://git.example.com/cluster.git
+    targetRevision: HEAD
+    path: charts/loden
+    helm:
+      valuesObject:
+        podCidr: 10.244.0.0/16
+        loden:
+          cluster: from-flannel
+  destination: {server: "https://kubernetes.default.svc", namespace: kube-flannel}
+  syncPolicy:
+    automated: {prune: true, selfHeal: true}

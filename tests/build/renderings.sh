@@ -1,0 +1,85 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The chart's loden.cluster and the kustomize components give the same settings, and keep what a rollback needs.
+# The component for a migration fits other names, and refuses what Loden's image cannot run.
+# shellcheck disable=SC2016 # jq's
+. "$(dirname "$0")/render.sh"
+
+chart() {
+	helm template flannel "$made/loden-chart.tgz" -n kube-flannel --set "$@"
+}
+
+# migrate SED_SCRIPT [LINE…]: the component over flannel's changed manifest
+migrate() {
+	sed "$1" "$peers/flannel-deploy/kube-flannel.yml" >"$overlay/flannel.yml"
+	shift
+	kustomize 'resources: [flannel.yml]' components: '- loden/from-flannel' "$@"
+}
+
+SETTINGS='settings | del(.["cni-conf.json"].cniVersion)'
+KEPT='[.[] | select(.metadata.annotations | .["argocd.argoproj.io/sync-options"] == "Prune=false"
+	and .["kustomize.toolkit.fluxcd.io/prune"] == "disabled") | .kind, .rules[]?.resources[]] | sort | join(" ")'
+BINDINGS='[.[] | select(.subjects and (.metadata.name | startswith("loden")))
+	| "\(.metadata.namespace // "-") \(.subjects[] | .namespace + "/" + .name)"] | sort | join(", ")'
+
+echo '--- a new cluster'
+render cat "$made/kubeadm.yml"
+wanted=$(query "$SETTINGS")
+render kustomize 'resources: [loden/base]' 'components: [loden/new-cluster]'
+same 'the component has the settings of the manifest' "$wanted" "$(query "$SETTINGS")"
+same 'what outlives a revert' 'Role RoleBinding ServiceAccount daemonsets pods' "$(query "$KEPT")"
+render chart loden.cluster=new
+same 'so has the chart' "$wanted" "$(query "$SETTINGS")"
+same 'what outlives a revert' 'Role RoleBinding ServiceAccount daemonsets pods' "$(query "$KEPT")"
+same 'the API versions do not count' "$(cat "$TMPDIR/objects.yml")" \
+	"$(chart loden.cluster=new --is-upgrade --api-versions admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy)"
+exits 1 chart loden.cluster=old
+exits 1 chart loden.cluster=new,mtu=1400
+says 'does not have these values: mtu'
+
+echo '--- a migration'
+render cat "$peers/flannel-deploy/kube-flannel.yml"
+wanted=$(query "$SETTINGS") volumes=$(query 'pod.volumes[:5]')
+render chart loden.cluster=from-flannel,mtu=1400
+same "the chart has flannel's settings" "$wanted" "$(query "$SETTINGS")"
+exits 1 chart loden.cluster=from-flannel,podCIDR=10.8.0.0/16
+render migrate ''
+same 'so has the component' "$wanted" "$(query "$SETTINGS")"
+same 'what outlives a revert' 'Role RoleBinding daemonsets pods' "$(query "$KEPT")"
+same "flannel's volumes keep their indexes" "$volumes" "$(query 'pod.volumes[:5]')"
+same 'the images' "$IMAGE $IMAGE" "$(query '[pod | .initContainers[], .containers[] | .image] | join(" ")')"
+render migrate 's/namespace: kube-flannel/namespace: net/; s/ame: flannel$/ame: overlay/; s/kube-flannel-ds/cni/'
+same 'other names' '- net/overlay, net net/overlay' "$(query "$BINDINGS")"
+render migrate '' 'namespace: net' 'namePrefix: my-'
+same 'names that the overlay changes' '- net/my-flannel, net net/my-flannel' \
+	"$(query "map(.metadata.name |= ltrimstr(\"my-\")) | $BINDINGS")"
+for change in 's|/opt/bin/flanneld|/bin/sh|' 's/- name: kube-flannel$/- name: daemon/' /serviceAccountName/d \
+	'/^  namespace:/d' '$a ---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: multus}}'; do
+	exits 1 migrate "$change"
+done
+
+echo '--- WireGuard'
+WIREGUARD='[the("DaemonSet").spec.updateStrategy, (pod | .volumes[-1], (.containers[0] | .ports, .env[-1], .volumeMounts[-1]))]'
+render migrate '' '- loden/wireguard-handover' '- loden/wireguard-psk'
+said=$(query "$WIREGUARD")
+says '"maxSurge":1,"maxUnavailable":0' WIREGUARD_PSK_FILE '"secretName":"wireguard-psk"'
+never_says containerPort
+render chart flannel.backend=wireguard,loden.wireguardHandover=true,loden.pskSecret=wireguard-psk,loden.declarePort=true
+same 'the chart has the same' "$said" "$(query "$WIREGUARD")"
+exits 1 chart loden.wireguardHandover=true,netpol.enabled=true
+
+echo '--- the archive has the chosen image and network'
+deploy/manifests.sh "$made" registry.example/loden:1 amd64 10.8.0.0/16
+tar -xzf "$made/loden-kustomize.tgz" -C "$overlay"
+for folder in base k3s talos; do
+	render kustomize "resources: [loden/$folder]"
+	same $folder 'registry.example/loden:1 10.8.0.0/16' "$(query '"\(pod.containers[0].image) \(settings["net-conf.json"].Network)"')"
+done
+
+echo '--- the values of the examples'
+for file in examples/*/chart.yml; do
+	render cat "$file"
+	query '.[].spec | .values // .source.helm.valuesObject' >"$TMPDIR/values"
+	render helm template deploy/helm -f "$TMPDIR/values"
+	same "$file" from-flannel "$(query 'the("ConfigMap").metadata.annotations["loden-cluster"]')"
+done
