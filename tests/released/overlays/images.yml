@@ -1,0 +1,2 @@
+images:
+- {name: localhost/loden, newName: registry.example/loden, newTag: mine}

@@ -1,0 +1,3 @@
+namespace: kube-flannel
+labels:
+- pairs: {team: network}
