@@ -267,6 +267,12 @@ traffic_start
 run_block 'kubectl loden check'
 want_match 'Loden fits' "^Loden $VERSION fits" "$out"
 agents_are flanneld
+mkdir "$LAPTOP/clone/flannel"
+cp "$T/flannel.yml" "$LAPTOP/clone/flannel/kube-flannel.yml"
+run_block 'loden-kustomize.tgz'
+sed -n '/^resources:/,/^- loden.from-flannel/p' "$ROOT/docs/install/from-flannel.md" >"$LAPTOP/clone/flannel/kustomization.yaml"
+# rollout/gitops and rollout/ansible roll it out.
+want_exit 'the kustomization is accepted' 0 kubectl apply --dry-run=server -k "$LAPTOP/clone/flannel"
 # Without jq, as the laptop has been so far.
 run_block 'build/manifests/patch.yml'
 agents_are loden
