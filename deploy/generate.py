@@ -38,6 +38,13 @@ the pod network of the cluster: with kubeadm the value of --pod-network-cidr. Th
     kubectl apply -f deploy/kube-loden.yml
     kubectl apply -f deploy/helm/manifest/admission.yml    # Kubernetes 1.30 or later"""
 
+ABOUT_RBAC = """\
+Gives Loden's RBAC permissions to flannel's ServiceAccount.
+With more than 20 nodes, also allow the agents' reports (docs/reference/diagnostics.md#reports):
+    kubectl -n kube-flannel create role loden-reports --verb=create,patch --resource=leases
+    kubectl -n kube-flannel create rolebinding loden-reports --role=loden-reports \\
+        --serviceaccount=kube-flannel:flannel"""
+
 ABOUT_PATCH = """\
 Puts Loden into the DaemonSet of flannel {}. The same commands install a newer Loden later:
     kubectl apply -f rights.yml
@@ -177,7 +184,6 @@ def jq_definitions() -> str:
 
 def files() -> dict[str, tuple[str, str]]:
     """Returns the description and the content of each file."""
-    about_rbac = "Gives Loden's RBAC permissions to flannel's ServiceAccount."
     plugins = VOLUMES["cni-bin"] | {"name": FLANNEL_VOLUMES["cni-bin"]}  # old versions lack it
     return {
         "kube-loden.yml": (ABOUT_FLAT, flat_manifest()),
@@ -187,14 +193,14 @@ def files() -> dict[str, tuple[str, str]]:
         "from-flannel/patch-old.yml": (
             ABOUT_PATCH.format("0.10 to 0.14", "kube-system", "kube-flannel-ds-amd64", "patch-old.yml"),
             kubectl_patch("/etc/kube-flannel/", [*NEW_VOLUMES, plugins])),
-        "from-flannel/rights.yml": (about_rbac, kubectl_rbac()),
+        "from-flannel/rights.yml": (ABOUT_RBAC, kubectl_rbac()),
         "from-flannel/jq/manifest.jq": ("What the migration script takes from the manifest.", jq_definitions()),
         "kustomize/from-flannel/pod.yml": ("Puts Loden into flannel's pod.", component_patch()),
         "kustomize/from-flannel/volumes.yml": (
             "Appends Loden's volumes, so that flannel's keep their indexes for your JSON patches.",
             component_volumes()),
         "kustomize/from-flannel/rbac.yml": (
-            about_rbac, with_bindings(roles_for_any_namespace(), FLANNEL_NAMESPACES[:1])),
+            ABOUT_RBAC, with_bindings(roles_for_any_namespace(), FLANNEL_NAMESPACES[:1])),
     }
 
 

@@ -119,6 +119,35 @@ subjects:
   name: loden
   namespace: kube-flannel
 ---
+# For `kubectl loden status` in a large cluster: each agent keeps its status in a Lease. It also works without.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: loden-reports
+  namespace: kube-flannel
+  labels:
+    k8s-app: flannel
+rules:
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: loden-reports
+  namespace: kube-flannel
+  labels:
+    k8s-app: flannel
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: loden-reports
+subjects:
+- kind: ServiceAccount
+  name: loden
+  namespace: kube-flannel
+---
 # For a rollback: an agent that flannel or an earlier Loden replaces removes its policy rules.
 # Agents stop long after the revert of a commit, so Argo CD and Flux must not prune what they need for that.
 apiVersion: rbac.authorization.k8s.io/v1

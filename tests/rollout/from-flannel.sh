@@ -94,6 +94,7 @@ web >"$T/web.was"
 echo '--- to Loden'
 pairs_start ""
 want_exit 'kubectl apply' 0 kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
+want_exit 'and the commands in its comment' 0 eval "$(sed -n 's/^#     //p' "$ROOT/deploy/from-flannel/rights.yml")"
 want_exit 'kubectl patch' 0 kubectl -n kube-flannel patch daemonset kube-flannel-ds \
 	--patch-file "$ROOT/deploy/from-flannel/patch.yml"
 want_exit 'it is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=10m

@@ -138,13 +138,16 @@ want_eq 'the DaemonSet' "$(cat "$T/wanted")" "$(chart_query 'select(.kind == "Da
 
 API=--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy
 kinds='.kind | select(test("Admission|Flow"))'
-want_eq 'admission policies come only with their API, and can be left out' '0 5 0' \
+want_eq 'admission policies come only with their API, and can be left out' '0 7 0' \
 	"$(for flags in '' $API "$API --set=loden.admissionPolicies=false"; do
 		# shellcheck disable=SC2086 # several words
 		chart_query "$kinds" $flags | wc -l
 	done | xargs)"
 want_eq "they name the release's ServiceAccount" "net request.userInfo.username == 'system:serviceaccount:net:flannel'" \
 	"$(chart_query '.spec | .matchConditions[]?.expression, .rules[]?.subjects[].serviceAccount.namespace' $API -n net | sort -u | paste -sd ' ')"
+reports='.metadata | select(.name == "flannel-reports").namespace'
+want_eq "agents may write Leases in the release's namespace, unless that is kube-system" 'net net' \
+	"$(for space in net kube-system; do chart_query "$reports" -n $space; done | xargs)"
 prefix='.spec.variables[]? | select(.name == "prefix").expression'
 want_eq "and the agents' annotation prefix" "'example.com/' 'example.com/a-'" \
 	"$(chart_query "$prefix" $API --set 'flannel.args={--kube-annotation-prefix=example.com}') $(

@@ -102,6 +102,7 @@ want_eq "the script knows the agent's flags" "$(loden agent --help | sed -n 's/^
 becomes 'the directories of its init containers' . "$DIRECTORIES" '/opt/their/bin /opt/their/net'
 want_eq 'whose work the agent does' '[] /settings/pods' "$(in_pod_template "$INSTALLS")"
 want_exit 'its account has the rights' 0 kubectl auth can-i create events --as=system:serviceaccount:net:overlay
+want_exit 'also for reports' 0 kubectl auth can-i -n net patch leases --as=system:serviceaccount:net:overlay
 becomes 'an installer that is not understood stays' '.initContainers[1].command = ["/install.sh"]
 	| .initContainers[1].volumeMounts[0].mountPath = "/host/etc/cni/net.d/"' \
 	"($INSTALLS) + \" \" + ($DIRECTORIES)" '["conf"] /dev/null /opt/their/bin /opt/their/net'

@@ -30,7 +30,7 @@ object() {
 
 kube_up
 yaml "$ROOT/deploy/kube-loden.yml" >"$T/objects"
-want_eq 'objects' 'Namespace ServiceAccount ClusterRole ClusterRoleBinding Role RoleBinding Role RoleBinding ConfigMap DaemonSet' \
+want_eq 'objects' 'Namespace ServiceAccount ClusterRole ClusterRoleBinding Role RoleBinding Role RoleBinding Role RoleBinding ConfigMap DaemonSet' \
 	"$(jq -r .kind "$T/objects" | xargs)"
 
 echo '--- the API server takes it'

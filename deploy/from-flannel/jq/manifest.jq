@@ -353,6 +353,31 @@ def ROLES: [
     "apiVersion": "rbac.authorization.k8s.io/v1",
     "kind": "Role",
     "metadata": {
+      "name": "loden-reports",
+      "namespace": "kube-flannel",
+      "labels": {
+        "k8s-app": "flannel"
+      }
+    },
+    "rules": [
+      {
+        "apiGroups": [
+          "coordination.k8s.io"
+        ],
+        "resources": [
+          "leases"
+        ],
+        "verbs": [
+          "create",
+          "patch"
+        ]
+      }
+    ]
+  },
+  {
+    "apiVersion": "rbac.authorization.k8s.io/v1",
+    "kind": "Role",
+    "metadata": {
       "name": "loden-rollback",
       "namespace": "kube-flannel",
       "labels": {

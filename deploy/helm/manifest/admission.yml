@@ -2,7 +2,7 @@
 # Confines each agent to its own Node, and there to what Loden and flannel write (docs/install/admission.md).
 # It needs Kubernetes 1.30, whose API server puts the Node's name into the token of each pod.
 #
-# If your agents have another ServiceAccount, add it to the three lists. With --kube-annotation-prefix, change `prefix`.
+# If your agents have another ServiceAccount, add it to the four lists. With --kube-annotation-prefix, change `prefix`.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -110,6 +110,41 @@ metadata:
   name: loden-own-events
   labels: {k8s-app: flannel}
 spec: {policyName: loden-own-events, validationActions: [Deny]}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: loden-own-report
+  labels: {k8s-app: flannel}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [leases]}
+  matchConditions:
+  - name: agent
+    expression: >-
+      request.userInfo.username in ['system:serviceaccount:kube-flannel:loden',
+      'system:serviceaccount:kube-flannel:flannel', 'system:serviceaccount:kube-system:flannel']
+  variables:
+  - name: node
+    expression: request.userInfo.?extra[?'authentication.kubernetes.io/node-name'].orValue([''])[0]
+  validations:
+  - expression: object.metadata.name == 'loden-' + variables.node
+    reason: Forbidden
+    message: an agent may write only the report of its own Node
+  - expression: >-
+      !has(object.metadata.finalizers) &&
+      object.metadata.?ownerReferences.orValue([]).map(o, o.kind + '/' + o.name) == ['Node/' + variables.node]
+    reason: Forbidden
+    message: a report must have its Node as the only owner, and no finalizer
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: loden-own-report
+  labels: {k8s-app: flannel}
+spec: {policyName: loden-own-report, validationActions: [Deny]}
 ---
 # Gives the agents the priority level of the ServiceAccounts in kube-system. Otherwise their requests wait with those
 # of all tenants. They are one flow, so the controllers in that level keep their share.

@@ -6,13 +6,14 @@
 {{- $_ := set $object "rules" (concat $object.rules (include "loden.rules" $ | fromYamlArray)) }}
 {{- else if hasKey $object "subjects" }}
 {{- $_ := set (first $object.subjects) "namespace" $.Release.Namespace }}
-{{- else if eq $object.kind "ServiceAccount" }}
+{{- end }}
+{{- if eq (toString $object.metadata.namespace) "kube-flannel" }}
 {{- $_ := set $object.metadata "namespace" $.Release.Namespace }}
 {{- end }}
 {{- /* `helm rollback` restores flannel's ClusterRole before the agents stop, so this Role must outlive the revision. */}}
 {{- if eq $object.metadata.name "flannel-rollback" }}
 {{- $name := print $.Release.Name "-rollback" }}
-{{- $_ := set (set $object.metadata "name" $name) "namespace" $.Release.Namespace }}
+{{- $_ := set $object.metadata "name" $name }}
 {{- $_ := set $object.metadata "labels" (dict "loden-part" "rollback") }}
 {{- $_ := set $object.metadata.annotations "helm.sh/resource-policy" "keep" }}
 {{- with $object.roleRef }}{{ $_ := set . "name" $name }}{{ end }}
@@ -20,8 +21,12 @@
 {{- if has "daemonsets" .resources }}{{ $_ := set . "resourceNames" (list "kube-flannel-ds") }}{{ end }}
 {{- end }}
 {{- end }}
+{{- /* The Leases of kube-system elect the leaders of the control plane. */}}
+{{- $isUnsafe := and (eq $object.metadata.name "flannel-reports") (eq $.Release.Namespace "kube-system") }}
+{{- if not $isUnsafe }}
 ---
 {{ toYaml $object }}
+{{- end }}
 {{- end }}
 
 {{- define "loden.rules" }}
