@@ -74,10 +74,21 @@ static const struct cidr *first_subnet(const struct lease *l)
 	return &l->half[!cidr_is_set(&l->half[IPV4].subnet)].subnet;
 }
 
+/* Returns whether no other node may have the lease's address. With WireGuard, nodes behind NAT can
+ * share one. The planner reports the others. */
+static bool has_unique_ip(const struct lease *l)
+{
+	return ip_is_set(first_ip(l)) && l->backend != BACKEND_WIREGUARD &&
+	       l->also != BACKEND_WIREGUARD;
+}
+
 static void sum(struct kube_known *k, const struct lease *l)
 {
-	k->ip_sum = (uint16_t)hash_bytes(HASH_SEED, first_ip(l), sizeof(struct ip));
-	k->mac_sum = (uint16_t)hash_bytes(HASH_SEED, first_mac(l), sizeof(struct mac));
+	k->ip_sum = k->mac_sum = 0;
+	if (has_unique_ip(l))
+		k->ip_sum = (uint32_t)hash_bytes(HASH_SEED, first_ip(l), sizeof(struct ip));
+	if (mac_is_set(first_mac(l)))
+		k->mac_sum = (uint32_t)hash_bytes(HASH_SEED, first_mac(l), sizeof(struct mac));
 }
 
 static void compare(struct kube_leases *t, const struct lease *l, const char *node)
@@ -90,9 +101,7 @@ static void compare(struct kube_leases *t, const struct lease *l, const char *no
 
 	if (l->node == t->self.node || t->self.node == 0)
 		return;
-	/* With WireGuard, nodes behind NAT can share an address. The planner reports the others. */
-	if (ip_is_set(ip) && ip_eq(ip, first_ip(&t->self)) && l->backend != BACKEND_WIREGUARD &&
-	    l->also != BACKEND_WIREGUARD)
+	if (has_unique_ip(l) && ip_eq(ip, first_ip(&t->self)))
 		text_add(
 			&t_,
 			"Node %s publishes this node's address %s, too, so packets for one of the "
@@ -128,7 +137,9 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l)
 	sum(&self, l);
 	for (size_t i = 0; i < t->nodes.known.n && !found; i++) {
 		const struct kube_known *k = map_at(&t->nodes.known, i);
-		const bool is_alike = k->ip_sum == self.ip_sum || k->mac_sum == self.mac_sum ||
+		const bool has_our_ip = k->ip_sum && k->ip_sum == self.ip_sum;
+		const bool has_our_mac = k->mac_sum && k->mac_sum == self.mac_sum;
+		const bool is_alike = has_our_ip || has_our_mac ||
 				      cidr_eq(k->told ? &k->subnet : &k->subnet6, first_subnet(l));
 
 		found = k->id != l->node && (k->told || k->told6) && is_alike;
@@ -672,6 +683,7 @@ struct kube_leases *kube_leases_new(const struct kube_leases_conf *conf)
 		.loop = conf->source->loop,
 		.client = conf->client,
 		.metadata = true,
+		.n_agents = &t->nodes.known.n,
 		.seed = conf->source->seed,
 		.n_restarts = conf->source->n_restarts,
 		.begin = on_begin,

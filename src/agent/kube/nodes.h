@@ -24,10 +24,10 @@ struct kube_known {
 	bool told : 1, told6 : 1; /* which of them were reported as part of a lease */
 	bool listed : 1;	  /* by the list that is being read */
 	uint8_t version;	  /* kube_nodes_version() */
-	uint16_t ip_sum, mac_sum; /* hashes of the last reported address and MAC */
+	uint32_t ip_sum, mac_sum; /* hashes of the last reported address and MAC; 0 = none */
 };
 
-static_assert(sizeof(struct kube_known) == 56, "a cluster has thousands");
+static_assert(sizeof(struct kube_known) == 64, "a cluster has thousands");
 
 struct kube_nodes {
 	struct map known;				  /* struct kube_known */

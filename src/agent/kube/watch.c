@@ -10,26 +10,28 @@
 #define ACCEPT_LIST KUBE_ACCEPT ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 
 /* As in client-go's reflector: a random time, so that not all watches end at once. */
-#define WATCH_MIN_S    300
-#define WATCH_SPREAD_S (KUBE_WATCH_MAX_S - WATCH_MIN_S)
+#define WATCH_MIN_S	300
+#define WATCH_SPREAD_S	(KUBE_WATCH_MAX_S - WATCH_MIN_S)
 /* The cause that makes one agent list again often makes all agents list. */
-#define LIST_SPREAD_MS 5000
+#define LIST_SPREAD_MS	5000
+#define AGENT_SPREAD_MS 100
+#define SPREAD_MAX_MS	60000 /* a new node is unreachable for so long */
 /* After a watch that ended sooner than SHORT_MS without progress, wait before the next one. The
  * server also ends a watch whose reader is behind a burst of events. */
-#define SHORT_MS       1000
-#define SHORT_WAIT_MS  5000
+#define SHORT_MS	1000
+#define SHORT_WAIT_MS	5000
 /* A request that lacks an RBAC permission is retried less and less often, up to these waits. */
-#define REFUSED_MAX_MS 600000
-#define URGENT_MAX_MS  20000
+#define REFUSED_MAX_MS	600000
+#define URGENT_MAX_MS	20000
 /* The server ends a list after 60 s. It is overloaded then, and a quick retry would keep it so. */
-#define SLOW_LIST_MS   45000
-#define SLOW_MAX_MS    300000
+#define SLOW_LIST_MS	45000
+#define SLOW_MAX_MS	300000
 /* The server answers 429 while it fills the cache of a resource, and for good if it cannot. */
-#define CACHE_START_MS 10000
+#define CACHE_START_MS	10000
 /* A watch that the server has ended stalls if the next one has not begun by then. */
-#define RENEW_MS       1000
+#define RENEW_MS	1000
 /* The server accepts a watch before it sends the missed events, or status 410. */
-#define CATCH_UP_MS    250
+#define CATCH_UP_MS	250
 
 enum state {
 	STATE_IDLE,    /* no connection */
@@ -67,6 +69,15 @@ struct kube_watch {
 static uint64_t random_below(struct kube_watch *w, uint64_t n)
 {
 	return backoff_random(&w->random) % n;
+}
+
+/* Returns a random delay for a list that all agents repeat. */
+static uint64_t list_delay_ms(struct kube_watch *w)
+{
+	const uint64_t n_agents = w->conf.n_agents ? *w->conf.n_agents : 0;
+	const uint64_t ms = MIN(n_agents * AGENT_SPREAD_MS, (uint64_t)SPREAD_MAX_MS);
+
+	return random_below(w, MAX(ms, (uint64_t)LIST_SPREAD_MS));
 }
 
 static bool is_slow_list(const struct kube_watch *w)
@@ -134,7 +145,7 @@ static void list_again(struct kube_watch *w, enum status_restart reason, const c
 {
 	log_info("kube.list_again", "why=\"%s\"", why);
 	w->list_wanted = true;
-	wait_ms(w, reason, 1 + random_below(w, LIST_SPREAD_MS));
+	wait_ms(w, reason, 1 + list_delay_ms(w));
 }
 
 static bool is_of_etcd(const struct kube_watch *w)
@@ -443,7 +454,7 @@ void kube_watch_up(struct kube_watch *w)
 	if (w->state != STATE_IDLE)
 		return;
 	if (w->spread)
-		wait_ms(w, STATUS_RESTART_RELIST, random_below(w, LIST_SPREAD_MS));
+		wait_ms(w, STATUS_RESTART_RELIST, list_delay_ms(w));
 	else if (w->jitter_ms || w->slow_ms)
 		wait_ms(w, STATUS_RESTART_RELIST, 0);
 	else

@@ -63,6 +63,7 @@ struct kube_watch_conf {
 	const struct kube_watch_resource *resource; /* NULL = Nodes */
 	const char *name;			    /* the name of one Node; NULL = all Nodes */
 	bool metadata;
+	const size_t *n_agents; /* the more, the wider repeated lists are spread; may be NULL */
 	uint64_t seed;
 	uint64_t *n_restarts; /* counts restarts, by enum status_restart; may be NULL */
 	/* A complete list begins: what it does not have no longer exists. */

@@ -90,6 +90,8 @@ static void restarted(const char *want)
 	assert_string_equal(was, want);
 }
 
+static size_t n_agents;
+
 static void begin(const char *name, bool metadata, enum kube_watch_list first)
 {
 	memset(&kube, 0, sizeof(kube));
@@ -102,6 +104,7 @@ static void begin(const char *name, bool metadata, enum kube_watch_list first)
 			.client = &kube,
 			.name = name,
 			.metadata = metadata,
+			.n_agents = &n_agents,
 			.seed = 7,
 			.n_restarts = scene.n_restarts,
 			.begin = on_begin,
@@ -432,6 +435,33 @@ static void test_bad_objects(void **state)
 	end();
 }
 
+static void test_lists_spread_with_the_cluster(void **state _unused_)
+{
+	static const struct {
+		size_t n_agents;
+		unsigned max_s;
+	} rows[] = {{150, 15}, {5000, 60}, {0, 5}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		unsigned longest_s = 0;
+
+		n_agents = rows[i].n_agents;
+		begin(NULL, true, KUBE_WATCH_META);
+		for (int round = 0; round < 30; round++) {
+			unsigned s = 0;
+
+			end_list("9");
+			heard("begin listed");
+			answer(asked("watch=true"), 410, "410 Expired");
+			for (; !n_calls(); s++)
+				fake_loop_pass(&scene.loop, 1000);
+			longest_s = MAX(longest_s, s);
+		}
+		assert_in_range(longest_s, rows[i].max_s * 3 / 4, rows[i].max_s);
+		end();
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -448,6 +478,7 @@ int main(void)
 		cmocka_unit_test(test_lost),
 		cmocka_unit_test(test_short_watches),
 		cmocka_unit_test(test_bad_objects),
+		cmocka_unit_test(test_lists_spread_with_the_cluster),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
