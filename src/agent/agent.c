@@ -246,6 +246,7 @@ static int agent_open(struct agent *a, struct err *err)
 					     .event = on_source,
 					     .node = answers_node_at,
 					     .announce = answers_new_pods,
+					     .subjects = answers_subjects,
 					     .arg = a,
 					     .fast = a->fast,
 					     .pod = answers_pod_at,

@@ -461,6 +461,13 @@ void answers_new_pods(void *arg, const char *new_pods)
 	a->source_ops->new_pods(a->source, new_pods);
 }
 
+uint64_t answers_subjects(void *arg, const struct netpol_item *policy)
+{
+	const struct agent *a = arg;
+
+	return a->source_ops->ask_subjects(a->source, policy);
+}
+
 /* Answers whether the policies of a new pod are in force. The engine runs at once, so the first
  * answer is nearly always yes. The request's addresses count if the interface is neither a port of
  * our bridge nor a ptp interface. */

@@ -57,6 +57,7 @@ agent_sources = files(
 	'kube/servers.c',
 	'kube/service_lookup.c',
 	'kube/source.c',
+	'kube/subjects.c',
 	'kube/successor.c',
 	'kube/watch.c',
 	'netpol/log.c',

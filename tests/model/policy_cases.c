@@ -329,6 +329,11 @@ static const char *entry(uint64_t id, const char *rest)
 	return arena_printf(&arena, "%016llx%s", (unsigned long long)id, rest);
 }
 
+static bool has_no_subjects(void *arg _unused_, const struct netpol_item *policy _unused_)
+{
+	return false;
+}
+
 static void a_pod_is_told_when_other_nodes_need_it(void **state)
 {
 	struct node_pod pod = {"shop", "new", "app=other", "http=80"};
@@ -341,6 +346,9 @@ static void a_pod_is_told_when_other_nodes_need_it(void **state)
 	assert_string_equal(announced(), "-");
 	pod.labels = "app=web";
 	node_put_pod(&n, &pod);
+	n.np.early.has_subjects = has_no_subjects;
+	assert_string_equal(announced(), "-");
+	n.np.early.has_subjects = NULL;
 	assert_string_equal(announced(), entry(id, "=10.0.1.9"));
 	pod.ip = "10.0.1.9";
 	node_put_pod(&n, &pod);

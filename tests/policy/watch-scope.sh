@@ -126,6 +126,19 @@ churn shop '"app":"batch"'
 sleep 12 # the longest delay of a save
 want_eq 'churn that matters to no rule writes nothing to the API server' '' "$(api_writes)"
 want_eq 'and nothing to disk' "$before" "$(state_files)"
+policy jobs idle '{podSelector: {matchExpressions: [{key: example.org/App, operator: In, values: [db, db-2]},
+	{key: a, operator: NotIn, values: [b]}, {key: c, operator: DoesNotExist}]},
+	ingress: [{from: [{namespaceSelector: {}}]}]}'
+wait_for 5 'b knows a policy that selects no pod' in_force b 2
+pod_object jobs b7 ''
+pod_sandbox b7
+sleep 3
+want_eq 'it causes no write' '' "$(api_writes)"
+pod_object jobs a7 '"example.org/App":"db-2"'
+wait_for 5 'until it selects one' has_announced b
+pod_status b7
+policy_del jobs idle
+kube_forget
 pod shop b6 '"app":"web"'
 wait_for 5 'a pod that a rule selects is announced' has_announced b
 policy_mode audit

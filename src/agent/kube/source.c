@@ -20,6 +20,7 @@
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/service_lookup.h"
+#include "agent/kube/subjects.h"
 #include "agent/kube/successor.h"
 #include "agent/options/conf.h"
 #include "agent/options/flag_keys.h"
@@ -53,6 +54,7 @@ struct source {
 	struct source_pods pod_calls;
 	struct kube_pods *pods;	    /* NULL = flow history is off */
 	struct kube_lookup *lookup; /* NULL = not needed yet */
+	struct kube_subjects subjects;
 	struct kube_successor successor;
 	struct kube_service_lookup services[SERVICE__COUNT];
 	struct kube_learn *learn; /* NULL = not in a pod */
@@ -458,6 +460,7 @@ static void kube_close(struct source *s)
 	loop_watch_free(s->net_retry);
 	filewatch_close(&s->net_watch);
 	kube_client_cancel(s->asking);
+	kube_subjects_fini(&s->subjects);
 	kube_successor_cancel(&s->successor);
 	for (size_t i = 0; i < SERVICE__COUNT; i++)
 		kube_service_lookup_cancel(&s->services[i]);
@@ -659,6 +662,11 @@ static void kube_new_pods(struct source *s, const char *value)
 	own_node_new_pods(s->own, value);
 }
 
+static uint64_t kube_ask_subjects(struct source *s, const struct netpol_item *policy)
+{
+	return kube_subjects_ask(&s->subjects, s->client, policy, loop_now_ms(s->conf.loop));
+}
+
 static bool kube_ask_successor(struct source *s, source_successor_fn *fn, void *arg)
 {
 	const char *pod = getenv("POD_NAME"), *namespace = getenv("POD_NAMESPACE");
@@ -741,6 +749,7 @@ const struct source_ops source_kube = {
 	.watch_policies = kube_watch_policies,
 	.watch_pods = kube_watch_pods,
 	.new_pods = kube_new_pods,
+	.ask_subjects = kube_ask_subjects,
 	.ask_successor = kube_ask_successor,
 	.find_service = kube_find_service,
 	.version = kube_version,

@@ -31,6 +31,8 @@ struct netpol_agent {
 
 	struct loop_watch *announce;
 	bool announce_armed;
+	uint64_t (*subjects_fn)(void *arg, const struct netpol_item *policy);
+	uint64_t ask_again_ms; /* when a policy may have got its first pod */
 
 	struct loop_watch *save;
 	struct child *child;
@@ -49,11 +51,24 @@ bool netpol_agent_denied(const struct netpol_agent *n, size_t i, struct review_f
 
 /* ---- new pods ---- */
 
+static bool has_subjects(void *arg, const struct netpol_item *policy)
+{
+	struct netpol_agent *n = arg;
+	const uint64_t again_ms = n->subjects_fn(n->arg, policy);
+
+	if (again_ms)
+		n->ask_again_ms = MIN(n->ask_again_ms, again_ms);
+	return !again_ms;
+}
+
 static void announce(void *arg)
 {
 	struct netpol_agent *n = arg;
-	const char *text = netpol_announce(n->np);
+	const char *text;
 
+	n->ask_again_ms = UINT64_MAX;
+	text = netpol_announce(n->np);
+	loop_timer_at(n->announce, n->ask_again_ms);
 	n->announce_armed = false;
 	if (text)
 		n->announce_fn(n->arg, text);
@@ -274,8 +289,11 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 		.np = planner_netpol(pl),
 		.fn = c->event,
 		.announce_fn = c->announce,
+		.subjects_fn = c->subjects,
 		.arg = c->arg,
 	};
+	n->np->early.has_subjects = has_subjects;
+	n->np->early.arg = n;
 	n->log = netpol_log_new(loop, o->run_dir, pl, c);
 	n->recheck = netpol_recheck_new(loop, n->np, c->fast, n->log);
 	n->announce = loop_timer(loop, announce, n);

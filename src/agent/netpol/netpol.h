@@ -32,6 +32,8 @@ struct netpol_agent_calls {
 	const char *(*pod)(void *arg, const struct ip *ip); /* see kube_lookup_pod() */
 	/* Is called for each packet of the drop log, before its rate limit. */
 	void (*denied)(void *arg, const struct netpol_packet *packet, bool enforced);
+	/* See kube_subjects_ask(). */
+	uint64_t (*subjects)(void *arg, const struct netpol_item *policy);
 };
 
 /* Creates the module, and never returns NULL. It copies `c`, and borrows the other arguments. */

@@ -69,11 +69,27 @@ static bool rule_selects(const struct netpol_rule *r, enum netpol_direction d,
 	return false;
 }
 
-/* Returns whether any rule selects the pod as a peer. A search that takes too long returns true. */
-static bool is_selected(const struct store *s, const struct netpol_item *pod, struct work *work)
+static bool policy_selects(const struct netpol_item *policy, const struct judge_peer *pod)
+{
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		const struct netpol_side *side = &policy->policy->of[d];
+
+		for (size_t i = 0; i < side->n; i++) {
+			if (rule_selects(&side->rules[i], d, policy->profile->namespace, pod))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* Returns whether a policy needs the pod's address: one that selects it as a peer, or any if the
+ * pod has moved. A search that takes too long returns true. */
+static bool is_needed(const struct early *e, const struct store *s, const struct netpol_item *pod,
+		      struct work *work)
 {
 	const struct judge_peer peer = judge_peer(s, pod->ip, pod);
 	const unsigned tiers = s->audits_tiers ? 0 : NETPOL_BIT(NETPOL_CLUSTER_POLICY);
+	const bool has_moved = pod->status && netpol_ending(pod->ip);
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY) | tiers, &at));) {
@@ -81,15 +97,11 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod, st
 		/* Other nodes deny every pod until they know it. */
 		if (work_is_over(work) || policy->policy->cluster.denies_pods)
 			return true;
-		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-			const struct netpol_side *side = &policy->policy->of[d];
-
-			for (size_t i = 0; i < side->n; i++) {
-				if (rule_selects(&side->rules[i], d, policy->profile->namespace,
-						 &peer))
-					return true;
-			}
-		}
+		if (!has_moved && !policy_selects(policy, &peer))
+			continue;
+		if (policy->kind != NETPOL_POLICY || !e->has_subjects ||
+		    e->has_subjects(e->arg, policy))
+			return true;
 	}
 	return false;
 }
@@ -165,9 +177,7 @@ bool early_write(struct early *e, const struct local_pods *own)
 			continue;
 		memcpy(entry.ip, p->ip, sizeof(entry.ip));
 		if (!is_told(e->text, &entry)) {
-			const bool has_moved = entry.status && netpol_ending(p->ip);
-
-			if (!has_moved && !is_selected(own->store, &entry, &work))
+			if (!is_needed(e, own->store, &entry, &work))
 				continue;
 			is_new = true;
 		}

@@ -733,3 +733,29 @@ bool kube_netpol_makes_others(struct pb_bytes daemonset)
 
 	return count(&r, meta, OBJECT_META_LABELS) && !is_agent(&r, meta) && !r.broken;
 }
+
+/* Appends a word of a selector, percent-encoded. */
+static void add_query_word(const char *word, struct text *t)
+{
+	for (size_t i = 0, n = strcspn(word, " \n"); i < n; i++) {
+		if (word[i] >= 'a' && word[i] <= 'z')
+			text_add(t, "%c", word[i]);
+		else
+			text_add(t, "%%%02X", (unsigned char)word[i]);
+	}
+}
+
+void kube_netpol_label_selector(const char *selector, struct text *t)
+{
+	const char *separator = "&labelSelector=";
+
+	for (struct netpol_term term; netpol_next_term(&selector, "", &term); separator = ",") {
+		text_add(t, "%s%s", separator, term.excludes && !term.values ? "!" : "");
+		add_query_word(term.key, t);
+		if (!term.values)
+			continue;
+		text_add(t, "+%s+(", term.excludes ? "notin" : "in");
+		add_query_word(term.values, t);
+		text_add(t, ")");
+	}
+}

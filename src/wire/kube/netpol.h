@@ -71,4 +71,7 @@ bool kube_netpol_add_operator(struct text *t, struct pb_bytes key, struct pb_byt
 			      size_t n_values);
 bool kube_netpol_add_value(struct text *t, struct pb_bytes value, bool is_last);
 
+/* Appends a selector of model/netpol.h to a query: "&labelSelector=…". */
+void kube_netpol_label_selector(const char *selector, struct text *t);
+
 #endif

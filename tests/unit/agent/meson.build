@@ -21,6 +21,7 @@ unit_agent = [
 	'kube_source',
 	'kube_source_nodes',
 	'kube_source_status',
+	'kube_subjects',
 	'kube_watch',
 	'lease_record',
 	'opts',
