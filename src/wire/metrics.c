@@ -169,6 +169,12 @@ static void policy_in_force(struct text *t, const char *name, const struct statu
 			     s->netpol.in_force && s->netpol.known);
 }
 
+static void policies(struct text *t, const char *name, const struct status *s)
+{
+	if (s->netpol.mode != NETPOL_OFF)
+		add_number(t, name, s->netpol.n_policies + s->netpol.n_cluster_policies);
+}
+
 static void policy_lag_seconds(struct text *t, const char *name, const struct status *s)
 {
 	const unsigned long long ms = s->netpol.lag_ms;
@@ -363,6 +369,10 @@ const struct metrics_row metrics_table[] = {
 	 "1 if all NetworkPolicies are known, their changes arrive, and their rules are in place, "
 	 "else 0. Absent with the mode off",
 	 policy_in_force},
+	{"loden_policies", "gauge", NULL,
+	 "NetworkPolicies and ClusterNetworkPolicies that the agent knows. "
+	 "Absent with the mode off",
+	 policies},
 	{"loden_policy_lag_seconds", "gauge", "mode",
 	 "Age of the oldest change of a NetworkPolicy or pod that the agent has received, but not "
 	 "yet applied. Absent with the mode off",

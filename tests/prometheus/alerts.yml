@@ -36,20 +36,21 @@ tests:
   - eval_time: 15m
     alertname: LodenNetworkDown
     exp_alerts:
-    - exp_labels: {severity: critical, job: loden, instance: a, pod: p1}
+    - exp_labels: {severity: critical, job: loden}
       exp_annotations:
-        summary: The pod network of a does not work
+        summary: The pod network does not work on 1 node(s)
         description: >-
-          Pods on this node may not reach other nodes. For the cause and the command that fixes it, run on a:
-          kubectl -n kube-flannel exec p1 -- /loden doctor
+          Pods there may not reach other nodes. For the cause and its fix, run
+          on a: kubectl -n kube-flannel exec p1 -- /loden doctor
   - eval_time: 15m
     alertname: LodenNetworkPartlyDown
     exp_alerts:
-    - exp_labels: {severity: warning, job: loden, instance: b, family: ipv6}
+    - exp_labels: {severity: warning, job: loden, family: ipv6}
       exp_annotations:
-        summary: ipv6 between pods does not work on b
+        summary: ipv6 between pods does not work on 1 node(s)
         description: >-
-          The other family works. For the cause and the command that fixes it, run on b: loden doctor
+          The other family works. For the cause and its fix, run
+          on b: loden doctor
 
 # The rules of NetworkPolicies are missing on two nodes. One of them only audits.
 - interval: 1m
@@ -61,12 +62,12 @@ tests:
   - eval_time: 16m
     alertname: LodenPoliciesNotInForce
     exp_alerts:
-    - exp_labels: {severity: critical, job: loden, instance: a, mode: "on"}
+    - exp_labels: {severity: critical, job: loden, mode: "on"}
       exp_annotations:
-        summary: NetworkPolicies are not in force on a
+        summary: NetworkPolicies are not in force on 1 node(s)
         description: >-
-          The agent does not know all policies, or their rules are not in place. For the cause, run on
-          a: loden status
+          The agents do not know all policies, or their rules are not in place. For the cause, run
+          on a: loden status
 
 # One node falls behind, and another is slow once.
 - interval: 1m
@@ -77,10 +78,11 @@ tests:
   - eval_time: 12m
     alertname: LodenPolicyLag
     exp_alerts:
-    - exp_labels: {severity: critical, job: loden, instance: a, mode: "on"}
+    - exp_labels: {severity: critical, job: loden, mode: "on"}
       exp_annotations:
-        summary: NetworkPolicy changes take effect late on a
-        description: "Connections may pass that a policy forbids by now. For the cause, run: kubectl loden status"
+        summary: NetworkPolicy changes take effect late on 1 node(s)
+        description: >-
+          Connections may pass that a policy forbids by now. For the cause, run: kubectl loden status
 
 # A node stops forwarding for its pods.
 - interval: 1m
@@ -91,20 +93,21 @@ tests:
   - eval_time: 12m
     alertname: LodenPodsCutOff
     exp_alerts:
-    - exp_labels: {severity: critical, job: loden, instance: a, family: ipv4}
+    - exp_labels: {severity: critical, job: loden, family: ipv4}
       exp_annotations:
-        summary: Pods on a are cut off in ipv4
+        summary: Pods on 1 node(s) are cut off in ipv4
         description: >-
-          The node does not forward new connections from or to them. A firewall may drop them. For the cause and
-          the command that fixes it, run on a: loden doctor
+          New connections from or to them are not forwarded. A firewall may drop them. For the cause and its fix, run
+          on a: loden doctor
 
 # Packets get lost between two nodes. In the second case, the other node is just off.
 - interval: 1m
   input_series:
   - {series: 'up{job="loden", instance="a"}', values: '1x60'}
   - {series: 'up{job="loden", instance="b"}', values: '1x60'}
-  - {series: 'loden_nodes_lossy{job="loden", instance="a"}', values: '0x20 1x40'}
-  - {series: 'loden_nodes_lossy{job="loden", instance="b"}', values: '0x20 1x40'}
+  - {series: 'up{job="loden", instance="not-scraped"}', values: '0x60'}
+  - {series: 'loden_conditions{job="loden", instance="a", id="some-nodes-lost", level="fault"}', values: '_x20 1x40'}
+  - {series: 'loden_conditions{job="loden", instance="b", id="some-nodes-lost", level="fault"}', values: '_x20 1x40'}
   alert_rule_test:
   - {eval_time: 19m, alertname: LodenPacketsLost}
   - eval_time: 35m
@@ -112,11 +115,10 @@ tests:
     exp_alerts:
     - exp_labels: {severity: critical, job: loden}
       exp_annotations:
-        summary: Packets between nodes get lost
+        summary: 2 node(s) lose packets to other nodes
         description: >-
-          All nodes are on, and pods on some of them do not reach each other. The dashboard shows on which. To
-          see where packets get lost, run on one of these: loden nodes, or
-          kubectl -n kube-flannel exec POD -- /loden nodes
+          To see where packets get lost, run
+          on a: loden nodes
 - interval: 1m
   input_series:
   - {series: 'up{job="loden", instance="a"}', values: '1x60'}
@@ -139,29 +141,30 @@ tests:
   - eval_time: 15m
     alertname: LodenAgentAway
     exp_alerts:
-    - exp_labels: {severity: warning, job: loden, instance: a}
+    - exp_labels: {severity: warning, job: loden}
       exp_annotations:
-        summary: Loden does not answer on a
+        summary: Loden does not answer on 1 node(s)
         description: >-
-          Nobody sets up or repairs the network of this node, and new nodes stay unknown to it.
-          If the node is on, see why the agent ends: journalctl -u loden
+          Nobody sets up or repairs the network there, and new nodes stay unknown.
+          If a is on, see why its agent ends: journalctl -u loden
   - eval_time: 20m
     alertname: LodenSourceAway
     exp_alerts:
-    - exp_labels: {severity: warning, job: loden, instance: b}
+    - exp_labels: {severity: warning, job: loden}
       exp_annotations:
-        summary: b gets no answer from the API server or etcd
+        summary: 1 node(s) get no answer from the API server or etcd
         description: >-
-          There was none for 20m 0s. Pods on this node do not reach new nodes. For the cause, run on b: loden doctor
+          Changes of nodes and policies do not take effect there. For the cause, run
+          on b: loden doctor
   - eval_time: 20m
     alertname: LodenContested
     exp_alerts:
-    - exp_labels: {severity: warning, job: loden, instance: b}
+    - exp_labels: {severity: warning, job: loden}
       exp_annotations:
-        summary: Another program keeps changing the pod network of b
+        summary: Another program keeps changing the pod network of 1 node(s)
         description: >-
-          Loden repairs it each time, but packets can get lost in between. To see which program it is, run on b:
-          loden status
+          Loden repairs it each time, but packets can get lost in between. To see which program it is, run
+          on b: loden status
   - eval_time: 40m
     alertname: LodenNodeLeftOut
     exp_alerts:
@@ -190,3 +193,58 @@ tests:
         description: >-
           Pod traffic, Services, pod start, policy enforcement or encryption is affected. For the nodes, the cause
           and the fix, run: kubectl loden status
+
+# The API server is away.
+- interval: 1m
+  input_series:
+  - {series: 'loden_api_sync_age_seconds{job="loden", instance="a"}', values: '0+60x40'}
+  - {series: 'loden_policy_in_force{job="loden", instance="a", mode="on"}', values: '0x40'}
+  - {series: 'loden_api_sync_age_seconds{job="loden", instance="b"}', values: '0+60x40'}
+  - {series: 'loden_policy_in_force{job="loden", instance="b", mode="on"}', values: '0x40'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LodenSourceAway"}', value: 1}]
+
+# The cluster has no policy.
+- interval: 1m
+  input_series:
+  - {series: 'loden_policies{job="loden", instance="a"}', values: '0x40'}
+  - {series: 'loden_policy_in_force{job="loden", instance="a", mode="on"}', values: '0x40'}
+  - {series: 'loden_policy_lag_seconds{job="loden", instance="a", mode="on"}', values: '9x40'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: []
+
+# The kernel refuses the policy rules.
+- interval: 1m
+  input_series:
+  - {series: 'loden_policies{job="loden", instance="a"}', values: '1x40'}
+  - {series: 'loden_policy_in_force{job="loden", instance="a", mode="on"}', values: '0x40'}
+  - {series: 'loden_conditions{job="loden", instance="a", id="policy-rules-refused", level="fault"}', values: '1x40'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LodenPoliciesNotInForce"}', value: 1}]
+
+# A peer is left out.
+- interval: 1m
+  input_series:
+  - {series: 'loden_peers{job="loden", instance="a", state="refused"}', values: '1x40'}
+  - {series: 'loden_conditions{job="loden", instance="a", id="peer-left-out", level="fault"}', values: '1x40'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LodenFault"}', value: 1}]
+
+# During a long rolling update, some node is always not ready.
+- interval: 1m
+  input_series:
+  - {series: 'loden_ready{job="loden", instance="a"}', values: '0x3 1x9'}
+  - {series: 'loden_ready{job="loden", instance="b"}', values: '_x3 0x3 1x9'}
+  - {series: 'loden_ready{job="loden", instance="c"}', values: '_x6 0x3'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 8m
+    exp_samples: []

@@ -24,9 +24,11 @@ for node in a b; do
 	agent_start "$node" --healthz-port=8081
 	wait_for 10 "$node is ready" on "$node" loden status
 done
+# The durations in expressions become seconds.
+sed -E 's/(\[|offset )([0-9]+)m/\1\2s/g' "$ROOT/deploy/prometheus-alerts.yml" >"$T/alerts.yml"
 cat >"$T/prometheus.yml" <<END
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: [$ROOT/deploy/prometheus-alerts.yml]
+rule_files: [$T/alerts.yml]
 scrape_configs:
 - job_name: loden
   static_configs:
@@ -50,4 +52,4 @@ on a ip link set eth0 down
 on a ip route flush default
 wait_for 10 'a is not ready' agent_says 1 a
 on a ip link set eth0 up
-wait_for 20 'an alert begins' has_result 'ALERTS{alertname="LodenNetworkDown", instance="192.168.77.1:8081"}'
+wait_for 20 'an alert begins' has_result 'ALERTS{alertname="LodenNetworkDown"}'
