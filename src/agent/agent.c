@@ -36,6 +36,13 @@ static void on_source(void *arg, const struct event *ev)
 		subnet_file_check(a->opts, planner_own(a->planner));
 }
 
+static void on_status_wanted(void *arg)
+{
+	const struct agent *a = arg;
+
+	control_changed(a->control);
+}
+
 static void on_shortcut(void *arg, const bool *on, const char *problem)
 {
 	const struct agent *a = arg;
@@ -137,6 +144,7 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 		.n_restarts = a->n_restarts,
 		.own_pods = o->probe ? &a->own_pods : NULL,
 		.on_shortcut = on_shortcut,
+		.ask_status = on_status_wanted,
 		.renew_margin_min = (uint32_t)o->subnet_lease_renew_margin_min,
 		.lease_ttl_s = (uint32_t)o->etcd_lease_ttl_s,
 		.previous_etcd_lease_id = lease_record_etcd_id(o),

@@ -54,6 +54,7 @@ agent_sources = files(
 	'kube/policies.c',
 	'kube/policy_settings.c',
 	'kube/remarks.c',
+	'kube/report.c',
 	'kube/servers.c',
 	'kube/service_lookup.c',
 	'kube/source.c',

@@ -54,6 +54,7 @@ struct source_conf {
 	uint64_t *n_restarts; /* counts restarts of watches, by enum status_restart; may be NULL */
 	struct node_pods *own_pods;	 /* a source with Pods keeps them current; may be NULL */
 	source_shortcut_fn *on_shortcut; /* of a source with a ConfigMap; may be NULL */
+	void (*ask_status)(void *arg);	 /* makes the agent call ready(); may be NULL */
 	uint32_t renew_margin_min;
 	uint32_t lease_ttl_s; /* 86,400; tests use less */
 };

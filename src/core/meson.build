@@ -110,6 +110,7 @@ core_sources = files(
 	'status/local_cause.c',
 	'status/overview.c',
 	'status/overview_outcomes.c',
+	'status/overview_text.c',
 	'status/status.c',
 	'want/bridge.c',
 	'want/bridge_choose.c',

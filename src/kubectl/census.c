@@ -8,6 +8,7 @@
 #include "kubectl/answers.h"
 #include "kubectl/messages.h"
 #include "model/service.h"
+#include "model/status_report.h"
 #include "view/node_facts.h"
 
 /* From the API server's cache. */
@@ -30,6 +31,7 @@ void census_fini(struct census *census)
 {
 	list_fini(&census->nodes);
 	list_fini(&census->events);
+	list_fini(&census->reports);
 	buffer_fini(&census->facts);
 }
 
@@ -72,6 +74,19 @@ static void finish_list(struct session *s, struct census_list *l)
 static void on_event(void *facts, const json_t *event)
 {
 	listings_read_event(event, facts);
+}
+
+static void on_report(void *facts, const json_t *lease)
+{
+	listings_read_report(lease, (int64_t)time(NULL), facts);
+}
+
+static void start_reports(struct session *s, struct census *census)
+{
+	if (!census->reports.call)
+		start_list(s, &census->reports,
+			   arena_printf(&s->a, STATUS_REPORT_PATH, s->sets.loden.v->namespace),
+			   on_report);
 }
 
 /* ---- Nodes ---- */
@@ -166,25 +181,41 @@ static void take_status(struct session *s, struct census *census, struct agents_
 	call_release(c);
 }
 
-static void ask_each(struct session *s, struct census *census)
+static void ask_each(struct session *s, struct census *census, struct agents_pod **agents, size_t n)
 {
-	const struct agents *all = &s->agents;
-	struct kubectl_call **calls = arena_array(&s->a, struct kubectl_call *, all->n_nodes);
+	struct kubectl_call **calls = arena_array(&s->a, struct kubectl_call *, n);
 
-	for (size_t i = 0; i < all->n_nodes; i++) {
-		if (agents_is_running(all->by_node[i]))
-			calls[i] = start_status(s, all->by_node[i]);
+	for (size_t i = 0; i < n; i++) {
+		if (agents_is_running(agents[i]))
+			calls[i] = start_status(s, agents[i]);
 	}
-	for (size_t i = 0; i < all->n_nodes; i++) {
+	for (size_t i = 0; i < n; i++) {
 		if (i && i % SYSTEM_CHILDREN_MAX == 0)
 			output_progress(&s->output, "Queried %zu agents", i);
 		if (calls[i])
-			take_status(s, census, all->by_node[i], calls[i]);
+			take_status(s, census, agents[i], calls[i]);
 	}
 }
 
+/* Asks the worst of the agents that have no current report. A Node that is not Ready would only
+ * make the command wait. */
+static void ask_unreported(struct session *s, struct census *census)
+{
+	const struct overview all = census_judge(s, census, NULL);
+	struct agents_pod **agents = arena_array(&s->a, struct agents_pod *, all.n);
+	size_t n = 0;
+
+	for (size_t i = 0; i < all.n && n < s->request.nodes_max; i++) {
+		struct agents_pod *agent = agents_of(s, all.v[i].name);
+
+		if (agent && agents_is_running(agent) && all.v[i].ready && !all.v[i].said)
+			agents[n++] = agent;
+	}
+	ask_each(s, census, agents, n);
+}
+
 /* Takes only the settings from one agent's status, because they are probably those of all. Its node
- * is evaluated like the others. */
+ * is evaluated like the others. This is for clusters without any report. */
 static void take_settings(struct session *s, struct census *census, struct kubectl_call *c)
 {
 	call_wait(s, c);
@@ -200,10 +231,13 @@ int census_read(struct session *s, enum census_depth depth, struct census *censu
 	const struct agents *all = &s->agents;
 	struct kubectl_call *one_status = NULL;
 	int r = agents_find_loden(s);
+	bool asks_all, asks_some;
 
 	if (r < 0)
 		return r;
 	start_list(s, &census->events, EVENTS_PATH, on_event);
+	if (depth != CENSUS_ALL && agents_are_many(s))
+		start_reports(s, census);
 	census_start_nodes(s, census);
 	r = agents_list(s, &s->sets.loden, true);
 	if (r < 0)
@@ -214,15 +248,25 @@ int census_read(struct session *s, enum census_depth depth, struct census *censu
 		node_facts_add_one("pod", pod->node, FACT_NAME("%s %s", pod->ready, pod->state),
 				   &census->facts);
 	}
-	if (depth == CENSUS_ALL || (depth == CENSUS_STATUS && all->n <= s->request.nodes_max))
-		ask_each(s, census);
-	else if (depth == CENSUS_STATUS && agents_is_running(all->v))
+	asks_some = depth == CENSUS_STATUS && all->n > s->request.nodes_max;
+	asks_all = depth != CENSUS_REPORTS && !asks_some;
+	if (asks_all)
+		ask_each(s, census, all->by_node, all->n_nodes);
+	if (!asks_all || census->forbidden)
+		start_reports(s, census);
+	if (census->reports.call)
+		finish_list(s, &census->reports);
+	if (!asks_all || census->forbidden)
+		buffer_add_text(&census->facts, buffer_text(&census->reports.facts));
+	if (asks_some && !census->reports.facts.len && agents_is_running(all->v))
 		one_status = start_status(s, all->v);
 	census_finish_nodes(s, census, (struct words){0});
 	if (one_status)
 		take_settings(s, census, one_status);
 	finish_list(s, &census->events);
 	buffer_add_text(&census->facts, buffer_text(&census->events.facts));
+	if (asks_some && census->reports.facts.len)
+		ask_unreported(s, census);
 	return 0;
 }
 

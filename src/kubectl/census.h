@@ -18,7 +18,7 @@ struct census_list {
 
 /* All zero = empty. */
 struct census {
-	struct census_list nodes, events;
+	struct census_list nodes, events, reports;
 	struct buffer facts;		      /* of census_read(), but without those of the Nodes */
 	const struct kubectl_call *forbidden; /* the call that was denied pods/exec; NULL = none */
 };
@@ -34,8 +34,8 @@ const char *census_finish_nodes(struct session *s, struct census *census, struct
 void census_read_nodes(struct session *s, struct census *census);
 
 enum census_depth {
-	CENSUS_REPORTS, /* what agents have written to their Nodes and Events */
-	CENSUS_STATUS,	/* also each agent's current status; in a large cluster only one's */
+	CENSUS_REPORTS, /* what agents have written to Kubernetes */
+	CENSUS_STATUS,	/* also each agent's current status; in a large cluster only of a few */
 	CENSUS_ALL,	/* each agent is asked in a cluster of any size */
 };
 

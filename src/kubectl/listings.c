@@ -3,7 +3,10 @@
 
 #include <string.h>
 
+#include "kubectl/answers.h"
 #include "model/facts.h"
+#include "model/status_report.h"
+#include "view/node_facts.h"
 #include "wire/lines_json.h"
 
 #define FLANNEL_PREFIX "flannel.alpha.coreos.com/"
@@ -301,7 +304,8 @@ void listings_read_event(const json_t *o, struct buffer *facts)
 {
 	const char *node = listings_text_at(o, "involvedObject.name");
 	const char *problem = listings_text_at(o, "metadata.labels.problem");
-	const char *time = lines_json_text(o, "lastTimestamp");
+	const bool is_over = has_text(o, "type", "Normal");
+	const char *time = lines_json_text(o, is_over ? "firstTimestamp" : "lastTimestamp");
 	char line[FACT_NAME_SIZE + FACT_VALUE_SIZE + 2] = "";
 
 	if (!words_is_name(node))
@@ -310,6 +314,44 @@ void listings_read_event(const json_t *o, struct buffer *facts)
 		  *time ? FACT_WORD(time) : "-", *problem ? FACT_WORD(problem) : "-",
 		  lines_json_text(o, "message"));
 	buffer_add_text(facts, line);
+	if (is_over)
+		node_facts_add_one("over", node, time, facts);
+}
+
+/* Returns when the agent has written the object, by the API server's clock; -1 = not known. */
+static int64_t written_s(const json_t *o)
+{
+	const json_t *managers = listings_at(o, "metadata.managedFields");
+
+	for (size_t i = 0; i < json_array_size(managers); i++) {
+		if (has_text(json_array_get(managers, i), "manager", STATUS_REPORT_MANAGER))
+			return text_unix_time(lines_json_text(json_array_get(managers, i), "time"));
+	}
+	return -1;
+}
+
+void listings_read_report(const json_t *o, int64_t now_s, struct buffer *facts)
+{
+	const char *json = listings_text_at(o, "metadata.annotations." STATUS_REPORT_ANNOTATION);
+	const char *node = listings_text_at(o, "metadata.name");
+	json_auto_t *status = json_loads(json, 0, NULL);
+	const char *version = lines_json_text(status, "version");
+	const int64_t at_s = written_s(o);
+	const long long age_s = MAX(now_s - at_s, 0);
+	const bool has_time = at_s >= 0 && at_s <= now_s + STATUS_REPORT_VALID_S;
+	const int code = !json_is_true(json_object_get(status, "ready"));
+
+	if (!text_begins(node, STATUS_REPORT_PREFIX) || !*version || !has_time)
+		return;
+	node += strlen(STATUS_REPORT_PREFIX);
+	if (!words_is_name(node))
+		return;
+	if (age_s > STATUS_REPORT_VALID_S) {
+		node_facts_add_one("expired", node, FACT_NAME("%lld %s", age_s, version), facts);
+	} else if (answers_read_problem(json, node, code, facts)) {
+		node_facts_add_one("report", node, FACT_NAME("%lld", age_s), facts);
+		answers_read_settings(json, node, facts);
+	}
 }
 
 const char *listings_read_selector(const json_t *o, struct arena *a)

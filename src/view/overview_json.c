@@ -60,7 +60,7 @@ static json_t *node_json(const struct overview_node *n)
 		[OVERVIEW_IPV6] = "ipv6",
 		[OVERVIEW_CLUSTER_POLICIES] = "cluster_policies",
 	};
-	const bool has_age = n->old && n->age_s >= 0;
+	const bool has_age = (n->old || n->report) && n->age_s >= 0;
 	json_t *o = json_pack("{s:o, s:s, s:o, s:s?, s:o, s:o, s:o}", "name",
 			      lines_json_string(n->name), "state", overview_state_ids[n->state],
 			      "problem", text_or_null(n->why), "problem_id",

@@ -121,3 +121,45 @@ bool status_summary_read(const char *json, const char *node, struct text *facts)
 	json_decref(status);
 	return valid;
 }
+
+static bool is_needed(const char *key)
+{
+	static const char keys[] =
+		"ready\nproblem\nproblem_id\nconditions\nid\nseverity\ntext\n"
+		"has_pods\noutcomes\nstate\npending\nreason\n"
+		"backend\ntype\nchange\nnever_in_clear\nshortcut\nfast_path\non\n"
+		"network_policy\ncluster\nmode\nin_force\npolicies\n"
+		"families\nipv6\nenabled\nworks";
+
+	for (enum outcome_id id = 0; id < OUTCOME__COUNT; id++) {
+		if (strcmp(key, outcome_kinds[id].name) == 0)
+			return true;
+	}
+	return text_has_line(keys, key, strlen(key));
+}
+
+static void reduce(json_t *o)
+{
+	const char *key;
+	json_t *value;
+	void *next;
+
+	for (size_t i = 0; i < json_array_size(o); i++)
+		reduce(json_array_get(o, i));
+	json_object_foreach_safe(o, next, key, value)
+	{
+		if (is_needed(key))
+			reduce(value);
+		else
+			json_object_del(o, key);
+	}
+}
+
+char *status_summary_reduce(const char *json)
+{
+	json_auto_t *status = json_loads(json, 0, NULL) ?: json_object();
+
+	reduce(status);
+	json_object_set_new(status, "version", json_string(LODEN_VERSION));
+	return MUST(json_dumps(status, JSON_COMPACT));
+}

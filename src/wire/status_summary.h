@@ -8,5 +8,8 @@
 
 /* False: it is not a JSON object, and nothing is written. */
 bool status_summary_read(const char *json, const char *node, struct text *facts);
+/* Returns a status with only its problem, the members that status_summary_read() needs, and this
+ * program's "version". Release it with free(3). */
+char *status_summary_reduce(const char *json);
 
 #endif

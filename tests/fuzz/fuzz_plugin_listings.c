@@ -40,6 +40,10 @@ static void on_item(void *a, const json_t *o)
 	listings_read_taints(o, o, a);
 	listings_read_event(o, &facts);
 	require_facts_of(listings_text_at(o, "involvedObject.name"), &facts);
+	buffer_clear(&facts);
+	listings_read_report(o, 1798272000, &facts);
+	if (facts.len)
+		require_facts_of(listings_text_at(o, "metadata.name") + strlen("loden-"), &facts);
 	listings_read_node(o, &node);
 	if (!words_is_name(node.name))
 		return;

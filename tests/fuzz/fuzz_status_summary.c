@@ -20,6 +20,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		if (!text_begins(line, "settings/a ") && !text_begins(line, "note/a "))
 			abort();
 	}
+	free(status_summary_reduce(json));
 	free(json);
 	return 0;
 }

@@ -261,10 +261,11 @@ kube_asked() {
 		| "\(.verb) \(.requestURI) \(.responseStatus.code)"' "$T/audit.json"
 }
 
-# kube_patches USER [NODE]: the bodies of the user's patches, one a line
+# kube_patches USER [NODE]: the bodies of the user's patches, one a line, without the agents' reports
 # shellcheck disable=SC2016 # of jq
 kube_patches() {
 	must jq -c --arg user "$1" --arg node "${2:-}" 'select(.user.username == $user and .verb == "patch")
+		| select(.objectRef.resource != "leases")
 		| select($node == "" or .objectRef.name == $node) | .requestObject' "$T/audit.json"
 }
 

@@ -56,7 +56,7 @@ want_eq 'one node' true "$(json .ready status a --wait)"
 want_exit 'a wait in vain' 1 kubectl loden status --for fast-path=on --timeout 1s
 want_match 'names the nodes' '^waiting +for fast-path=on on a, b$' "$out"
 quiet kubectl -n kube-flannel wait pods -l loden-part=agent --for=condition=Ready --timeout=2m
-want_match 'in a large cluster, one agent tells its settings' '^policies +on \(a\), unknown \(b\)$' \
+want_match 'in a large cluster, the reports have the settings' '^policies +on$' \
 	"$(LODEN_TEST_NODES_MAX=0 kubectl loden status)"
 want_eq 'kubectl finds the completion' 'a b :4' "$(kubectl __complete loden doctor '' 2>/dev/null | xargs)"
 
@@ -113,13 +113,13 @@ want_eq 'and one refusal' 1 "$(echo "$out" | grep -c forbidden)"
 sed -n '/^...yaml$/,$ {/^[a-z-].*: \|^rules\|^---/p}' "$ROOT/docs/kubectl.md" | quiet kubectl apply -f -
 quiet kubectl create clusterrolebinding viewer-nodes --clusterrole=loden-nodes --user=viewer
 wait_for 30 'and loden-nodes' viewer status
-want_match 'it has the Nodes' '^ok b backend vxlan version [0-9.]+ on 1 ' "$(viewer status b | sed 1,2d | xargs -d '\n' | tr -s ' ')"
+want_match 'it has the Nodes' '^ok b outcomes .* backend vxlan .* version [0-9.]+ on 1 ' "$(viewer status b | sed 1,2d | xargs -d '\n' | tr -s ' ')"
 on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
 wait_for 60 'a fault' eval '! viewer status'
 want_exit 'is reported' 1 viewer status
 printf '%s\n' "$out"
-want_match 'by the Node' '^ +.*pods here are cut off' "$out"
-want_match 'and by an Event' '^CUT OFF +b +.OLD: reported [0-9]' "$out"
+want_match 'with its cause' '^ +.*pods here are cut off' "$out"
+want_match 'and its state' '^CUT OFF +b$' "$out"
 want_eq 'an administrator gets its id' '["b","cut-off","pods-cut-off"]' "$(json '.nodes[0] | [.name, .state, .conditions[0].id]' status)"
 on b nft delete table ip other
 

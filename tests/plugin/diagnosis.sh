@@ -272,8 +272,9 @@ echo '--- b forwards nothing'
 on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
 wait_for 30 'its pods are cut off' cluster_status_has '^CUT OFF +b$'
 wait_for 2 'an Event says so at once' has_event
+wait_for 10 'and so does the report' eval 'LODEN_TEST_NODES_MAX=0 kubectl loden status | grep "^CUT OFF"'
 want_exit 'in a large cluster' 1 eval 'LODEN_TEST_NODES_MAX=0 kubectl loden status'
-want_match 'it is known by that' '^CUT OFF +b +.OLD: reported' "$out"
+want_match 'it is known by that' '^CUT OFF +b$' "$out"
 want_exit 'doctor, with more nodes than it visits' 4 eval 'LODEN_TEST_NODES_MAX=1 kubectl loden doctor'
 want_match 'says so' '^Checking 1 of 2 nodes, worst first' "$out"
 want_eq 'and takes the worst' b "$(echo "$out" | sed -n 's/^  on  *//p; s/^\([ab]\): [0-9]* checks.*/\1/p' | sort -u)"

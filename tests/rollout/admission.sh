@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Under admission.yml, the token of an agent's pod writes only Loden's annotations, condition and Events of its own
-# Node. All that agents and flanneld write is admitted. Doctor says when the policies are missing.
+# Under admission.yml, the token of an agent's pod writes only Loden's annotations, condition, Events and report of its
+# own Node. All that agents and flanneld write is admitted. Doctor says when the policies are missing.
 # timeout: 600
 . "$(dirname "$0")/../kube/policies.sh"
 ! kube_is_before 1.30 || skip 'admission policies need Kubernetes 1.30'
@@ -169,3 +169,13 @@ creates_event "an Event in kubelet's name" 403 default Node a kubelet
 creates_event 'an Event in another namespace' 403 shop Pod a1 loden
 api POST /api/v1/namespaces/default/events "$(event default of-b Node b loden)" >/dev/null
 want_match "b's Event" loden-own-events "$(patch a namespaces/default/events/of-b "$(event default of-b Node a loden)")"
+
+# report NODE PATCH: the API server's answer to a dry run with the token of a
+report() {
+	kube_as a -type application/merge-patch+json request PATCH \
+		"/apis/coordination.k8s.io/v1/namespaces/kube-flannel/leases/loden-$1?dryRun=All" "$2" 2>&1 || :
+}
+want_match 'its own report is admitted' '^HTTP[^ ]* 200' "$(report a "$(annotation loden-status '"{}"')")"
+want_match "refused: b's report" loden-own-report "$(report b "$(annotation loden-status '"{}"')")"
+want_match 'a report without an owner' loden-own-report "$(report a '{"metadata":{"ownerReferences":null}}')"
+want_match 'a report with a finalizer' loden-own-report "$(report a '{"metadata":{"finalizers":["example.org/x"]}}')"

@@ -73,6 +73,8 @@ for plugin in /usr/lib/cni/*; do
 done
 wait_for 30 'kubectl loden status finds no fault' kubectl loden status
 want_no_match 'the admission policies confine the agents' admission-policy-missing "$(must_print kubectl loden doctor)"
+wait_for 20 'the reports are enough for the status' eval 'LODEN_TEST_NODES_MAX=0 kubectl loden status |
+	grep "pods reach Services: ok on 2"'
 want_eq 'and have refused none of their writes' '' "$(kube_asked system:serviceaccount:kube-flannel:loden |
 	grep -E '^(patch|create) .* 4..$' | grep -v dryRun || :)"
 all_ok() { on "$1" loden status --json | jq -e '.outcomes | ., all(.state == "ok")'; }

@@ -11,7 +11,6 @@
 #include "wire/server_url.h"
 
 /* Where a pod has its token and CA (k8s.io/client-go, rest/config.go). */
-#define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 #define ARENA_BYTES (8 << 20) /* kubeconfig_decode() copies 4 MiB at most */
 #define EXAMPLE	    "https://10.0.0.1:6443"
 #define PORT_WORDS                                                                 \
@@ -398,7 +397,7 @@ int kube_access_load(const struct opts *o, const struct kube_host *host, struct 
 
 int kube_access_from_opts(const struct opts *o, struct kube_access *ret, struct err *err)
 {
-	const struct kube_host host = {environ, ACCOUNT_DIR, kubelet_configs};
+	const struct kube_host host = {environ, KUBE_ACCOUNT_DIR, kubelet_configs};
 
 	return kube_access_load(o, &host, ret, err);
 }

@@ -33,6 +33,8 @@
 #include "os/net/tls.h"
 #include "wire/kube/kubeconfig.h"
 
+#define KUBE_ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
+
 #define KUBE_ENDPOINTS_MAX	(1 + KUBE_SERVERS_MAX + 1)
 /* "Bearer " and a token: 1 kB in a pod, up to 12 kB if it contains groups. */
 #define KUBE_AUTHORIZATION_SIZE 16384

@@ -11,6 +11,7 @@
 
 #define BODY_SIZE      4096 /* the longest problem, six characters for each byte, and 600 */
 #define HTTP_FORBIDDEN 403
+#define HTTP_NOT_FOUND 404 /* there is no Event to end */
 
 struct kube_events {
 	struct kube_events_conf conf;
@@ -19,7 +20,6 @@ struct kube_events {
 	bool forbidden; /* was logged */
 	struct kube_request *request;
 	struct loop_watch *timer;
-	uint64_t name; /* of the last Event */
 };
 
 static void on_written(void *arg, const struct kube_answer *answer)
@@ -29,7 +29,9 @@ static void on_written(void *arg, const struct kube_answer *answer)
 	char why[sizeof(answer->status.message) + 150];
 
 	e->request = NULL;
-	if (answer->ok || (forbidden && e->forbidden))
+	if (kube_client_is_up(e->conf.client))
+		e->conf.written(e->conf.arg, forbidden);
+	if (answer->ok || answer->status.code == HTTP_NOT_FOUND || (forbidden && e->forbidden))
 		return;
 	e->forbidden |= forbidden;
 	if (forbidden)
@@ -46,13 +48,11 @@ static void write_event(struct kube_events *e, const struct announce_event *even
 	char name[40], path[KUBE_PATH_SIZE], body[BODY_SIZE] = "";
 	struct text t = TEXT(body);
 
-	if (event->count == 1)
-		e->name = hash_bytes(hash_text(HASH_SEED, e->conf.node), &now_s, sizeof(now_s));
-	text_add(&TEXT(name), "loden-%016llx", (unsigned long long)e->name);
+	text_add(&TEXT(name), "loden-%016llx",
+		 (unsigned long long)hash_text(HASH_SEED, e->conf.node));
 	text_add(&TEXT(path),
-		 "/api/v1/namespaces/" KUBE_EVENT_NAMESPACE
-		 "/events/%s?fieldManager=loden&force=true",
-		 name);
+		 "/api/v1/namespaces/" KUBE_EVENT_NAMESPACE "/events/%s?fieldManager=loden%s", name,
+		 event->is_over ? "" : "&force=true");
 	kube_patch_event(
 		&(struct kube_patch_event){
 			.name = name,
@@ -66,15 +66,16 @@ static void write_event(struct kube_events *e, const struct announce_event *even
 		},
 		&t);
 	kube_client_cancel(e->request);
-	e->request = kube_client_send(e->conf.client, &(struct kube_request_conf){
-							      .method = "PATCH",
-							      .path = path,
-							      .accept = KUBE_ACCEPT_META,
-							      .body = body,
-							      .type = KUBE_APPLY_TYPE,
-							      .done = on_written,
-							      .arg = e,
-						      });
+	e->request = kube_client_send(
+		e->conf.client, &(struct kube_request_conf){
+					.method = "PATCH",
+					.path = path,
+					.accept = KUBE_ACCEPT_META,
+					.body = event->is_over ? KUBE_PATCH_EVENT_END : body,
+					.type = event->is_over ? KUBE_PATCH_TYPE : KUBE_APPLY_TYPE,
+					.done = on_written,
+					.arg = e,
+				});
 }
 
 static void work(void *arg)
@@ -89,7 +90,6 @@ static void work(void *arg)
 	event = announce_next(&e->announce, now_ms, &wake_ms);
 	if (event) {
 		write_event(e, event, now_ms);
-		e->conf.written(e->conf.arg);
 		announce_next(&e->announce, now_ms, &wake_ms);
 	}
 	if (wake_ms)
@@ -100,6 +100,11 @@ void kube_events_ready(struct kube_events *e, const struct status *s)
 {
 	announce_learn(&e->announce, s, loop_now_ms(e->conf.source->loop));
 	work(e);
+}
+
+void kube_events_adopt(struct kube_events *e)
+{
+	announce_adopt(&e->announce);
 }
 
 void kube_events_synced(struct kube_events *e, bool synced)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_EVENTS_H
 #define AGENT_KUBE_EVENTS_H
-/* Writes what is wrong with this node as Events of its Node, for `kubectl describe node`.
+/* Writes what is wrong with this node as one Event of its Node, for `kubectl describe node`.
  * core/status/announce.h decides which problems, and when.
  *
- * Nothing depends on Events. One that the API server does not take is not sent again. The account
+ * An Event that the API server does not take is not sent again. The account
  * may have no right to write them, because flannel's role has none: that is logged once.
  */
 
@@ -17,7 +17,7 @@ struct kube_events_conf {
 	struct kube_client *client;
 	const char *node; /* as in struct own_node_conf */
 	/* An Event was due: also the condition should say what is wrong now. */
-	void (*written)(void *arg);
+	void (*written)(void *arg, bool is_refused);
 	void *arg;
 };
 
@@ -30,5 +30,7 @@ void kube_events_free(struct kube_events *e);
 /* As own_node_ready() and own_node_synced(). */
 void kube_events_ready(struct kube_events *e, const struct status *s);
 void kube_events_synced(struct kube_events *e, bool synced);
+/* As announce_adopt(). */
+void kube_events_adopt(struct kube_events *e);
 
 #endif

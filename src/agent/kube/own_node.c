@@ -15,6 +15,7 @@
 #include "wire/kube/patch.h"
 
 #define DOWN_REASON	 "NetworkNotReady"
+#define QUIET_REASON	 "LodenIsUp" /* the message names no problems */
 /* How long `loden status` mentions a failed patch that the lease does not depend on. */
 #define FAILURE_SHOWN_MS 600000
 
@@ -40,6 +41,8 @@ struct own_node {
 	char wrong[sizeof(((struct kube_condition *)0)->message)];
 	char told[sizeof(((struct kube_condition *)0)->message)]; /* as last written */
 	bool tell; /* the condition's message should be `wrong` */
+	bool lacks_events;
+	size_t n_nodes;
 
 	const char *new_pods; /* to be written, borrowed; NULL = nothing */
 	bool tells_new_pods;  /* the last request has all of them */
@@ -268,6 +271,12 @@ static bool message_is_right(const struct own_node *o)
 	return strcmp(o->node.network_unavailable.message, KUBE_UP_MESSAGE) == 0;
 }
 
+/* Returns whether the condition leaves out the problems of a ready node. */
+static bool is_quiet(const struct own_node *o)
+{
+	return o->n_nodes > OWN_NODE_SMALL_CLUSTER && !o->lacks_events;
+}
+
 static bool condition_is_right(const struct own_node *o, bool unavailable)
 {
 	const struct kube_condition *c = &o->node.network_unavailable;
@@ -275,6 +284,10 @@ static bool condition_is_right(const struct own_node *o, bool unavailable)
 
 	if (!c->present || strcmp(c->status, unavailable ? "True" : "False") != 0)
 		return false;
+	if (!unavailable && is_quiet(o))
+		return !ours;
+	if (strcmp(c->reason, QUIET_REASON) == 0) /* it stays until there is a problem to tell */
+		return !o->tell || !o->wrong[0];
 	return ours ? message_is_right(o) : !unavailable;
 }
 
@@ -285,7 +298,9 @@ static bool patch_condition(struct own_node *o)
 	char body[KUBE_PATCH_SIZE];
 	struct text t = TEXT(body);
 	int64_t now_s = (int64_t)time(NULL);
-	const char *message = o->wrong[0] && (unavailable || o->tell) ? o->wrong : KUBE_UP_MESSAGE;
+	const char *up_reason = is_quiet(o) ? QUIET_REASON : KUBE_UP_REASON;
+	const bool names_problem = unavailable || (o->tell && !is_quiet(o));
+	const char *message = o->wrong[0] && names_problem ? o->wrong : KUBE_UP_MESSAGE;
 
 	if (!o->conf.source->opts->set_node_network_unavailable || !o->ready_known)
 		return false;
@@ -300,7 +315,7 @@ static bool patch_condition(struct own_node *o)
 	kube_patch_condition(
 		&(struct kube_patch_condition){
 			.unavailable = unavailable,
-			.reason = unavailable ? DOWN_REASON : KUBE_UP_REASON,
+			.reason = unavailable ? DOWN_REASON : up_reason,
 			.message = message,
 			.now_s = now_s,
 			.transition_s = now_s,
@@ -308,7 +323,7 @@ static bool patch_condition(struct own_node *o)
 		&t);
 	o->tell = false;
 	text_copy(o->told, sizeof(o->told), message);
-	patch(o, hash_text(HASH_SEED + unavailable, message), body);
+	patch(o, hash_text(hash_text(HASH_SEED + unavailable, up_reason), message), body);
 	return true;
 }
 
@@ -465,8 +480,14 @@ void own_node_new_pods(struct own_node *o, const char *value)
 	work(o);
 }
 
-void own_node_tell(struct own_node *o)
+void own_node_cluster_size(struct own_node *o, size_t n)
 {
+	o->n_nodes = n;
+}
+
+void own_node_tell(struct own_node *o, bool lacks_events)
+{
+	o->lacks_events = lacks_events;
 	o->tell = true;
 	work(o);
 }

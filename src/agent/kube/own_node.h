@@ -16,14 +16,17 @@
  * the node is ready. If its reason is another program's then, it is left alone.
  *
  * A ready node can have a problem, too. The message reports it from the call of own_node_tell()
- * until the problem is gone.
+ * until the problem is gone. All agents receive each write, so that is left out in a large cluster,
+ * unless Events are refused. The reason is another one there, because plugins take flannel's reason
+ * with its usual message as proof that a problem is over.
  */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
 #include "model/condition.h"
 
-#define OWN_NODE_UNREADY_S 30
+#define OWN_NODE_UNREADY_S     30
+#define OWN_NODE_SMALL_CLUSTER 20 /* nodes */
 
 /* All borrowed. */
 struct own_node_conf {
@@ -51,7 +54,9 @@ void own_node_ready(struct own_node *o, bool ready, const char *problem);
 /* Sets the value for KUBE_NEW_PODS, which is borrowed until the next call. */
 void own_node_new_pods(struct own_node *o, const char *value);
 /* Updates the condition's message with the current problem. */
-void own_node_tell(struct own_node *o);
+void own_node_tell(struct own_node *o, bool lacks_events);
+/* Sets the number of Nodes; 0 = not known. */
+void own_node_cluster_size(struct own_node *o, size_t n);
 
 /* Appends lines for `loden status`: a podCIDR that is not served, a patch that has failed, and
  * annotations of the operator that are not valid. */

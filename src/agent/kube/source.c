@@ -19,6 +19,7 @@
 #include "agent/kube/pods.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
+#include "agent/kube/report.h"
 #include "agent/kube/service_lookup.h"
 #include "agent/kube/subjects.h"
 #include "agent/kube/successor.h"
@@ -49,6 +50,7 @@ struct source {
 	struct kube_leases *leases;
 	struct own_node *own;
 	struct kube_events *events;
+	struct kube_report *report;
 	struct kube_policies *policies;
 	struct kube_own_pods *own_pods;
 	struct source_pods pod_calls;
@@ -312,6 +314,7 @@ static void on_own_node(void *arg, const struct kube_node *n)
 				      loop_now_ms(s->conf.loop));
 	take_hints(s, n);
 	own_node_saw(s->own, n);
+	kube_report_set_node(s->report, n);
 }
 
 /* Called if our Node exists, but cannot be read. */
@@ -331,6 +334,7 @@ static void on_own_gone(void *arg, const struct kube_node *n)
 
 	(void)n;
 	own_node_saw(s->own, NULL);
+	kube_report_set_node(s->report, NULL);
 }
 
 static void on_own_listed(void *arg)
@@ -338,7 +342,7 @@ static void on_own_listed(void *arg)
 	struct source *s = arg;
 
 	if (!s->own_seen)
-		own_node_saw(s->own, NULL);
+		on_own_gone(s, NULL);
 }
 
 static void on_own_watching(void *arg)
@@ -435,6 +439,7 @@ static void on_lost(void *arg)
 
 	own_node_synced(s->own, false);
 	kube_events_synced(s->events, false);
+	kube_report_set_node(s->report, NULL);
 	if (s->learn)
 		kube_learn_lost(s->learn);
 	kube_watch_lost(s->own_watch);
@@ -466,6 +471,7 @@ static void kube_close(struct source *s)
 		kube_service_lookup_cancel(&s->services[i]);
 	loop_watch_free(s->ask_again);
 	kube_events_free(s->events);
+	kube_report_free(s->report);
 	own_node_free(s->own);
 	kube_learn_free(s->learn);
 	kube_leases_free(s->leases);
@@ -535,11 +541,11 @@ static void start_client(struct source *s)
 	s->ask_again = loop_timer(s->conf.loop, ask_pod, s);
 }
 
-static void on_event_written(void *arg)
+static void on_event_written(void *arg, bool is_refused)
 {
 	struct source *s = arg;
 
-	own_node_tell(s->own);
+	own_node_tell(s->own, is_refused);
 }
 
 static void watch_nodes(struct source *s)
@@ -617,6 +623,7 @@ static int kube_open(const struct source_conf *conf, struct source **ret, struct
 	}
 	start_client(s);
 	watch_nodes(s);
+	s->report = kube_report_new(&s->conf, s->client);
 	s->policies = kube_policies_new(&s->conf, s->client, s->node);
 	s->own_pods = kube_own_pods_new(&s->conf, s->client);
 	watch_net(s);
@@ -642,8 +649,14 @@ static void kube_relist(struct source *s)
 
 static void kube_ready(struct source *s, const struct status *status)
 {
+	const size_t n_nodes = kube_leases_cluster_size(s->leases);
+
+	if (n_nodes > OWN_NODE_SMALL_CLUSTER) /* else the condition shows the end of a problem */
+		kube_events_adopt(s->events);
+	own_node_cluster_size(s->own, n_nodes);
 	own_node_ready(s->own, status->ready, status->problem);
 	kube_events_ready(s->events, status);
+	kube_report_take(s->report, status);
 }
 
 static void kube_ask_ready(struct source *s, const uint64_t *nodes, size_t n)

@@ -354,8 +354,9 @@ const struct opts_row opts_table[] = {
 	 BOOL(set_node_network_unavailable),
 	 .fallback = "true",
 	 .help = "Keep the Node's condition NetworkUnavailable up to date, so that Kubernetes "
-		 "starts pods only where the network works. Its message names the fault. The "
-		 "agent also reports faults as Events of the Node, regardless of this flag; "
+		 "starts pods only where the network works. Its message names the fault; "
+		 "above 20 nodes, only of an unready node. The agent also reports faults as "
+		 "Events of the Node, regardless of this flag; "
 		 "kubectl describe node shows both"},
 };
 const size_t opts_table_n = ARRAY_SIZE(opts_table);

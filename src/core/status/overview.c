@@ -4,25 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/hash.h"
-#include "base/map.h"
 #include "core/status/announce.h"
-#include "core/status/overview_outcomes.h"
 
-#define LABEL	      "%-11s "
 /* While a problem lasts, its Event is written again by then. */
 #define EVENT_FRESH_S ((ANNOUNCE_EVERY_MS + ANNOUNCE_AFTER_MS) / 1000)
-
-static const char *const labels[] = {"CUT OFF", "NO AGENT", "AGENT DOWN", "NOT READY", "NOT KNOWN",
-				     "PROBLEM", "ok again", "flannel",	  "ok",	       "not Linux"};
-static_assert(ARRAY_SIZE(labels) == OVERVIEW__COUNT, "a state without a label");
 
 const char *const overview_state_ids[] = {"cut-off", "no-agent", "agent-down", "not-ready",
 					  "unknown", "problem",	 "ok-again",   "flannel",
 					  "ok",	     "not-linux"};
 static_assert(ARRAY_SIZE(overview_state_ids) == OVERVIEW__COUNT, "a state without an id");
 
-static const char *const setting_names[OVERVIEW_SETTING__COUNT] = {
+const char *const overview_setting_names[OVERVIEW_SETTING__COUNT] = {
 	[OVERVIEW_BACKEND] = "backend",
 	[OVERVIEW_ENCRYPTION] = "encryption",
 	[OVERVIEW_POLICIES] = "policies",
@@ -126,7 +118,7 @@ static void read_settings(struct overview_node *n, struct arena *a)
 		n->setting[i] = "";
 	for (const char *at = n->settings ?: ""; *at; at = rest(rest(at))) {
 		for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
-			if (text_begins(at, FACT_NAME("%s ", setting_names[i])))
+			if (text_begins(at, FACT_NAME("%s ", overview_setting_names[i])))
 				n->setting[i] = first_word(rest(at), a);
 		}
 	}
@@ -165,14 +157,23 @@ static void set(struct overview_node *n, enum overview_state state, const char *
 	n->why = why;
 }
 
-static bool has_answered(const struct overview_node *n)
-{
-	return n->said && text_number(n->said) <= 1;
-}
-
 static bool is_running(const char *pod)
 {
 	return strcmp(rest(pod), "Running") == 0;
+}
+
+static bool has_answered(const struct overview_node *n)
+{
+	const bool has_outlived_agent = n->report && !(n->pod && is_running(n->pod));
+
+	return n->said && text_number(n->said) <= 1 && !has_outlived_agent;
+}
+
+/* Returns whether the agent has stopped renewing its report. A rollback leaves one of another
+ * version behind. */
+static bool has_expired(const struct overview_node *n)
+{
+	return n->expired && strcmp(rest(n->expired), n->version) == 0;
 }
 
 static void judge_answer(struct overview_node *n, struct arena *a)
@@ -208,6 +209,10 @@ static void judge_reports(struct overview_node *n, struct arena *a)
 		    "the Node is not Ready, so all that is known about its agent is OLD");
 	} else if (no_loden) {
 		set(n, OVERVIEW_FLANNEL, "runs flannel or Loden 0.1.0, which report nothing");
+	} else if (has_expired(n)) {
+		set(n, OVERVIEW_NOT_KNOWN, "its agent has stopped reporting to the API server");
+		n->old = true;
+		n->age_s = (int64_t)(text_number(n->expired) & INT32_MAX);
 	} else if (n->condition && *rest(n->condition)) {
 		set(n, unavailable ? OVERVIEW_NOT_READY : OVERVIEW_PROBLEM, rest(n->condition));
 		n->old = true;
@@ -241,12 +246,15 @@ static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
 	else
 		judge_reports(n, a);
 	if (n->state == OVERVIEW_OK && at_s >= 0) {
-		/* Only an answer or the condition shows that it is over. */
-		const bool over = has_answered(n) || n->condition || n->age_s > EVENT_FRESH_S;
+		const bool is_closed = n->over && text_begins(n->event, n->over);
+		const bool over =
+			is_closed || has_answered(n) || n->condition || n->age_s > EVENT_FRESH_S;
 
 		set(n, over ? OVERVIEW_EARLIER : OVERVIEW_PROBLEM, rest(rest(n->event)));
 		n->old = true;
 	}
+	if (n->report && !n->old)
+		n->age_s = (int64_t)(text_number(n->report) & INT32_MAX);
 	n->problem = find_problem(n);
 	if (n->state == OVERVIEW_PROBLEM && n->problem == CONDITION_PODS_CUT_OFF)
 		n->state = OVERVIEW_CUT_OFF;
@@ -316,7 +324,7 @@ static void name_addresses(struct overview *o, struct arena *a)
 
 /* ---- all nodes ---- */
 
-static int by_fault(const struct overview_node *a, const struct overview_node *b)
+int overview_compare_faults(const struct overview_node *a, const struct overview_node *b)
 {
 	if (a->state != b->state)
 		return a->state < b->state ? -1 : 1;
@@ -335,11 +343,41 @@ static enum condition_id rank(enum condition_id id)
 static int worst_first(const void *one, const void *other)
 {
 	const struct overview_node *a = one, *b = other;
-	const int r = by_fault(a, b);
+	const int r = overview_compare_faults(a, b);
 
 	if (a->state == b->state && a->state != OVERVIEW_EARLIER && a->problem != b->problem)
 		return rank(a->problem) < rank(b->problem) ? -1 : 1;
 	return r ? r : by_name(a, b);
+}
+
+/* Marks the notes whose id has more than OVERVIEW_NAMES nodes, with different texts. */
+static void mark_common_notes(struct overview *o)
+{
+	struct {
+		const struct overview_node *last;
+		const char *text;
+		size_t n_nodes;
+		bool differs;
+	} kinds[CONDITION__COUNT] = {0}, *k;
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		for (const struct overview_note *note = v->notes; note; note = note->next) {
+			k = &kinds[condition_id_parse(note->id, strlen(note->id))];
+			if (k->last == v)
+				continue;
+			k->differs |= k->last && strcmp(k->text, note->text) != 0;
+			k->last = v;
+			k->text = note->text;
+			k->n_nodes++;
+		}
+	}
+	kinds[CONDITION_UNKNOWN].differs = false;
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		for (struct overview_note *note = v->notes; note; note = note->next) {
+			k = &kinds[condition_id_parse(note->id, strlen(note->id))];
+			note->is_common = k->differs && k->n_nodes > OVERVIEW_NAMES;
+		}
+	}
 }
 
 void overview(const char *facts, struct arena *a, struct overview *ret)
@@ -356,373 +394,18 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 	attach(facts, "id/", offsetof(struct overview_node, id), a, &o);
 	attach(facts, "event/", offsetof(struct overview_node, event), a, &o);
 	attach(facts, "settings/", offsetof(struct overview_node, settings), a, &o);
+	attach(facts, "over/", offsetof(struct overview_node, over), a, &o);
+	attach(facts, "report/", offsetof(struct overview_node, report), a, &o);
+	attach(facts, "expired/", offsetof(struct overview_node, expired), a, &o);
 	attach_notes(facts, a, &o);
 	attach_outcomes(facts, a, &o);
 	for (size_t i = 0; i < o.n; i++) {
 		read_settings(&o.v[i], a);
 		judge(&o.v[i], (int64_t)(text_number(now.value) & INT64_MAX), a);
 		o.n_faults += o.v[i].state < OVERVIEW_EARLIER;
-		o.n_asked += o.v[i].said != NULL;
 	}
 	name_addresses(&o, a);
+	mark_common_notes(&o);
 	qsort(o.v, o.n, sizeof(*o.v), worst_first);
 	*ret = o;
-}
-
-/* ---- the screen ---- */
-
-/* A list of names, of which only the first `max` are written. */
-struct name_list {
-	struct text *t;
-	size_t max, n;
-};
-
-static void list_add(struct name_list *l, const char *name)
-{
-	if (l->n++ < l->max)
-		text_add(l->t, "%s%s", l->n > 1 ? ", " : "", name);
-}
-
-static void list_end(const struct name_list *l)
-{
-	if (l->n > l->max)
-		text_add(l->t, " and %zu more", l->n - l->max);
-}
-
-static void add_age(const struct overview_node *v, size_t n, struct text *t)
-{
-	int64_t age_s = -1;
-
-	for (size_t i = 0; i < n; i++)
-		age_s = MAX(age_s, v[i].age_s);
-	text_add(t, "  [OLD: ");
-	if (age_s < 0) {
-		text_add(t, "as last reported]");
-		return;
-	}
-	text_add(t, "reported %s", n > 1 ? "up to " : "");
-	text_add_duration(t, (uint64_t)age_s * 1000);
-	text_add(t, " ago]");
-}
-
-static void add_group(const struct overview_node *v, size_t n, bool all, struct text *t)
-{
-	struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
-
-	text_add(t, LABEL, labels[v->state]);
-	for (size_t i = 0; i < n; i++)
-		list_add(&nodes, v[i].name);
-	list_end(&nodes);
-	if (v->state == OVERVIEW_EARLIER) {
-		text_add(t, ". For the past faults: kubectl loden history %s\n",
-			 TEXT_SHELL(v->name));
-		return;
-	}
-	if (v->old)
-		add_age(v, n, t);
-	text_add(t, "\n");
-	if (*v->why)
-		text_add(t, LABEL "%s\n", "", v->why);
-}
-
-/* Returns the node's notes without its worst fault, which is shown already. */
-static const struct overview_note *other_notes(const struct overview_node *n)
-{
-	const bool is_shown = n->notes && n->problem != CONDITION_UNKNOWN &&
-			      strcmp(n->notes->id, condition_kinds[n->problem].name) == 0;
-
-	return is_shown ? n->notes->next : n->notes;
-}
-
-static bool has_note(const struct overview_node *n, const char *text)
-{
-	for (const struct overview_note *note = other_notes(n); note; note = note->next) {
-		if (strcmp(note->text, text) == 0)
-			return true;
-	}
-	return false;
-}
-
-/* Returns whether the note only repeats the line of a node that is NotReady. */
-static bool is_about_down_node(const struct overview_note *note)
-{
-	return strcmp(note->id, condition_kinds[CONDITION_PEER_DOWN].name) == 0;
-}
-
-/* Counts the notes whose text has this hash. */
-struct note_count {
-	uint64_t hash;
-	size_t n;
-};
-
-static struct note_count *count_of(struct map *counts, const struct overview_note *note)
-{
-	const uint64_t hash = hash_text(HASH_SEED, note->text);
-
-	return MAP_GET(counts, struct note_count, &hash);
-}
-
-/* Writes a note with the nodes that have it: `first` and later ones, at most `n` in all. */
-static void add_note(const struct overview *o, const struct overview_node *first, size_t n,
-		     const struct overview_note *note, struct name_list nodes)
-{
-	const bool is_fault = *note->severity &&
-			      strcmp(note->severity, finding_severity_names[SEVERITY_RISK]) != 0;
-
-	text_add(nodes.t, LABEL, is_fault ? "fault" : "note");
-	for (const struct overview_node *v = first; v < o->v + o->n && nodes.n < n; v++) {
-		if (has_note(v, note->text))
-			list_add(&nodes, v->name);
-	}
-	list_end(&nodes);
-	text_add(nodes.t, ": %s", note->text);
-	if (*note->id)
-		text_add(nodes.t, " [%s]", note->id);
-	text_add(nodes.t, "\n");
-}
-
-/* Writes the notes. Equal conditions of several nodes share a line. */
-static void add_notes(const struct overview *o, bool all, struct text *t)
-{
-	const struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
-	_cleanup_(map_fini) struct map counts = {0};
-	size_t n = 0;
-
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		for (const struct overview_note *note = other_notes(v); note; note = note->next)
-			count_of(&counts, note)->n += !is_about_down_node(note);
-	}
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		for (const struct overview_note *note = other_notes(v); note; note = note->next) {
-			struct note_count *count = count_of(&counts, note);
-
-			if (count->n && (n++ < OVERVIEW_FAULTS || all))
-				add_note(o, v, count->n, note, nodes);
-			count->n = 0;
-		}
-	}
-	if (n > OVERVIEW_FAULTS && !all)
-		text_add(t, LABEL "%zu more conditions: kubectl loden status --all\n", "not shown",
-			 n - OVERVIEW_FAULTS);
-}
-
-/* Returns the setting's least value that is greater than `last`, or NULL. */
-static const char *next_value(const struct overview *o, size_t setting, const char *last)
-{
-	const char *next = NULL;
-
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		const char *value = v->setting[setting];
-
-		if (v->state == OVERVIEW_NOT_LINUX || (last && strcmp(value, last) <= 0))
-			continue;
-		if (!next || strcmp(value, next) < 0)
-			next = value;
-	}
-	return next;
-}
-
-static void add_value(const struct overview *o, size_t setting, const char *value,
-		      struct name_list nodes)
-{
-	text_add(nodes.t, "%s (", *value ? value : "unknown");
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		if (v->state != OVERVIEW_NOT_LINUX && strcmp(v->setting[setting], value) == 0)
-			list_add(&nodes, v->name);
-	}
-	list_end(&nodes);
-	text_add(nodes.t, ")");
-}
-
-/* Writes a setting: "audit", or if nodes differ, "audit (a, b), on (c), unknown (d)". It writes
- * nothing if no node has reported the setting. */
-static void add_setting(const struct overview *o, size_t setting, bool all, struct text *t)
-{
-	const struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
-	const char *first = next_value(o, setting, "");
-	bool some_unknown;
-
-	if (!first)
-		return;
-	some_unknown = !*next_value(o, setting, NULL);
-	text_add(t, LABEL, setting_names[setting]);
-	if (!some_unknown && !next_value(o, setting, first)) {
-		text_add(t, "%s\n", first);
-		return;
-	}
-	for (const char *value = first; value; value = next_value(o, setting, value)) {
-		text_add(t, value == first ? "" : ", ");
-		add_value(o, setting, value, nodes);
-	}
-	if (some_unknown) {
-		text_add(t, ", ");
-		add_value(o, setting, "", nodes);
-	}
-	text_add(t, "\n");
-}
-
-static void add_versions(const struct overview *o, struct text *t)
-{
-	const char *last = "";
-	size_t shown = 0;
-
-	for (; shown < OVERVIEW_NAMES; shown++) {
-		const char *next = NULL;
-		size_t n = 0;
-
-		for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-			if (strcmp(v->version, last) > 0 && (!next || strcmp(v->version, next) < 0))
-				next = v->version;
-		}
-		if (!next)
-			break;
-		for (size_t i = 0; i < o->n; i++)
-			n += strcmp(o->v[i].version, next) == 0;
-		text_add(t, shown ? "%s" : LABEL, shown ? ", " : "version");
-		text_add(t, "%s on %zu", next, n);
-		last = next;
-	}
-	text_add(t, shown ? "\n" : "");
-}
-
-static bool is_alike(const struct overview_node *a, const struct overview_node *b)
-{
-	return strcmp(a->backend, b->backend) == 0 && strcmp(a->also, b->also) == 0 &&
-	       a->drained == b->drained && a->changes == b->changes;
-}
-
-static void add_step(const struct overview *o, const struct overview_node *first, struct text *t)
-{
-	struct name_list nodes = {t, OVERVIEW_NAMES};
-
-	for (const struct overview_node *v = first; v < o->v + o->n; v++) {
-		if (is_alike(v, first))
-			list_add(&nodes, v->name);
-	}
-	list_end(&nodes);
-	if (*first->also && first->drained)
-		text_add(t, ": sends only over %s, and still accepts %s from others\n",
-			 first->backend, first->also);
-	else if (*first->also)
-		text_add(t, ": is migrating its peers between %s and %s\n", first->backend,
-			 first->also);
-	else if (first->changes)
-		text_add(t, ": has only %s\n", first->backend);
-	else
-		text_add(t, ": has only %s. flannel or Loden 0.2.0 runs there: upgrade it first\n",
-			 first->backend);
-}
-
-/* Writes a line for each step of a backend change, with the nodes at that step. */
-static void add_change(const struct overview *o, struct text *t)
-{
-	const struct overview_node *steps[OVERVIEW_FAULTS];
-	bool changes = false;
-	size_t n = 0;
-
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		bool known = !*v->backend || n == ARRAY_SIZE(steps);
-
-		for (size_t i = 0; i < n; i++)
-			known = known || is_alike(v, steps[i]);
-		if (!known)
-			steps[n++] = v;
-		changes |= *v->also;
-	}
-	for (size_t i = 0; i < n && changes; i++) {
-		text_add(t, LABEL, i ? "" : "change");
-		add_step(o, steps[i], t);
-	}
-}
-
-void overview_report(const struct overview *o, bool all, struct text *t)
-{
-	size_t n_groups = 0, n_hidden = 0;
-
-	if (o->n_faults)
-		text_add(t, "%zu of %zu nodes need attention.", o->n_faults, o->n);
-	else
-		text_add(t, "No fault is reported on %zu node%s.", o->n, o->n == 1 ? "" : "s");
-	overview_outcomes_add_unknown(o, t);
-	text_add(t, "\n");
-	for (size_t i = 0, n; i < o->n; i += n) {
-		for (n = 1; i + n < o->n && by_fault(&o->v[i], &o->v[i + n]) == 0;)
-			n++;
-		if (all || o->v[i].state > OVERVIEW_EARLIER || n_groups++ < OVERVIEW_FAULTS)
-			add_group(&o->v[i], n, all, t);
-		else
-			n_hidden += n;
-	}
-	if (n_hidden)
-		text_add(t, LABEL "%zu with other reports: kubectl loden status --all\n",
-			 "not shown", n_hidden);
-	add_notes(o, all, t);
-	overview_outcomes_add_table(o, t);
-	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
-		if (i != OVERVIEW_CLUSTER_POLICIES)
-			add_setting(o, i, all, t);
-	}
-	add_change(o, t);
-	add_versions(o, t);
-	if (!o->n_asked)
-		text_add(t,
-			 LABEL
-			 "Node conditions and Events; a new fault appears after 30 s to 10 min\n",
-			 "source");
-	if (o->n_faults && o->v->state == OVERVIEW_NOT_KNOWN && !o->v->ready)
-		text_add(t, LABEL "kubectl describe node %s\n", "next", TEXT_SHELL(o->v->name));
-	else if (o->n_faults)
-		text_add(t, LABEL "kubectl loden doctor %s\n", "next", TEXT_SHELL(o->v[0].name));
-}
-
-/* ---- waiting ---- */
-
-static bool lacks(const struct overview_node *n, const char *wanted)
-{
-	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
-		if (strcmp(wanted, FACT_NAME("%s=%s", setting_names[i], n->setting[i])) == 0)
-			return false;
-	}
-	return n->state != OVERVIEW_NOT_LINUX;
-}
-
-static bool is_changing(const struct overview_node *n, const char *wanted _unused_)
-{
-	return strcmp(n->setting[OVERVIEW_BACKEND], "changing") == 0;
-}
-
-static bool awaits_dns(const struct overview_node *n, const char *wanted _unused_)
-{
-	return !n->idle && n->outcomes[OUTCOME_DNS].is_pending;
-}
-
-static bool add_pending(const struct overview *o,
-			bool (*is_pending)(const struct overview_node *n, const char *wanted),
-			const char *wanted, struct text *t)
-{
-	struct name_list nodes = {t, OVERVIEW_NAMES};
-
-	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
-		if (!is_pending(v, wanted))
-			continue;
-		if (!nodes.n)
-			text_add(t, LABEL "for %s on ", "waiting", wanted);
-		list_add(&nodes, v->name);
-	}
-	list_end(&nodes);
-	text_add(t, nodes.n ? "\n" : "");
-	return nodes.n > 0;
-}
-
-bool overview_pending(const struct overview *o, const char *wanted, struct text *t)
-{
-	bool pending = add_pending(o, is_changing, "the backend change", t);
-
-	if (!*wanted)
-		pending |= add_pending(o, awaits_dns, "cluster DNS", t);
-	for (size_t n; *wanted; wanted += n + (wanted[n] == ',')) {
-		n = strcspn(wanted, ",");
-		pending |= add_pending(o, lacks, FACT_NAME("%.*s", (int)n, wanted), t);
-	}
-	return pending;
 }

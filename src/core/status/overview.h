@@ -17,6 +17,9 @@
  *	idle/a yes			it has no pods
  *	note/a risk cni-outdated TEXT	a condition in that answer; unknown severity and id: "-"
  *	event/a 2026-12-26T08:00:00Z pods-cut-off PROBLEM	without an id: "-"
+ *	over/a 2026-12-26T08:00:00Z	the Event of this time says that its problem has ended
+ *	report/a 12			the answer is a report of this age (model/status_report.h)
+ *	expired/a 300 0.6.0		the age and version of a report that is too old to count
  *
  * What is about no "node/" is ignored. Texts may have any bytes, and are escaped.
  */
@@ -56,9 +59,12 @@ enum overview_setting {
 	OVERVIEW_SETTING__COUNT,
 };
 
+extern const char *const overview_setting_names[OVERVIEW_SETTING__COUNT]; /* public */
+
 struct overview_note {
 	const char *severity, *id; /* "" = not known */
 	const char *text;
+	bool is_common; /* so many nodes have its id that they share a line */
 	struct overview_note *next;
 };
 
@@ -85,15 +91,18 @@ struct overview_node {
 
 	/* The values of its facts; NULL = there is none. */
 	const char *condition, *os, *pod, *said, *id, *event, *settings, *idle;
+	const char *over, *report, *expired;
 	bool ready, leased, drained, changes;
 };
 
 struct overview {
 	struct overview_node *v; /* the worst first; equal faults side by side */
-	size_t n, n_faults, n_asked;
+	size_t n, n_faults;
 };
 
 void overview(const char *facts, struct arena *a, struct overview *ret);
+/* Compares as for qsort(); 0 = the nodes have the same fault. */
+int overview_compare_faults(const struct overview_node *a, const struct overview_node *b);
 /* `all`: every fault and every name, however long it gets. */
 void overview_report(const struct overview *o, bool all, struct text *t);
 /* Does a node still change its backend, or lack one of the `wanted` settings, which are written as

@@ -109,6 +109,9 @@ static void add_notes(struct session *s, const struct census *census, const stru
 		taints = census_taints(s, bare->name);
 	for (size_t i = 0; i < taints.n; i++)
 		buffer_printf(out, LABEL "%s\n", "note", taints.v[i]);
+	if (census->reports.failure)
+		buffer_printf(out, LABEL "the agents' reports cannot be read: %s\n", "note",
+			      census->reports.failure);
 	if (census->events.failure)
 		buffer_printf(out, LABEL "the age of reports is unknown: %s\n", "note",
 			      census->events.failure);

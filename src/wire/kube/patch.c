@@ -4,6 +4,8 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "model/status_report.h"
+
 /* JSON needs valid UTF-8: any other text is escaped. */
 static json_t *text_json(const char *s)
 {
@@ -89,4 +91,22 @@ void kube_patch_event(const struct kube_patch_event *e, struct text *ret)
 	json_object_set_new(event, "lastTimestamp", json_string(TEXT_TIME(e->last_s)));
 	json_object_set_new(event, "count", json_integer(e->count));
 	print(event, ret);
+}
+
+char *kube_patch_report(const char *node, const char *uid, const char *summary, int64_t now_s)
+{
+	const char *now = TEXT_TIME(now_s);
+	json_t *owner = json_pack("{s:s, s:s, s:o, s:o}", "apiVersion", "v1", "kind", "Node",
+				  "name", text_json(node), "uid", text_json(uid));
+	json_t *metadata = json_pack("{s:s+, s:[o], s:{s:s}}", "name", STATUS_REPORT_PREFIX, node,
+				     "ownerReferences", owner, "annotations",
+				     STATUS_REPORT_ANNOTATION, summary);
+	/* renewTime must have microseconds. */
+	json_t *spec = json_pack("{s:s%+, s:i}", "renewTime", now, strcspn(now, "Z"), ".000000Z",
+				 "leaseDurationSeconds", STATUS_REPORT_VALID_S);
+	json_auto_t *lease =
+		json_pack("{s:s, s:s, s:o, s:o}", "apiVersion", "coordination.k8s.io/v1", "kind",
+			  "Lease", "metadata", metadata, "spec", spec);
+
+	return MUST(json_dumps(lease, JSON_COMPACT));
 }

@@ -2,7 +2,7 @@
 #ifndef WIRE_KUBE_PATCH_H
 #define WIRE_KUBE_PATCH_H
 /* Bodies of the patches that Loden sends: as flannel, to nodes/<name>/status with annotations and
- * the condition NetworkUnavailable; and Events of the Node.
+ * the condition NetworkUnavailable; Events of the Node; and its report.
  *
  * The first two are strategic merge patches: they contain only what changes. They need no
  * precondition, because no other program writes these annotations, and conditions are merged by
@@ -49,5 +49,14 @@ struct kube_patch_event {
 };
 
 void kube_patch_event(const struct kube_patch_event *e, struct text *ret);
+
+/* Marks an Event's problem as over. Earlier plugins take any Event with a recent lastTimestamp for
+ * a problem. */
+#define KUBE_PATCH_EVENT_END \
+	"{\"type\":\"Normal\",\"reason\":\"NetworkRecovered\",\"lastTimestamp\":null}"
+
+/* Returns a whole Lease with a report (model/status_report.h), to be applied. The Node owns it, so
+ * Kubernetes deletes both together. Release it with free(3). */
+char *kube_patch_report(const char *node, const char *uid, const char *summary, int64_t now_s);
 
 #endif

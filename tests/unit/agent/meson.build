@@ -17,6 +17,7 @@ unit_agent = [
 	'kube_lookup',
 	'kube_nodes',
 	'kube_policies',
+	'kube_report',
 	'kube_servers',
 	'kube_source',
 	'kube_source_nodes',

@@ -631,9 +631,9 @@ static void test_message_says_the_problem(void **state)
 	answer_condition("False", "FlannelIsUp", UP_MESSAGE);
 	own_node_ready(scene.own, true, "packets get lost");
 	assert_int_equal(n_calls(), 0); /* not for each word */
-	own_node_tell(scene.own);
+	own_node_tell(scene.own, false);
 	answer_condition("False", "FlannelIsUp", "packets get lost");
-	own_node_tell(scene.own);
+	own_node_tell(scene.own, false);
 	own_node_ready(scene.own, true, "more packets get lost");
 	assert_int_equal(n_calls(), 0);
 	own_node_ready(scene.own, true, "");
@@ -644,7 +644,7 @@ static void test_message_says_the_problem(void **state)
 	answer_condition("True", "NetworkNotReady", "eth0 is down");
 	own_node_ready(scene.own, false, "eth0 is gone");
 	assert_int_equal(n_calls(), 0);
-	own_node_tell(scene.own);
+	own_node_tell(scene.own, false);
 	answer_condition("True", "NetworkNotReady", "eth0 is gone");
 	own_node_ready(scene.own, true, "packets get lost");
 	answer_condition("False", "FlannelIsUp", UP_MESSAGE);
@@ -675,6 +675,24 @@ static void test_condition_is_not_wanted(void **state)
 	end();
 }
 
+static void test_large_cluster_gets_no_message(void **state _unused_)
+{
+	begin_all("10.244.1.0/24", "192.168.0.1");
+	own_node_ready(scene.own, true, "");
+	answer_condition("False", "FlannelIsUp", UP_MESSAGE);
+	own_node_cluster_size(scene.own, OWN_NODE_SMALL_CLUSTER + 1);
+	own_node_ready(scene.own, true, "no DNS");
+	answer_condition("False", "LodenIsUp", UP_MESSAGE);
+	own_node_tell(scene.own, false);
+	own_node_cluster_size(scene.own, 0);
+	own_node_ready(scene.own, true, "no DNS");
+	assert_int_equal(n_calls(), 0);
+	own_node_cluster_size(scene.own, OWN_NODE_SMALL_CLUSTER + 1);
+	own_node_tell(scene.own, true);
+	answer_condition("False", "FlannelIsUp", "no DNS");
+	end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -697,6 +715,7 @@ int main(void)
 		cmocka_unit_test(test_message_says_the_problem),
 		cmocka_unit_test(test_condition_of_a_long_cause),
 		cmocka_unit_test(test_condition_is_not_wanted),
+		cmocka_unit_test(test_large_cluster_gets_no_message),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

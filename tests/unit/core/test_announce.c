@@ -24,20 +24,20 @@ static const struct {
 	{"short ones are worth nothing", {{1, "SETUP"}, {1.4, ""}, {2, "REPAIR"}, {2.1, ""}}, ""},
 	{"one that lasts is counted up",
 	 {{1, "MTU"}, {25, ""}},
-	 "1.5 1 MTU\n11.5 2 MTU\n21.5 3 MTU\n"},
-	{"its words may change at first", {{1, "MTU 1"}, {1.3, "MTU 2"}, {5, ""}}, "1.5 1 MTU 2\n"},
-	{"the worst of ten minutes",
+	 "1.5 1 MTU\n11.5 2 MTU\n21.5 3 MTU\n25 3 over\n"},
+	{"its words may change at first",
+	 {{1, "MTU 1"}, {1.3, "MTU 2"}, {5, ""}},
+	 "1.5 1 MTU 2\n5 1 over\n"},
+	{"another kind replaces it",
 	 {{1, "lost"}, {3, "DOWN"}, {5, "old"}, {9, ""}},
-	 "1.5 1 lost\n11.5 1 DOWN\n"},
-	{"the latest of equal ones",
-	 {{1, "a"}, {3, "b"}, {5, "c"}},
-	 "1.5 1 a\n11.5 1 c\n21.5 2 c\n"},
+	 "1.5 1 lost\n3.5 1 DOWN\n5.5 1 old\n9 1 over\n"},
+	{"other words wait", {{1, "a"}, {3, "b"}, {5, "c"}}, "1.5 1 a\n11.5 2 c\n21.5 3 c\n"},
 	{"it comes back",
-	 {{1, "DOWN"}, {2, ""}, {11, "DOWN"}, {13, ""}},
-	 "1.5 1 DOWN\n11.5 2 DOWN\n"},
-	{"pods that are cut off do not wait",
-	 {{1, "DOWN"}, {2, "cut"}, {3, ""}, {4, "cut"}, {13, ""}},
-	 "1.5 1 DOWN\n2 1 cut\n12 2 cut\n"},
+	 {{1, "DOWN"}, {2, ""}, {3, "DOWN"}, {13, ""}},
+	 "1.5 1 DOWN\n2 1 over\n3.5 1 DOWN\n13 1 over\n"},
+	{"pods that are cut off wait only for a repeat",
+	 {{1, "DOWN"}, {2, "cut"}, {2.25, ""}, {2.3, "cut"}, {9, ""}},
+	 "1.5 1 DOWN\n2 1 cut\n2.25 1 over\n2.5 1 cut\n9 1 over\n"},
 };
 
 static void learn(struct announce *a, const char *problem, uint64_t now_ms)
@@ -52,7 +52,7 @@ static void learn(struct announce *a, const char *problem, uint64_t now_ms)
 static void events_of_problems(void **state _unused_)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct announce a = {.written_ms = 0};
+		struct announce a = {0};
 		uint64_t wake_ms = 0;
 		char events[500] = "";
 		struct text t = TEXT(events);
@@ -71,8 +71,10 @@ static void events_of_problems(void **state _unused_)
 			e = announce_next(&a, now_ms, &wake_ms);
 			if (!e)
 				continue;
-			text_add(&t, "%g %u %s\n", (double)now_ms / MIN_MS, e->count, e->problem);
-			assert_true(e->id || e->last_ms - e->first_ms >= ANNOUNCE_AFTER_MS);
+			text_add(&t, "%g %u %s\n", (double)now_ms / MIN_MS, e->count,
+				 e->is_over ? "over" : e->problem);
+			assert_true(e->id || e->is_over ||
+				    e->last_ms - e->first_ms >= ANNOUNCE_AFTER_MS);
 			assert_null(announce_next(&a, now_ms, &wake_ms));
 		}
 		if (strcmp(events, cases[i].events) != 0)
@@ -83,7 +85,7 @@ static void events_of_problems(void **state _unused_)
 /* The API server was away, and that was the problem. */
 static void what_ends_with_the_connection(void **state _unused_)
 {
-	struct announce a = {.written_ms = 0};
+	struct announce a = {0};
 	uint64_t wake_ms;
 
 	learn(&a, "no API server", 1000);
@@ -94,6 +96,10 @@ static void what_ends_with_the_connection(void **state _unused_)
 	learn(&a, "", 6 * MIN_MS + 100);
 	assert_null(announce_next(&a, wake_ms, &wake_ms));
 	assert_int_equal(wake_ms, 0);
+	announce_adopt(&a);
+	assert_true(announce_next(&a, 7 * MIN_MS, &wake_ms)->is_over);
+	announce_adopt(&a);
+	assert_null(announce_next(&a, 7 * MIN_MS, &wake_ms));
 }
 
 int main(void)

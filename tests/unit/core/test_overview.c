@@ -42,6 +42,14 @@ static const struct {
 	{FINE "said/a 2 no answer\n", OVERVIEW_NOT_KNOWN, "could not be queried: no answer"},
 	{"node/a ready leased\npod/a 1/1 Running\nsaid/a 2 no /loden\n", OVERVIEW_FLANNEL,
 	 "flannel"},
+	{FINE "report/a 9\nsaid/a 0 lost\n" EVENT, OVERVIEW_PROBLEM, "lost"},
+	{LODEN "pod/a 0/1 Error\nreport/a 9\nsaid/a 0\n", OVERVIEW_AGENT_DOWN, "Error"},
+	{LODEN "report/a 9\nsaid/a 0\n", OVERVIEW_NO_AGENT, "has run there"},
+	{FINE "expired/a 99 0.3.0\n", OVERVIEW_NOT_KNOWN, "stopped reporting", true},
+	{FINE "expired/a 99 0.3.0\nsaid/a 0\n", OVERVIEW_OK, ""},
+	{FINE "expired/a 99 0.6.0\n", OVERVIEW_OK, ""},
+	{RUNS EVENT "over/a 2024-02-29T23:59:00Z\n", OVERVIEW_EARLIER, "lost", true},
+	{RUNS EVENT "over/a 2024-02-29T23:50:00Z\n", OVERVIEW_PROBLEM, "lost", true},
 	/* An answer wins over reports. */
 	{FINE "said/a 1 no uplink\n", OVERVIEW_NOT_READY, "no uplink"},
 	{FINE "said/a 0 lost\n", OVERVIEW_PROBLEM, "lost"},
@@ -121,7 +129,6 @@ static void worst_first(void **state _unused_)
 		"            packets get lost on the way to 1 of 8\n"
 		"not Linux   e\n"
 		"version     0.2.0 on 1, 0.3.0 on 2\n"
-		"source      Node conditions and Events; a new fault appears after 30 s to 10 min\n"
 		"next        kubectl loden doctor d\n");
 }
 
@@ -324,6 +331,25 @@ static void conditions_of_5000_nodes_are_grouped(void **state _unused_)
 					   "not shown   2492 more conditions"));
 }
 
+static void one_cause_takes_one_line(void **state _unused_)
+{
+	char facts[2000];
+	struct text t = TEXT(facts);
+
+	for (int i = 0; i < 6; i++) {
+		text_add(&t, "node/n%d ready\nsaid/n%d 0 lost %d\n", i, i, i);
+		text_add(&t, "id/n%d all-nodes-lost\nnote/n%d fault dns-denied x%d\n", i, i, i);
+	}
+	assert_string_equal(
+		screen(facts, false),
+		"6 of 6 nodes need attention.\n"
+		"PROBLEM     n0, n1, n2, n3 and 2 more\n"
+		"            for example n0: lost 0\n"
+		"fault       n0, n1, n2, n3 and 2 more, for example n0: x0 [dns-denied]\n"
+		"next        kubectl loden doctor n0\n");
+	assert_int_equal(count_lines(screen(facts, true)), 2 + 6 * 3);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -338,6 +364,7 @@ int main(void)
 		cmocka_unit_test(unknown_is_never_ok),
 		cmocka_unit_test(a_node_that_is_off_appears_once),
 		cmocka_unit_test(waits_for_settings),
+		cmocka_unit_test(one_cause_takes_one_line),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -24,8 +24,13 @@ static const char *part_of(const struct status *s, bool of_outcomes)
 {
 	static char part[2000];
 	struct text t = TEXT(part);
-	char *json = status_encode(s);
+	char *json = status_encode(s), *report = status_summary_reduce(json);
+	char *of_report = strdup(summary(report));
 
+	assert_string_equal(of_report, summary(json));
+	assert_in_range(strlen(report), 1, 1200);
+	free(of_report);
+	free(report);
 	for (const char *line = summary(json); *line; line = strchr(line, '\n') + 1) {
 		if ((text_begins(line, "outcome-") || text_begins(line, "idle/")) == of_outcomes)
 			text_add(&t, "%.*s\n", (int)strcspn(line, "\n"), line);
