@@ -73,6 +73,7 @@ static void write_event(struct kube_events *e, const struct announce_event *even
 					.accept = KUBE_ACCEPT_META,
 					.body = event->is_over ? KUBE_PATCH_EVENT_END : body,
 					.type = event->is_over ? KUBE_PATCH_TYPE : KUBE_APPLY_TYPE,
+					.silence_s = KUBE_LIST_SILENCE_S,
 					.done = on_written,
 					.arg = e,
 				});

@@ -16,6 +16,7 @@
 #define CHECK_MS       (RENEW_MS / 3) /* for changes that cause no event */
 #define PAUSE_MS       3000	      /* before each write; at random up to twice as long */
 #define FORBIDDEN_MS   150000	      /* the same after status 403 */
+#define BUSY_MS	       15000	      /* after any status 429, other requests go first */
 #define HTTP_FORBIDDEN 403
 
 struct kube_report {
@@ -98,6 +99,7 @@ static void write_report(struct kube_report *r, const struct status *s)
 							 .accept = KUBE_ACCEPT_META,
 							 .body = body,
 							 .type = KUBE_APPLY_TYPE,
+							 .silence_s = KUBE_LIST_SILENCE_S,
 							 .done = on_written,
 							 .arg = r,
 						 });
@@ -111,12 +113,17 @@ void kube_report_take(struct kube_report *r, const struct status *s)
 	const uint64_t now_ms = loop_now_ms(r->conf->loop);
 	const bool can_write =
 		kube_is_name(r->node) && r->namespace[0] && kube_client_is_up(r->client);
+	const uint64_t busy_ms = kube_client_busy_ms(r->client);
 	const uint64_t state = hash_state(s);
 
 	if (!can_write || r->request || now_ms < r->paused_until_ms)
 		return;
 	if (state == r->written && now_ms < r->renew_ms) {
 		loop_timer_at(r->timer, MIN(now_ms + CHECK_MS, r->renew_ms));
+		return;
+	}
+	if (busy_ms && now_ms < busy_ms + BUSY_MS) {
+		pause_for(r, PAUSE_MS);
 		return;
 	}
 	r->written = state;

@@ -23,6 +23,7 @@ struct kube_request {
 struct kube_client {
 	bool up;
 	bool well;
+	uint64_t busy_ms;
 	char failed[300]; /* why it was left; "" = it was not */
 	struct kube_request calls[FAKE_KUBE_CALLS_MAX];
 };
@@ -49,8 +50,7 @@ const char *kube_client_name(const struct kube_client *c)
 
 uint64_t kube_client_busy_ms(const struct kube_client *c)
 {
-	(void)c;
-	return 0;
+	return c->busy_ms;
 }
 
 void kube_client_confirm(struct kube_client *c)

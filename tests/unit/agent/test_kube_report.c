@@ -52,6 +52,9 @@ static void test_when_it_is_written(void **state _unused_)
 	assert_int_equal(next_write_s(0), 1000);
 	kube_report_set_node(report, &node);
 	assert_in_range(next_write_s(0), 3, 6);
+	kube.busy_ms = loop.now_ms;
+	status.has_pods = true;
+	assert_in_range(next_write_s(0), 15, 22);
 	kube_report_free(report);
 	status_fini(&status);
 }
