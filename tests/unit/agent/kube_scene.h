@@ -150,4 +150,8 @@ static inline int tear_down(void **state)
 	return rmdir(scene.dir) == 0 && !h2.open && !scene.loop.timers ? 0 : -1;
 }
 
+void loop_stop(struct loop *l _unused_)
+{
+}
+
 #endif
