@@ -18,6 +18,7 @@ plugin() {
 		! on "$2" grep -q IPV6 /run/flannel/subnet.env || routes_=$routes_',{"dst":"::/0"}'
 		keys_='"cniVersion":"0.3.1","ipam":{"routes":['$routes_']},"delegate":{"type":"ptp"}'
 	fi
+	[ -z "${CNI_BIN:-}" ] || keys_=$keys_',"builtinPlugins":false' # these files run also without br_netfilter
 	printf '{"name":"cbr0","type":"flannel",%s}' "$keys_$prev_" |
 		on "$2" env CNI_COMMAND="$1" CNI_CONTAINERID="$3" CNI_NETNS="/run/netns/$3" CNI_IFNAME=eth0 \
 			CNI_PATH="${CNI_BIN:-$BUILD/cni}" "${CNI_BIN:-$BUILD/cni}/flannel"
