@@ -33,6 +33,8 @@ static void on_written(void *arg, const struct kube_answer *answer)
 		e->conf.written(e->conf.arg, forbidden);
 	if (answer->ok || answer->status.code == HTTP_NOT_FOUND || (forbidden && e->forbidden))
 		return;
+	if (!forbidden)
+		announce_retry(&e->announce);
 	e->forbidden |= forbidden;
 	if (forbidden)
 		text_add(&TEXT(why),
@@ -86,7 +88,7 @@ static void work(void *arg)
 	const struct announce_event *event;
 	uint64_t wake_ms;
 
-	if (!e->synced)
+	if (!e->synced || !kube_client_is_up(e->conf.client))
 		return;
 	event = announce_next(&e->announce, now_ms, &wake_ms);
 	if (event) {

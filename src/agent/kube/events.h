@@ -4,7 +4,7 @@
 /* Writes what is wrong with this node as one Event of its Node, for `kubectl describe node`.
  * core/status/announce.h decides which problems, and when.
  *
- * An Event that the API server does not take is not sent again. The account
+ * An Event that the API server does not take is sent again. The account
  * may have no right to write them, because flannel's role has none: that is logged once.
  */
 

@@ -336,7 +336,8 @@ static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
  * is under way may miss the latest change. */
 static void fetch_asked(struct kube_leases *t)
 {
-	if (!t->watching || t->listing || kube_fetch_n(t->fetch))
+	if (!t->watching || t->listing || kube_fetch_n(t->fetch) ||
+	    !kube_client_is_up(t->conf.client))
 		return;
 	for (struct asked *a = t->asked; a < t->asked + REACH_PEERS; a++) {
 		const char *name = a->needs_fetch ? kube_names_ask(&t->names, a->id) : "";

@@ -409,6 +409,9 @@ static void work(struct own_node *o)
 	char words[sizeof(o->problem)] = "";
 	struct lease l;
 
+	/* Requests fail before own_node_synced() is called, and that may change the status. */
+	if (!kube_client_is_up(o->conf.client))
+		return;
 	if (!o->synced || o->request || now_ms(o) < o->retry_ms)
 		return;
 	o->lease_differs = false;

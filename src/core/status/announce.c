@@ -44,6 +44,11 @@ void announce_adopt(struct announce *a)
 	a->written.count = MAX(a->written.count, 1u);
 }
 
+void announce_retry(struct announce *a)
+{
+	a->written = (struct announce_event){.last_ms = a->written.last_ms, .count = 1};
+}
+
 const struct announce_event *announce_next(struct announce *a, uint64_t now_ms,
 					   uint64_t *ret_wake_ms)
 {

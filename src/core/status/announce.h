@@ -34,6 +34,8 @@ void announce_learn(struct announce *a, const struct status *s, uint64_t now_ms)
 void announce_begin(struct announce *a, uint64_t now_ms);
 /* Assumes that an earlier agent has left an Event, whose end must be told. It may be repeated. */
 void announce_adopt(struct announce *a);
+/* The last Event was not written. */
+void announce_retry(struct announce *a);
 /* The Event to write now. NULL = none; ask again at *ret_wake_ms, or if that is 0 when something
  * new was learnt. */
 const struct announce_event *announce_next(struct announce *a, uint64_t now_ms,

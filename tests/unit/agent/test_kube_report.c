@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "agent/kube/events.h"
 #include "fake_kube.h"
 #include "fake_loop.h"
 
@@ -59,10 +60,37 @@ static void test_when_it_is_written(void **state _unused_)
 	status_fini(&status);
 }
 
+static void on_event_written(void *arg _unused_, bool is_refused _unused_)
+{
+}
+
+/* Failing requests change the status before the loss of the connection is announced. */
+static void test_event_ends_after_a_broken_connection(void **state _unused_)
+{
+	const struct source_conf conf = {.loop = &loop};
+	struct kube_events *events =
+		kube_events_new(&(struct kube_events_conf){&conf, &kube, "a", on_event_written});
+	const struct status well = {.ready = READY_YES};
+
+	kube_events_synced(events, true);
+	kube_events_adopt(events);
+	kube.up = false;
+	kube_events_ready(events, &well);
+	kube.up = true;
+	kube_events_ready(events, &well);
+	answer(asked("/events/"), KUBE_BUSY, "");
+	kube_events_ready(events, &well);
+	answer(asked("/events/"), 404, "");
+	kube_events_ready(events, &well);
+	assert_int_equal(n_calls(), 0);
+	kube_events_free(events);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_when_it_is_written),
+		cmocka_unit_test(test_event_ends_after_a_broken_connection),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

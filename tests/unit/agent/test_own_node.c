@@ -690,6 +690,9 @@ static void test_large_cluster_gets_no_message(void **state _unused_)
 	own_node_cluster_size(scene.own, OWN_NODE_SMALL_CLUSTER + 1);
 	own_node_tell(scene.own, true);
 	answer_condition("False", "FlannelIsUp", "no DNS");
+	kube.up = false;
+	own_node_ready(scene.own, true, "");
+	assert_int_equal(n_calls(), 0);
 	end();
 }
 

@@ -100,6 +100,8 @@ static void what_ends_with_the_connection(void **state _unused_)
 	assert_true(announce_next(&a, 7 * MIN_MS, &wake_ms)->is_over);
 	announce_adopt(&a);
 	assert_null(announce_next(&a, 7 * MIN_MS, &wake_ms));
+	announce_retry(&a);
+	assert_true(announce_next(&a, 8 * MIN_MS, &wake_ms)->is_over);
 }
 
 int main(void)
