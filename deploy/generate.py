@@ -38,6 +38,10 @@ the pod network of the cluster: with kubeadm the value of --pod-network-cidr. Th
     kubectl apply -f deploy/kube-loden.yml
     kubectl apply -f deploy/helm/manifest/admission.yml    # Kubernetes 1.30 or later"""
 
+ABOUT_REPORTS = """\
+Allows the agents' reports. With more than 20 nodes, add this file to your resources. The component
+leaves it out, because flannel may run in kube-system (docs/reference/diagnostics.md#reports)."""
+
 ABOUT_RBAC = """\
 Gives Loden's RBAC permissions to flannel's ServiceAccount.
 With more than 20 nodes, also allow the agents' reports (docs/reference/diagnostics.md#reports):
@@ -184,6 +188,7 @@ def jq_definitions() -> str:
 
 def files() -> dict[str, tuple[str, str]]:
     """Returns the description and the content of each file."""
+    other_roles = [role for role in migrated_roles() if role not in roles_for_any_namespace()]
     plugins = VOLUMES["cni-bin"] | {"name": FLANNEL_VOLUMES["cni-bin"]}  # old versions lack it
     return {
         "kube-loden.yml": (ABOUT_FLAT, flat_manifest()),
@@ -200,7 +205,8 @@ def files() -> dict[str, tuple[str, str]]:
             "Appends Loden's volumes, so that flannel's keep their indexes for your JSON patches.",
             component_volumes()),
         "kustomize/from-flannel/rbac.yml": (
-            ABOUT_RBAC, with_bindings(roles_for_any_namespace(), FLANNEL_NAMESPACES[:1])),
+            ABOUT_RBAC.splitlines()[0], with_bindings(roles_for_any_namespace(), FLANNEL_NAMESPACES[:1])),
+        "kustomize/from-flannel/reports.yml": (ABOUT_REPORTS, with_bindings(other_roles, FLANNEL_NAMESPACES[:1])),
     }
 
 

@@ -48,6 +48,10 @@ same 'so has the component' "$wanted" "$(query "$SETTINGS")"
 same 'what outlives a revert' 'Role RoleBinding daemonsets pods' "$(query "$KEPT")"
 same "flannel's volumes keep their indexes" "$volumes" "$(query 'pod.volumes[:5]')"
 same 'the images' "$IMAGE $IMAGE" "$(query '[pod | .initContainers[], .containers[] | .image] | join(" ")')"
+LEASES='[.[] | select(any(.rules[]?.resources[]; . == "leases")).kind]'
+same 'the component grants no Leases' '[]' "$(query "$LEASES")"
+render kustomize 'resources: [flannel.yml, loden/from-flannel/reports.yml]' 'components: [loden/from-flannel]'
+same 'its file for reports does' '["Role"]' "$(query "$LEASES")"
 render migrate 's/namespace: kube-flannel/namespace: net/; s/ame: flannel$/ame: overlay/; s/kube-flannel-ds/cni/'
 same 'other names' '- net/overlay, net net/overlay' "$(query "$BINDINGS")"
 render migrate '' 'namespace: net' 'namePrefix: my-'

@@ -1,9 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # Gives Loden's RBAC permissions to flannel's ServiceAccount.
-# With more than 20 nodes, also allow the agents' reports (docs/reference/diagnostics.md#reports):
-#     kubectl -n kube-flannel create role loden-reports --verb=create,patch --resource=leases
-#     kubectl -n kube-flannel create rolebinding loden-reports --role=loden-reports \
-#         --serviceaccount=kube-flannel:flannel
 #
 # Made by deploy/generate.py from deploy/helm/manifest, which explains the values.
 apiVersion: rbac.authorization.k8s.io/v1
