@@ -164,11 +164,16 @@ class Runtime:
     def netns(pod: Object) -> str:
         return f"/run/netns/{pod['metadata']['uid']}"
 
+    @staticmethod
+    def _sandbox_file(pod: Object) -> Path:
+        """It holds the sandbox's id, which is new for each attempt."""
+        return WORK / f"{pod['metadata']['uid']}.sandbox"
+
     def _call(self, verb: str, pod: Object, plugin: Object) -> str:
         meta = pod["metadata"]
         conf = plugin | {key: self.conflist[key] for key in ("name", "cniVersion")}
         done = subprocess.run([self.bin / plugin["type"]], input=json.dumps(conf), text=True, env={
-            "CNI_COMMAND": verb, "CNI_CONTAINERID": meta["uid"], "CNI_IFNAME": "eth0",
+            "CNI_COMMAND": verb, "CNI_CONTAINERID": self._sandbox_file(pod).read_text(), "CNI_IFNAME": "eth0",
             "CNI_NETNS": self.netns(pod), "CNI_PATH": self.bin,
             "CNI_ARGS": f"IgnoreUnknown=1;K8S_POD_NAMESPACE=default;K8S_POD_NAME={meta['name']};"
                         f"K8S_POD_UID={meta['uid']}"}, stdout=subprocess.PIPE, check=False)
@@ -178,6 +183,7 @@ class Runtime:
 
     def add(self, pod: Object) -> tuple[str, float]:
         """Returns the pod's address, and the seconds that the plugins took."""
+        self._sandbox_file(pod).write_text(uuid.uuid4().hex)
         Path(self.netns(pod)).touch()
         check(LIBC.unshare(CLONE_NEWNET))
         # Otherwise each pod floods the bridge with its IPv6 autoconfiguration.
@@ -194,6 +200,7 @@ class Runtime:
             self._call("DEL", pod, plugin)
         check(LIBC.umount2(self.netns(pod).encode(), MNT_DETACH))
         os.unlink(self.netns(pod))
+        self._sandbox_file(pod).unlink()
 
     def start(self, pod: Object) -> tuple[str, int]:
         """Retries a failed ADD, as kubelet does. Returns the address and the number of failures."""
