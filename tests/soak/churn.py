@@ -136,6 +136,8 @@ class ControlPlane:
         os.kill(self.pid, signal.SIGKILL)
         select.select([process], [], [])
         os.close(process)
+        # A newer revision makes all watches list again, also one that the kill has cut within a revision.
+        self._call("put", {"key": b"/restart"})
         self._call("compaction", {"revision": self.revision})
         (WORK / "audit.json").write_text("")
         with open(WORK / "kube-apiserver.log", "wb") as log:
