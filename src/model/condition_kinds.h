@@ -37,6 +37,7 @@
 	  FAILS(SERVICES)) \
 	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
 	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
+	X(MIGRATION_PENDING, "migration-pending", SEVERITY_RISK) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER, FAILS(SERVICES)) \

@@ -155,6 +155,7 @@ static const struct grammar {
 	{"addr/", "on\nby"},
 	{"way/", "by"},
 	{"peer/", "by\nto"},
+	{"other/", "program\non\nby"},
 	{"udp/", "program\nlink\nwireguard"},
 	{"firewall/", "chain\nof\nzone\ntable", "text"},
 	{"dns/", "search"},

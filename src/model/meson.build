@@ -40,6 +40,7 @@ model_sources = files(
 	'object/sysctl.c',
 	'object/wg_peer.c',
 	'offer.c',
+	'other_network.c',
 	'outcome.c',
 	'plan.c',
 	'port.c',

@@ -51,6 +51,7 @@ os_sources = files(
 	'net/h2.c',
 	'net/httpd.c',
 	'net/ping.c',
+	'net/listener.c',
 	'net/probe_veth.c',
 	'net/serve.c',
 	'net/service_probe.c',

@@ -49,6 +49,10 @@ static const struct proof {
 	const char *file, *command, *why;
 } proofs[] = {
 	{"doctor/leftovers.c", "ip link delete {link}", "of a pod network that is gone"},
+	{"doctor/leftovers.c", "rm -r {dir}", "eBPF links of a pod network that is gone"},
+	{"doctor/leftovers.c", "ip route delete {prefix} proto {proto}",
+	 "inside the pod network, and to no node; --fix runs it only for a network that is gone"},
+	{"doctor/leftovers.c", "kubectl delete pods -A", "only the user runs it, after a warning"},
 	{"doctor/pods.c", "ip address del {address} dev {link}",
 	 "an old subnet on the pods' bridge"},
 	{"doctor/pods.c", "|| rm \"$i\"",

@@ -23,7 +23,7 @@ doctor = executable(
 
 doctor_stories = []
 foreach group : ['kernel', 'links', 'firewall', 'cni', 'cluster', 'agent', 'why', 'policy-why', 'names',
-		'lookup', 'outcomes', 'talos', 'talos-why', 'services', 'dns']
+		'lookup', 'outcomes', 'talos', 'talos-why', 'services', 'dns', 'leftovers']
 	doctor_stories += files(group + '.txt')
 	test(
 		'doctor' / group, doctor,

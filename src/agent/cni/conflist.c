@@ -9,6 +9,8 @@
 
 #include "agent/cni/trial.h"
 #include "base/encoding.h"
+#include "model/other_network.h"
+#include "os/net/listener.h"
 #include "wire/cni/list.h"
 #include "wire/cni/merge.h"
 
@@ -155,6 +157,44 @@ static int is_conf(const struct dirent *e)
 	return e->d_type != DT_DIR && cni_merge_is_conf(e->d_name);
 }
 
+/* Returns the pod network that the file calls, if its agent runs on this node. */
+static const struct other_network *find_running_network(const char *dir, const char *name)
+{
+	_cleanup_(conf_fini) struct conf c = {0};
+	char path[FILE_PATH_SIZE];
+	struct cni_list list;
+
+	if (conf_load(file_in_dir(dir, name, path), &c, NULL) < 0 ||
+	    cni_list_decode(c.root, &list, NULL) < 0 || !list.n)
+		return NULL;
+	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+		if (strcmp(list.types[0], n->plugin) == 0 && listener_has_tcp(n->health_port))
+			return n;
+	}
+	return NULL;
+}
+
+/* Reports a file of another network that sorts before ours. */
+static void report_earlier(const char *dir, const char *name, struct conditions *problems)
+{
+	const struct other_network *running = find_running_network(dir, name);
+	struct condition *c;
+
+	if (running) {
+		c = conditions_add(
+			problems, CONDITION_MIGRATION_PENDING,
+			"this node has not moved yet: new pods get their network from %s (%s)",
+			running->name, TEXT_VALUE(name));
+		condition_advise(c, "To move it, see " OTHER_NETWORK_PAGE);
+		return;
+	}
+	c = conditions_add(problems, CONDITION_CNI_MISCONFIGURED,
+			   "%s/%s comes before " CNI_FILES_CONFLIST
+			   ", so the container runtime uses it instead",
+			   dir, TEXT_VALUE(name));
+	condition_advise(c, "If it belongs to another network, move it to another directory");
+}
+
 /* The file that a container runtime uses: the one whose name sorts first. */
 struct first {
 	char name[NAME_MAX + 1]; /* "" = there is none */
@@ -167,7 +207,6 @@ static void find_first(const char *dir, struct first *ret, struct conditions *pr
 {
 	struct dirent **names = NULL;
 	const int n = scandir(dir, &names, is_conf, alphasort);
-	struct condition *c;
 	bool found = false;
 
 	*ret = (struct first){0};
@@ -179,15 +218,8 @@ static void find_first(const char *dir, struct first *ret, struct conditions *pr
 			text_copy(ret->name, sizeof(ret->name), name);
 			ret->calls_flannel = found;
 		}
-		if (problems && !found && strcmp(name, CNI_FILES_CONFLIST) < 0) {
-			c = conditions_add(problems, CONDITION_CNI_MISCONFIGURED,
-					   "%s/%s comes before " CNI_FILES_CONFLIST
-					   ", so the container runtime uses it instead",
-					   dir, TEXT_VALUE(name));
-			condition_advise(
-				c,
-				"If it belongs to another network, move it to another directory");
-		}
+		if (problems && !found && strcmp(name, CNI_FILES_CONFLIST) < 0)
+			report_earlier(dir, name, problems);
 		free(names[i]);
 	}
 	free(names);

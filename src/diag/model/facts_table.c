@@ -44,6 +44,9 @@ const struct facts_row facts_table[] = {
 	{"udp/", "program process wireguard", "diag/os/doctor/udp_port"},
 	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
 	 "on dynamic by to table mtu direct", "diag/os/doctor/routing"},
+	{"other/agent-pods/ other/pins/", "", "diag/os/doctor/other_networks", true},
+	{"other/filter/ other/route/", "program on hook pref to proto by inside local",
+	 "diag/os/doctor/other_networks"},
 	/* Firewalls. */
 	{"firewall/",
 	 "port from to network chain rule of zone packets hook handle selective text may "

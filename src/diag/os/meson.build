@@ -25,6 +25,7 @@ diag_os_sources = files(
 	'doctor/link_list.c',
 	'doctor/links.c',
 	'doctor/load.c',
+	'doctor/other_networks.c',
 	'doctor/pod_needs.c',
 	'doctor/pod_network.c',
 	'doctor/process.c',

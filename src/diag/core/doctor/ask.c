@@ -169,3 +169,23 @@ void ask_word(struct ask *a, const char *name, const char *value)
 	a->words[i].name = name;
 	a->n_words = MAX(a->n_words, i + 1);
 }
+
+bool ask_has_room(const struct ask *a)
+{
+	const size_t longest_value = 64; /* an interface name in which each byte is escaped */
+
+	for (size_t i = 0; i < a->n_words; i++) {
+		if (strlen(a->words[i].value) + longest_value >= ASK_WORD_SIZE)
+			return false;
+	}
+	return true;
+}
+
+void ask_revert(struct ask *a, const struct ask *before)
+{
+	const struct text missing = a->missing;
+
+	*a = *before;
+	a->missing = missing;
+	a->proof.buf[a->proof.len] = '\0';
+}

@@ -60,5 +60,10 @@ void ask_prove(struct ask *a, const struct fact *f);
 void ask_word(struct ask *a, const char *name, const char *value);
 /* The same, unless {name} has a value: some commands take only one. */
 void ask_word_once(struct ask *a, const char *name, const char *value);
+/* Returns whether each word has room for another address or interface name. Words of one command
+ * need that, so that their values stay in step. */
+bool ask_has_room(const struct ask *a);
+/* Discards the proofs and words since the copy `before` was made. */
+void ask_revert(struct ask *a, const struct ask *before);
 
 #endif

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
+#include "model/condition_facts.h"
 
 /* Cuts the value behind its first word. */
 static const char *first_word(struct fact *f)
@@ -252,12 +253,20 @@ static bool is_other_network(const struct fact *conf)
 	return false;
 }
 
+static bool is_migration_pending(const struct ask *a)
+{
+	_cleanup_(conditions_clear) struct conditions all = {0};
+
+	return condition_facts_read(a->facts, &all) &&
+	       conditions_find(&all, CONDITION_MIGRATION_PENDING);
+}
+
 static bool other_first(struct ask *a)
 {
 	struct fact network, used, ours;
 
 	if (is_named(a, &network) || !ask_used(a, &used) || !is_other_network(&used) ||
-	    !ask_ours(a, &ours))
+	    !ask_ours(a, &ours) || is_migration_pending(a))
 		return false;
 	name_conf(a, &used);
 	ask_prove(a, &ours);
@@ -594,6 +603,7 @@ static const struct check checks[] = {
 	{
 		.id = "cni-conf-of-others",
 		.severity = SEVERITY_BROKEN,
+		.after = "old-cni-conf-left",
 		.found = other_first,
 		.cause = "The container runtime uses another network's {file}, which sorts first",
 		.effect = "New pods get addresses that other nodes do not reach",

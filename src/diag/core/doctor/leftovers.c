@@ -4,52 +4,31 @@
 
 #include "diag/core/doctor/chain.h"
 #include "diag/core/doctor/check.h"
+#include "model/other_network.h"
 
-static const struct network {
-	const char *name;
-	const char *links;	 /* their names, a line each */
-	const char *chains;	 /* the fact about its chains; NULL = there is none */
-	const char *prefixes;	 /* of the names of these chains, for grep -E */
-	const char *plugin;	 /* in its CNI configuration, or in the name of that */
-	const char *pods;	 /* the names of its pods' links: this, and hex digits */
-	const char *programs[7]; /* one of these runs if the network is in use */
-} networks[] = {
-	/* cilium_net is the other end of cilium_host, and goes with it. */
-	{"Cilium",
-	 "cilium_host\ncilium_vxlan\ncilium_geneve",
-	 "firewall/chains-of/cilium",
-	 "(OLD_)?CILIUM_",
-	 "cilium-cni",
-	 "lxc",
-	 {"cilium-agent"}},
-	{"Calico",
-	 "vxlan.calico\nvxlan-v6.calico\nwireguard.cali",
-	 "firewall/chains-of/calico",
-	 "cali-",
-	 "calico",
-	 "cali",
-	 {"calico-node", "calico-felix", "canal"}},
-	{"Weave Net",
-	 "weave\nvethwe-bridge",
-	 "firewall/chains-of/weave",
-	 "WEAVE",
-	 "weave-net",
-	 "vethwepl",
-	 {"weaver", "weave-npc"}},
-	/* k3s and its relatives contain kube-router's network policies. */
-	{"kube-router",
-	 "kube-bridge\nkube-dummy-if",
-	 "firewall/chains-of/kube-router",
-	 "KUBE-ROUTER-|KUBE-POD-FW-|KUBE-NWPLCY-",
-	 "kuberouter",
-	 NULL,
-	 {"kube-router", "k3s", "k3s-server", "k3s-agent", "k0s", "rke2"}},
-	{"Antrea", "antrea-gw0\nantrea-tun0", NULL, NULL, "antrea", NULL, {"antrea-agent"}},
-};
+#define PROTO_BIRD 12 /* RTPROT_BIRD */
 
-/* It may be in use together with ours, as Calico's policies are. */
-static bool is_gone(struct ask *a, const struct network *n)
+/* ---- is a network still in use? ---- */
+
+/* Reads how many agent pods the network has here. Without kubelet, that is not known. */
+static bool find_agent_pods(const struct ask *a, const struct other_network *n, uint64_t *ret)
 {
+	struct fact f;
+
+	if (!facts_find(a->facts, FACT_NAME("other/agent-pods/%s", n->id), &f) || f.value[0] == '?')
+		return false;
+	*ret = text_number(f.value);
+	return true;
+}
+
+/* Returns whether it has neither a process nor a pod. It may run beside Loden, as a chained Cilium
+ * does. */
+static bool is_stopped(struct ask *a, const struct other_network *n)
+{
+	uint64_t n_pods;
+
+	if (find_agent_pods(a, n, &n_pods) && n_pods)
+		return false;
 	for (const char *const *program = n->programs; *program; program++) {
 		if (ask_runs(a, *program))
 			return false;
@@ -57,38 +36,47 @@ static bool is_gone(struct ask *a, const struct network *n)
 	return !a->missing.len;
 }
 
-/* Does the network still have a CNI configuration? If so, its agent may only be restarting. */
-static bool is_configured(const struct ask *a, const struct network *n)
+/* Returns whether kubelet will not start a stopped network again, and Loden's agent runs. */
+static bool is_replaced(const struct ask *a, const struct other_network *n)
+{
+	struct fact silent;
+	uint64_t n_pods;
+
+	return find_agent_pods(a, n, &n_pods) && facts_find(a->facts, "agent/silent", &silent) &&
+	       strcmp(silent.value, "none") == 0;
+}
+
+static bool is_conf_of(const struct other_network *n, const struct fact *conf)
+{
+	return fact_has(conf, n->plugin) ||
+	       (strstr(conf->name, n->plugin) && !fact_has(conf, "flannel"));
+}
+
+/* Returns whether it may have a CNI configuration. If so, its agent may only be restarting. */
+static bool is_configured(const struct ask *a, const struct other_network *n)
 {
 	const char *at = a->facts;
 	struct fact f;
 
 	while (facts_next(&at, "cni/conf/", &f)) {
-		if (fact_has(&f, n->plugin) || strstr(f.name, n->plugin))
+		if (is_conf_of(n, &f))
 			return true;
 	}
 	return !facts_find(a->facts, "cni/conf/", &f) || f.value[0] == '?';
 }
 
-static bool is_of(const struct network *n, const char *link)
-{
-	return text_has_line(n->links, link, strlen(link));
-}
-
-static bool is_pod_of(const struct network *n, const struct fact *link)
+static bool is_pod_of(const struct other_network *n, const struct fact *link)
 {
 	const char *name = link->name + strlen("link/");
-	const size_t begin = n->pods ? strlen(n->pods) : 0;
 	char bridge[FACT_VALUE_SIZE];
 
 	if (*fact_after(link, "on", bridge))
-		return is_of(n, bridge) && !is_of(n, name);
-	return begin && strncmp(name, n->pods, begin) == 0 && name[begin] &&
-	       !name[begin + strspn(name + begin, "0123456789abcdef")];
+		return other_network_has_link(n, bridge) && !other_network_has_link(n, name);
+	return other_network_has_pod_link(n, name);
 }
 
-/* Pods outlive the agent of their network. The first of their links becomes a proof. */
-static bool has_pods(struct ask *a, const struct network *n)
+/* Returns whether it has pods, which outlive its agent. The first one's link becomes a proof. */
+static bool has_pods(struct ask *a, const struct other_network *n)
 {
 	const char *at = NULL;
 	struct fact f;
@@ -99,75 +87,235 @@ static bool has_pods(struct ask *a, const struct network *n)
 			return true;
 		}
 	}
-	return a->missing.len;
+	return false;
 }
 
-/* The value of {kind}. */
-static const char *state_of(struct ask *a, const struct network *n)
+/* Returns the value of {kind}. Pods do not protect a replaced network: they cannot end before Loden
+ * is ready, and its leftovers can prevent that. */
+static const char *state_of(struct ask *a, const struct other_network *n)
 {
+	const char *gone = n == &other_networks[OTHER_NETWORK_ANTREA] ? "Antrea" : "gone";
+
+	if (is_replaced(a, n))
+		return gone;
 	if (is_configured(a, n))
 		return "configured";
-	return has_pods(a, n) ? "used" : n->chains ? "gone" : "Antrea";
+	return has_pods(a, n) || a->missing.len ? "used" : gone;
 }
 
-/* `prove`: they become proofs, and {link}. A link that this node needs is no leftover, whatever its
- * name. */
-static bool has_links(struct ask *a, const struct network *n, bool prove)
+/* Returns whether the network has one kind of object here, and sets the proofs and words. */
+typedef bool has_objects_fn(struct ask *a, const struct other_network *n);
+
+/* Finds the stopped networks that have such objects, and sets {maker} and {kind}. One finding has
+ * all networks of the same {kind}, so that one round of fixes removes them. */
+static bool find_left(struct ask *a, has_objects_fn *has_objects)
+{
+	const char *kind = NULL;
+
+	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+		const struct ask before = *a;
+		const char *state = has_objects(a, n) && is_stopped(a, n) ? state_of(a, n) : NULL;
+
+		if (!state || (kind && strcmp(kind, state) != 0)) {
+			ask_revert(a, &before);
+			continue;
+		}
+		kind = state;
+		ask_word(a, "maker", n->name);
+		ask_word_once(a, "kind", kind);
+	}
+	return kind;
+}
+
+/* ---- its objects ---- */
+
+/* Sets {link}. A link that this node needs is no leftover, whatever its name. */
+static bool has_links(struct ask *a, const struct other_network *n)
 {
 	const char *at = NULL;
-	struct fact f;
 	bool found = false;
+	struct fact f;
 
 	while (ask_next(a, &at, "link/", &f)) {
 		const char *link = f.name + strlen("link/");
 
-		if (!is_of(n, link) || ask_needs_link(a, link))
-			continue;
-		found = true;
-		if (!prove)
+		if (!other_network_has_link(n, link) || ask_needs_link(a, link))
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "link", link);
+		found = true;
 	}
 	return found;
 }
 
 static bool links_are_left(struct ask *a)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
-		const struct network *n = &networks[i];
+	return find_left(a, has_links);
+}
 
-		if (!has_links(a, n, false) || !is_gone(a, n))
-			continue;
-		has_links(a, n, true);
-		ask_word(a, "maker", n->name);
-		ask_word(a, "kind", state_of(a, n));
-		return true;
-	}
-	return false;
+/* Sets {pattern}, which matches its chains, their rules, and jumps to them. */
+static bool has_rules(struct ask *a, const struct other_network *n)
+{
+	char prefixes[ASK_WORD_SIZE] = "";
+	struct text t = TEXT(prefixes);
+	struct fact f;
+
+	if (!n->chains[0] || !ask_fact(a, FACT_NAME("firewall/chains-of/%s", n->id), &f) ||
+	    strcmp(f.value, "0") == 0)
+		return false;
+	for (const char *const *prefix = n->chains; *prefix; prefix++)
+		text_add(&t, "%s%s", t.len ? "|" : "", *prefix);
+	ask_prove(a, &f);
+	ask_word(a, "pattern", FACT_NAME("^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", prefixes, prefixes));
+	return true;
 }
 
 static bool rules_are_left(struct ask *a)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
-		const struct network *n = &networks[i];
-		char pattern[ASK_WORD_SIZE] = "";
-		struct fact f;
+	return find_left(a, has_rules);
+}
 
-		if (!n->chains || !ask_fact(a, n->chains, &f) || strcmp(f.value, "0") == 0 ||
-		    !is_gone(a, n))
+static bool has_conf(struct ask *a, const struct other_network *n)
+{
+	const char *at = NULL;
+	bool found = false;
+	struct fact f, dir;
+
+	while (is_replaced(a, n) && ask_next(a, &at, "cni/conf/", &f)) {
+		char path[2 * FACT_VALUE_SIZE];
+
+		if (!is_conf_of(n, &f) || !ask_fact(a, "cni/conf-dir", &dir))
+			continue;
+		text_add(&TEXT(path), "%.*s/%s", (int)strcspn(dir.value, " "), dir.value,
+			 f.name + strlen("cni/conf/"));
+		ask_prove(a, &f);
+		ask_word(a, "file", path);
+		found = true;
+	}
+	return found;
+}
+
+static bool conf_is_left(struct ask *a)
+{
+	return find_left(a, has_conf);
+}
+
+static bool has_pins(struct ask *a, const struct other_network *n)
+{
+	if (!n->pins || !ask_is(a, FACT_NAME("other/pins/%s", n->id), n->pins))
+		return false;
+	ask_word(a, "dir", n->pins);
+	return true;
+}
+
+static bool pins_are_left(struct ask *a)
+{
+	return find_left(a, has_pins);
+}
+
+/* Leaves out the filters of its own interfaces and pods, which end with these. */
+static bool has_filters(struct ask *a, const struct other_network *n)
+{
+	char link[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	bool found = false;
+	struct fact f;
+
+	while (n->tc_programs && ask_has_room(a) && ask_next(a, &at, "other/filter/", &f)) {
+		fact_after(&f, "on", link);
+		if (!text_begins(fact_after(&f, "program", word), n->tc_programs) ||
+		    text_begins(link, n->id) || text_begins(link, n->pod_links))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "maker", n->name);
-		ask_word(a, "kind", state_of(a, n));
-		/* Its chains, their rules, and jumps to them; not a rule that mentions it. */
-		text_add(&TEXT(pattern), "^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", n->prefixes,
-			 n->prefixes);
-		ask_word(a, "pattern", pattern);
-		return true;
+		ask_word(a, "link", link);
+		ask_word(a, "hook", fact_after(&f, "hook", word));
+		ask_word(a, "pref", fact_after(&f, "pref", word));
+		found = true;
 	}
-	return false;
+	return found;
 }
+
+static bool filters_are_left(struct ask *a)
+{
+	return find_left(a, has_filters);
+}
+
+static bool has_stranded_pods(struct ask *a, const struct other_network *n)
+{
+	struct fact node;
+
+	if (!is_replaced(a, n) || !has_pods(a, n) || !ask_fact(a, "kubelet/name", &node))
+		return false;
+	ask_word_once(a, "node", node.value);
+	return true;
+}
+
+static bool pods_are_left(struct ask *a)
+{
+	return find_left(a, has_stranded_pods);
+}
+
+/* ---- routes inside the pod network ---- */
+
+static bool is_route_of(const struct other_network *n, const struct fact *route)
+{
+	const uint64_t protocol = fact_number(route, "proto");
+	char link[FACT_VALUE_SIZE];
+
+	if (protocol == PROTO_BIRD && fact_says(route, "by", "tunl0"))
+		return n == &other_networks[OTHER_NETWORK_CALICO];
+	return (protocol && protocol == n->route_protocol) ||
+	       other_network_has_pod_link(n, fact_after(route, "by", link));
+}
+
+static void name_route(struct ask *a, const struct fact *route)
+{
+	char word[FACT_VALUE_SIZE];
+
+	ask_prove(a, route);
+	ask_word(a, "prefix", fact_after(route, "to", word));
+	ask_word(a, "proto", fact_after(route, "proto", word));
+}
+
+/* Leaves out the routes through its own interfaces, which end with these. */
+static bool has_routes(struct ask *a, const struct other_network *n)
+{
+	char link[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	bool found = false;
+	struct fact f;
+
+	while (ask_has_room(a) && ask_next(a, &at, "other/route/", &f)) {
+		if (is_route_of(n, &f) && !other_network_has_link(n, fact_after(&f, "by", link))) {
+			name_route(a, &f);
+			found = true;
+		}
+	}
+	return found;
+}
+
+static bool routes_are_left(struct ask *a)
+{
+	return find_left(a, has_routes);
+}
+
+/* Finds routes that override a part of a node's subnet. A route to a local pod is no such route. */
+static bool routes_hide_pods(struct ask *a)
+{
+	char word[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_has_room(a) && ask_next(a, &at, "other/route/", &f)) {
+		const bool is_ours = *fact_after(&f, "by", word) && ask_is_our_link(a, word);
+
+		if (!is_ours && *fact_after(&f, "inside", word) && !fact_has(&f, "local"))
+			name_route(a, &f);
+	}
+	return a->n_words;
+}
+
+/* ---- Loden's own objects ---- */
 
 /* A runtime was removed with its pods, and no plugin has cleaned up after them. */
 static bool host_ports_are_left(struct ask *a)
@@ -232,6 +380,37 @@ static bool own_tables_are_left(struct ask *a)
 
 static const struct check checks[] = {
 	{
+		.id = "old-cni-conf-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.found = conf_is_left,
+		.cause =
+			"The CNI configuration of {maker} remains, but {maker} is uninstalled here",
+		.effect = "While the container runtime uses it, pods neither start nor end",
+		.remedy = "mv -f {file} {file}.off",
+	},
+	{
+		.id = "old-bpf-links-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = pins_are_left,
+		.cause = "Pinned eBPF programs of {maker} remain, but {maker} is not running here",
+		.effect = "They can send connections for Services to pods that no longer exist",
+		.remedy = "{kind=gone}rm -r {dir}\n" MAY_RETURN,
+	},
+	{
+		.id = "old-tc-filters-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = filters_are_left,
+		.cause = "tc filters of {maker} remain, but {maker} is not running here",
+		.effect = "They can send connections for NodePorts to pods that no longer exist",
+		.remedy = "{kind=gone}tc filter delete dev {link} {hook} "
+			  "pref {pref} handle 1 bpf\n" MAY_RETURN,
+	},
+	{
 		.id = "old-network-left",
 		.fix = "leftovers",
 		.severity = SEVERITY_RISK,
@@ -247,7 +426,6 @@ static const struct check checks[] = {
 		.fix = "leftovers",
 		.severity = SEVERITY_RISK,
 		.pre = true,
-		.after = "old-network-left",
 		.found = rules_are_left,
 		.cause = "{maker} firewall rules remain, but {maker} is not running here",
 		.effect = "A new pod that gets the address of an old one can be cut off",
@@ -256,6 +434,37 @@ static const struct check checks[] = {
 			  "-vE {pattern} | iptables-restore\n"
 			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
 			  "-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+	},
+	{
+		.id = "old-routes-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.found = routes_are_left,
+		.cause =
+			"{maker} routes remain in the pod network, but {maker} is not running here",
+		.effect = "This node does not reach new pods that get one of these addresses",
+		.remedy = "{kind=gone}ip route delete {prefix} proto {proto}\n" MAY_RETURN,
+	},
+	{
+		.id = "route-hides-pods",
+		.severity = SEVERITY_RISK,
+		.after = "old-routes-left old-network-left",
+		.found = routes_hide_pods,
+		.cause = "A route of another program overrides a part of a node's pod subnet",
+		.effect = "Packets for pods with these addresses do not take Loden's route",
+		.remedy = "# unless you need it, delete it here, and where it is configured:\n"
+			  "ip route delete {prefix} proto {proto}",
+	},
+	{
+		.id = "old-pods-left",
+		.severity = SEVERITY_RISK,
+		.found = pods_are_left,
+		.cause = "Pods still have interfaces of {maker}, which is uninstalled here",
+		.effect = "They lose their network when its other leftovers are removed",
+		.remedy = "# after the other fixes, restart this node's pods. One without a "
+			  "controller does not return:\n"
+			  "kubectl delete pods -A --field-selector "
+			  "spec.hostNetwork=false,spec.nodeName={node}",
 	},
 	{
 		.id = "loden-tables-left",

@@ -5,17 +5,7 @@
 #include <string.h>
 
 #include "diag/os/doctor/collect.h"
-
-#define MAKERS 4
-
-static const struct maker {
-	const char *name, *prefixes[3];
-} makers[MAKERS] = {
-	{"kube-router", {"KUBE-ROUTER-", "KUBE-POD-FW-", "KUBE-NWPLCY-"}},
-	{"calico", {"cali-"}},
-	{"cilium", {"CILIUM_"}},
-	{"weave", {"WEAVE-"}},
-};
+#include "model/other_network.h"
 
 /* The tables of the default instance that drop packets (core/want/names.h). */
 #define OWN_TABLES 3
@@ -23,7 +13,7 @@ static const char *const own_tables[OWN_TABLES] = {"loden_seal", "loden_policy",
 
 struct leftovers {
 	bool has_own[OWN_TABLES][FW__COUNT];
-	size_t n_chains[MAKERS], n_bridges;
+	size_t n_chains[OTHER_NETWORK__COUNT], n_bridges;
 	struct text bridges;
 };
 
@@ -47,10 +37,9 @@ static void on_chain(void *arg, const struct nft_msg_chain *c)
 	}
 	for (size_t i = 0; i < OWN_TABLES && c->family < FW__COUNT; i++)
 		l->has_own[i][c->family] |= strcmp(c->table, own_tables[i]) == 0;
-	for (size_t i = 0; i < MAKERS; i++) {
-		for (size_t j = 0; j < ARRAY_SIZE(makers[i].prefixes); j++)
-			l->n_chains[i] += makers[i].prefixes[j] &&
-					  text_begins(c->name, makers[i].prefixes[j]);
+	for (size_t i = 0; i < OTHER_NETWORK__COUNT; i++) {
+		for (const char *const *prefix = other_networks[i].chains; *prefix; prefix++)
+			l->n_chains[i] += text_begins(c->name, *prefix);
 	}
 }
 
@@ -81,9 +70,11 @@ void collect_firewall(struct text *facts)
 	if (l.n_bridges)
 		text_add(facts, "%s", l.bridges.buf);
 	facts_end(facts, "firewall/bridge/", l.n_bridges, unknown);
-	for (size_t i = 0; i < MAKERS; i++)
-		facts_end(facts, FACT_NAME("firewall/chains-of/%s", makers[i].name), l.n_chains[i],
-			  unknown);
+	for (size_t i = 0; i < OTHER_NETWORK__COUNT; i++) {
+		if (other_networks[i].chains[0])
+			facts_end(facts, FACT_NAME("firewall/chains-of/%s", other_networks[i].id),
+				  l.n_chains[i], unknown);
+	}
 	add_own_tables(&l, unknown, facts);
 	firewall_packets(&fw, facts);
 }
