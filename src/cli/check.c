@@ -16,14 +16,21 @@
 #include "diag/cmd/doctor.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/where.h"
+#include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/distribution.h"
+#include "diag/os/doctor/pod_network.h"
+#include "model/other_network.h"
 #include "os/file.h"
 #include "os/kernel/kernel.h"
+#include "os/net/listener.h"
 #include "wire/kube/lease.h"
 #include "wire/lines_json.h"
 #include "wire/netconf.h"
 
 #define NODES_NAMED 5 /* with a bad lease */
+
+#define VXLAN_PORT		8472
+#define KUBE_PROXY_METRICS_PORT 10249 /* Cilium can serve its health port, but not this one */
 
 enum verdict {
 	STOPS,
@@ -33,10 +40,13 @@ enum verdict {
 	VERDICT__COUNT,
 };
 
+static const char *const ids[VERDICT__COUNT] = {"stops", "unknown", "differs", "ok"};
+
 struct check {
 	char lines[VERDICT__COUNT][8192];
 	json_t *items; /* owned; the same for --json */
 	char **facts;
+	struct text settings; /* flags for Helm */
 	struct opts opts;
 	struct netconf net;
 	size_t n_nodes, n_bad;
@@ -46,7 +56,6 @@ struct check {
 _printf_(3, 4) static void say(struct check *c, enum verdict v, const char *fmt, ...)
 {
 	static const char *const labels[VERDICT__COUNT] = {"STOPS", "?", "differs", "ok"};
-	static const char *const ids[VERDICT__COUNT] = {"stops", "unknown", "differs", "ok"};
 	struct text t = TEXT_MORE(c->lines[v]);
 	char line[2000];
 	va_list args;
@@ -330,12 +339,62 @@ static void check_uplink(struct check *c)
 		    TEXT_VALUE(u.name), ours, ip_format(&published, theirs));
 }
 
+/* ---- another pod network ---- */
+
+static void take_plugin_results(struct check *c)
+{
+	for (char **f = c->facts; *f; f++) {
+		const char *value = strchr(*f, '=');
+
+		for (enum verdict v = 0; value && v < VERDICT__COUNT; v++) {
+			if (text_begins(*f, FACT_NAME("%s=", ids[v])))
+				say(c, v, "%s", value + 1);
+		}
+		if (value && text_begins(*f, "set="))
+			text_add(&c->settings, "--set %s ", value + 1);
+	}
+}
+
+static void check_kube_proxy(struct check *c)
+{
+	if (fact(c, "kube-proxy", "") || listener_has_tcp(KUBE_PROXY_METRICS_PORT))
+		say(c, FITS, "kube-proxy runs");
+	else
+		say(c, STOPS,
+		    "Loden needs kube-proxy, which has no DaemonSet and no metrics port on this "
+		    "node. With kubeadm: kubeadm init phase addon kube-proxy");
+}
+
+/* Chooses a free UDP port, and makes doctor check that one. */
+static void choose_port(struct check *c)
+{
+	char json[100], complaints[200] = "";
+	uint16_t port = VXLAN_PORT;
+
+	while (listener_has_udp(port))
+		port++;
+	say(c, port == VXLAN_PORT ? FITS : DIFFERS,
+	    "UDP port %u is free on this node. Firewalls must allow it between the nodes", port);
+	text_add(&c->settings, "--set flannel.backendPort=%u", port);
+	text_add(&TEXT(json),
+		 "{\"Network\": \"10.244.0.0/16\", "
+		 "\"Backend\": {\"Type\": \"vxlan\", \"Port\": %u}}",
+		 port);
+	agent_place.pre = true;
+	if (netconf_decode_given(json, strlen(json), &c->net, &TEXT(complaints)) != 0)
+		abort();
+	c->net.network[IPV4] = (struct cidr){0};
+	pod_network_suppose(&c->net);
+}
+
 /* ---- the command ---- */
 
 static const char *next_step(const struct check *c)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 
+	if (fact(c, "network", ""))
+		return "in " OTHER_NETWORK_PAGE;
 	if (fact(c, "manager", "Helm"))
 		return "helm upgrade (docs/install/from-flannel.md)";
 	/* Talos would undo a patch of its own DaemonSet. */
@@ -347,15 +406,18 @@ static const char *next_step(const struct check *c)
 static void print_text(const struct check *c)
 {
 	char doctor[] = "doctor", pre[] = "--pre";
+	const char *network = fact(c, "network", "") ?: "flannel";
 
 	if (*c->lines[STOPS])
-		puts("Loden CANNOT replace flannel as it is set up.");
+		printf("Loden CANNOT replace %s as it is set up.\n", network);
 	else if (*c->lines[UNKNOWN])
-		puts("It is NOT KNOWN whether Loden can replace flannel.");
+		printf("It is NOT KNOWN whether Loden can replace %s.\n", network);
 	else
 		printf("Loden %s fits. The next step is %s.\n", LODEN_VERSION, next_step(c));
 	for (size_t i = 0; i < VERDICT__COUNT; i++)
 		fputs(c->lines[i], stdout);
+	if (c->settings.len)
+		printf("\nThe chart values for this cluster:\n  %s\n", c->settings.buf);
 	puts("\nThis node (loden doctor --pre):");
 	fflush(stdout);
 	doctor_main(2, (char *[]){doctor, pre, NULL});
@@ -367,6 +429,12 @@ static void print_json(const struct check *c)
 
 	printf("{\"version\": 1, \"checks\": ");
 	json_dumpf(c->items, stdout, JSON_INDENT(2));
+	if (c->settings.len) {
+		json_auto_t *settings = lines_json_string(c->settings.buf);
+
+		printf(", \"helm_flags\": ");
+		json_dumpf(settings, stdout, JSON_ENCODE_ANY);
+	}
 	printf(", \"doctor\": ");
 	fflush(stdout);
 	doctor_main(3, (char *[]){doctor, pre, json, NULL});
@@ -376,15 +444,22 @@ static void print_json(const struct check *c)
 int check_main(int argc, char *argv[])
 {
 	static struct check c;
+	static char settings[500];
 	int words = 1;
 
 	while (words < argc && strcmp(argv[words], "--") != 0)
 		words++;
 	argv[words++] = NULL;
 	c.facts = argv + 1;
+	c.settings = TEXT(settings);
 	c.items = json_array();
 	check_shape(&c);
-	if (words >= argc) {
+	take_plugin_results(&c);
+	if (fact(&c, "network", "")) {
+		say(&c, FITS, "the present pod network is %s", fact(&c, "network", ""));
+		check_kube_proxy(&c);
+		choose_port(&c);
+	} else if (words >= argc) {
 		say(&c, UNKNOWN,
 		    "no pod of a DaemonSet runs flanneld. For k3s, Talos and systemd, docs/install "
 		    "has a page each");

@@ -11,6 +11,12 @@
  *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm
  *	node=NAME	twice=NAME	other-cpu=NAME		other-os=NAME
  *
+ * In a cluster with another pod network there are no WORDs. The plugin then passes its own results,
+ * which can repeat, and the chart values that it knows:
+ *
+ *	network=Cilium	kube-proxy	set=podCidr=10.244.0.0/16
+ *	stops=TEXT	unknown=TEXT	differs=TEXT	ok=TEXT
+ *
  * The fact "json" selects JSON. Changes nothing.
  * Exit code 0: it fits, 1: it does not, 3: not known. */
 

@@ -296,8 +296,7 @@ const struct commands_row commands_table[] = {
 		.name = "check",
 		.run = run_check,
 		.operands = COMMANDS_NODE,
-		.summary = "Check before an installation or a migration from flannel whether "
-			   "Loden fits.",
+		.summary = "Check before an installation or a migration whether Loden fits.",
 		.flags = check_flags,
 		.examples = "kubectl loden check --image registry.example.org/loden:" LODEN_VERSION
 			    "\n",

@@ -4,6 +4,7 @@
 #include "kubectl/host_pods.h"
 #include "kubectl/messages.h"
 #include "kubectl/run.h"
+#include "kubectl/run/migration.h"
 #include "wire/lines_json.h"
 
 #ifndef LODEN_IMAGE_CPUS /* `./dev image` sets those of its image */
@@ -194,6 +195,7 @@ static int run_pod(struct check_facts *f, struct targets *t)
 		spec.container = add_flannel(f, set, like.container);
 		spec.volumes = listings_at(set, "spec.template.spec.volumes");
 	} else {
+		f->words = words_join(&s->a, f->words, run_migration_check(s));
 		add(f, "--");
 	}
 	like.image = request_value(&s->request, "--image");

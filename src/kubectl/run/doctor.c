@@ -6,9 +6,11 @@
 
 #include "kubectl/host_pods.h"
 #include "kubectl/run.h"
+#include "kubectl/run/migration.h"
 
 #define DOCTOR_MORE_S 10
 #define EXIT_RISK     1
+#define EXIT_FAULT    3
 #define EXIT_CUT_OFF  4
 #define LOG_LINES     3
 
@@ -105,13 +107,27 @@ static void put_healthy_last(struct session *s, struct targets *t)
 	memcpy(t->v + n_others, healthy, n_healthy * sizeof(*healthy));
 }
 
+/* Reports or removes the leftovers that no node can see, and returns the exit code for them. */
+static int check_cluster(struct session *s)
+{
+	const char *allowed = request_value(&s->request, "--allow") ?: "";
+	const bool may_remove = request_has(&s->request, "--yes") &&
+				strstr(arena_printf(&s->a, ",%s,", allowed), ",leftovers,");
+	const enum migration_leftovers left =
+		run_migration_report(s, may_remove, session_remarks(s));
+
+	if (left == MIGRATION_TAINTS_LEFT)
+		return EXIT_FAULT;
+	return left == MIGRATION_POLICIES_LEFT ? EXIT_RISK : 0;
+}
+
 int run_doctor(struct session *s)
 {
 	_cleanup_(census_fini) struct census census = {0};
 	const struct request *request = &s->request;
 	const bool fixes = request_has(request, "--fix");
 	struct targets t;
-	int r;
+	int r, of_cluster;
 
 	if (fixes && !request->node)
 		return session_fail(s,
@@ -130,5 +146,7 @@ int run_doctor(struct session *s)
 		targets_print(s, &t, &s->output.text);
 	else
 		run_doctor_print(s, &t, 0);
-	return targets_conclude(s, &t);
+	of_cluster = check_cluster(s);
+	r = targets_conclude(s, &t);
+	return MAX(r, of_cluster);
 }

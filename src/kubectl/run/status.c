@@ -5,6 +5,7 @@
 
 #include "kubectl/messages.h"
 #include "kubectl/run.h"
+#include "kubectl/run/migration.h"
 #include "kubectl/targets.h"
 #include "view/overview_json.h"
 #include "view/table.h"
@@ -289,6 +290,24 @@ static int wait_until_ready(struct session *s, int code, struct buffer *out)
 	return code;
 }
 
+/* Prints the status, and what another pod network has left. Returns whether that includes taints,
+ * which are a fault, and so come first. */
+static bool print_with_migration(struct session *s, int code, const struct buffer *status)
+{
+	_cleanup_(buffer_fini) struct buffer migration = {0};
+	bool has_taints = false;
+
+	s->deadline_ms = 0;
+	if (code >= 0 && !s->request.node)
+		has_taints = run_migration_report(s, false, &migration) == MIGRATION_TAINTS_LEFT;
+	if (has_taints)
+		buffer_add_text(session_remarks(s), buffer_text(&migration));
+	buffer_add_text(stream_for(s, code), buffer_text(status));
+	if (!has_taints)
+		buffer_add_text(session_remarks(s), buffer_text(&migration));
+	return has_taints;
+}
+
 int run_status(struct session *s)
 {
 	_cleanup_(buffer_fini) struct buffer out = {0};
@@ -297,6 +316,7 @@ int run_status(struct session *s)
 	const unsigned limit_s = waits(r) ? r->given_timeout_s ?: WAIT_S : 0;
 	const unsigned first_s = MAX(limit_s, (unsigned)FIRST_CHECK_S);
 	uint64_t began_ms;
+	bool has_taints;
 	int code = wanted ? check_settings(s, wanted) : 0;
 
 	if (limit_s)
@@ -312,9 +332,9 @@ int run_status(struct session *s)
 		s->deadline_ms = began_ms + limit_s * 1000ull;
 		code = wait_until_ready(s, code, &out);
 	}
-	buffer_add_text(stream_for(s, code), buffer_text(&out));
+	has_taints = print_with_migration(s, code, &out);
 	if (code > 0 && limit_s)
 		buffer_printf(&s->output.notes, "kubectl-loden: still not ready after %u s\n",
 			      limit_s);
-	return code;
+	return has_taints ? MAX(code, EXIT_FAULT) : code;
 }

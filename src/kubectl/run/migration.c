@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "kubectl/run/migration.h"
+
+#include "kubectl/inventory.h"
+#include "kubectl/messages.h"
+
+#define LABEL	    "%-11s "
+#define NODES_NAMED 10
+#define PODS_NAMED  3 /* of a node */
+
+/* ---- during a migration ---- */
+
+struct old_pods {
+	size_t n;
+	const char *names;
+};
+
+/* Lists for each Node the pods whose address is not from its podCIDR. */
+static struct old_pods *find_old_pods(const struct cluster_inventory *inv, struct arena *a)
+{
+	struct old_pods *all = arena_array(a, struct old_pods, inv->n_nodes + 1);
+
+	for (const struct inventory_pod *p = inv->pods; p < inv->pods + inv->n_pods; p++) {
+		const struct cidr *subnet = &p->node->pod_cidr[!ip_is_v4(&p->ip)];
+		struct old_pods *of_node = &all[p->node - inv->nodes];
+
+		if (cidr_is_set(subnet) && cidr_contains(subnet, &p->ip))
+			continue;
+		if (of_node->n++ < PODS_NAMED)
+			of_node->names = arena_printf(a, "%s %s", of_node->names ?: "", p->name);
+	}
+	return all;
+}
+
+static void print_progress(struct session *s, struct cluster_inventory *inv, const char *network,
+			   struct buffer *out)
+{
+	const size_t n_named = request_has(&s->request, "--all") ? SIZE_MAX : NODES_NAMED;
+	const char *failure = inventory_read_pods(s, inv);
+	const struct old_pods *old = find_old_pods(inv, &s->a);
+	_cleanup_(buffer_fini) struct buffer nodes = {0};
+	size_t n_nodes = 0, n_pods = 0;
+
+	for (size_t i = 0; i < inv->n_nodes; i++) {
+		n_pods += old[i].n;
+		if (!old[i].n || n_nodes++ >= n_named)
+			continue;
+		buffer_printf(&nodes, LABEL "%s:%s", "", inv->nodes[i].name, old[i].names);
+		if (old[i].n > PODS_NAMED)
+			buffer_printf(&nodes, " and %zu more", old[i].n - PODS_NAMED);
+		buffer_add_text(&nodes, "\n");
+	}
+	buffer_printf(out, LABEL "%s also runs. ", "migration", network);
+	if (failure)
+		buffer_printf(out, "Its pods are unknown: %s\n", failure);
+	else if (!n_pods)
+		buffer_add_line(out, "All pods have addresses from their node's podCIDR");
+	else
+		buffer_printf(out, "%zu pod(s) on %zu of %zu nodes are left to move\n%s", n_pods,
+			      n_nodes, inv->n_nodes, buffer_text(&nodes));
+}
+
+/* ---- after it ---- */
+
+/* Returns whether such policies exist. */
+static bool report_policies(struct session *s, struct inventory_kind *kind, struct buffer *out)
+{
+	const char *network = other_networks[kind->network].name;
+
+	inventory_count(s, kind);
+	if (kind->failure) {
+		buffer_printf(out, LABEL "whether policies of %s remain: %s\n", "unknown", network,
+			      kind->failure);
+		return false;
+	}
+	if (kind->n_objects)
+		buffer_printf(out,
+			      LABEL
+			      "nothing enforces %zu object(s) of the kind %s, because %s does "
+			      "not run. Replace them with standard policies, and delete "
+			      "them:\n" LABEL "kubectl get %s -A\n",
+			      "RISK", kind->n_objects, kind->name, network, "", kind->resource);
+	return kind->n_objects;
+}
+
+static bool remove_taint(struct session *s, const char *node, const char *taint, struct buffer *out)
+{
+	const struct kubectl_call *c =
+		call_run(s, NULL, WORDS("taint", "nodes", node, arena_printf(&s->a, "%s-", taint)));
+
+	if (c->code == 0)
+		buffer_printf(out, "removed the taint %s from %s\n", taint, node);
+	else
+		buffer_printf(out, "FAILED: cannot remove the taint %s: %s\n", taint,
+			      messages_reason(c, &s->a));
+	return c->code == 0;
+}
+
+static void report_taints(const struct other_network *n, struct words nodes, struct buffer *out)
+{
+	buffer_printf(out,
+		      LABEL "the taint %s keeps pods off %zu node(s), and %s does not run. Remove "
+			    "it, also from kubelet's registerWithTaints:\n" LABEL
+			    "kubectl taint nodes",
+		      "PROBLEM", n->taint, nodes.n, n->name, "");
+	for (size_t i = 0; i < nodes.n; i++)
+		buffer_printf(out, " %s", nodes.v[i]);
+	buffer_printf(out, " %s-\n", n->taint);
+}
+
+static bool has_traces(struct session *s, const struct cluster_inventory *inv)
+{
+	for (enum other_network_id id = 0; id < OTHER_NETWORK__COUNT; id++) {
+		if (inventory_tainted(s, inv, id, NULL).n)
+			return true;
+	}
+	return inv->n_kinds;
+}
+
+enum migration_leftovers run_migration_report(struct session *s, bool removes_taints,
+					      struct buffer *out)
+{
+	enum migration_leftovers worst = MIGRATION_CLEAN;
+	const char *only = s->request.node, *running = NULL;
+	struct cluster_inventory inv = {0};
+
+	if (s->saw_outage || inventory_read_kinds(s, &inv))
+		return worst;
+	if (inv.n_kinds || !agents_are_many(s)) /* kubectl is slow with many Nodes */
+		inventory_read_nodes(s, &inv);
+	/* Without the DaemonSets, nothing proves that a network is uninstalled. */
+	if (!has_traces(s, &inv) || inventory_read_daemon_sets(s, &inv))
+		return worst;
+	for (struct inventory_kind *k = inv.kinds; !only && k < inv.kinds + inv.n_kinds; k++) {
+		if (!k->feature && !inv.namespace[k->network] && report_policies(s, k, out))
+			worst = MIGRATION_POLICIES_LEFT;
+	}
+	for (enum other_network_id id = 0; id < OTHER_NETWORK__COUNT; id++) {
+		const struct words tainted = inventory_tainted(s, &inv, id, only);
+		const struct other_network *n = &other_networks[id];
+
+		if (inv.namespace[id]) {
+			running = running ?: n->name;
+		} else if (tainted.n && !(removes_taints && remove_taint(s, only, n->taint, out))) {
+			report_taints(n, tainted, out);
+			worst = MIGRATION_TAINTS_LEFT;
+		}
+	}
+	if (running && inv.n_nodes && !only)
+		print_progress(s, &inv, running, out);
+	return worst;
+}

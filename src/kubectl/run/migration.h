@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef KUBECTL_RUN_MIGRATION_H
+#define KUBECTL_RUN_MIGRATION_H
+/* The parts of check, status and doctor for a cluster that comes from another pod network. */
+
+#include "kubectl/session.h"
+
+/* Checks what the migration needs, and returns the results as facts of cli/check.h. */
+struct words run_migration_check(struct session *s);
+
+enum migration_leftovers {
+	MIGRATION_CLEAN,
+	MIGRATION_POLICIES_LEFT,
+	MIGRATION_TAINTS_LEFT,
+};
+
+/* Prints the pods that another network still has, or what an uninstalled one has left in the API.
+ * Returns the worst leftover. With `removes_taints`, it removes those of s->request.node. */
+enum migration_leftovers run_migration_report(struct session *s, bool removes_taints,
+					      struct buffer *out);
+
+#endif
