@@ -3,15 +3,17 @@
 # while nodes start, or while Loden is updated node by node. docs/monitoring.md says how to install them.
 #
 # One cause fires one alert, which counts the nodes and names one of them. Durations apply to each node,
-# because with `for` alone, the short gaps of a rolling update would add up.
+# because with `for` alone, the short gaps of a rolling update would add up. last_over_time bridges
+# a failed scrape, which would restart the duration.
 groups:
 - name: loden
   rules:
   - alert: LodenNetworkDown
     expr: >-
-      count by (job) (
+      count by (cluster, job) (
         max_over_time(loden_ready[5m]) == 0
-        and loden_ready and loden_ready offset 5m)
+        and last_over_time(loden_ready[2m])
+        and last_over_time(loden_ready[2m] offset 5m))
     labels: {severity: critical}
     annotations:
       summary: "The pod network does not work on {{ $value }} node(s)"
@@ -24,16 +26,17 @@ groups:
 
   - alert: LodenNetworkPartlyDown
     expr: >-
-      count by (job, family) (
+      count by (cluster, job, family) (
         max_over_time(loden_family_works[10m]) == 0
-        and loden_family_works and loden_family_works offset 10m
-        unless on (job, instance) loden_ready == 0)
+        and last_over_time(loden_family_works[2m])
+        and last_over_time(loden_family_works[2m] offset 10m)
+        unless on (cluster, job, instance) last_over_time(loden_ready[2m]) == 0)
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.family }} between pods does not work on {{ $value }} node(s)"
       description: >-
         The other family works. For the cause and its fix, run
-        {{ with query `loden_family_works == 0 unless on (job, instance) loden_ready == 0` -}}
+        {{ with query `loden_family_works == 0 unless on (cluster, job, instance) loden_ready == 0` -}}
         {{ with sortByLabel "instance" . | first -}}
         on {{ .Labels.instance }}:
         {{ with .Labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden doctor
@@ -41,12 +44,13 @@ groups:
 
   - alert: LodenPoliciesNotInForce
     expr: >-
-      count by (job, mode) (
+      count by (cluster, job, mode) (
         max_over_time(loden_policy_in_force{mode="on"}[5m]) == 0
-        and loden_policy_in_force{mode="on"} and loden_policy_in_force{mode="on"} offset 5m
-        unless on (job, instance) loden_ready == 0
-        unless on (job, instance) loden_policies == 0
-        unless on (job, instance) loden_api_sync_age_seconds > 0)
+        and last_over_time(loden_policy_in_force{mode="on"}[2m])
+        and last_over_time(loden_policy_in_force{mode="on"}[2m] offset 5m)
+        unless on (cluster, job, instance) last_over_time(loden_ready[2m]) == 0
+        unless on (cluster, job, instance) last_over_time(loden_policies[2m]) == 0
+        unless on (cluster, job, instance) last_over_time(loden_api_sync_age_seconds[2m]) > 0)
     for: 1m
     labels: {severity: critical}
     annotations:
@@ -60,10 +64,11 @@ groups:
 
   - alert: LodenPolicyLag
     expr: >-
-      count by (job, mode) (
+      count by (cluster, job, mode) (
         min_over_time(loden_policy_lag_seconds{mode="on"}[2m]) > 5
-        and loden_policy_lag_seconds{mode="on"} and loden_policy_lag_seconds{mode="on"} offset 2m
-        unless on (job, instance) loden_policies == 0)
+        and last_over_time(loden_policy_lag_seconds{mode="on"}[2m])
+        and last_over_time(loden_policy_lag_seconds{mode="on"}[2m] offset 2m)
+        unless on (cluster, job, instance) last_over_time(loden_policies[2m]) == 0)
     labels: {severity: critical}
     annotations:
       summary: "NetworkPolicy changes take effect late on {{ $value }} node(s)"
@@ -73,14 +78,14 @@ groups:
   # All faults that have no alert of their own.
   - alert: LodenFault
     expr: >-
-      count by (job, id) (
-        loden_conditions{level="fault",
+      count by (cluster, job, id) (
+        last_over_time(loden_conditions{level="fault",
           id!~"configuration-refused|policy-mode-unknown|policy-blocks-pods|policy-lag",
-          id!~"pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"}
-        and loden_conditions offset 3m
-        unless (loden_conditions{id=~"policy-.*"}
-          and on (job, instance) loden_policy_in_force{mode="on"} == 0
-          unless on (job, instance) loden_policies == 0))
+          id!~"pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"}[2m])
+        and last_over_time(loden_conditions[2m] offset 3m)
+        unless (last_over_time(loden_conditions{id=~"policy-.*"}[2m])
+          and on (cluster, job, instance) last_over_time(loden_policy_in_force{mode="on"}[2m]) == 0
+          unless on (cluster, job, instance) last_over_time(loden_policies[2m]) == 0))
     for: 2m
     labels: {severity: critical}
     annotations:
@@ -91,7 +96,7 @@ groups:
 
   - alert: LodenPodsCutOff
     expr: >-
-      count by (job, family) (
+      count by (cluster, job, family) (
         loden_pods_cut_off == 1)
     for: 1m
     labels: {severity: critical}
@@ -107,10 +112,10 @@ groups:
   # Agents leave out a silent peer whose Node is NotReady: LodenAgentAway is enough then.
   - alert: LodenPacketsLost
     expr: >-
-      count by (job) (
-        loden_conditions{id=~"(all|some)-nodes-lost"}
-        and on (job, instance) loden_conditions{id=~"(all|some)-nodes-lost"} offset 5m
-        unless on (job, instance) loden_ready == 0)
+      count by (cluster, job) (
+        last_over_time(loden_conditions{id=~"(all|some)-nodes-lost"}[2m])
+        and on (cluster, job, instance) last_over_time(loden_conditions{id=~"(all|some)-nodes-lost"}[2m] offset 5m)
+        unless on (cluster, job, instance) last_over_time(loden_ready[2m]) == 0)
     for: 5m
     labels: {severity: critical}
     annotations:
@@ -122,11 +127,13 @@ groups:
         {{ with .Labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden nodes
         {{- end }}{{ end }}
 
+  # The second part is for an agent in a crash loop, which answers now and then.
   - alert: LodenAgentAway
     expr: >-
-      count by (job) (
+      count by (cluster, job) (
         max_over_time(up{job="loden"}[10m]) == 0
-        and up{job="loden"} and up{job="loden"} offset 10m)
+        and up{job="loden"} and up{job="loden"} offset 10m
+        or avg_over_time(up{job="loden"}[30m]) < 0.5 and changes(up{job="loden"}[30m]) > 4)
     labels: {severity: warning}
     annotations:
       summary: "Loden does not answer on {{ $value }} node(s)"
@@ -139,9 +146,9 @@ groups:
 
   - alert: LodenSourceAway
     expr: >-
-      count by (job) (
-        loden_api_sync_age_seconds > 300
-        unless on (job, instance) loden_ready == 0)
+      count by (cluster, job) (
+        last_over_time(loden_api_sync_age_seconds[2m]) > 300
+        unless on (cluster, job, instance) last_over_time(loden_ready[2m]) == 0)
     for: 1m
     labels: {severity: warning}
     annotations:
@@ -155,8 +162,8 @@ groups:
 
   - alert: LodenContested
     expr: >-
-      count by (job) (
-        sum without (kind) (min_over_time(loden_contested[15m]) and loden_contested offset 15m) > 0)
+      count by (cluster, job) (
+        sum without (kind) (min_over_time(loden_contested[15m]) and last_over_time(loden_contested[2m] offset 15m)) > 0)
     labels: {severity: warning}
     annotations:
       summary: "Another program keeps changing the pod network of {{ $value }} node(s)"
@@ -170,8 +177,8 @@ groups:
   # All nodes leave out the same ones, so this is one alert, and not one for each node.
   - alert: LodenNodeLeftOut
     expr: >-
-      max by (job) (loden_peers{state="refused"}) > 0
-      unless on (job) ALERTS{alertname="LodenFault", id=~"peer-left-out|peer-backend-differs"}
+      max by (cluster, job) (loden_peers{state="refused"}) > 0
+      unless on (cluster, job) ALERTS{alertname="LodenFault", id=~"peer-left-out|peer-backend-differs"}
     for: 30m
     labels: {severity: warning}
     annotations:

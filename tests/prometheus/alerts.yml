@@ -248,3 +248,20 @@ tests:
   - expr: count by (alertname) (ALERTS{alertstate="firing"})
     eval_time: 8m
     exp_samples: []
+
+# Every tenth scrape of a fails. Its namesake in another cluster is not ready, and b is in a crash loop.
+- interval: 1m
+  input_series:
+  - series: 'loden_conditions{cluster="x", job="loden", instance="a", id="all-nodes-lost", level="fault"}'
+    values: '1x8 stale 1x8 stale 1x8 stale 1x8 stale 1x8 stale 1'
+  - series: 'loden_conditions{cluster="x", job="loden", instance="a", id="dns-unanswered", level="fault"}'
+    values: '1x8 stale 1x8 stale 1x8 stale 1x8 stale 1x8 stale 1'
+  - {series: 'loden_ready{cluster="y", job="loden", instance="a"}', values: '0x50'}
+  - {series: 'up{cluster="x", job="loden", instance="b"}', values: '1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1 0x4 1'}
+  promql_expr_test:
+  - expr: sum by (alertname) (count_over_time(ALERTS{alertstate="firing", cluster="x"}[19m30s]))
+    eval_time: 50m
+    exp_samples:
+    - {labels: '{alertname="LodenPacketsLost"}', value: 20}
+    - {labels: '{alertname="LodenFault"}', value: 20}
+    - {labels: '{alertname="LodenAgentAway"}', value: 20}
