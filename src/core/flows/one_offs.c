@@ -3,12 +3,20 @@
 
 #include <stdlib.h>
 
+#include "base/hash.h"
+
 #define RUN_MAX_S 86400
 
 /* When a workload had connections; 0 = never. */
 struct activity {
 	uint64_t id;
 	uint32_t first_s, last_s;
+	uint32_t n_newer; /* one-offs in its namespace */
+};
+
+struct namespace_count {
+	uint64_t hash; /* of its name */
+	uint32_t n;
 };
 
 static void extend(struct activity *all, const struct workloads *w, uint64_t id,
@@ -64,12 +72,34 @@ static int by_age(const void *a, const void *b)
 	return (x->last_s > y->last_s) - (x->last_s < y->last_s);
 }
 
+static int most_outnumbered_first(const void *a, const void *b)
+{
+	const struct activity *x = a, *y = b;
+
+	return (x->n_newer < y->n_newer) - (x->n_newer > y->n_newer) ?: by_age(a, b);
+}
+
+/* Sets `n_newer`. The one-offs must be sorted by age. */
+static void count_newer(const struct workloads *w, struct activity *found)
+{
+	_cleanup_(map_fini) struct map counts = {0};
+
+	for (size_t i = w->n_one_offs; i-- > 0;) {
+		const struct known_workload *known = map_find(&w->by_id, &found[i].id);
+		const uint64_t hash = hash_text(HASH_SEED, known->workload->namespace);
+
+		found[i].n_newer = MAP_GET(&counts, struct namespace_count, &hash)->n++;
+	}
+}
+
 void one_offs_forget(struct workloads *w, const struct map *entries, size_t n)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct activity *found = find(w, entries, &a);
 
 	qsort(found, w->n_one_offs, sizeof(*found), by_age);
+	count_newer(w, found);
+	qsort(found, w->n_one_offs, sizeof(*found), most_outnumbered_first);
 	for (size_t i = 0; i < n && w->n_one_offs; i++)
 		workloads_forget(w, map_find(&w->by_id, &found[i].id));
 }

@@ -9,7 +9,8 @@
 
 /* Updates `is_one_off` and `n_one_offs`. */
 void one_offs_mark(struct workloads *w, const struct map *entries);
-/* Forgets up to `n` of them, the oldest first. The caller must remove their entries. */
+/* Forgets up to `n` of them: the oldest of the namespaces that have the most. The caller must
+ * remove their entries. */
 void one_offs_forget(struct workloads *w, const struct map *entries, size_t n);
 
 #endif

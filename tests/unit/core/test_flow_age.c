@@ -16,6 +16,7 @@
 static struct tracks tracks;
 static struct ledger ledger;
 static struct tracks_round now;
+static const char *namespace = "shop"; /* of the next pods */
 
 static void run_for(uint32_t seconds)
 {
@@ -57,7 +58,7 @@ static struct flow_key run_pod(const char *kind, unsigned n, uint16_t n_ports, b
 {
 	const char *name = arena_printf(&arena, "w%u", n);
 	struct flow_pod pod = {.id = n,
-			       .namespace = "shop",
+			       .namespace = namespace,
 			       .name = name,
 			       .labels = "app x\n",
 			       .owner_kind = kind,
@@ -83,7 +84,7 @@ static void one_off_jobs_push_out_only_each_other(void **state _unused_)
 {
 	/* With one port the workloads are full first, and with more the entries. */
 	for (uint16_t n_ports = 1; n_ports <= 4; n_ports += 3) {
-		struct flow_key kept[4], first;
+		struct flow_key kept[5], first;
 
 		start();
 		ledger_limit(&ledger, 150000, 2000 * LEDGER_ENTRY_BYTES);
@@ -92,6 +93,9 @@ static void one_off_jobs_push_out_only_each_other(void **state _unused_)
 		run_pod("Job", 3, 1, true);
 		run_for(DAY_S);
 		kept[2] = run_pod("Job", 3, 1, true); /* it recurs */
+		namespace = "quiet";
+		kept[4] = run_pod("Job", 6, 1, true);
+		namespace = "shop";
 		first = run_pod("Job", 4, 1, true);
 		for (unsigned n = 10; n < 5000; n++) {
 			run_for(n % 10 ? 0 : 20);
