@@ -54,7 +54,7 @@ static void start_list(struct session *s, struct census_list *l, const char *pat
 	kube_read_init(l->reader, KUBE_READ_MODE_OBJECT, "");
 	kube_read_whole(l->reader, "", &l->item);
 	kube_read_custom(l->reader);
-	kube_read_items(l->reader, on_item, &l->facts);
+	kube_read_items(l->reader, on_item, l);
 	l->call = call_start(s, conf, WORDS("get", "--raw", path));
 }
 
@@ -71,35 +71,52 @@ static void finish_list(struct session *s, struct census_list *l)
 		buffer_clear(&l->facts);
 }
 
-static void on_event(void *facts, const json_t *event)
+static void on_event(void *arg, const json_t *event)
 {
-	listings_read_event(event, facts);
+	struct census_list *l = arg;
+
+	listings_read_event(event, &l->facts);
 }
 
-static void on_report(void *facts, const json_t *lease)
+static void on_report(void *arg, const json_t *lease)
 {
-	listings_read_report(lease, (int64_t)time(NULL), facts);
+	struct census_list *l = arg;
+
+	listings_read_report(lease, l->requested_s, &l->facts);
+}
+
+/* Returns the API server's time, which dates the reports. It stamps each SelfSubjectReview, which
+ * all users may create since Kubernetes 1.28. Otherwise this returns the local time. */
+static int64_t server_time_s(struct session *s)
+{
+	const struct kubectl_call *c = call_run(
+		s, NULL, WORDS("auth", "whoami", "-o", "jsonpath={.metadata.creationTimestamp}"));
+	const int64_t now_s = text_unix_time(buffer_text(&c->out));
+
+	return now_s < 0 ? (int64_t)time(NULL) : now_s;
 }
 
 static void start_reports(struct session *s, struct census *census)
 {
-	if (!census->reports.call)
-		start_list(s, &census->reports,
-			   arena_printf(&s->a, STATUS_REPORT_PATH, s->sets.loden.v->namespace),
-			   on_report);
+	if (census->reports.call)
+		return;
+	census->reports.requested_s = server_time_s(s);
+	start_list(s, &census->reports,
+		   arena_printf(&s->a, STATUS_REPORT_PATH, s->sets.loden.v->namespace), on_report);
 }
 
 /* ---- Nodes ---- */
 
-static void on_node(void *facts, const json_t *o)
+static void on_node(void *arg, const json_t *o)
 {
+	struct census_list *l = arg;
 	struct kube_node node;
 
 	listings_read_node(o, &node);
 	if (!words_is_name(node.name))
 		return;
-	node_facts_add(&node, facts);
-	node_facts_add_addresses(&node, facts);
+	node_facts_add(&node, &l->facts);
+	node_facts_add_addresses(&node, &l->facts);
 }
 
 void census_start_nodes(struct session *s, struct census *census)

@@ -13,6 +13,7 @@ struct census_list {
 	struct kube_read *reader;
 	struct arena item;
 	struct buffer facts;
+	int64_t requested_s; /* by the API server's clock; only of the reports */
 	const char *failure; /* NULL = the list is complete */
 };
 

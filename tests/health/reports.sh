@@ -33,6 +33,9 @@ wait_for 22 'all report their outcomes' eval 'sleep 2; fleet_status_is "all(.out
 want_eq 'without a VTEP MAC, too, each has listed the Nodes once' 3 \
 	"$(kube_asked "$KUBE_ACCOUNT" | grep -v fieldSelector | grep -c '^list /api/v1/nodes')"
 
+want_match 'the API server tells its time' '^2[0-9-]+T[0-9:]+Z$' \
+	"$(kubectl --as=nobody auth whoami -o 'jsonpath={.metadata.creationTimestamp}')"
+
 echo '--- a fault, and its end'
 kube_forget
 on n1 nft delete table ip proxy
