@@ -2,6 +2,7 @@
 #include "agent/kube/report.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include "base/hash.h"
@@ -111,8 +112,9 @@ static void write_report(struct kube_report *r, const struct status *s)
 void kube_report_take(struct kube_report *r, const struct status *s)
 {
 	const uint64_t now_ms = loop_now_ms(r->conf->loop);
-	const bool can_write =
-		kube_is_name(r->node) && r->namespace[0] && kube_client_is_up(r->client);
+	const bool name_fits = strlen(STATUS_REPORT_PREFIX) + strlen(r->node) < KUBE_NAME_SIZE;
+	const bool can_write = kube_is_name(r->node) && name_fits && r->namespace[0] &&
+			       kube_client_is_up(r->client);
 	const uint64_t busy_ms = kube_client_busy_ms(r->client);
 	const uint64_t state = hash_state(s);
 
