@@ -5,6 +5,9 @@
 - name: Pod network
   hosts: localhost
   gather_facts: false
+  vars:
+    agents_namespace: kube-flannel
+    daemon_set: kube-flannel-ds
   tasks:
     # kubectl diff also fails while the namespace is missing. The next task reports real errors.
     - name: Compare the cluster with the folder
@@ -22,5 +25,6 @@
       changed_when: true
 
     - name: Wait for the agents
-      ansible.builtin.command: kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=30m
+      ansible.builtin.command:
+        argv: [kubectl, -n, "{{ agents_namespace }}", rollout, status, "daemonset/{{ daemon_set }}", --timeout=30m]
       changed_when: false

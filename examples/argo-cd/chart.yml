@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Replaces flannel's chart. Unpack loden-chart.tgz into the folder charts of your repository. In flannel's Application,
-# change the source, and add loden.cluster. Keep its name and your other values.
+# change the source, and add loden.cluster. Keep its name, its helm.releaseName and your other values.
 # This file follows Argo CD's documentation, and has never run.
 apiVersion: argoproj.io/v1alpha1
 kind: Application

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Replaces flannel's chart. Unpack loden-chart.tgz into the folder charts of your repository. In flannel's HelmRelease,
-# change `chart`, and add loden.cluster. Keep its name and your other values.
+# change `chart` and `timeout`, and add loden.cluster. Keep its name and your other values. The GitRepository must not
+# ignore that folder. Each commit makes a new Helm revision, so roll back with git revert.
 apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
 metadata:

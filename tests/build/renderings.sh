@@ -42,6 +42,14 @@ render cat "$peers/flannel-deploy/kube-flannel.yml"
 wanted=$(query "$SETTINGS") volumes=$(query 'pod.volumes[:5]')
 render chart loden.cluster=from-flannel,mtu=1400
 same "the chart has flannel's settings" "$wanted" "$(query "$SETTINGS")"
+VOLUMES='pod.volumes[:4] | map([.name, .hostPath.path])'
+for value in netpol.enabled=false netpol.enabled=true flannel.cniBinDir=/usr/libexec/cni; do
+	render helm template "$peers/flannel-deploy/chart" --set $value
+	of_flannel=$(query "$VOLUMES")
+	render chart loden.cluster=from-flannel,$value
+	same "with $value, flannel's volumes keep their names and indexes" "$of_flannel" "$(query "$VOLUMES")"
+	same 'each mount has its volume' '[]' "$(query 'pod | [.containers[].volumeMounts[].name] - [.volumes[].name]')"
+done
 exits 1 chart loden.cluster=from-flannel,podCIDR=10.8.0.0/16
 render migrate ''
 same 'so has the component' "$wanted" "$(query "$SETTINGS")"

@@ -83,6 +83,17 @@
 {{- $modules := dict "name" "lib-modules" "hostPath" (dict "path" "/lib/modules") }}
 {{- $_ := set $pod "volumes" (append $pod.volumes $modules) }}
 {{- end }}
+
+{{- /* After a migration, flannel's volumes keep their names and indexes, which post-renderers patch. */}}
+{{- if eq (toString (.Values.loden).cluster) "from-flannel" }}
+{{- $names := dict "run-flannel" "run" "cni-bin" "cni-plugin" "cni-conf" "cni" }}
+{{- range concat $pod.volumes $agent.volumeMounts }}{{ $_ := set . "name" (get $names .name | default .name) }}{{ end }}
+{{- $first := list }}
+{{- range $name := list "lib-modules" "run" "cni-plugin" "cni" "flannel-cfg" }}
+{{- range $pod.volumes }}{{ if eq .name $name }}{{ $first = append $first . }}{{ end }}{{ end }}
+{{- end }}
+{{- $_ := set $pod "volumes" (concat $first $pod.volumes | uniq) }}
+{{- end }}
 {{- toYaml $object }}
 
 {{- define "loden.netpol" }}
