@@ -17,7 +17,8 @@ const struct other_network other_networks[OTHER_NETWORK__COUNT] = {
 		.health_port = 9879,
 		.plugin = "cilium-cni",
 		/* cilium_net is the other end of cilium_host, and goes with it. */
-		.links = "cilium_host\ncilium_vxlan\ncilium_geneve\ncilium_wg0",
+		.links = "cilium_host\ncilium_vxlan\ncilium_geneve\ncilium_wg0\n"
+			 "cilium_ipip4\ncilium_ipip6",
 		.pod_links = "lxc",
 		.chains = {"CILIUM_", "OLD_CILIUM_"},
 		.pins = "/sys/fs/bpf/cilium",
@@ -31,7 +32,7 @@ const struct other_network other_networks[OTHER_NETWORK__COUNT] = {
 		.programs = {"calico-node", "calico-felix", "canal"},
 		.health_port = 9099,
 		.plugin = "calico",
-		.links = "vxlan.calico\nvxlan-v6.calico\nwireguard.cali",
+		.links = "vxlan.calico\nvxlan-v6.calico\nwireguard.cali\nwg-v6.cali",
 		.pod_links = "cali",
 		.chains = {"cali-"},
 		.route_protocol = 80,

@@ -48,8 +48,9 @@ static bool is_replaced(const struct ask *a, const struct other_network *n)
 
 static bool is_conf_of(const struct other_network *n, const struct fact *conf)
 {
-	return fact_has(conf, n->plugin) ||
-	       (strstr(conf->name, n->plugin) && !fact_has(conf, "flannel"));
+	if (n == &other_networks[OTHER_NETWORK_KUBE_ROUTER]) /* it has no plugin of its own */
+		return strstr(conf->name, n->plugin) && !fact_has(conf, "flannel");
+	return fact_has(conf, n->plugin);
 }
 
 /* Returns whether it may have a CNI configuration. If so, its agent may only be restarting. */
@@ -59,7 +60,7 @@ static bool is_configured(const struct ask *a, const struct other_network *n)
 	struct fact f;
 
 	while (facts_next(&at, "cni/conf/", &f)) {
-		if (is_conf_of(n, &f))
+		if (is_conf_of(n, &f) || strstr(f.name, n->plugin))
 			return true;
 	}
 	return !facts_find(a->facts, "cni/conf/", &f) || f.value[0] == '?';
@@ -200,6 +201,18 @@ static bool conf_is_left(struct ask *a)
 	return find_left(a, has_conf);
 }
 
+/* Finds eBPF programs that are left. Without kube-proxy, Services may still depend on them. */
+static bool find_programs_left(struct ask *a, has_objects_fn *has_programs)
+{
+	struct fact f;
+	const bool is_refused =
+		facts_find(a->facts, "kube-proxy/healthz", &f) && strcmp(f.value, "refused") == 0;
+
+	if (is_refused && !facts_find(a->facts, "process/kube-proxy", &f))
+		ask_word(a, "kind", "serving");
+	return find_left(a, has_programs);
+}
+
 static bool has_pins(struct ask *a, const struct other_network *n)
 {
 	if (!n->pins || !ask_is(a, FACT_NAME("other/pins/%s", n->id), n->pins))
@@ -210,7 +223,7 @@ static bool has_pins(struct ask *a, const struct other_network *n)
 
 static bool pins_are_left(struct ask *a)
 {
-	return find_left(a, has_pins);
+	return find_programs_left(a, has_pins);
 }
 
 /* Leaves out the filters of its own interfaces and pods, which end with these. */
@@ -237,7 +250,7 @@ static bool has_filters(struct ask *a, const struct other_network *n)
 
 static bool filters_are_left(struct ask *a)
 {
-	return find_left(a, has_filters);
+	return find_programs_left(a, has_filters);
 }
 
 static bool has_stranded_pods(struct ask *a, const struct other_network *n)
@@ -378,6 +391,9 @@ static bool own_tables_are_left(struct ask *a)
 	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, " \
 	"and run this again\n"
 
+#define NEEDS_KUBE_PROXY \
+	"{kind=serving}# Services may depend on them. Install kube-proxy, and run this again\n"
+
 static const struct check checks[] = {
 	{
 		.id = "old-cni-conf-left",
@@ -397,7 +413,7 @@ static const struct check checks[] = {
 		.found = pins_are_left,
 		.cause = "Pinned eBPF programs of {maker} remain, but {maker} is not running here",
 		.effect = "They can send connections for Services to pods that no longer exist",
-		.remedy = "{kind=gone}rm -r {dir}\n" MAY_RETURN,
+		.remedy = "{kind=gone}rm -r {dir}\n" NEEDS_KUBE_PROXY MAY_RETURN,
 	},
 	{
 		.id = "old-tc-filters-left",
@@ -408,7 +424,7 @@ static const struct check checks[] = {
 		.cause = "tc filters of {maker} remain, but {maker} is not running here",
 		.effect = "They can send connections for NodePorts to pods that no longer exist",
 		.remedy = "{kind=gone}tc filter delete dev {link} {hook} "
-			  "pref {pref} handle 1 bpf\n" MAY_RETURN,
+			  "pref {pref} handle 1 bpf\n" NEEDS_KUBE_PROXY MAY_RETURN,
 	},
 	{
 		.id = "old-network-left",
