@@ -362,7 +362,8 @@ static void check_kube_proxy(struct check *c)
 	else
 		say(c, STOPS,
 		    "Loden needs kube-proxy, which has no DaemonSet and no metrics port on this "
-		    "node. With kubeadm: kubeadm init phase addon kube-proxy");
+		    "node. With kubeadm: kubeadm init phase addon kube-proxy, with the "
+		    "--config of your kubeadm init");
 }
 
 /* Chooses a free UDP port, and makes doctor check that one. */

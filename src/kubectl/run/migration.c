@@ -54,7 +54,8 @@ static void print_progress(struct session *s, struct cluster_inventory *inv, con
 	if (failure)
 		buffer_printf(out, "Its pods are unknown: %s\n", failure);
 	else if (!n_pods)
-		buffer_add_line(out, "All pods have addresses from their node's podCIDR");
+		buffer_add_line(out, "All pods have addresses from their node's podCIDR. A "
+				     "node that has not moved has the note migration-pending");
 	else
 		buffer_printf(out, "%zu pod(s) on %zu of %zu nodes are left to move\n%s", n_pods,
 			      n_nodes, inv->n_nodes, buffer_text(&nodes));

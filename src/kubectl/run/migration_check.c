@@ -181,6 +181,28 @@ static void check_kinds(struct assessment *x)
 	}
 }
 
+/* Reports the settings with which the steps of the manual may not work. */
+static void check_cilium_assumptions(struct assessment *x, const json_t *data)
+{
+	static const struct {
+		const char *key, *assumed;
+	} settings[] = {
+		{"routing-mode", "tunnel"},    {"enable-ipv4-masquerade", "true"},
+		{"cni-chaining-mode", "none"}, {"read-cni-conf", ""},
+		{"cni-uninstall", "false"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
+		const char *value = lines_json_text(data, settings[i].key);
+
+		if (*value && strcmp(value, settings[i].assumed) != 0)
+			add(x, "unknown",
+			    "Cilium has %s=%s, and the migration assumes its default. Change that "
+			    "first, or plan an outage",
+			    settings[i].key, TEXT_VALUE(value));
+	}
+}
+
 static void check_cilium_config(struct assessment *x, const char *namespace)
 {
 	static const struct {
@@ -208,6 +230,7 @@ static void check_cilium_config(struct assessment *x, const char *namespace)
 			add(x, "differs", "Cilium has %s: %s", features[i].key,
 			    features[i].consequence);
 	}
+	check_cilium_assumptions(x, data);
 	if (*lines_json_text(data, "cluster-id") > '0')
 		add(x, "differs", "Cilium has a cluster-id: Loden has no cluster mesh");
 }
