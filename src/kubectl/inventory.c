@@ -78,7 +78,7 @@ static struct inventory_node parse_node(char *line, struct arena *a)
 			node.pod_cidr[!ip_is_v4(&cidr.ip)] = cidr;
 	}
 	for (size_t i = 0; i < OTHER_NETWORK__COUNT; i++) {
-		const char *taint = other_networks[i].taint;
+		const char *taint = other_network_table[i].taint;
 
 		node.has_taint[i] = taint && strstr(taints, arena_printf(a, ",%s,", taint));
 	}
@@ -147,7 +147,7 @@ const char *inventory_read_daemon_sets(struct session *s, struct cluster_invento
 
 		inv->has_kube_proxy |= strcmp(container, "kube-proxy") == 0;
 		for (size_t k = 0; k < OTHER_NETWORK__COUNT; k++) {
-			if (strcmp(container, other_networks[k].container) == 0)
+			if (strcmp(container, other_network_table[k].container) == 0)
 				inv->namespace[k] = namespace;
 		}
 	}

@@ -6,7 +6,7 @@
 #include "base/text.h"
 
 /* In the order of enum other_network_id. */
-const struct other_network other_networks[OTHER_NETWORK__COUNT] = {
+const struct other_network other_network_table[OTHER_NETWORK__COUNT] = {
 	{
 		.name = "Cilium",
 		.id = "cilium",

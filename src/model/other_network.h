@@ -36,9 +36,9 @@ struct other_network {
 	uint8_t route_protocol;	 /* that only this network uses */
 };
 
-extern const struct other_network other_networks[OTHER_NETWORK__COUNT];
+extern const struct other_network other_network_table[OTHER_NETWORK__COUNT];
 
-#define OTHER_NETWORKS_END (other_networks + OTHER_NETWORK__COUNT)
+#define OTHER_NETWORKS_END (other_network_table + OTHER_NETWORK__COUNT)
 
 /* These return whether an interface has the name of one of the network's own, or of its pods. */
 bool other_network_has_link(const struct other_network *n, const char *link);

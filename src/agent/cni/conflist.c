@@ -167,7 +167,7 @@ static const struct other_network *find_running_network(const char *dir, const c
 	if (conf_load(file_in_dir(dir, name, path), &c, NULL) < 0 ||
 	    cni_list_decode(c.root, &list, NULL) < 0 || !list.n)
 		return NULL;
-	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+	for (const struct other_network *n = other_network_table; n < OTHER_NETWORKS_END; n++) {
 		if (strcmp(list.types[0], n->plugin) == 0 && listener_has_tcp(n->health_port))
 			return n;
 	}

@@ -66,7 +66,7 @@ static void print_progress(struct session *s, struct cluster_inventory *inv, con
 /* Returns whether such policies exist. */
 static bool report_policies(struct session *s, struct inventory_kind *kind, struct buffer *out)
 {
-	const char *network = other_networks[kind->network].name;
+	const char *network = other_network_table[kind->network].name;
 
 	inventory_count(s, kind);
 	if (kind->failure) {
@@ -138,7 +138,7 @@ enum migration_leftovers run_migration_report(struct session *s, bool removes_ta
 	}
 	for (enum other_network_id id = 0; id < OTHER_NETWORK__COUNT; id++) {
 		const struct words tainted = inventory_tainted(s, &inv, id, only);
-		const struct other_network *n = &other_networks[id];
+		const struct other_network *n = &other_network_table[id];
 
 		if (inv.namespace[id]) {
 			running = running ?: n->name;

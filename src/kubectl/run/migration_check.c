@@ -177,7 +177,7 @@ static void check_kinds(struct assessment *x)
 			add(x, "differs",
 			    "%zu object(s) of %s's kind %s will stop applying. Replace them with "
 			    "standard policies",
-			    k->n_objects, other_networks[k->network].name, k->name);
+			    k->n_objects, other_network_table[k->network].name, k->name);
 	}
 }
 
@@ -238,7 +238,7 @@ static void check_cilium_config(struct assessment *x, const char *namespace)
 static void check_network(struct assessment *x, enum other_network_id id)
 {
 	const struct words tainted = inventory_tainted(x->s, &x->inv, id, NULL);
-	const struct other_network *n = &other_networks[id];
+	const struct other_network *n = &other_network_table[id];
 
 	if (tainted.n)
 		add(x, "differs",

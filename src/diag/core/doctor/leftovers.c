@@ -48,7 +48,7 @@ static bool is_replaced(const struct ask *a, const struct other_network *n)
 
 static bool is_conf_of(const struct other_network *n, const struct fact *conf)
 {
-	if (n == &other_networks[OTHER_NETWORK_KUBE_ROUTER]) /* it has no plugin of its own */
+	if (n == &other_network_table[OTHER_NETWORK_KUBE_ROUTER]) /* it has no plugin of its own */
 		return strstr(conf->name, n->plugin) && !fact_has(conf, "flannel");
 	return fact_has(conf, n->plugin);
 }
@@ -95,7 +95,7 @@ static bool has_pods(struct ask *a, const struct other_network *n)
  * is ready, and its leftovers can prevent that. */
 static const char *state_of(struct ask *a, const struct other_network *n)
 {
-	const char *gone = n == &other_networks[OTHER_NETWORK_ANTREA] ? "Antrea" : "gone";
+	const char *gone = n == &other_network_table[OTHER_NETWORK_ANTREA] ? "Antrea" : "gone";
 
 	if (is_replaced(a, n))
 		return gone;
@@ -113,7 +113,7 @@ static bool find_left(struct ask *a, has_objects_fn *has_objects)
 {
 	const char *kind = NULL;
 
-	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+	for (const struct other_network *n = other_network_table; n < OTHER_NETWORKS_END; n++) {
 		const struct ask before = *a;
 		const char *state = has_objects(a, n) && is_stopped(a, n) ? state_of(a, n) : NULL;
 
@@ -276,7 +276,7 @@ static bool is_route_of(const struct other_network *n, const struct fact *route)
 	char link[FACT_VALUE_SIZE];
 
 	if (protocol == PROTO_BIRD && fact_says(route, "by", "tunl0"))
-		return n == &other_networks[OTHER_NETWORK_CALICO];
+		return n == &other_network_table[OTHER_NETWORK_CALICO];
 	return (protocol && protocol == n->route_protocol) ||
 	       other_network_has_pod_link(n, fact_after(route, "by", link));
 }

@@ -38,7 +38,7 @@ static void on_chain(void *arg, const struct nft_msg_chain *c)
 	for (size_t i = 0; i < OWN_TABLES && c->family < FW__COUNT; i++)
 		l->has_own[i][c->family] |= strcmp(c->table, own_tables[i]) == 0;
 	for (size_t i = 0; i < OTHER_NETWORK__COUNT; i++) {
-		for (const char *const *prefix = other_networks[i].chains; *prefix; prefix++)
+		for (const char *const *prefix = other_network_table[i].chains; *prefix; prefix++)
 			l->n_chains[i] += text_begins(c->name, *prefix);
 	}
 }
@@ -71,8 +71,9 @@ void collect_firewall(struct text *facts)
 		text_add(facts, "%s", l.bridges.buf);
 	facts_end(facts, "firewall/bridge/", l.n_bridges, unknown);
 	for (size_t i = 0; i < OTHER_NETWORK__COUNT; i++) {
-		if (other_networks[i].chains[0])
-			facts_end(facts, FACT_NAME("firewall/chains-of/%s", other_networks[i].id),
+		if (other_network_table[i].chains[0])
+			facts_end(facts,
+				  FACT_NAME("firewall/chains-of/%s", other_network_table[i].id),
 				  l.n_chains[i], unknown);
 	}
 	add_own_tables(&l, unknown, facts);

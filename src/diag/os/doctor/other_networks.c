@@ -75,7 +75,7 @@ static void add_agents(const struct survey *s)
 	const struct pod_count all = count_pods("*");
 	bool has_waited = false;
 
-	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+	for (const struct other_network *n = other_network_table; n < OTHER_NETWORKS_END; n++) {
 		const char *name = FACT_NAME("other/agent-pods/%s", n->id);
 		size_t n_agents = count_agents(n, all);
 
@@ -96,7 +96,7 @@ static void add_agents(const struct survey *s)
 
 static void add_pins(struct text *facts)
 {
-	for (const struct other_network *n = other_networks; n < OTHER_NETWORKS_END; n++) {
+	for (const struct other_network *n = other_network_table; n < OTHER_NETWORKS_END; n++) {
 		const char *name = FACT_NAME("other/pins/%s", n->id);
 
 		if (!n->pins)
