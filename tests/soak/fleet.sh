@@ -71,8 +71,17 @@ daemon_stop() { # SIGNAL NODE
 	flanneld_stop "$2" "$1"
 }
 
+# flanneld_is_up NODE: restarts one that has exited, as kubelet would
+flanneld_is_up() {
+	if ! quiet kill -0 "$(cat "$T/flanneld-$1.pid")"; then
+		echo "$1 restarts after: $(tail -n 1 "$T/flanneld-$1.log")" >>"$T/restarts"
+		daemon_start "$1"
+	fi
+	flanneld_runs "$1"
+}
+
 daemon_wait() {
-	if [ "$DAEMON" = loden ]; then set -- "$1" settled; else set -- "$1" flanneld_runs; fi
+	if [ "$DAEMON" = loden ]; then set -- "$1" settled; else set -- "$1" flanneld_is_up; fi
 	(wait_for 60 "$1 is ready" "$2" "$1") >"$T/ready" || fail "$(cat "$T/ready")"
 }
 
@@ -255,4 +264,5 @@ for name in first_start ${PHASES:-rest dead_node dns_outage vxlan_loss api_resta
 	rollout) load_is ".node_lists == $N and .node_writes == 0" ;;
 	esac
 done
+[ ! -e "$T/restarts" ] || cat "$T/restarts"
 want_eq "checks that $N daemons have missed" 0 $n_missed
