@@ -83,7 +83,7 @@ quiet kubectl -n web run dns --image=localhost/test:1 --command \
 	--server=/far.example/192.168.77.254 --host-record=kubernetes.default.svc.cluster.local,10.96.0.1 \
 	--host-record=shop.web.svc.cluster.local,10.96.0.80 --host-record=dns.web.svc.cluster.local,10.96.0.53 \
 	--host-record=six.web.svc.cluster.local,fd00:10:96::80
-quiet kubectl -n web expose pod dns --port=53 --protocol=UDP --cluster-ip=$KUBE_DNS
+quiet kubectl -n web expose pod dns --port=53 --protocol=UDP --cluster-ip="$KUBE_DNS"
 quiet kubectl -n web expose pod web --name=six --port=80 --target-port=8080 --cluster-ip=fd00:10:96::80 \
 	--overrides='{"spec":{"ipFamilies":["IPv6"]}}'
 quiet kubectl wait pods -A -l run --for=condition=Ready --timeout=10m
