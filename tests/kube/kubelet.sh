@@ -17,7 +17,7 @@
 # a node that comes from flannel, and the others do not. A test that sets one of these variables says why:
 #
 #	KUBE_BR_NETFILTER=0|1	whether br_netfilter is on, on the machines that are added next
-#	KUBE_PROXY_MODE		the mode of kube-proxy on these machines
+#	KUBE_PROXY_MODE		the mode of kube-proxy on these machines, or none
 #	KUBE_DNS		no CoreDNS: pods get this name server, or none if it is empty
 #	KUBE_CONTAINERD=new	containerd of tests/peers/versions instead of Debian's
 
@@ -351,7 +351,7 @@ machine_add() {
 	machine_boot "$1" "$2"
 	[ -e "$KUBE_CONF/kubelet-$1.conf" ] || machine_account_ "$1" "$addresses_"
 	machine_kubelet "$1" "$addresses_"
-	machine_proxy "$1"
+	[ "${KUBE_PROXY_MODE:-}" = none ] || machine_proxy "$1"
 }
 
 # machine_kubelet NAME NODE_IPS: starts or restarts its kubelet

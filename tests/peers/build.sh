@@ -23,6 +23,7 @@
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
 #	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
+#	cilium		a directory with Cilium's programs, chart and eBPF sources; the operator has no cloud IPAM
 #	kind		a directory with kind, and the files of its node image
 #	crio		a directory with CRI-O and its helper pinns; needs libseccomp-dev and libsqlite3-dev
 #	netpol		kube-network-policies, which flannel's chart can add
@@ -68,6 +69,12 @@ describe() {
 	coredns) module=github.com/coredns/coredns packages=. series=v1.13 ;; # with flannel's client-go
 	metallb) module=go.universe.tf/metallb packages="$module/controller $module/speaker" output=metallb/ ;;
 	kind) module=sigs.k8s.io/kind packages=$module output=kind/ ;;
+	cilium)
+		module=github.com/cilium/cilium packages='' output=cilium/ make='build -tags osusergo,ipam_provider_operator'
+		for part in daemon operator cilium-dbg plugins/cilium-cni cilium-health cilium-health/responder; do
+			packages="$packages $module/$part"
+		done
+		;;
 	crio)
 		module=github.com/cri-o/cri-o packages=$module/cmd/crio output=crio/
 		make='build -tags seccomp,selinux,libsqlite3,nri_no_wasm,exclude_graphdriver_btrfs,containers_image_openpgp'
@@ -103,6 +110,7 @@ describe() {
 	}
 	case $1 in
 	flanneld*) flags="$flags -extldflags -static -X $module/pkg/version.Version=$version" ;;
+	cilium) flags="$flags -X $module/pkg/version.ciliumVersion=${version#v}" ;;
 	cni) flags="$flags -X $module/pkg/utils/buildversion.BuildVersion=$version" ;;
 	kubernetes | e2e.test)
 		minor=${version#v1.}
@@ -116,7 +124,7 @@ describe() {
 	# measure get the same code as from their makers, and so does Go's own library.
 	compiler='-l -dwarf=false'
 	case $1:${LODEN_BENCH:-} in
-	flanneld*:yes | cni:* | cnitool:* | netlink-peer:* | netpol:*) compiler=-dwarf=false ;;
+	flanneld*:yes | cni:* | cnitool:* | netlink-peer:* | netpol:* | cilium:*) compiler=-dwarf=false ;;
 	flanneld*) stamp="$stamp quick" ;;
 	crio:*) compiler='-N -l -dwarf=false' ;; # it shares no compiled library with the others
 	esac
@@ -190,6 +198,10 @@ build() { # PROGRAM
 		chmod -R u+w "$output"
 	fi
 	[ "$1" != crio ] || gcc -std=c99 -Os -o "$output/pinns" "$(module_file Dir)"/pinns/src/*.c
+	[ "$1" != cilium ] || for part in bpf install/kubernetes/cilium images/cilium/init-container.sh \
+		plugins/cilium-cni/install-plugin.sh plugins/cilium-cni/cni-uninstall.sh; do
+		cp -r --no-preserve=mode "$(module_file Dir)/$part" "$output"
+	done
 	[ "$1" != kind ] || cp -r --no-preserve=mode "$(module_file Dir)/images/base/files" "$output"
 	[ "$1" != metallb ] || install -m 644 "$(module_file Dir)/config/manifests/metallb-native.yaml" "$output"
 	[ "$1" != policy-crds ] || for channel in standard experimental; do
