@@ -12,6 +12,8 @@
 #	fast		the same with --fast-path
 #	both		the same with --shortcut --fast-path
 #	external	the same with --fast-path --fast-path-external
+#	cilium		Cilium with its chart's defaults (cilium.sh); only for the paths pod and local
+#	cilium-tuned	the same as its tuning guide recommends, without an overlay and without kube-proxy
 #
 #	--paths=service,…	pod		to a pod on the other node
 #				service		to that pod through a ClusterIP
@@ -24,6 +26,7 @@
 #	--policies		NetworkPolicies isolate client and server; flannel's pods have none
 #	--realistic		as on a real node: segments on the wire, GRO, no kernel feature newer than Linux 6.12,
 #				and the agents' CPU time included (README.md)
+#	--costs			also prints the time of a CNI ADD, and the agent's memory
 #	--backend=vxlan
 #	--rounds=200
 #	--under=COMMAND		runs the measuring program under it, as in --under='perf record -g -o /tmp/perf.data'
@@ -33,19 +36,23 @@
 #
 #	sh tests/bench/traffic.sh --rounds=100 --policies before=loden,../old/build after=loden
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build.sh" cni || exit 1
+[ -n "${LODEN_SANDBOX:-}" ] || case $* in *cilium*) "$(dirname "$0")/../peers/build.sh" helm cilium ;; esac || exit 1
 . "$(dirname "$0")/../kube/policies.sh"
 . "$ROOT/tests/bench/realistic.sh"
+. "$ROOT/tests/bench/cilium.sh"
 BENCH=$ROOT/tests/bench MANIFEST=$ROOT/deploy/kube-loden.yml
 SERVICE=10.96.0.10 SERVICE_PORT=7000 NODE_PORT=30001 FAR_NODE_PORT=30002 OUTSIDE=192.168.77.200
 PORTS=9 # of the servers that show what the policies deny
 
 paths=service services=iptables-100 policies='' realistic='' backend=vxlan rounds=200 under='' json='' networks=''
+costs=''
 for word; do
 	case $word in
 	--paths=*) paths=$(echo "${word#*=}" | tr , ' ') ;;
 	--services=iptables-[1-9]* | --services=nftables-[1-9]*) services=${word#*=} ;;
 	--policies) policies=yes ;;
 	--realistic) realistic=yes ;;
+	--costs) costs=yes ;;
 	--backend=*) backend=${word#*=} ;;
 	--rounds=*) rounds=${word#*=} ;;
 	--under=*) under=${word#*=} ;;
@@ -83,6 +90,7 @@ add_nodes() {
 		node_add "${node%:*}" "${node#*:}"
 		[ -z "$realistic" ] || realistic_wire "${node%:*}"
 		on "${node%:*}" sysctl -qw net.bridge.bridge-nf-call-iptables=1
+		[ "$kind" != cilium-tuned ] || continue
 		on "${node%:*}" "$BENCH/kube_proxy.py" "${services%-*}" "${services#*-}" "192.168.77.${node#*:}" "$@"
 	done
 }
@@ -102,6 +110,10 @@ start_agents() {
 	case $kind in
 	flannel)
 		for node in "$a" "$b"; do kube_flanneld_start "$node" --ip-masq; done
+		return
+		;;
+	cilium | cilium-tuned)
+		cilium_start "$kind" "$a:$at_a" "$b:$at_b"
 		return
 		;;
 	loden) flags='' ;;
@@ -129,18 +141,30 @@ start_agents() {
 	PATH=$usual_path
 }
 
+plugins() {
+	case $kind in
+	flannel) echo "$T/cni" ;;
+	cilium*) echo "$T/cilium/cni" ;;
+	*) echo "$BUILD/cni" ;;
+	esac
+}
+
 add_pod() { # POD APP
 	if [ "$kind" = flannel ]; then
 		CNI_BIN=$T/cni pod_add "${1%?}" "$1"
-	elif [ -n "$policies" ]; then
-		pod bench "$1" "\"app\":\"$2\""
+	elif [ -n "$policies" ] || [ "${kind%-tuned}" = cilium ]; then
+		CNI_BIN=$(plugins) pod bench "$1" "\"app\":\"$2\""
 	else
 		pod_add "${1%?}" "$1"
 	fi
 }
 
 is_ready() { # NODE
-	if [ "$kind" = flannel ]; then flanneld_runs "$1"; else settled "$1"; fi
+	case $kind in
+	flannel) flanneld_runs "$1" ;;
+	cilium*) ;; # cilium_start has waited
+	*) settled "$1" ;;
+	esac
 }
 
 add_pods() {
@@ -152,7 +176,6 @@ add_pods() {
 }
 
 add_policy() {
-	namespace bench ''
 	policy bench isolate '{podSelector: {matchExpressions: [{key: app, operator: In, values: [client, server]}]},
 		policyTypes: [Ingress, Egress], ingress: [{from: [{podSelector: {matchLabels: {app: client}}}]}],
 		egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}'
@@ -202,6 +225,25 @@ count_outer_entries() {
 		jq -c --arg name "$name" '{network: $name, what: "outer", n: .}'
 }
 
+# time_add: adds one more replica of the server to each node, with the number $replica
+time_add() {
+	for node in "$a" "$b"; do
+		pod_object bench "$node$replica" '"app":"server"'
+		sleep 0.3 # as kubelet needs until the ADD
+		(
+			CNI_ARGS=$(pod_args "$node$replica") TIMED_PLUGIN=$(plugins)/flannel
+			export CNI_ARGS TIMED_PLUGIN TIMED_LOG="$T/$name.adds"
+			CNI_BIN=$T/timed pod_add "$node" "$node$replica"
+		)
+	done
+}
+
+print_costs() {
+	case $kind in flannel) agent=flanneld ;; cilium*) agent=cilium ;; *) agent=agent ;; esac
+	printf '%-22s CNI ADD %s ms (median of 12), RSS of the agent %s kB\n' "$name" \
+		"$(sort -n "$T/$name.adds" | sed -n 6p)" "$(ps -o rss= -p "$(cat "$T/$agent-$a.pid")" | xargs)"
+}
+
 print_table() {
 	echo "$backend, $services${policies:+, policies}: times flannel's speed (range of the run's fifths), and CPU time"
 	jq -rs 'map(select(.path)) | group_by(.path | split(":") | reverse)[] |
@@ -235,6 +277,7 @@ kube_up
 policy_rights
 kube_conf "$(shipped_config net-conf.json | jq -c --arg type "$backend" '.Backend.Type = $type')"
 policy_mode "$(shipped_config network-policy)"
+namespace bench ''
 [ -z "$policies" ] || add_policy
 each_network start_agents
 each_network add_pods
@@ -252,3 +295,9 @@ stop busy
 want_eq 'the nodes were busy to the end' busy "$(cat "$T/busy.log")"
 
 if [ -n "$json" ]; then cat "$T/results"; else print_table; fi
+if [ -n "$costs" ]; then
+	mkdir "$T/timed"
+	ln -s "$BENCH/add_time.py" "$T/timed/flannel"
+	for replica in 4 5 6 7 8 9; do each_network time_add; done
+	each_network print_costs
+fi
