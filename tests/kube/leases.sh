@@ -101,7 +101,8 @@ want_why 3 'Service shop/cart cannot be looked up: the agent.s ServiceAccount ma
 
 # The rights in our manifest are enough. flannel's account never gets the one for Events.
 kube -type application/merge-patch+json request PATCH /apis/rbac.authorization.k8s.io/v1/clusterroles/flannel \
-	"$(yaml "$(dirname "$0")/../../deploy/kube-loden.yml" | jq -c 'select(.kind == "ClusterRole") | {rules}')" >/dev/null 2>&1
+	"$(yaml "$(dirname "$0")/../../deploy/kube-loden.yml" |
+		jq -c 'select(.kind == "ClusterRole") | {rules: .rules | map(select(.resources != ["events"]))}')" >/dev/null 2>&1
 want_why 2 '^  pod/shop/web-7d9f$' web-7d9f b
 make /api/v1/namespaces/shop/services '{"metadata":{"name":"cart"},"spec":{"selector":{"app":"cart"},"ports":[{"port":80,"targetPort":8080}]}}'
 want_why 1 'service-selector-unmatched' shop/web-7d9f shop/cart
