@@ -35,18 +35,20 @@ struct kube_report {
 	uint64_t random;
 };
 
+static_assert(CONDITION__COUNT <= UINT8_MAX, "hash_state() takes one byte of an id");
+
 static uint64_t hash_state(const struct status *s)
 {
-	const unsigned node[] = {s->ready, s->has_pods};
+	const uint8_t node[] = {s->ready, s->has_pods};
 	uint64_t hash = hash_bytes(HASH_SEED, node, sizeof(node));
 
 	for (const struct condition *c = s->conditions.first; c; c = c->next) {
-		const unsigned condition[] = {c->id, c->severity};
+		const uint8_t condition[] = {c->id, c->severity};
 
 		hash = hash_bytes(hash, condition, sizeof(condition));
 	}
 	for (const struct outcome *o = s->outcomes; o < s->outcomes + OUTCOME__COUNT; o++) {
-		const unsigned outcome[] = {o->state, o->is_pending};
+		const uint8_t outcome[] = {o->state, o->is_pending};
 
 		hash = hash_bytes(hash, outcome, sizeof(outcome));
 	}
