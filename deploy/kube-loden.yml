@@ -386,8 +386,8 @@ spec:
         - {name: cni-bin, mountPath: /opt/cni/bin}
         - {name: cni-conf, mountPath: /etc/cni/net.d}
         - {name: proc-sys-net, mountPath: /host/proc/sys/net}
-        - {name: run-netns, mountPath: /host/run/netns, readOnly: true}
         - {name: flannel-cfg, mountPath: /etc/kube-flannel, readOnly: true}
+        - {name: run-netns, mountPath: /host/run/netns, readOnly: true}
       volumes:
       - name: run-flannel
         hostPath: {path: /run/flannel, type: DirectoryOrCreate}
@@ -406,9 +406,9 @@ spec:
       # The container's own /proc/sys is read-only.
       - name: proc-sys-net
         hostPath: {path: /proc/sys/net, type: Directory}
-      # Shows whether the runtime has begun to set up the network of a waiting pod. Optional.
-      - name: run-netns
-        hostPath: {path: /var/run/netns, type: DirectoryOrCreate}
       - name: flannel-cfg
         configMap:
           name: kube-flannel-cfg
+      # Shows whether the runtime has begun to set up the network of a waiting pod. Optional.
+      - name: run-netns
+        hostPath: {path: /var/run/netns, type: DirectoryOrCreate}

@@ -94,3 +94,9 @@ for release in b8396331 21b3fc63; do
 		same "$file of $release" "$wanted" "$(query "$EFFECT")"
 	done
 done
+
+VOLUMES='pod | [.volumes[:8][].name, .containers[0].volumeMounts[:7][].name]'
+render kustomize 'resources: [../21b3fc63/deploy/kustomize/base]'
+wanted=$(query "$VOLUMES")
+render kustomize 'resources: [loden/base]'
+same 'volumes keep their indexes, for JSON patches' "$wanted" "$(query "$VOLUMES")"
