@@ -76,8 +76,11 @@ static void add_notes(const json_t *status, const char *node, struct text *facts
 {
 	const json_t *conditions = json_object_get(status, "conditions"), *item;
 	const json_t *notes = conditions ? NULL : json_object_get(status, "notes");
+	const char *peer = text_of(json_array_get(conditions, 0), "peer");
 	size_t i;
 
+	if (*peer)
+		facts_add(facts, FACT_NAME("peer/%s", node), "%s", FACT_WORD(peer));
 	json_array_foreach(conditions, i, item)
 	{
 		facts_add(facts, FACT_NAME("note/%s", node), "%s %s %s",
@@ -125,7 +128,7 @@ bool status_summary_read(const char *json, const char *node, struct text *facts)
 static bool is_needed(const char *key)
 {
 	static const char keys[] =
-		"ready\nproblem\nproblem_id\nconditions\nid\nseverity\ntext\n"
+		"ready\nproblem\nproblem_id\nconditions\nid\nseverity\ntext\npeer\n"
 		"has_pods\noutcomes\nstate\npending\nreason\n"
 		"backend\ntype\nchange\nnever_in_clear\nshortcut\nfast_path\non\n"
 		"network_policy\ncluster\nmode\nin_force\npolicies\n"

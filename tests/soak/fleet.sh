@@ -180,7 +180,7 @@ dns_outage() {
 vxlan_loss() {
 	on n3 nft 'table ip other { chain out { type filter hook output priority 0; udp dport 8472 drop; }; }'
 	status_shows 'n3 reaches no node' 'any(unwell[]; .name == "n3" and .problem_id == "all-nodes-lost")'
-	[ "$DAEMON" = flannel ] || fleet_status | sed 's/^/    /'
+	status_lines 1
 	on n3 nft delete table ip other
 	mark
 	status_shows 'it is back' all_ok

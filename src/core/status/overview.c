@@ -264,7 +264,7 @@ static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
 
 struct known {
 	struct ip ip; /* first, for by_ip() */
-	const char *name;
+	const struct overview_node *node;
 };
 
 static int by_ip(const void *a, const void *b)
@@ -293,7 +293,7 @@ static const char *with_names(const char *why, const struct known *known, size_t
 		if (!in_command && ip_parse(word, &ip))
 			k = bsearch(&ip, known, n_known, sizeof(*known), by_ip);
 		if (k)
-			text_add(&t, "%s (%s)%.*s", k->name, word, (int)(n - len), why + len);
+			text_add(&t, "%s (%s)%.*s", k->node->name, word, (int)(n - len), why + len);
 		else
 			text_add(&t, "%.*s", (int)n, why);
 		if (*why != ' ')
@@ -302,7 +302,8 @@ static const char *with_names(const char *why, const struct known *known, size_t
 	return arena_strdup(a, buf);
 }
 
-static void name_addresses(struct overview *o, struct arena *a)
+/* Returns the addresses of all nodes, sorted. */
+static const struct known *list_addresses(const struct overview *o, struct arena *a, size_t *ret_n)
 {
 	struct known *known = arena_array(a, struct known, IPV__COUNT * o->n + 1);
 	size_t n = 0;
@@ -311,9 +312,18 @@ static void name_addresses(struct overview *o, struct arena *a)
 		const struct overview_node *node = &o->v[i / IPV__COUNT];
 
 		if (ip_is_set(&node->ip[i % IPV__COUNT]))
-			known[n++] = (struct known){node->ip[i % IPV__COUNT], node->name};
+			known[n++] = (struct known){node->ip[i % IPV__COUNT], node};
 	}
 	qsort(known, n, sizeof(*known), by_ip);
+	*ret_n = n;
+	return known;
+}
+
+static void name_addresses(struct overview *o, struct arena *a)
+{
+	size_t n;
+	const struct known *known = list_addresses(o, a, &n);
+
 	for (size_t i = 0; i < o->n; i++) {
 		if (o->v[i].old || has_answered(&o->v[i]))
 			o->v[i].why = with_names(o->v[i].why, known, n, a);
@@ -380,6 +390,27 @@ static void mark_common_notes(struct overview *o)
 	}
 }
 
+static bool reaches_no_node(const struct overview_node *n)
+{
+	return !n->old &&
+	       (n->problem == CONDITION_ALL_NODES_LOST || n->problem == CONDITION_PODS_CUT_OFF);
+}
+
+static void find_lost_peers(struct overview *o, struct arena *a)
+{
+	size_t n;
+	const struct known *known = list_addresses(o, a, &n), *peer;
+	struct ip ip;
+
+	for (struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		if (v->problem != CONDITION_SOME_NODES_LOST || !ip_parse(v->peer ?: "", &ip))
+			continue;
+		peer = bsearch(&ip, known, n, sizeof(*known), by_ip);
+		if (peer && reaches_no_node(peer->node))
+			v->lost_peer = peer->node;
+	}
+}
+
 void overview(const char *facts, struct arena *a, struct overview *ret)
 {
 	struct overview o = {.n = 0};
@@ -392,6 +423,7 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 	attach(facts, "pod/", offsetof(struct overview_node, pod), a, &o);
 	attach(facts, "said/", offsetof(struct overview_node, said), a, &o);
 	attach(facts, "id/", offsetof(struct overview_node, id), a, &o);
+	attach(facts, "peer/", offsetof(struct overview_node, peer), a, &o);
 	attach(facts, "event/", offsetof(struct overview_node, event), a, &o);
 	attach(facts, "settings/", offsetof(struct overview_node, settings), a, &o);
 	attach(facts, "over/", offsetof(struct overview_node, over), a, &o);
@@ -407,5 +439,6 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 	name_addresses(&o, a);
 	mark_common_notes(&o);
 	qsort(o.v, o.n, sizeof(*o.v), worst_first);
+	find_lost_peers(&o, a);
 	*ret = o;
 }

@@ -12,6 +12,7 @@
  *	pod/a 0/1 CrashLoopBackOff	its agent's pod, as kubectl lists it
  *	said/a 1 PROBLEM		exit code of `loden status`, asked now; above 1: no answer
  *	id/a pods-cut-off		of that problem (model/condition_kinds.h)
+ *	peer/a 192.168.0.2		the other node that this problem is about
  *	settings/a backend vxlan encryption off policies on fast-path off	if it has answered
  *	outcome-dns/a unknown REASON	an outcome in that answer; "pending" is unknown, too
  *	idle/a yes			it has no pods
@@ -88,10 +89,12 @@ struct overview_node {
 	const char *setting[OVERVIEW_SETTING__COUNT]; /* "" = not known */
 	struct overview_note *notes;		      /* the worst first */
 	struct overview_outcome outcomes[OUTCOME__COUNT];
+	/* The node that this one fails to reach, if that reaches no other itself; else NULL. */
+	const struct overview_node *lost_peer;
 
 	/* The values of its facts; NULL = there is none. */
 	const char *condition, *os, *pod, *said, *id, *event, *settings, *idle;
-	const char *over, *report, *expired;
+	const char *over, *report, *expired, *peer;
 	bool ready, leased, drained, changes;
 };
 

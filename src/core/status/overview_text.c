@@ -49,7 +49,25 @@ static void add_age(const struct overview_node *v, size_t n, struct text *t)
 	text_add(t, " ago]");
 }
 
-static void add_group(const struct overview_node *v, size_t n, bool all, struct text *t)
+/* Names the nodes that fail to reach one of these `n`. They get no entry of their own. */
+static void add_witnesses(const struct overview *o, const struct overview_node *lost, size_t n,
+			  struct text *t)
+{
+	struct name_list nodes = {t, OVERVIEW_NAMES};
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		if (!v->lost_peer || v->lost_peer < lost || v->lost_peer >= lost + n)
+			continue;
+		if (!nodes.n)
+			text_add(t, LABEL "also reported by ", "");
+		list_add(&nodes, v->name);
+	}
+	list_end(&nodes);
+	text_add(t, nodes.n ? "\n" : "");
+}
+
+static void add_group(const struct overview *o, const struct overview_node *v, size_t n, bool all,
+		      struct text *t)
 {
 	struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
 
@@ -69,12 +87,14 @@ static void add_group(const struct overview_node *v, size_t n, bool all, struct 
 		text_add(t, LABEL "for example %s: %s\n", "", v->name, v->why);
 	else if (*v->why)
 		text_add(t, LABEL "%s\n", "", v->why);
+	if (!all)
+		add_witnesses(o, v, n, t);
 }
 
 static bool has_same_kind(const struct overview_node *a, const struct overview_node *b)
 {
 	return a->problem != CONDITION_UNKNOWN && a->problem == b->problem &&
-	       a->state == b->state && a->old == b->old;
+	       a->state == b->state && a->old == b->old && !a->lost_peer == !b->lost_peer;
 }
 
 /* Returns how many of the `max` nodes share the line of the first. Texts name local addresses and
@@ -334,8 +354,10 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	text_add(t, "\n");
 	for (size_t i = 0, n; i < o->n; i += n) {
 		n = group_size(&o->v[i], o->n - i, all);
+		if (o->v[i].lost_peer && !all)
+			continue;
 		if (all || o->v[i].state > OVERVIEW_EARLIER || n_groups++ < OVERVIEW_FAULTS)
-			add_group(&o->v[i], n, all, t);
+			add_group(o, &o->v[i], n, all, t);
 		else
 			n_hidden += n;
 	}

@@ -350,6 +350,27 @@ static void one_cause_takes_one_line(void **state _unused_)
 	assert_int_equal(count_lines(screen(facts, true)), 2 + 6 * 3);
 }
 
+#define LOSES(node, number, id, peer)                                                              \
+	"node/" node " ready leased ip4 10.0.0." number "\npod/" node " 1/1 Running\n"             \
+	"said/" node " 0 lost " peer "\nid/" node " " id "-nodes-lost\npeer/" node " 10.0.0." peer \
+	"\n"
+
+static void a_lost_node_and_its_witnesses_share_an_entry(void **state)
+{
+	const char *facts = LOSES("a", "1", "some", "3") LOSES("b", "2", "some", "3")
+		LOSES("c", "3", "all", "1") LOSES("d", "4", "some", "2")
+			LOSES("e", "5", "some", "9");
+
+	(void)state;
+	assert_non_null(strstr(screen(facts, false), "PROBLEM     c\n"
+						     "            lost 1\n"
+						     "            also reported by a, b\n"
+						     "PROBLEM     d\n"
+						     "            lost 2\n"
+						     "PROBLEM     e\n"));
+	assert_non_null(strstr(screen(facts, true), "PROBLEM     a, b\n            lost 3\n"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -365,6 +386,7 @@ int main(void)
 		cmocka_unit_test(a_node_that_is_off_appears_once),
 		cmocka_unit_test(waits_for_settings),
 		cmocka_unit_test(one_cause_takes_one_line),
+		cmocka_unit_test(a_lost_node_and_its_witnesses_share_an_entry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
