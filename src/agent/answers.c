@@ -461,11 +461,11 @@ void answers_new_pods(void *arg, const char *new_pods)
 	a->source_ops->new_pods(a->source, new_pods);
 }
 
-uint64_t answers_subjects(void *arg, const struct netpol_item *policy)
+uint64_t answers_subjects(void *arg, const struct netpol_subject *subject)
 {
 	const struct agent *a = arg;
 
-	return a->source_ops->ask_subjects(a->source, policy);
+	return a->source_ops->ask_subjects(a->source, subject);
 }
 
 /* Answers whether the policies of a new pod are in force. The engine runs at once, so the first

@@ -119,6 +119,6 @@ const char *answers_node_at(void *arg, const struct ip *ip);
 const char *answers_pod_at(void *arg, const struct ip *ip);
 /* Gives the source the text of core/netpol/early.h. */
 void answers_new_pods(void *arg, const char *new_pods);
-uint64_t answers_subjects(void *arg, const struct netpol_item *policy);
+uint64_t answers_subjects(void *arg, const struct netpol_subject *subject);
 
 #endif

@@ -107,7 +107,7 @@ struct source_ops {
 	/* Tells other nodes the text of core/netpol/early.h; borrowed until the next call. */
 	void (*new_pods)(struct source *s, const char *value);
 	/* As kube_subjects_ask(). Only with watch_policies(). */
-	uint64_t (*ask_subjects)(struct source *s, const struct netpol_item *policy);
+	uint64_t (*ask_subjects)(struct source *s, const struct netpol_subject *subject);
 	/* Finds out whether a program without NetworkPolicies replaces this agent. Returns false,
 	 * and does not call `fn`, if it cannot ask. Only with watch_policies(). */
 	bool (*ask_successor)(struct source *s, source_successor_fn *fn, void *arg);

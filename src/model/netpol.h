@@ -72,6 +72,12 @@ struct netpol_rule {
 	const char *name;  /* escaped; NULL = it has none */
 };
 
+/* The pods of one namespace to which a policy applies. */
+struct netpol_subject {
+	const char *namespace;
+	const char *pods; /* a selector */
+};
+
 struct netpol_policy {
 	const char *pods;
 

@@ -329,7 +329,7 @@ static const char *entry(uint64_t id, const char *rest)
 	return arena_printf(&arena, "%016llx%s", (unsigned long long)id, rest);
 }
 
-static bool has_no_subjects(void *arg _unused_, const struct netpol_item *policy _unused_)
+static bool has_no_subjects(void *arg _unused_, const struct netpol_subject *subject _unused_)
 {
 	return false;
 }

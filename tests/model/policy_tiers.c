@@ -230,6 +230,31 @@ static void an_unknown_pod_is_denied_and_a_node_is_not(void **state)
 	assert_has(netpol_announce(&n.np) ?: "", "=10.0.1.9");
 }
 
+static bool is_in(void *namespace, const struct netpol_subject *subject)
+{
+	return strcmp(subject->namespace, namespace) == 0;
+}
+
+static void a_policy_without_pods_announces_nothing(void **state)
+{
+	const uint64_t id = node_put_pod(&n, &(struct node_pod){"shop", "new", "app=other"});
+	static char with_pods[] = "other";
+
+	(void)state;
+	node_put_namespace(&n, "other", "team=other");
+	node_put_namespace(&n, "lab", "team=lab");
+	enforce("{tier: Admin, priority: 1, subject: {namespaces: {matchLabels: {team: lab}}}, "
+		"ingress: [{action: Deny, from: [{namespaces: {}}]}]}");
+	n.np.early.has_subjects = is_in;
+	n.np.early.arg = with_pods;
+	node_attach(&n, &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = id});
+	assert_string_equal(netpol_announce(&n.np) ?: "", "");
+	node_put_namespace(&n, "other", "team=lab");
+	node_settle(&n);
+	assert_true(n.np.early.stale);
+	assert_has(netpol_announce(&n.np) ?: "", "=10.0.1.9");
+}
+
 static void too_many_labels_escape_no_deny(void **state)
 {
 	static char labels[100000];
@@ -654,6 +679,7 @@ int main(void)
 		CASE(networks_need_neither_pods_nor_nodes),
 		CASE(sctp_has_its_own_ports),
 		CASE(an_unknown_pod_is_denied_and_a_node_is_not),
+		CASE(a_policy_without_pods_announces_nothing),
 		CASE(too_many_labels_escape_no_deny),
 		CASE(a_pod_is_closed_until_its_namespace_is_known),
 		CASE(all_but_one_port_does_not_multiply_with_classes),

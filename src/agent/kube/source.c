@@ -675,9 +675,9 @@ static void kube_new_pods(struct source *s, const char *value)
 	own_node_new_pods(s->own, value);
 }
 
-static uint64_t kube_ask_subjects(struct source *s, const struct netpol_item *policy)
+static uint64_t kube_ask_subjects(struct source *s, const struct netpol_subject *subject)
 {
-	return kube_subjects_ask(&s->subjects, s->client, policy, loop_now_ms(s->conf.loop));
+	return kube_subjects_ask(&s->subjects, s->client, subject, loop_now_ms(s->conf.loop));
 }
 
 static bool kube_ask_successor(struct source *s, source_successor_fn *fn, void *arg)

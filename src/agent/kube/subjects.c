@@ -25,14 +25,14 @@ static void on_done(void *arg, const struct kube_answer *answer)
 }
 
 static void list(struct kube_subject *e, struct kube_client *client,
-		 const struct netpol_item *policy)
+		 const struct netpol_subject *subject)
 {
 	char path[KUBE_PATH_SIZE];
 	struct text t = TEXT(path);
 
-	text_add(&t, "/api/v1/namespaces/%s/pods?limit=1", policy->profile->namespace);
+	text_add(&t, "/api/v1/namespaces/%s/pods?limit=1", subject->namespace);
 	kube_netpol_selector(NETPOL_OWN_POD, NULL, &t);
-	kube_netpol_label_selector(policy->policy->pods, &t);
+	kube_netpol_label_selector(subject->pods, &t);
 	if (t.cut || !kube_client_is_up(client)) {
 		e->has_pods = true;
 		return;
@@ -75,14 +75,13 @@ static struct kube_subject *find(struct kube_subjects *s, uint64_t key, uint64_t
 }
 
 uint64_t kube_subjects_ask(struct kube_subjects *s, struct kube_client *client,
-			   const struct netpol_item *policy, uint64_t now_ms)
+			   const struct netpol_subject *subject, uint64_t now_ms)
 {
-	struct kube_subject *e =
-		find(s, netpol_id(policy->profile->namespace, policy->policy->pods), now_ms);
+	struct kube_subject *e = find(s, netpol_id(subject->namespace, subject->pods), now_ms);
 
 	if (e && has_expired(e, now_ms)) {
 		e->asked_ms = now_ms;
-		list(e, client, policy);
+		list(e, client, subject);
 	}
 	if (!e || e->has_pods)
 		return 0;

@@ -31,7 +31,7 @@ struct netpol_agent {
 
 	struct loop_watch *announce;
 	bool announce_armed;
-	uint64_t (*subjects_fn)(void *arg, const struct netpol_item *policy);
+	uint64_t (*subjects_fn)(void *arg, const struct netpol_subject *subject);
 	uint64_t ask_again_ms; /* when a policy may have got its first pod */
 
 	struct loop_watch *save;
@@ -51,10 +51,10 @@ bool netpol_agent_denied(const struct netpol_agent *n, size_t i, struct review_f
 
 /* ---- new pods ---- */
 
-static bool has_subjects(void *arg, const struct netpol_item *policy)
+static bool has_subjects(void *arg, const struct netpol_subject *subject)
 {
 	struct netpol_agent *n = arg;
-	const uint64_t again_ms = n->subjects_fn(n->arg, policy);
+	const uint64_t again_ms = n->subjects_fn(n->arg, subject);
 
 	if (again_ms)
 		n->ask_again_ms = MIN(n->ask_again_ms, again_ms);

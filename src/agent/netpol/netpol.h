@@ -33,7 +33,7 @@ struct netpol_agent_calls {
 	/* Is called for each packet of the drop log, before its rate limit. */
 	void (*denied)(void *arg, const struct netpol_packet *packet, bool enforced);
 	/* See kube_subjects_ask(). */
-	uint64_t (*subjects)(void *arg, const struct netpol_item *policy);
+	uint64_t (*subjects)(void *arg, const struct netpol_subject *subject);
 };
 
 /* Creates the module, and never returns NULL. It copies `c`, and borrows the other arguments. */

@@ -82,6 +82,30 @@ static bool policy_selects(const struct netpol_item *policy, const struct judge_
 	return false;
 }
 
+/* Returns whether the policy may apply to any pod of the cluster. */
+static bool may_apply(const struct early *e, const struct store *s,
+		      const struct netpol_item *policy, struct work *work)
+{
+	const char *selector = policy->policy->cluster.namespaces;
+	struct netpol_subject subject = {policy->profile->namespace, policy->policy->pods};
+	const struct netpol_item *item;
+
+	if (!e->has_subjects)
+		return true;
+	if (policy->kind == NETPOL_POLICY)
+		return e->has_subjects(e->arg, &subject);
+	for (size_t at = 0; (item = store_next(s, NETPOL_BIT(NETPOL_NAMESPACE), &at));) {
+		work->done += work_of_text(strlen(selector));
+		if (work_is_over(work))
+			return true;
+		subject.namespace = item->profile->namespace;
+		if (judge_match_labels(selector, item->profile->labels) != JUDGE_MISSES &&
+		    e->has_subjects(e->arg, &subject))
+			return true;
+	}
+	return false;
+}
+
 /* Returns whether a policy needs the pod's address: one that selects it as a peer, or any if the
  * pod has moved. A search that takes too long returns true. */
 static bool is_needed(const struct early *e, const struct store *s, const struct netpol_item *pod,
@@ -93,14 +117,13 @@ static bool is_needed(const struct early *e, const struct store *s, const struct
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY) | tiers, &at));) {
+		/* With `denies_pods`, other nodes deny every pod until they know it. */
+		const bool needs_any = has_moved || policy->policy->cluster.denies_pods;
+
 		work->done += work_of_text(policy->policy->spec_bytes);
-		/* Other nodes deny every pod until they know it. */
-		if (work_is_over(work) || policy->policy->cluster.denies_pods)
+		if (work_is_over(work))
 			return true;
-		if (!has_moved && !policy_selects(policy, &peer))
-			continue;
-		if (policy->kind != NETPOL_POLICY || !e->has_subjects ||
-		    e->has_subjects(e->arg, policy))
+		if ((needs_any || policy_selects(policy, &peer)) && may_apply(e, s, policy, work))
 			return true;
 	}
 	return false;

@@ -14,7 +14,7 @@
  *   - a rule selects it, and a new pod has taken the address that its status names. This entry has
  *     no addresses. It is needed because other nodes may not watch the new pod's namespace.
  *
- * Each write reaches all agents, so a NetworkPolicy that selects no pod causes none.
+ * Each write reaches all agents, so a policy that selects no pod causes none.
  *
  * An entry counts only for a Pod that is bound to that Node, and only while the Pod has the status
  * that the entry corrects. So the usual entry, for a status without addresses, needs no write to
@@ -33,8 +33,8 @@ struct early {
 	char *text; /* for the annotation (model/netpol.h); NULL = none was made yet */
 	struct netpol_item *kept;
 	size_t n_kept; /* ever */
-	/* Set by the owner: whether a NetworkPolicy may select any pod. NULL = each may. */
-	bool (*has_subjects)(void *arg, const struct netpol_item *policy);
+	/* Set by the owner: whether such pods may exist. NULL = always. */
+	bool (*has_subjects)(void *arg, const struct netpol_subject *subject);
 	void *arg;
 };
 

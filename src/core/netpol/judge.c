@@ -91,7 +91,7 @@ static bool are_known(const char *labels)
 	return labels && strcmp(labels, NETPOL_LABELS_UNKNOWN) != 0;
 }
 
-static enum judge_match match_labels(const char *selector, const char *labels)
+enum judge_match judge_match_labels(const char *selector, const char *labels)
 {
 	if (selector[0] && !are_known(labels))
 		return strcmp(selector, NETPOL_SELECT_NONE) == 0 ? JUDGE_MISSES : JUDGE_MAY_MATCH;
@@ -103,10 +103,10 @@ static enum judge_match match_labels(const char *selector, const char *labels)
 static enum judge_match match_subject(const struct netpol_policy *p, const struct netpol_item *pod,
 				      const char *namespace_labels)
 {
-	const enum judge_match space = match_labels(p->cluster.namespaces, namespace_labels);
+	const enum judge_match space = judge_match_labels(p->cluster.namespaces, namespace_labels);
 	const enum judge_match own = store_is_flawed(pod)
 					     ? JUDGE_MAY_MATCH
-					     : match_labels(p->pods, pod->profile->labels);
+					     : judge_match_labels(p->pods, pod->profile->labels);
 
 	return MIN(space, own);
 }

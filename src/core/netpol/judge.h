@@ -111,6 +111,9 @@ enum judge_match {
 	JUDGE_MATCHES,
 };
 
+/* Tests a selector against labels, which may be unknown. */
+enum judge_match judge_match_labels(const char *selector, const char *labels);
+
 /* Returns whether the verdict is a Deny of the tier Admin, which no NetworkPolicy can override. */
 static inline bool judge_is_final(const struct judge_reason *r)
 {

@@ -12,10 +12,9 @@ static struct kube_subjects subjects;
 
 static uint64_t ask(const char *selector, uint64_t now_ms)
 {
-	const struct netpol_item policy = {.profile = &(struct netpol_profile){"shop"},
-					   .policy = &(struct netpol_policy){selector}};
+	const struct netpol_subject subject = {"shop", selector};
 
-	return kube_subjects_ask(&subjects, &kube, &policy, now_ms);
+	return kube_subjects_ask(&subjects, &kube, &subject, now_ms);
 }
 
 static void test_none_and_then_some(void **state _unused_)
