@@ -158,13 +158,28 @@ static void doctor_remedies(const char *facts, struct text *ret)
 
 static bool shows_hops, has_proxy;
 
-/* Cuts the report before the hop list, and adds the other hops' ids. */
+/* Removes the hops from a report, and keeps the fix of the deciding one. */
+static void remove_hops(const struct why *w, char *said)
+{
+	const struct hop *h = why_verdict(w);
+	char *hops = strstr(said, FACT_NAME("\n%s\n", w->head)) + 1;
+	char line[1024] = "", *fix, *end;
+
+	text_add(&TEXT(line), " %-10s %s\n", h->what, h->headline);
+	fix = strstr(hops, line) + strlen(line);
+	for (end = fix; *end == ' ';)
+		end = strchr(end, '\n') + 1;
+	*end = '\0';
+	memmove(hops, fix, strlen(fix) + 1);
+}
+
+/* Removes the hop list from the report, and adds the other hops' ids. */
 static void shorten(const struct why *w, char said[FACTS_SIZE])
 {
 	struct text t;
 
 	if (w->result != HOP_OK && !shows_hops)
-		strstr(said, FACT_NAME("\n%s\n", w->head))[1] = '\0';
+		remove_hops(w, said);
 	t = text_more(said, FACTS_SIZE);
 	for (const struct hop *h = w->hops; h < w->hops + w->n; h++)
 		if (h->cause && h != why_verdict(w))

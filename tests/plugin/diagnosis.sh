@@ -247,7 +247,7 @@ END
 wait_for 10 'it ends the connection' has_flow 'client/client +web/web +8080/tcp +[0-9]+ +ENDED +ingress: front'
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the policy first' '^BROKEN: NetworkPolicy web/front .*policy-denied' "$out"
-want_match 'sees the drop at the other end' 'but not this port; .* on node 192.168.77.2' "$out"
+want_match 'sees the drop at the other end' 'but not this port; .* on node b' "$out"
 want_match 'names the nearest rule' 'isolated by front: ingress rule 1 of web/front allows this source, but not' "$out"
 echo "$out" | sed -n '/^---/,$p' | quiet kubectl apply -f -
 wait_for 10 'its YAML allows the connection' kubectl loden why client/client web/web:8080

@@ -31,7 +31,8 @@ echo "--- ufw's policy"
 on a sh -ec 'iptables-nft -N ufw-track-input; iptables-nft -A INPUT -j ufw-track-input
 	iptables-nft -I INPUT ! -i cni0 -j ACCEPT; iptables-nft -P INPUT DROP'
 ends firewall-drop 'chain ip filter INPUT' "$A" 192.168.77.1:81
-want_match 'the fix uses ufw' 'ufw prepend allow from 10.244.0.0/16 to 192.168.77.1 port 81 proto tcp$' "$out"
+want_match 'the report ends with a fix that uses ufw' \
+	'ufw prepend allow from 10.244.0.0/16 to 192.168.77.1 port 81 proto tcp$' "$(echo "$out" | tail -n 1)"
 on a sh -ec 'iptables-nft -P INPUT ACCEPT; iptables-nft -F INPUT'
 
 echo "--- a deny rule in ufw: the exception must come before it"

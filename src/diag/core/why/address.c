@@ -193,7 +193,7 @@ static enum hop_flow report_rejected_lease(struct walk *w)
 			reason = note->text;
 	hop_fault(w, CAUSE_LEASE_REJECTED,
 		  overlaps ? "# change Network: it overlaps the node network" : "",
-		  "node %s has subnet %s%s", w->peer, CIDR(w, w->q.lease->subnet),
+		  "node %s has subnet %s%s", phrase_peer(w), CIDR(w, w->q.lease->subnet),
 		  reason[0] ? FMT(w, ": %s", reason) : "");
 	return reason[0] ? STOP : hop_ask_doctor(w, "the agent's reason");
 }

@@ -22,17 +22,17 @@ static enum hop_flow check_peer_tables(struct walk *w)
 		return CONTINUE;
 	if (w->r.last.node == w && !w->r.left)
 		return CONTINUE;
-	w->far->here = FMT(w, "node %s", phrase_node(w, &w->q.peer));
+	w->far->here = FMT(w, "node %s", phrase_peer(w));
 	w->far->e.names = w->e.names;
 	w->far->e.node_names = w->e.node_names;
 	if (STEPS(w->far, step_addressing, step_lease, step_interfaces, step_route, step_neighbour,
 		  step_fdb, step_wireguard) == CONTINUE)
 		return CONTINUE;
 	h = hop_last(w->far);
-	hop_loss(w, h->cause, h->remedy, "on node %s: %s", w->peer, h->text);
+	hop_loss(w, h->cause, h->remedy, "on node %s: %s", phrase_peer(w), h->text);
 	hop_last(w)->unexplained = h->unexplained;
 	hop_last(w)->headline = h->headline;
-	hop_last(w)->node = phrase_node(w, &w->q.peer);
+	hop_last(w)->node = phrase_peer(w);
 	hop_last(w)->node_ip = h->node_ip;
 	return STOP;
 }

@@ -128,7 +128,7 @@ static struct obstacle_item describe(struct walk *w, const struct meaning *m, co
 		item.fix = phrase_fix_rp_filter(s->node, s->in[0] ? s->in : "all");
 	if (m->checksum && s->encapsulated) {
 		item.text = FMT(w, "%s. With offload, %s leaves the checksum to its NIC", item.text,
-				s->node == w ? FMT(w, "node %s", w->peer) : "this node");
+				s->node == w ? FMT(w, "node %s", phrase_peer(w)) : "this node");
 		item.fix = phrase_run_at(w, s->node == w ? NULL : w, NETNS_NODE,
 					 phrase_fix_offload(w));
 	}

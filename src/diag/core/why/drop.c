@@ -17,9 +17,9 @@ static enum hop_flow report_leak_guard(struct walk *w, const struct rule_hit *r,
 				    "# on node %s, look for a leftover interface such as "
 				    "flannel.1:\n"
 				    "ip route get %s",
-				    w->peer, w->from),
+				    phrase_peer(w), w->from),
 				"%s are dropped %s: node %s sends them outside the tunnel", packets,
-				where, w->peer);
+				where, phrase_peer(w));
 	return hop_loss(w, CAUSE_UNENCRYPTED_DROPPED, phrase_fix_masquerade(w),
 			"%s are dropped %s: with encryption, traffic between pods and other nodes "
 			"must be masqueraded",

@@ -229,7 +229,7 @@ static const char *error_sender(struct walk *w)
 
 		is_peer |= ip_eq(from, &gateway);
 	}
-	return is_peer ? FMT(w, "node %s", phrase_node(w, &w->q.peer)) : phrase_node(w, from);
+	return is_peer ? FMT(w, "node %s", phrase_peer(w)) : phrase_node(w, from);
 }
 
 /* A TCP reset or an ICMP error came back. */

@@ -194,7 +194,7 @@ static const char *value_of(struct walk *w, const char *name)
 		{"to}", phrase_name(w, &w->q.to)},
 		{"server}", phrase_name(w, other_end ? &w->q.from : server)},
 		{"here}", w->here},
-		{"peer}", FMT(w, "node %s", phrase_node(w, &w->q.peer))},
+		{"peer}", FMT(w, "node %s", phrase_peer(w))},
 		{"where}",
 		 phrase_place(w, node ? node : w, w->r.site ? w->r.site_netns : s->netns)},
 		{"traffic}", port_name(w, other_end ? w->e.reverse_port : w->q.port)},

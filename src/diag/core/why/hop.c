@@ -31,7 +31,7 @@ enum hop_flow hop_add(struct walk *w, enum hop_result result, enum why_cause cau
 
 	h->cause = cause;
 	h->headline = hop_headline(w, cause);
-	h->node = is_on_peer(w) ? phrase_node(w, &w->q.peer) : NULL;
+	h->node = is_on_peer(w) ? phrase_peer(w) : NULL;
 	h->node_ip = is_on_peer(w) ? w->r.site->q.own : w->q.own;
 	if (fix != FIX_BY_AGENT)
 		return STOP;
@@ -64,7 +64,7 @@ enum hop_flow hop_add_loss(struct walk *w, enum why_cause cause, const char *fix
 	if (w->r.nat_text)
 		text = FMT(w, "%s. Then: %s", w->r.nat_text, text);
 	if (hop_lacks_handshake(w))
-		text = FMT(w, "no WireGuard handshake with node %s: %s", w->peer, text);
+		text = FMT(w, "no WireGuard handshake with node %s: %s", phrase_peer(w), text);
 	if (w->r.lossy && !w->r.all_lost)
 		text = FMT(w, "%u of %u probes are lost: %s", w->r.n_lost, w->r.n_sent, text);
 	return hop_add(w, w->r.unsure ? HOP_UNKNOWN : HOP_ENDS, cause,

@@ -289,6 +289,9 @@ const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
 		return purpose_of(r)->fix;
 	if (!exception[0])
 		return netfilter_show(w, r);
+	if (is_policy(r)) /* no rule has matched, so there is none to show */
+		return FMT(w, "# unless the drop is intended, allow this traffic:\n%.*s",
+			   (int)strlen(exception) - 1, exception);
 	return FMT(w, "# unless the rule is intended, allow this traffic:\n%s%s", exception,
 		   netfilter_show(w, r));
 }
@@ -436,7 +439,7 @@ enum hop_flow hop_open(struct walk *w, enum why_cause cause, const char *fix, co
 		if (is_unreached(w, rule.certain))
 			rule.fix = FMT(
 				w, "%s\n# no reply arrived, so also check the firewall of node %s",
-				rule.fix, phrase_node(w, &w->q.peer));
+				rule.fix, phrase_peer(w));
 		return hop_loss(w, CAUSE_FIREWALL_DROP,
 				hop_at(w, rule.certain->node, NETNS_NODE, rule.fix),
 				"%s. According to the ruleset, %s", seen, rule.text);

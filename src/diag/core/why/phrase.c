@@ -20,6 +20,14 @@ const char *phrase_join(struct walk *w, const char *a, const char *separator, co
 	return FMT(w, "%s%s%s", a, a[0] && b[0] ? separator : "", b);
 }
 
+/* Returns "b (192.168.77.2)", or only the address. Later lines say "node b". */
+static const char *introduce_node(struct walk *w, const struct ip *ip)
+{
+	if (!evidence_address(w->e.node_names, ip)->known)
+		return ADDR(w, *ip);
+	return FMT(w, "%s (%s)", phrase_node(w, ip), ADDR(w, *ip));
+}
+
 static const char *describe_place(struct walk *w, const struct ip *ip)
 {
 	const enum place place = walk_place(w, ip);
@@ -32,7 +40,7 @@ static const char *describe_place(struct walk *w, const struct ip *ip)
 		return "is another node";
 	if (place & (PLACE_PEER_POD | PLACE_REJECTED))
 		return FMT(w, "is a pod address on node %s",
-			   ADDR(w, evidence_address(w->e.leases, ip)->node));
+			   introduce_node(w, &evidence_address(w->e.leases, ip)->node));
 	if (place == PLACE_UNALLOCATED)
 		return "belongs to no node";
 	return place == PLACE_EXTERNAL ? "is outside the cluster" : "is unknown here";
@@ -57,7 +65,8 @@ const char *phrase_where(struct walk *w, const struct walk *node, enum netns_rol
 			   w->r.dnat.netns == NETNS_NODE ? ADDR(w, w->r.dnat.to) : w->to);
 	if (node == w)
 		return "on this node";
-	return w->q.has_peer ? FMT(w, "on node %s", w->peer) : FMT(w, "on the node with %s", w->to);
+	return w->q.has_peer ? FMT(w, "on node %s", phrase_peer(w))
+			     : FMT(w, "on the node with %s", w->to);
 }
 
 const char *phrase_name(struct walk *w, const struct ip *ip)
@@ -74,6 +83,11 @@ const char *phrase_node(struct walk *w, const struct ip *ip)
 	return name->known ? name->text : ADDR(w, *ip);
 }
 
+const char *phrase_peer(struct walk *w)
+{
+	return phrase_node(w, &w->q.peer);
+}
+
 const char *phrase_place(struct walk *w, const struct walk *node, enum netns_role netns)
 {
 	if (netns == NETNS_CLIENT)
@@ -82,8 +96,7 @@ const char *phrase_place(struct walk *w, const struct walk *node, enum netns_rol
 		return "in the server pod";
 	if (node == w)
 		return FMT(w, "on %s", w->here);
-	return w->q.has_peer ? FMT(w, "on node %s", phrase_node(w, &w->q.peer))
-			     : "on the other node";
+	return w->q.has_peer ? FMT(w, "on node %s", phrase_peer(w)) : "on the other node";
 }
 
 const char *phrase_frontend(struct walk *w)
@@ -117,7 +130,7 @@ const char *phrase_packets(struct walk *w, bool reply, bool encapsulated)
 		return FMT(w, "%s %ssegments%s on an established connection to TCP port %u", the,
 			   reply ? "replies to " : "", size, w->q.port);
 	if (encapsulated && w->q.has_peer)
-		return FMT(w, "the overlay packets %s %s", reply ? "from" : "to", w->peer);
+		return FMT(w, "the overlay packets %s %s", reply ? "from" : "to", phrase_peer(w));
 	if (reply)
 		return FMT(w, "the replies from %s", w->to);
 	if (!w->q.port)
@@ -210,8 +223,8 @@ const char *phrase_trace_both(struct walk *w)
 	if (w->q.port)
 		to = FMT(w, w->q.v6 ? "'[%s]:%u%s'" : "%s:%u%s", to, w->q.port,
 			 w->q.udp ? "/udp" : "");
-	return FMT(w, WALK_BOTH "\n# or on node %s: loden why %s %s", w->from, to, w->peer, w->from,
-		   to);
+	return FMT(w, WALK_BOTH "\n# or on node %s: loden why %s %s", w->from, to, phrase_peer(w),
+		   w->from, to);
 }
 
 const char *phrase_find_pod(struct walk *w, const char *address)

@@ -15,9 +15,10 @@ const char *phrase_shell(struct walk *w, const char *name); /* quoted as one wor
 const char *phrase_join(struct walk *w, const char *a, const char *separator,
 			const char *b); /* either may be "" */
 const char *phrase_ends(struct walk *w);
-/* These return a name for headlines if it is known, and else the address. */
+/* These return a name if it is known, and else the address. */
 const char *phrase_name(struct walk *w, const struct ip *ip);
 const char *phrase_node(struct walk *w, const struct ip *ip);
+const char *phrase_peer(struct walk *w); /* of the other node */
 const char *phrase_place(struct walk *w, const struct walk *node, enum netns_role netns);
 /* "on this node", "in pod 10.244.1.5" */
 const char *phrase_where(struct walk *w, const struct walk *node, enum netns_role netns);

@@ -182,7 +182,8 @@ static enum hop_flow check_socket(struct walk *w)
 	FOR_EACH(c, w->far ? w->far->e.counters : NULL)
 		if (text_ends(c->counter, "InCsumErrors"))
 			return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
-					"%s, and node %s counts checksum errors", seen, w->peer);
+					"%s, and node %s counts checksum errors", seen,
+					phrase_peer(w));
 	return hop_open(w, CAUSE_CONNECT_FAILS, phrase_trace_both(w), seen,
 			"whether offload, a rate limit or an owner match causes it");
 }

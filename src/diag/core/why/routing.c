@@ -222,13 +222,13 @@ enum hop_flow step_peer_route(struct walk *w)
 
 	if (route->none)
 		return hop_loss(w, CAUSE_ROUTE_MISSING, FMT(w, "ip route get %s", w->peer),
-				"no route to node %s (%s)", w->peer, type ? type : "none");
+				"no route to node %s (%s)", phrase_peer(w), type ? type : "none");
 	if (!route->dev[0] || !walk_is_off_uplink(w, route->dev) || walk_is_tunnel(w, route->dev))
 		return CONTINUE;
 	return hop_loss(w, rule ? CAUSE_IP_RULE : CAUSE_ROUTE_CONFLICT,
 			rule ? fix_exempt(w, rule, &w->q.peer) : fix_remove(w, route, &w->q.peer),
 			"route %s sends packets for node %s via %s instead of uplink %s",
-			routing_name(w, route), w->peer, route->dev, w->q.uplink);
+			routing_name(w, route), phrase_peer(w), route->dev, w->q.uplink);
 }
 
 /* ---- the next hop ---- */

@@ -100,7 +100,7 @@ static enum hop_flow report_remote_pod(struct walk *w)
 /* The destination belongs to the other node, but is not its public IP. */
 static enum hop_flow report_secondary_address(struct walk *w, const char *seen)
 {
-	const char *node = ADDR(w, w->far->q.own);
+	const char *node = phrase_node(w, &w->far->q.own);
 
 	if (w->r.last.reply)
 		return hop_loss(w, CAUSE_NODE_IP_UNROUTED,
@@ -110,7 +110,7 @@ static enum hop_flow report_secondary_address(struct walk *w, const char *seen)
 	return hop_loss(w, CAUSE_NODE_IP_UNROUTED,
 			"# use the node's public IP, add a route, or change kubelet's --node-ip",
 			"%s. %s belongs to node %s, whose public IP is %s", seen, w->to, node,
-			node);
+			ADDR(w, w->far->q.own));
 }
 
 /* Each control probe differs from the main one in one thing: protocol, source or distance. */

@@ -103,7 +103,7 @@ enum hop_flow step_compare_nodes(struct walk *w)
 				"# give both nodes the same configuration. Agents follow it live,\n"
 				"# so restart one only if its status asks for that",
 				"this node uses %s, and node %s uses %s", describe_overlay(w),
-				w->peer, describe_overlay(w->far));
+				phrase_peer(w), describe_overlay(w->far));
 	here = underlay_link(w);
 	there = underlay_link(w->far);
 	if (!here->mtu || !there->mtu || here->mtu == there->mtu || !loses_only_large(w))
@@ -112,7 +112,7 @@ enum hop_flow step_compare_nodes(struct walk *w)
 			FMT(w, "# use one MTU on both, or set Backend.MTU to %u",
 			    MIN(here->mtu, there->mtu)),
 			"%s has MTU %u on this node, and %s has %u on node %s", here->name,
-			here->mtu, there->name, there->mtu, w->peer);
+			here->mtu, there->name, there->mtu, phrase_peer(w));
 }
 
 /* ---- the next hop to the other node ---- */
@@ -139,16 +139,16 @@ static enum hop_flow report_peer_arp(struct walk *w, const char *dev)
 			"restart its agent:\n"
 			"kubectl get nodes -o yaml | grep -wF public-ip",
 			"node %s publishes %s, which sends no ARP reply on %s. It sends from %s",
-			w->peer, w->peer, dev, ADDR(w, *source));
+			phrase_peer(w), w->peer, dev, ADDR(w, *source));
 	if (w->far)
 		return hop_open(w, CAUSE_PEER_UNREACHABLE,
 				"# compare the VLANs and netmasks of both nodes:\nip -brief "
 				"address",
-				FMT(w, "node %s is up, but ARP for %s gets no reply on %s", w->peer,
-				    w->peer, dev),
+				FMT(w, "node %s is up, but ARP for %s gets no reply on %s",
+				    phrase_peer(w), w->peer, dev),
 				"whether they are on different segments, or ARP is filtered");
 	return hop_open(w, CAUSE_PEER_UNREACHABLE, "",
-			FMT(w, "node %s does not reply to ARP on %s", w->peer, dev),
+			FMT(w, "node %s does not reply to ARP on %s", phrase_peer(w), dev),
 			"whether it is down or on another network");
 }
 
@@ -168,13 +168,13 @@ enum hop_flow step_next_hop(struct walk *w)
 		return hop_loss(w, CAUSE_RP_FILTER, phrase_fix_rp_filter(w, "all"),
 				"packets from node %s to %s do not arrive on %s, which the return "
 				"route uses",
-				w->peer, ADDR(w, w->e.route.peer.src), dev);
+				phrase_peer(w), ADDR(w, w->e.route.peer.src), dev);
 	if (n->failed && !direct)
 		return hop_loss(
 			w, CAUSE_PEER_UNREACHABLE,
 			FMT(w, "# check the route:\nip route get %s", w->peer),
 			"the route to node %s uses gateway %s, which sends no ARP reply on %s",
-			w->peer, ADDR(w, n->ip), dev);
+			phrase_peer(w), ADDR(w, n->ip), dev);
 	if (step_peer_route(w) == STOP)
 		return STOP;
 	if (n->failed)
@@ -183,8 +183,8 @@ enum hop_flow step_next_hop(struct walk *w)
 		return CONTINUE;
 	return hop_loss(w, CAUSE_NEIGHBOUR_STALE,
 			FMT(w, "ip neigh del %s dev %s", w->peer, phrase_shell(w, dev)),
-			"packets for node %s go to %s on %s instead of %s", w->peer, MAC(w, n->mac),
-			dev, MAC(w, *actual));
+			"packets for node %s go to %s on %s instead of %s", phrase_peer(w),
+			MAC(w, n->mac), dev, MAC(w, *actual));
 }
 
 /* ---- between the nodes ---- */
@@ -293,7 +293,7 @@ static struct diagnosis diagnose_underlay(struct walk *w, bool has_xdp)
 static enum hop_flow check_both_traces(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
-	const char *nodes[] = {"this node", FMT(w, "node %s", w->peer)},
+	const char *nodes[] = {"this node", FMT(w, "node %s", phrase_peer(w))},
 		   *directions[] = {"forward", "return"};
 	const char *xdp = obstacle_xdp(w, s->reply ? w : w->far);
 	struct diagnosis d = diagnose_underlay(w, xdp[0]);
@@ -365,7 +365,7 @@ static enum hop_flow check_underlay(struct walk *w)
 		return check_kubelet(w);
 	return hop_open(
 		w, CAUSE_PEER_UNREACHABLE, phrase_trace_both(w),
-		FMT(w, "node %s replies neither to pings nor over the overlay", w->peer),
+		FMT(w, "node %s replies neither to pings nor over the overlay", phrase_peer(w)),
 		walk_is_tunnel(w, via)
 			? FMT(w, "whether it is down, or tunnel %s does not lead there", via)
 			: "whether it is down, or a firewall drops everything");
@@ -376,24 +376,25 @@ static enum hop_flow check_underlay(struct walk *w)
 static enum hop_flow report_overlay(struct walk *w)
 {
 	const struct probe_result *port = &w->e.probe.overlay_port;
-	const char *seen = FMT(w, "node %s is up, but does not reply %s", w->peer,
+	const char *seen = FMT(w, "node %s is up, but does not reply %s", phrase_peer(w),
 			       uses_overlay(w) ? FMT(w, "via %s", w->r.dev) : "at its pod gateway");
 
 	if (ip_is_set(&port->error_from) && uses_overlay(w))
 		return hop_open(w, CAUSE_OVERLAY_REJECTED, phrase_trace_both(w),
 				FMT(w, "%s rejects %s of node %s (ICMP %s)",
-				    ADDR(w, port->error_from), outer_traffic(w), w->peer,
+				    ADDR(w, port->error_from), outer_traffic(w), phrase_peer(w),
 				    phrase_icmp(w, port)),
 				"whether its firewall does that, or it has no overlay interface");
 	if (w->far && !w->r.last.reply && w->far->e.wg.received.value)
 		return hop_open(
 			w, CAUSE_WIREGUARD_NOT_DECRYPTED,
 			"# compare both agents' PSK and keys:\nwg show",
-			FMT(w, "encrypted packets reach node %s, but no probe does", w->peer),
+			FMT(w, "encrypted packets reach node %s, but no probe does",
+			    phrase_peer(w)),
 			"whether its firewall drops them, the keys differ, or its handshake reply "
 			"is lost");
 	if (!peer_is_up(w))
-		seen = FMT(w, "node %s does not reply via %s", w->peer, w->r.dev);
+		seen = FMT(w, "node %s does not reply via %s", phrase_peer(w), w->r.dev);
 	if (w->e.peer_probe_age_s[0])
 		seen = FMT(w, "%s. Its own probes arrived %s s ago, so the forward path fails",
 			   seen, w->e.peer_probe_age_s);
@@ -412,8 +413,8 @@ static enum hop_flow check_overlay(struct walk *w)
 		return hop_open(w, CAUSE_OVERLAY_INPUT_DROPPED,
 				FMT(w, "# check that the firewall of this node allows incoming %s",
 				    outer_traffic(w)),
-				FMT(w, "replies from node %s arrive, but never reach %s", w->peer,
-				    w->r.dev),
+				FMT(w, "replies from node %s arrive, but never reach %s",
+				    phrase_peer(w), w->r.dev),
 				"which rule or setting drops them");
 	if (w->e.probe.overlay.answered)
 		return hop_ok(w, "overlay", "%s replies in %s",

@@ -150,7 +150,6 @@ void why_report(const struct why *w, struct text *t)
 			 why_cause_id(cause->cause));
 		if (cause->text[0])
 			text_add(t, "%5s %-10s %s\n", "", "seen", cause->text);
-		add_fix(cause, t);
 	} else {
 		cause = NULL;
 	}
@@ -158,14 +157,12 @@ void why_report(const struct why *w, struct text *t)
 		text_add(t, "%s\n", w->caveat);
 	text_add(t, "%s\n", w->head);
 	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		const char *evidence = h == cause ? "" : h->text;
+
 		text_add(t, "%-5s %-10s ", labels[h->result], h->what);
-		if (h == cause) {
-			text_add(t, "see above\n");
-			continue;
-		}
 		if (h->headline)
-			text_add(t, "%s%s", h->headline, h->text[0] ? ": " : "");
-		text_add(t, "%s\n", h->text);
+			text_add(t, "%s%s", h->headline, evidence[0] ? ": " : "");
+		text_add(t, "%s\n", evidence);
 		add_fix(h, t);
 	}
 }

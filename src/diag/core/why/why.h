@@ -153,7 +153,7 @@ void why_unmask(struct why *w, struct arena *a);
  * the first open one. Otherwise it is the last hop with that result. */
 const struct hop *why_verdict(const struct why *w);
 
-/* Writes the report for people. */
+/* Writes the report for people: the verdict with its evidence, and then each hop with its fix. */
 void why_report(const struct why *w, struct text *t);
 
 #endif
