@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the results of one run into docs/measurements.md, its chart, tests/bench/results.md and the list of misses.
+"""Writes the results of one run into docs/measurements.md, its chart, and the other pages of PAGES.
 
     page.py [--provisional] build/bench.json    publishes that run, and keeps it as tests/bench/published.json
     page.py --update build/bench.json           publishes its benches, and keeps the other published ones
@@ -24,7 +24,8 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 PUBLISHED = ROOT / "tests/bench/published.json"
 CHART = ROOT / "docs/pictures/traffic.svg"
-PAGES = [ROOT / "docs/measurements.md", ROOT / "tests/bench/results.md", ROOT / "tests/bench/README.md"]
+PAGES = [ROOT / name for name in ("docs/measurements.md", "docs/reference/fast-path.md",
+                                  "docs/reference/policy-limits.md", "tests/bench/results.md", "tests/bench/README.md")]
 PLACEHOLDER = re.compile(r"\{([^{}:]+)(?::(theirs|ratio|repair))?\}")
 BLOCK = re.compile(r"(<!-- results: (\S+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PATIENCE_MS = 5000  # of ../agent.sh, for a repair by flanneld
