@@ -150,6 +150,33 @@ def section_blocks(section, heads):
 # --- the pages ------------------------------------------------------------------------------------
 
 KEY_HEADS = ['key', 'value', 'description']
+CONDITIONS_INTRODUCTION = '''\
+`kubectl loden status NODE` reports a node's problems as conditions, which are not those of the Node object. In
+JSON, each has a stable `id`, a `severity`, `unready`, a `text`, the other node as `peer`, and a `remedy`, whose
+lines are commands or `#` comments. `kubectl loden explain ID` prints the next step, and other ids of the same
+fault.
+
+| severity | meaning | `loden status` prints | alert |
+|---|---|---|---|
+| `broken` | The node's network is not set up. | `NOT READY`, and exits 1 | yes |
+| `fault` | Some traffic, pod starts, policies or encryption fail. | `READY, BUT` | yes |
+| `risk` | No outage is known. | `READY`, and a note | no |
+
+`kubectl loden status` exits 1 for the first two. After 30 s of `NOT READY`, the Node gets the `NetworkUnavailable`
+condition, and no new pods. One bad node makes no other node unready. Some faults of the configuration and of
+policies print `NOT READY`, too, although running pods keep their network. For a ClusterNetworkPolicy, `audit` below
+means [its own mode](../cluster-policies.md#modes).
+
+A node lists at most 32 conditions, and 8 with one id. They also appear in `doctor` (JSON field `condition`) and the
+`loden_conditions` metric. After 30 s, the worst fault becomes an Event of the Node, with its id in the `problem`
+label. On recovery, its reason becomes `NetworkRecovered`.
+
+## Outcomes
+
+The agent also [measures](../design/outcomes.md) whether pods reach other nodes' pods and Services, DNS responds,
+new pods get a network, and addresses are unique. Each outcome is `ok`, `failing` or `unknown`, and a failure
+becomes a fault within 60 s. The DNS cache can add 30 s for outside names. With etcd, only the first is measured.
+`--probe=false` turns all off.'''
 
 
 def commands_page(loden):
@@ -224,6 +251,23 @@ def metrics_page(loden):
     ]
 
 
+def id_tables(loden: Callable[..., str], command: str, columns: dict[str, str]) -> list[str]:
+    """A table for each group of a command's ids. `columns` maps each head to a label in the output of `explain`."""
+    blocks = []
+    for title, lines in re.findall(rf'^(.+) \({command}\):\n((?:  .*\n)+)', loden('explain', '--terminal=0'), re.M):
+        paste = ' '.join(f'[{name}]' for name in re.findall(r'^  (\S+)', lines, re.M))
+        explained = loden('explain', paste, '--terminal=0')
+        rows = []
+        for name, entry in re.findall(rf'^(\S+) \({command}\)\n((?:  .*\n)+)', explained, re.M):
+            said = dict(re.findall(r'^  (\w+) +(.*)', entry, re.M))
+            cells = [prose(said[label]) for label in columns.values()]
+            cells[-1] += ''.join(f' [Details](../{page}).' for page in re.findall(r'[Ss]ee docs/(\S+\.md)', entry))
+            rows.append([f'`{name}`', *cells])
+        heading = 'CNI' if title == 'cni' else title[0].upper() + title[1:]
+        blocks += [f'## {heading}', table(['id', *columns], rows)]
+    return blocks
+
+
 def findings_page(loden):
     blocks = [
         '[`loden doctor`](commands.md#loden-doctor) prints the id of each finding in brackets, with the evidence and\n'
@@ -231,14 +275,19 @@ def findings_page(loden):
         'Words such as FILE and PORT stand for the values that doctor finds on the node.\n'
         'Some findings about policies are [only hints](policies.md#risks-and-hints).',
     ]
-    for title, checks in re.findall(r'^\n(.+):\n((?:  .*\n)+)', loden('explain', '--terminal=0'), re.M):
-        rows = []
-        for check in re.findall(r'^  (\S+)', checks, re.M):
-            said = dict(re.findall(r'^  (means|effect) +(.*)', loden('explain', check, '--terminal=0'), re.M))
-            rows.append([f'`{check}`', prose(said['means']), prose(said['effect'])])
-        heading = 'CNI' if title == 'cni' else title[0].upper() + title[1:]
-        blocks += [f'## {heading}', table(['id', 'cause', 'effect'], rows)]
-    return blocks
+    return blocks + id_tables(loden, 'doctor', {'cause': 'means', 'effect': 'effect'})
+
+
+def conditions_page(loden: Callable[..., str]) -> list[str]:
+    return [CONDITIONS_INTRODUCTION, *id_tables(loden, 'status', {'meaning': 'means'})]
+
+
+def causes_page(loden: Callable[..., str]) -> list[str]:
+    return [
+        'Each verdict of [`why`](../why.md) has an id, which stays the same between releases.\n'
+        '`kubectl loden explain ID` adds the next step, and other ids of the same fault.',
+        *id_tables(loden, 'why', {'meaning': 'means'}),
+    ]
 
 
 def chart_values():
@@ -329,6 +378,10 @@ PAGES = [
      'src/wire/metrics.c', metrics_page),
     ('findings.md', 'Findings of loden doctor', 'the id, cause and effect of each finding',
      'src/diag/core/doctor', findings_page),
+    ('conditions.md', 'Conditions', 'the id and meaning of each condition of `status`',
+     'src/model/condition_kinds*.h', conditions_page),
+    ('why-causes.md', 'Causes that `why` reports', 'the id and meaning of each cause',
+     'src/diag/core/why/cause_*.h', causes_page),
 ]
 
 

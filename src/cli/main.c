@@ -85,7 +85,7 @@ static const struct command {
 	{"policy", flows_policy_main, "try FILE: list the connections that new policies would deny",
 	 3},
 	{"history", history_main, "show past repairs, outages and restarts on this node", 2, true},
-	{"explain", explain_main, "explain an error message from a log", 2, true, 96},
+	{"explain", explain_main, "explain an error message or an id", 2, true, 96},
 	{"bundle", bundle_main, "print a support bundle to attach to a bug report", 2},
 	{"plan", preview_main, "preview pending changes, or those of a new configuration", 2, true},
 	{"rotate-key", commands_rotate_key, "give this node a new WireGuard key"},

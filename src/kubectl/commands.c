@@ -256,7 +256,7 @@ const struct commands_row commands_table[] = {
 		.name = "explain",
 		.run = run_explain,
 		.operands = COMMANDS_TEXT,
-		.summary = "Explain an error message or the id of a finding.",
+		.summary = "Explain an error message, or an id from status, doctor or why.",
 		.details = "With -, it reads a log from standard input. Without TEXT, it lists "
 			   "all ids.",
 		.examples = "kubectl loden explain 'cni plugin not initialized'\n"

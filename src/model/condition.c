@@ -57,7 +57,8 @@
 
 #define ADVICE "# "
 
-#define ROW(symbol, ...) [CONDITION_##symbol] = {__VA_ARGS__},
+#define ROW(symbol, id, severity, means, next, ...) \
+	[CONDITION_##symbol] = {id, severity, __VA_ARGS__},
 
 const struct condition_kind condition_kinds[] = {CONDITION_KINDS(ROW)};
 

@@ -7,7 +7,7 @@
  *	c = conditions_add(list, CONDITION_HOST_PORT_CONFLICT, "the pod %s has the port", pod);
  *	condition_advise(c, "give it another hostPort");
  *
- * To add a kind: a row in model/condition_kinds.h, and one in docs/reference/conditions.md.
+ * To add a kind: a row in model/condition_kinds.h. Then run docs/reference/make.py.
  */
 
 #include "base/arena.h"

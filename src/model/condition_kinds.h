@@ -1,148 +1,183 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_CONDITION_KINDS_H
 #define MODEL_CONDITION_KINDS_H
-/* All kinds of conditions (model/condition.h): the symbol, then the fields of struct
- * condition_kind. docs/reference/conditions.md says what each means. Among equally severe
- * conditions, the earlier row is shown first. model/condition.c has the fixes and FAILS(). */
+/* All kinds of conditions (model/condition.h): symbol, id, severity, meaning, next step, and other
+ * fields of struct condition_kind. Among equally severe conditions, the earlier row is shown first.
+ * model/condition.c has the fixes and FAILS(). Only diag/core/explain/ids.c compiles the meanings
+ * and next steps. */
+
+#include "model/condition_kinds_network.h"
+#include "model/condition_kinds_policy.h"
+
+#define NEXT_REMEDY  "" /* the row's .remedy */
+#define NEXT_DOCTOR  "Find the cause: loden doctor"
+#define NEXT_MESSAGE "Correct the cause that the message names."
+#define NEXT_RETRIES NEXT_MESSAGE " The agent retries."
 
 /* clang-format off */
 #define CONDITION_KINDS(X) \
 	/* This node's setup, and what probes show. */ \
 	X(CONFIGURATION_REFUSED, "configuration-refused", SEVERITY_FAULT, \
+	  "`net-conf.json` is invalid. The previous one stays in use.", NEXT_REMEDY, \
 	  .unready = true, .primary = true, .remedy = FIX_CONFIGURATION) \
-	X(NODE_NAME_SHARED, "node-name-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
-	X(AGENT_WAITING, "agent-waiting", SEVERITY_BROKEN, .unready = true, .primary = true) \
-	X(SETUP_INCOMPLETE, "setup-incomplete", SEVERITY_BROKEN, \
+	X(NODE_NAME_SHARED, "node-name-shared", SEVERITY_FAULT, \
+	  "Two machines write their addresses to this Node. The one that came later is unready, " \
+	  "and tries again every 5 minutes.", "Rename one machine, and join it again.", \
+	  FAILS(UNIQUE_ADDRESSES)) \
+	X(AGENT_WAITING, "agent-waiting", SEVERITY_BROKEN, \
+	  "The agent has no configuration, interface or subnet yet.", NEXT_RETRIES, \
 	  .unready = true, .primary = true) \
-	X(LEASE_NOT_PUBLISHED, "lease-not-published", SEVERITY_FAULT, .remedy = FIX_NODE_PATCH) \
-	X(UPLINK_NO_CARRIER, "uplink-no-carrier", SEVERITY_FAULT, .primary = true) \
-	X(PEERS_DIVERTED, "peers-diverted", SEVERITY_FAULT, .primary = true) \
-	X(NODE_IP_DUPLICATE, "node-ip-duplicate", SEVERITY_FAULT, .primary = true) \
-	X(PUBLIC_IP_STALE, "public-ip-stale", SEVERITY_FAULT, .primary = true) \
-	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
-	X(PEERS_STALE, "peers-stale", SEVERITY_FAULT, .primary = true) \
-	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
-	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, .primary = true, FAILS(POD_TO_POD)) \
-	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, .primary = true) \
-	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, .primary = true) \
-	X(IPV6_DOWN, "ipv6-down", SEVERITY_FAULT, .primary = true) \
-	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, .primary = true) \
-	X(FLANNELD_RUNS_TOO, "flanneld-runs-too", SEVERITY_FAULT, .remedy = FIX_FLANNELD) \
-	X(CHANGE_STUCK, "change-stuck", SEVERITY_FAULT, .primary = true) \
+	X(SETUP_INCOMPLETE, "setup-incomplete", SEVERITY_BROKEN, \
+	  "An interface, route or rule is missing, or the node has lost its subnet.", \
+	  NEXT_RETRIES, .unready = true, .primary = true) \
+	X(LEASE_NOT_PUBLISHED, "lease-not-published", SEVERITY_FAULT, \
+	  "The agent cannot write its lease to its Node, for example because of a webhook or an " \
+	  "admission policy.", NEXT_REMEDY, .remedy = FIX_NODE_PATCH) \
+	X(UPLINK_NO_CARRIER, "uplink-no-carrier", SEVERITY_FAULT, \
+	  "Other nodes or the lease source do not respond, and the interface to them has no " \
+	  "carrier.", "Check its cable, switch port or Wi-Fi.", .primary = true) \
+	X(PEERS_DIVERTED, "peers-diverted", SEVERITY_FAULT, \
+	  "A node does not respond, and a routing rule or route of this node diverts or rejects " \
+	  "packets for it or its pods.", "Correct the rule or route that the message names.", \
+	  .primary = true) \
+	X(NODE_IP_DUPLICATE, "node-ip-duplicate", SEVERITY_FAULT, \
+	  "A node does not respond, and another host replies to ARP for this node's IPv4 " \
+	  "address.", "Give that host or this node another address.", .primary = true) \
+	X(PUBLIC_IP_STALE, "public-ip-stale", SEVERITY_FAULT, \
+	  "No node responds, and this one publishes an IPv4 address of the local network that " \
+	  "it does not have.", "Correct --public-ip, or the annotation that the message names.", \
+	  .primary = true) \
+	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, \
+	  "The node does not forward new connections from or to its pods.", NEXT_DOCTOR, \
+	  .primary = true, FAILS(POD_TO_POD)) \
+	X(PEERS_STALE, "peers-stale", SEVERITY_FAULT, \
+	  "A node does not respond, and neither does the lease source, so its address may be " \
+	  "out of date.", NEXT_DOCTOR, .primary = true) \
+	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, \
+	  "No probed node responds. The node becomes unready if the others prove that the fault " \
+	  "is its own.", NEXT_DOCTOR, .primary = true, FAILS(POD_TO_POD)) \
+	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, \
+	  "Some probed nodes do not respond.", "See which: loden nodes", \
+	  .primary = true, FAILS(POD_TO_POD)) \
+	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, \
+	  "The previous agent reported lost nodes, and probes have no result yet. At most 40 s.", \
+	  "Probe them now: loden nodes", .primary = true) \
+	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, \
+	  "A command of the `extension` backend fails.", \
+	  "Correct the command. If its text changes, restart the agent.", .primary = true) \
+	X(IPV6_DOWN, "ipv6-down", SEVERITY_FAULT, \
+	  "In a dual-stack cluster, only IPv4 is set up.", NEXT_RETRIES, .primary = true) \
+	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, \
+	  "The API server or etcd does not respond, so new nodes stay unknown.", NEXT_DOCTOR, \
+	  .primary = true) \
+	X(FLANNELD_RUNS_TOO, "flanneld-runs-too", SEVERITY_FAULT, \
+	  "flanneld manages the same node.", NEXT_REMEDY, .remedy = FIX_FLANNELD) \
+	X(CHANGE_STUCK, "change-stuck", SEVERITY_FAULT, \
+	  "A backend change cannot continue.", \
+	  "Fix the cause, or restore the previous Backend. See docs/backends/change.md", \
+	  .primary = true) \
 	/* Pod start and Services. */ \
-	X(CNI_UNUSABLE, "cni-unusable", SEVERITY_BROKEN, .unready = true, FAILS(NEW_PODS)) \
-	X(RUNTIME_NEEDS_RESTART, "runtime-needs-restart", SEVERITY_FAULT, FAILS(NEW_PODS)) \
-	X(CNI_MISCONFIGURED, "cni-misconfigured", SEVERITY_FAULT) \
-	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE, \
-	  FAILS(SERVICES)) \
-	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
-	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
-	X(MIGRATION_PENDING, "migration-pending", SEVERITY_RISK) \
-	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
+	X(CNI_UNUSABLE, "cni-unusable", SEVERITY_BROKEN, \
+	  "A CNI plugin or the CNI configuration is missing or invalid, so no pod can start.", \
+	  NEXT_DOCTOR, .unready = true, FAILS(NEW_PODS)) \
+	X(RUNTIME_NEEDS_RESTART, "runtime-needs-restart", SEVERITY_FAULT, \
+	  "The container runtime has had no network since its CNI directory was removed, " \
+	  "although the files are back.", "Restart the container runtime.", FAILS(NEW_PODS)) \
+	X(CNI_MISCONFIGURED, "cni-misconfigured", SEVERITY_FAULT, \
+	  "The container runtime uses the CNI configuration of another network, or the " \
+	  "installed one needs a plugin that is missing.", \
+	  "Move that file away, or install the plugin.") \
+	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, \
+	  "The CNI configuration gives pods no default route, so they reach no Service.", \
+	  NEXT_REMEDY, .remedy = FIX_POD_ROUTE, FAILS(SERVICES)) \
+	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, \
+	  "With `br_netfilter` and without `hairpinMode`, a pod does not reach itself through " \
+	  "its Service.", NEXT_REMEDY, .remedy = FIX_HAIRPIN) \
+	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT, \
+	  "Running pods have addresses of an earlier subnet or `Network`, or of another CNI " \
+	  "configuration.", "Recreate these pods.", FAILS(POD_TO_POD)) \
+	X(MIGRATION_PENDING, "migration-pending", SEVERITY_RISK, \
+	  "Cilium or Calico still runs here, and gives new pods their network.", \
+	  "Move the node. See docs/install/from-cilium-or-calico.md") \
+	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK, \
+	  "A CNI file could not be updated. Pods start with the installed one.", NEXT_MESSAGE) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
-	  .remedy = FIX_BRIDGE_NETFILTER, FAILS(SERVICES)) \
+	  "Pods of the reference `bridge` plugin reach no Service on their own node, because " \
+	  "`br_netfilter` is off.", NEXT_REMEDY, .remedy = FIX_BRIDGE_NETFILTER, FAILS(SERVICES)) \
 	X(BRIDGE_PORTS_ISOLATED, "bridge-ports-isolated", SEVERITY_FAULT, \
-	  .remedy = FIX_ISOLATED_PORTS, FAILS(SERVICES)) \
-	X(CNI_PLUGIN_INVALID, "cni-plugin-invalid", SEVERITY_RISK) \
-	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
-	X(IPV6_WAITS, "ipv6-waits", SEVERITY_RISK) \
-	X(PODS_WITHOUT_IPV6, "pods-without-ipv6", SEVERITY_RISK) \
-	/* NetworkPolicies. */ \
-	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true, \
-	  FAILS(NEW_PODS)) \
-	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true, \
-	  FAILS(NEW_PODS)) \
-	X(POLICY_RULES_REFUSED, "policy-rules-refused", SEVERITY_FAULT) \
-	X(POLICY_INCOMPLETE, "policy-incomplete", SEVERITY_FAULT) \
-	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT) \
-	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT) \
-	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT, FAILS(NEW_PODS)) \
-	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT) \
-	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT) \
-	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT) \
-	/* The faults above may explain it. */ \
-	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT, FAILS(NEW_PODS)) \
-	X(POLICY_INVALID, "policy-invalid", SEVERITY_FAULT) \
-	X(POLICY_RECHECK_FAILED, "policy-recheck-failed", SEVERITY_FAULT) \
-	X(POLICY_MEMORY_LOW, "policy-memory-low", SEVERITY_RISK) \
-	X(POLICY_NEEDS_IP_MASQ, "policy-needs-ip-masq", SEVERITY_RISK) \
-	X(POLICY_LOG_FAILED, "policy-log-failed", SEVERITY_RISK) \
-	X(POLICY_SAVE_FAILED, "policy-save-failed", SEVERITY_RISK) \
-	X(FLOW_HISTORY_INVALID, "flow-history-invalid", SEVERITY_RISK) \
-	X(FLOW_HISTORY_FAILED, "flow-history-failed", SEVERITY_RISK) \
-	/* Leases and other nodes. */ \
-	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", SEVERITY_FAULT) \
-	X(NODE_IDENTITY_SHARED, "node-identity-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
-	X(PEER_LEFT_OUT, "peer-left-out", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
-	X(PEER_BACKEND_DIFFERS, "peer-backend-differs", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
-	X(ADDRESS_CONFLICT, "address-conflict", SEVERITY_FAULT) \
-	X(LEASE_EXPIRED, "lease-expired", SEVERITY_FAULT, .remedy = FIX_LEASE_EXPIRED) \
-	X(LEASES_MALFORMED, "leases-malformed", SEVERITY_FAULT) \
-	X(HOST_NETWORK_SHADOWED, "host-network-shadowed", SEVERITY_RISK) \
-	X(PEER_VNI_DIFFERS, "peer-vni-differs", SEVERITY_RISK) \
-	X(PEER_DOWN, "peer-down", SEVERITY_RISK) \
-	X(PEER_WITHOUT_AGENT, "peer-without-agent", SEVERITY_RISK) \
-	X(LEASE_DUPLICATE, "lease-duplicate", SEVERITY_RISK) \
-	X(LEASE_NOT_WRITTEN, "lease-not-written", SEVERITY_RISK) \
-	X(NODE_PATCH_FAILED, "node-patch-failed", SEVERITY_RISK, .remedy = FIX_NODE_PATCH) \
-	X(LEASES_VANISHED, "leases-vanished", SEVERITY_RISK, .remedy = FIX_LEASES_VANISHED) \
-	X(ANNOTATION_INVALID, "annotation-invalid", SEVERITY_RISK) \
-	X(POLICY_DATA_STALE, "policy-data-stale", SEVERITY_RISK) \
-	X(API_SERVER_BUSY, "api-server-busy", SEVERITY_RISK) \
-	/* Backends and encryption. */ \
-	X(HOST_PORT_CONFLICT, "host-port-conflict", SEVERITY_FAULT) \
-	X(HANDSHAKE_MISSING, "handshake-missing", SEVERITY_FAULT) \
-	X(POD_MTU_MIXED, "pod-mtu-mixed", SEVERITY_FAULT) \
-	X(POD_MTU_TOO_LOW, "pod-mtu-too-low", SEVERITY_FAULT) \
-	X(RELAY_MISSING, "relay-missing", SEVERITY_RISK) \
-	X(RELAY_ADDRESS_SHARED, "relay-address-shared", SEVERITY_RISK) \
-	X(BACKEND_WAITS, "backend-waits", SEVERITY_RISK, .remedy = FIX_BACKEND_WAITS) \
-	X(BACKEND_UNNAMED, "backend-unnamed", SEVERITY_RISK) \
-	X(CHANGE_IN_PROGRESS, "change-in-progress", SEVERITY_RISK) \
-	X(CHANGE_ENDS_CONNECTIONS, "change-ends-connections", SEVERITY_RISK) \
-	X(POD_MTU_KEPT, "pod-mtu-kept", SEVERITY_RISK) \
-	X(PATH_MTU_LOW, "path-mtu-low", SEVERITY_RISK) \
-	X(CHECKSUM_OFFLOAD_OFF, "checksum-offload-off", SEVERITY_RISK) \
-	X(FORWARDER_RESTARTED, "forwarder-restarted", SEVERITY_RISK) \
-	X(NETWORK_OVERLAPS_HOST, "network-overlaps-host", SEVERITY_RISK) \
-	X(CLEAR_PACKETS_DROPPED, "clear-packets-dropped", SEVERITY_RISK, \
-	  .remedy = FIX_UNENCRYPTED_DROPPED) \
-	X(CLEAR_PACKETS_PASS, "clear-packets-pass", SEVERITY_RISK, .remedy = FIX_NO_NF_TABLES) \
-	/* Firewalls and other programs. */ \
-	X(FLANNEL_RULES_LEFT, "flannel-rules-left", SEVERITY_RISK) \
-	X(FIREWALL_MAY_DROP, "firewall-may-drop", SEVERITY_RISK) \
-	X(FIREWALL_RELOADING, "firewall-reloading", SEVERITY_RISK) \
-	X(MASQUERADE_EXEMPTION_IGNORED, "masquerade-exemption-ignored", SEVERITY_RISK) \
-	X(FLANNEL_RULES_BACK, "flannel-rules-back", SEVERITY_RISK, .remedy = FIX_FLANNEL_RULES) \
-	X(OBJECT_CONTESTED, "object-contested", SEVERITY_RISK) \
-	X(BRIDGE_ADDRESS_FOREIGN, "bridge-address-foreign", SEVERITY_RISK) \
-	X(VXLAN_PORT_OPEN, "vxlan-port-open", SEVERITY_RISK, .remedy = FIX_UNGUARDED) \
-	X(SENDERS_UNKNOWN, "senders-unknown", SEVERITY_RISK, .remedy = FIX_UNGUARDED) \
-	X(STRANGERS_DROPPED, "strangers-dropped", SEVERITY_RISK, .remedy = FIX_STRANGERS) \
-	X(VXLAN_OF_PODS_DROPPED, "vxlan-of-pods-dropped", SEVERITY_RISK, \
-	  .remedy = FIX_POD_TUNNEL) \
-	X(VXLAN_ENTRIES_ALTERED, "vxlan-entries-altered", SEVERITY_RISK) \
+	  "With `br_netfilter`, pods do not reach each other through Services: they have " \
+	  "`portIsolation`.", NEXT_REMEDY, .remedy = FIX_ISOLATED_PORTS, FAILS(SERVICES)) \
+	X(CNI_PLUGIN_INVALID, "cni-plugin-invalid", SEVERITY_RISK, \
+	  "A foreign file with the name of a CNI plugin is not an executable program.", \
+	  "Delete it. The agent then installs its own plugin.") \
+	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK, \
+	  "The Node has a podCIDR that the configuration does not cover.", \
+	  "In net-conf.json, enable that IP family with the cluster's --cluster-cidr.") \
+	X(IPV6_WAITS, "ipv6-waits", SEVERITY_RISK, \
+	  "`LodenIPv6FromIPv4` is set, and IPv6 waits for other nodes.", \
+	  "Check the version and status of these nodes. See docs/add-ipv6.md") \
+	X(PODS_WITHOUT_IPV6, "pods-without-ipv6", SEVERITY_RISK, \
+	  "Pods that started before IPv6 was added have only an IPv4 address.", "Recreate them.") \
+	CONDITION_POLICY_KINDS(X) \
+	CONDITION_NETWORK_KINDS(X) \
 	/* Failing outcomes. They follow all faults that could explain them. */ \
-	X(POD_ADDRESS_SHARED, "pod-address-shared", SEVERITY_FAULT, FAILS(UNIQUE_ADDRESSES)) \
-	X(POD_INTERFACE_LOST, "pod-interface-lost", SEVERITY_FAULT, FAILS(POD_TO_POD)) \
-	X(SERVICES_UNREACHABLE, "services-unreachable", SEVERITY_FAULT, FAILS(SERVICES)) \
-	X(KUBE_PROXY_DOWN, "kube-proxy-down", SEVERITY_FAULT, FAILS(SERVICES)) \
-	X(DNS_DENIED, "dns-denied", SEVERITY_FAULT, FAILS(DNS)) \
-	X(DNS_UNANSWERED, "dns-unanswered", SEVERITY_FAULT, FAILS(DNS)) \
-	X(DNS_OUTSIDE_FAILING, "dns-outside-failing", SEVERITY_FAULT, FAILS(DNS)) \
-	X(DNS_INSIDE_ONLY, "dns-inside-only", SEVERITY_RISK) \
-	X(RUNTIME_WITHOUT_NETWORK, "runtime-without-network", SEVERITY_FAULT, FAILS(NEW_PODS)) \
-	X(PODS_WITHOUT_NETWORK, "pods-without-network", SEVERITY_FAULT, FAILS(NEW_PODS)) \
+	X(POD_ADDRESS_SHARED, "pod-address-shared", SEVERITY_FAULT, \
+	  "Two running pods of this node have had one address for 40 s.", "Recreate both pods.", \
+	  FAILS(UNIQUE_ADDRESSES)) \
+	X(POD_INTERFACE_LOST, "pod-interface-lost", SEVERITY_FAULT, \
+	  "The interface of a running pod has been down or missing for 20 s.", \
+	  "Set the interface up, or recreate the pod.", FAILS(POD_TO_POD)) \
+	X(SERVICES_UNREACHABLE, "services-unreachable", SEVERITY_FAULT, \
+	  "Three new connections in a row from the pod bridge to a Service have failed.", \
+	  NEXT_DOCTOR, FAILS(SERVICES)) \
+	X(KUBE_PROXY_DOWN, "kube-proxy-down", SEVERITY_FAULT, \
+	  "Three health checks of kube-proxy in a row have failed. A closed port counts if it " \
+	  "was open since the node booted, or the pod is not ready.", \
+	  "Read kube-proxy's log on that node.", FAILS(SERVICES)) \
+	X(DNS_DENIED, "dns-denied", SEVERITY_FAULT, \
+	  "Policies of `kube-system` or ClusterNetworkPolicies deny a DNS pod of this node to " \
+	  "all pods of other namespaces.", "Allow UDP and TCP port 53 to the DNS pods.", \
+	  FAILS(DNS)) \
+	X(DNS_UNANSWERED, "dns-unanswered", SEVERITY_FAULT, \
+	  "Three queries in a row from this node to cluster DNS have failed, or its Service has " \
+	  "had no ready endpoint for 20 s.", NEXT_DOCTOR, FAILS(DNS)) \
+	X(DNS_OUTSIDE_FAILING, "dns-outside-failing", SEVERITY_FAULT, \
+	  "Three queries in a row for `example.com` have failed at a DNS pod of this node. One " \
+	  "has succeeded since the node booted.", NEXT_DOCTOR, FAILS(DNS)) \
+	X(DNS_INSIDE_ONLY, "dns-inside-only", SEVERITY_RISK, \
+	  "No query for `example.com` has succeeded since the node booted, as in a cluster " \
+	  "without internet access.", "If that is not intended: loden doctor") \
+	X(RUNTIME_WITHOUT_NETWORK, "runtime-without-network", SEVERITY_FAULT, \
+	  "kubelet has reported `NetworkReady=false` for 40 s. The runtime may read another CNI " \
+	  "directory.", NEXT_DOCTOR, FAILS(NEW_PODS)) \
+	X(PODS_WITHOUT_NETWORK, "pods-without-network", SEVERITY_FAULT, \
+	  "A pod has had no sandbox for 40 s, and no other pod has started since. Also, a CNI " \
+	  "plugin cannot run, or containerd creates network namespaces that get no interface.", \
+	  NEXT_DOCTOR, FAILS(NEW_PODS)) \
 	/* The agent itself. */ \
-	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK) \
-	X(SETTING_NEEDS_RESTART, "setting-needs-restart", SEVERITY_RISK) \
-	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK) \
-	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK) \
-	X(CHANGE_REFUSED, "change-refused", SEVERITY_RISK) \
-	X(SAVED_STATE_UNUSED, "saved-state-unused", SEVERITY_RISK) \
-	X(STATE_FILE_FAILED, "state-file-failed", SEVERITY_RISK) \
-	X(HEALTH_PORT_FAILED, "health-port-failed", SEVERITY_RISK) \
-	X(SYSCALL_BLOCKED, "syscall-blocked", SEVERITY_RISK)
+	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK, \
+	  "A flag or key has no effect.", NEXT_MESSAGE) \
+	X(SETTING_NEEDS_RESTART, "setting-needs-restart", SEVERITY_RISK, \
+	  "A changed `FLANNELD_` key waits for a restart.", \
+	  "Restart the DaemonSet. See docs/install/settings.md") \
+	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK, \
+	  "The default route has moved, and pod traffic stays on its interface until the agent " \
+	  "restarts.", "Choose one with --iface. See docs/install/settings.md") \
+	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK, \
+	  "Pod traffic does not use the interface with the Node's InternalIP.", \
+	  "Choose the interface with --iface.") \
+	X(CHANGE_REFUSED, "change-refused", SEVERITY_RISK, \
+	  "The kernel has refused a setting that is not essential.", NEXT_MESSAGE) \
+	X(SAVED_STATE_UNUSED, "saved-state-unused", SEVERITY_RISK, \
+	  "The saved state does not fit this node.", \
+	  "No fix is needed while the API server or etcd responds.") \
+	X(STATE_FILE_FAILED, "state-file-failed", SEVERITY_RISK, \
+	  "A file of the agent cannot be read or written.", NEXT_MESSAGE) \
+	X(HEALTH_PORT_FAILED, "health-port-failed", SEVERITY_RISK, \
+	  "The health port cannot be opened.", "Free it, or change --healthz-port.") \
+	X(SYSCALL_BLOCKED, "syscall-blocked", SEVERITY_RISK, \
+	  "The agent's sandbox has blocked a system call.", \
+	  "Report this as a bug. --sandbox=false turns the sandbox off.")
 /* clang-format on */
 
 #endif

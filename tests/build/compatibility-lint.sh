@@ -40,7 +40,7 @@ breaks src/diag/cmd/doctor.c 's/FAULT\] = 3/FAULT] = 2/' 'loden doctor exit 3 fo
 breaks docs/man/loden.8 's/1: not ready, 2:/3: not ready, 2:/' 'loden status exit 1'
 breaks src/diag/core/doctor/api.c 's/"clock-wrong",/"wrong-clock",/' 'finding clock-wrong'
 breaks src/diag/core/doctor/api.c 's/SEVERITY_RISK/SEVERITY_FAULT/' 'finding clock-wrong severity RISK'
-breaks src/diag/core/why/cause_path.h 's/"veth-down"/"port-down"/' 'cause veth-down'
+breaks src/diag/core/why/cause_ends.h 's/"veth-down"/"port-down"/' 'cause veth-down'
 breaks docs/reference/chart-values.md 's/loden.relay/loden.hub/' 'chart value loden.relay'
 breaks src/kubectl/commands.c 's/{"--nodes",/{"--only",/' 'kubectl loden test --nodes='
 breaks src/wire/status.c 's/"{s:s, s:b, s:o}", "name"/"{s:s, s:i, s:o}", "name"/' 'json status .source.up boolean'

@@ -439,12 +439,11 @@ static int check_row(const struct check *c)
 	return n_bad;
 }
 
-/* Each cause of `loden why` has a scenario and a row in the reference, which has no other rows. */
+/* Each cause of `loden why` has a scenario. */
 static int check_causes(int n_stories, char **stories)
 {
-	char *page = golden_read("docs/reference/why-causes.md");
 	bool seen[CAUSE__COUNT] = {false};
-	int n_bad = 0, n_rows = 0;
+	int n_bad = 0;
 
 	for (int i = 0; i < n_stories; i++) {
 		char *text = golden_read(stories[i]);
@@ -459,16 +458,7 @@ static int check_causes(int n_stories, char **stories)
 		if (!seen[c])
 			n_bad += fprintf(stderr, "no scenario has the cause %s\n",
 					 why_cause_id(c)) > 0;
-		if (!strstr(page, FACT_NAME("\n| `%s` |", why_cause_id(c))))
-			n_bad += fprintf(stderr, "docs/reference/why-causes.md lacks %s\n",
-					 why_cause_id(c)) > 0;
 	}
-	for (const char *at = page; (at = strstr(at, "\n| `")); at++)
-		n_rows++;
-	if (n_rows != CAUSE__COUNT - 1)
-		n_bad += fprintf(stderr, "docs/reference/why-causes.md has %d rows for %d causes\n",
-				 n_rows, CAUSE__COUNT - 1) > 0;
-	free(page);
 	return n_bad;
 }
 

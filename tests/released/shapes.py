@@ -40,7 +40,8 @@ DOCUMENTS = [
 # Values that reach a member through a struct: the member, and where their literals are.
 VALUES = [
     ('test .checks[].id', 'diag/core/conntest/plan.c', rf'^\t\{{({STRING}), {STRING}, CONNTEST_PROBE'),
-    ('why .stage', 'diag/core/why/cause_path.h', rf'X\(\w+, {STRING}, ({STRING})\)'),
+    ('why .stage', 'diag/core/why/cause_path.h', rf'X\(\w+, {STRING}, ({STRING}),'),
+    ('why .stage', 'diag/core/why/cause_ends.h', rf'X\(\w+, {STRING}, ({STRING}),'),
     ('cluster-status settings', 'wire/status_summary.c', r'("(?:on|off|changing|failed|[a-z-]*(?:enforced|pending))")'),
     ('status .outcomes', 'model/outcome.c', rf'^\t\[OUTCOME_\w+\] = \{{({STRING})'),
 ]

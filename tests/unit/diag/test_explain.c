@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
+#include "diag/core/explain/faults.h"
+#include "diag/core/explain/ids.h"
 #include "diag/core/netpol/mistake_kinds.h"
+#include "diag/core/why/cause.h"
+#include "model/condition.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -199,38 +203,93 @@ static void no_row_says_that_the_network_works(void **state _unused_)
 static void words_of_checks_are_used(void **state)
 {
 	struct explain e = read_text("ip_forward contents are not set to 1");
-	char buf[4096] = "";
 
 	(void)state;
 	assert_non_null(strstr(reported(&e.found[0]), "does not forward IPv4 packets."));
 	e = read_text("no agent answers at /run/loden/loden.sock");
 	assert_non_null(strstr(reported(&e.found[0]), "systemctl restart loden"));
-	assert_null(explain_id("forwarding-of", &arena));
-	assert_null(explain_id("the forwarding-off", &arena));
-	assert_string_equal(explain_id(" forwarding-off\n", &arena), "forwarding-off");
-	assert_string_equal(explain_id("FAULT: x  [agent-away]", &arena), "agent-away");
-	explain_check("forwarding-off", &TEXT(buf), &arena);
-	assert_non_null(strstr(buf, "sysctl -w net.ipv4.ip_forward=1"));
-	buf[0] = '\0';
-	explain_check("agent-notes", &TEXT(buf), &arena);
-	assert_non_null(strstr(buf, "  do      loden doctor\n"));
 }
 
-static void findings_about_policies_are_explained(void **state)
+static const char *explained(const char *paste)
 {
-	char buf[4096] = "";
+	_cleanup_(buffer_fini) struct buffer out = {0};
+	_cleanup_(arena_fini) struct arena a = {0};
 
-	(void)state;
+	return explain_ids(paste, &out, &a) ? arena_strdup(&arena, buffer_text(&out)) : "";
+}
+
+static void assert_explains(const char *paste, const char *part)
+{
+	if (!strstr(explained(paste), part))
+		fail_msg("%s: wanted \"%s\" in:\n%s", paste, part, explained(paste));
+}
+
+static void an_id_stands_alone_or_in_brackets(void **state _unused_)
+{
+	assert_string_equal(explained("forwarding-of"), "");
+	assert_string_equal(explained("the forwarding-off"), "");
+	assert_explains(" forwarding-off\n", "sysctl -w net.ipv4.ip_forward=1");
+	assert_explains("FAULT: x  [agent-notes]", "  do      loden doctor\n");
+	assert_explains("x [firewall-drop]\n# y [dnat-dropped]", "firewall-drop (why)\n  means");
+	assert_explains("x [firewall-drop]\n# y [dnat-dropped]", "dnat-dropped (doctor)\n  means");
+}
+
+static void each_condition_and_cause_is_explained(void **state _unused_)
+{
+	for (enum condition_id id = 1; id < CONDITION__COUNT; id++)
+		assert_explains(condition_kinds[id].name, " (status)\n  means");
+	for (enum why_cause cause = 1; cause < CAUSE__COUNT; cause++)
+		assert_explains(why_cause_id(cause), " (why)\n  means");
+	assert_explains("syscall-blocked", "--sandbox=false");
+	assert_explains("bridge-ports-isolated", "  do      # remove portIsolation");
+}
+
+static void no_row_lacks_text(void **state _unused_)
+{
+	for (const struct ids_entry *e = ids_all(&arena); e; e = e->next) {
+		if (!strchr(e->means, ' ') || !text_ends(e->means, "."))
+			fail_msg("the meaning of %s is not a sentence", e->id);
+		if (!e->steps[strspn(e->steps, "# \n")])
+			fail_msg("%s has no next step", e->id);
+	}
+}
+
+static void assert_ids_exist(const char *ids, size_t size_bytes)
+{
+	char *rest;
+
+	assert_non_null(memchr(ids, '\0', size_bytes));
+	rest = arena_strdup(&arena, ids);
+	while (rest && *rest)
+		assert_explains(strsep(&rest, " "), "  means");
+}
+
+static void other_ids_of_a_fault_are_named(void **state _unused_)
+{
+	for (const struct faults_row *f = faults_rows; f < faults_rows + faults_n_rows; f++) {
+		assert_ids_exist(f->same, sizeof(f->same));
+		assert_ids_exist(f->cases, sizeof(f->cases));
+	}
+	assert_explains("source-silent",
+			"  same    source-unavailable (status), datastore-unreachable (why)\n");
+	assert_explains("veth-down", "  covers  ptp-link-down (doctor)\n");
+	assert_explains("ptp-link-down", "  within  veth-down (why)\n");
+	/* A part of another id is not that id. */
+	assert_null(strstr(explained("no-reply"), "  within"));
+}
+
+static void findings_about_policies_are_explained(void **state _unused_)
+{
 	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
 		const char *id = mistake_kinds[m].id;
 
-		assert_string_equal(explain_id(arena_printf(&arena, "x [%s]", id), &arena), id);
+		assert_explains(arena_printf(&arena, "x [%s]", id), mistake_kinds[m].cause);
 		assert_null(doctor_check(id));
 		assert_in_range(mistake_kinds[m].effect[0], 'a', 'z');
 	}
-	explain_check("policy-without-dns", &TEXT(buf), &arena);
-	assert_non_null(strstr(buf, "  effect  The pod cannot resolve names"));
-	assert_non_null(strstr(buf, "  do      # Add the egress rule: {ports: [{port: 53,"));
+	assert_explains("policy-without-dns", "  effect  The pod cannot resolve names");
+	assert_explains("policy-without-dns",
+			"  do      # Add the egress rule: {ports: [{port: 53,");
 }
 
 static void rare_words_lead_to_texts(void **state)
@@ -253,6 +312,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(binary_input_does_no_harm, begin, end),
 		cmocka_unit_test_setup_teardown(reports_are_for_people, begin, end),
 		cmocka_unit_test_setup_teardown(reports_use_the_address, begin, end),
+		cmocka_unit_test_setup_teardown(an_id_stands_alone_or_in_brackets, begin, end),
+		cmocka_unit_test_setup_teardown(each_condition_and_cause_is_explained, begin, end),
+		cmocka_unit_test_setup_teardown(no_row_lacks_text, begin, end),
+		cmocka_unit_test_setup_teardown(other_ids_of_a_fault_are_named, begin, end),
 		cmocka_unit_test(no_row_says_that_the_network_works),
 		cmocka_unit_test_setup_teardown(words_of_checks_are_used, begin, end),
 		cmocka_unit_test_setup_teardown(findings_about_policies_are_explained, begin, end),

@@ -84,22 +84,6 @@ static void each_kind_survives_as_facts(void **state _unused_)
 	}
 }
 
-static void each_kind_is_in_the_manual(void **state _unused_)
-{
-	static char page[32768];
-	FILE *f = fopen("docs/reference/conditions.md", "re");
-	char name[64];
-
-	assert_non_null(f);
-	assert_true(fread(page, 1, sizeof(page) - 1, f) > 0);
-	fclose(f);
-	for (enum condition_id id = 1; id < CONDITION__COUNT; id++) {
-		text_add(&TEXT(name), "`%s`", condition_kinds[id].name);
-		if (!strstr(page, name))
-			fail_msg("docs/reference/conditions.md lacks %s", name);
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -107,7 +91,6 @@ int main(void)
 		cmocka_unit_test(many_risks_hide_no_fault),
 		cmocka_unit_test(a_command_is_whole_or_absent),
 		cmocka_unit_test(each_kind_survives_as_facts),
-		cmocka_unit_test(each_kind_is_in_the_manual),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

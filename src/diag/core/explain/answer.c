@@ -3,11 +3,9 @@
 
 #include <string.h>
 
-#include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
-#include "diag/core/netpol/mistake_kinds.h"
+#include "diag/core/explain/ids.h"
 
-#define REPORT_SIZE (16u << 10)
 #define N_CLOSE	    3
 #define PIECE_BYTES (64u << 10)
 
@@ -18,33 +16,31 @@ static const char usage[] =
 	"Explains an error message: its meaning, usual causes and the next command.\n"
 	"Knows messages of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the "
 	"kernel, kubectl, kubeadm, CoreDNS and Loden. Needs no network or agent.\n"
-	"  ID  a check, as loden doctor prints it in brackets; no argument lists all\n"
+	"  ID  an id that status, doctor or why prints in brackets; no argument lists all\n"
 	"  -   read a log, and explain each known message once\n"
+	"For an id, \"same\" names other ids of that fault, \"covers\" its special cases, and "
+	"\"within\" more general ids.\n"
 	"Exit code: 0 explained, 1 unknown message, 2 usage error.\n";
 
-static void list_checks(struct arena *a, struct buffer *out)
+static void list_ids(struct arena *a, struct buffer *out)
 {
-	buffer_add_text(out, usage);
-	for (size_t g = 0; g < CHECK_GROUPS; g++) {
-		const struct check_group *group = doctor_groups[g];
+	const char *group = "";
 
-		if (group->n)
-			buffer_printf(out, "\n%s:\n", group->title);
-		for (size_t i = 0; i < group->n; i++)
-			buffer_printf(out, "  %-22s %s\n", group->checks[i].id,
-				      doctor_words(group->checks[i].cause, a));
+	buffer_add_text(out, usage);
+	for (const struct ids_entry *e = ids_all(a); e; e = e->next) {
+		if (strcmp(e->group, group) != 0)
+			buffer_printf(out, "\n%s (%s):\n", e->group, e->command);
+		group = e->group;
+		buffer_printf(out, "  %-21s  %s\n", e->id, e->means);
 	}
-	buffer_add_line(out, "\npolicies:");
-	for (enum mistake m = 0; m < MISTAKE__COUNT; m++)
-		buffer_printf(out, "  %-21s  %s\n", mistake_kinds[m].id, mistake_kinds[m].cause);
 }
 
 static void print_found(const struct explain *e, bool lines, struct arena *a, struct buffer *out)
 {
-	char *buf = arena_array(a, char, REPORT_SIZE);
+	char *buf = arena_array(a, char, EXPLAIN_REPORT_SIZE);
 
 	for (size_t i = 0; i < e->n_found; i++) {
-		struct text t = {.buf = buf, .size_bytes = REPORT_SIZE};
+		struct text t = {.buf = buf, .size_bytes = EXPLAIN_REPORT_SIZE};
 
 		e->found[i].n = lines ? e->found[i].n : 0;
 		explain_report(&e->found[i], &t, a);
@@ -54,16 +50,12 @@ static void print_found(const struct explain *e, bool lines, struct arena *a, st
 
 static enum answer_exit explain_paste(const char *paste, struct arena *a, struct buffer *out)
 {
-	const char *id = explain_id(paste, a), *close[N_CLOSE];
-	char buf[REPORT_SIZE] = "";
+	const char *close[N_CLOSE];
 	struct explain e;
 	size_t n;
 
-	if (id) {
-		explain_check(id, &TEXT(buf), a);
-		buffer_add_text(out, buf);
+	if (explain_ids(paste, out, a))
 		return ANSWER_EXPLAINED;
-	}
 	explain_begin(&e, true, a);
 	explain_feed(&e, paste, strlen(paste));
 	explain_end(&e);
@@ -108,7 +100,7 @@ enum answer_exit answer_words(char *const words[], struct buffer *out, struct bu
 	const char *first = words[0];
 
 	if (!first) {
-		list_checks(&a, out);
+		list_ids(&a, out);
 		return ANSWER_EXPLAINED;
 	}
 	if (!words[1] && (strcmp(first, "--help") == 0 || strcmp(first, "-h") == 0)) {

@@ -16,6 +16,7 @@
  */
 
 #include "base/arena.h"
+#include "base/buffer.h"
 #include "base/text.h"
 #include "diag/core/explain/target.h"
 
@@ -55,7 +56,8 @@ extern const struct explain_group *const explain_groups[EXPLAIN_GROUPS];
 extern const struct explain_group explain_kubelet, explain_runtime, explain_cni, explain_flannel,
 	explain_proxy, explain_kernel, explain_kubectl, explain_dns, explain_loden;
 
-#define EXPLAIN_LINE_SIZE 300
+#define EXPLAIN_LINE_SIZE   300
+#define EXPLAIN_REPORT_SIZE (16u << 10)
 
 struct explain_found {
 	const struct explain_row *row;
@@ -81,10 +83,7 @@ void explain_end(struct explain *e);
 size_t explain_close(const char *paste, const char **ret_texts, size_t max, struct arena *a);
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a);
-/* The id of a check, if `paste` is one or has one in brackets, as `loden doctor` prints it; else
- * NULL. */
-const char *explain_id(const char *paste, struct arena *a);
-/* Explains that check. */
-void explain_check(const char *id, struct text *t, struct arena *a);
+/* Explains the id that `paste` is, or each that it has in brackets. Returns false if none. */
+bool explain_ids(const char *paste, struct buffer *out, struct arena *a);
 
 #endif

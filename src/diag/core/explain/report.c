@@ -3,7 +3,8 @@
 
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
-#include "diag/core/netpol/mistake_kinds.h"
+#include "diag/core/explain/faults.h"
+#include "diag/core/explain/ids.h"
 
 #define LABEL "  %-8s"
 
@@ -66,43 +67,58 @@ static bool has_id(const char *paste, const char *id, struct arena *a)
 	return strstr(paste, arena_printf(a, "[%s]", id)) != NULL;
 }
 
-const char *explain_id(const char *paste, struct arena *a)
+static bool is_listed(const char *ids, const char *id, struct arena *a)
 {
-	for (size_t g = 0; g < CHECK_GROUPS; g++) {
-		for (size_t i = 0; i < doctor_groups[g]->n; i++) {
-			if (has_id(paste, doctor_groups[g]->checks[i].id, a))
-				return doctor_groups[g]->checks[i].id;
+	return strstr(arena_printf(a, " %s ", ids), arena_printf(a, " %s ", id)) != NULL;
+}
+
+/* Writes a line with the `ids` other than `own`, and the commands that report them. */
+static void add_ids(struct text *t, const char *label, const char *ids, const char *own,
+		    const struct ids_entry *all, struct arena *a)
+{
+	const char *line = "";
+
+	for (const struct ids_entry *e = all; e; e = e->next) {
+		if (strcmp(e->id, own) != 0 && is_listed(ids, e->id, a))
+			line = arena_printf(a, "%s%s%s (%s)", line, line[0] ? ", " : "", e->id,
+					    e->command);
+	}
+	if (line[0])
+		text_add(t, LABEL "%s\n", label, line);
+}
+
+static void add_entry(struct text *t, const struct ids_entry *e, const struct ids_entry *all)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+
+	text_add(t, "%s (%s)\n" LABEL "%s\n", e->id, e->command, "means", e->means);
+	if (e->effect)
+		text_add(t, LABEL "%s\n", "effect", e->effect);
+	for (const struct faults_row *f = faults_rows; f < faults_rows + faults_n_rows; f++) {
+		if (is_listed(f->same, e->id, &a)) {
+			add_ids(t, "same", f->same, e->id, all, &a);
+			add_ids(t, "covers", f->cases, e->id, all, &a);
+		} else if (is_listed(f->cases, e->id, &a)) {
+			add_ids(t, "within", f->same, e->id, all, &a);
 		}
 	}
-	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
-		if (has_id(paste, mistake_kinds[m].id, a))
-			return mistake_kinds[m].id;
-	}
-	return NULL;
+	add_commands(t, e->steps, "");
 }
 
-static void add_mistake(struct text *t, const struct mistake_kind *m, struct arena *a)
+bool explain_ids(const char *paste, struct buffer *out, struct arena *a)
 {
-	text_add(t, LABEL "%s.\n", "means", m->cause);
-	text_add(t, LABEL "%c%s.\n", "effect", m->effect[0] - 'a' + 'A', m->effect + 1);
-	add_commands(t, arena_printf(a, "# %s\nloden doctor", m->fix), "");
-}
+	const struct ids_entry *all = ids_all(a);
+	char buf[EXPLAIN_REPORT_SIZE];
+	bool found = false;
 
-void explain_check(const char *id, struct text *t, struct arena *a)
-{
-	const struct check *c = doctor_check(id);
-
-	text_add(t, "%s\n", id);
-	if (c) {
-		const char *remedy = doctor_remedy(c, a);
-
-		add_check(t, c, a);
-		add_commands(t, remedy[0] ? remedy : "loden doctor", "");
+	for (const struct ids_entry *e = all; e; e = e->next) {
+		if (!has_id(paste, e->id, a))
+			continue;
+		add_entry(&TEXT(buf), e, all);
+		buffer_printf(out, "%s%s", found ? "\n" : "", buf);
+		found = true;
 	}
-	for (enum mistake m = 0; m < MISTAKE__COUNT; m++) {
-		if (strcmp(mistake_kinds[m].id, id) == 0)
-			add_mistake(t, &mistake_kinds[m], a);
-	}
+	return found;
 }
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a)

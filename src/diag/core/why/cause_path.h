@@ -1,156 +1,232 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_CAUSE_PATH_H
 #define DIAG_CORE_WHY_CAUSE_PATH_H
-/* Causes on the path between two addresses: name, id, stage. */
+/* Causes on the path between two addresses: name, id, stage, meaning, next step (cause.h). */
 
-#define WHY_PATH_CAUSES(X)                                                 \
-	X(POD_IP_OUTSIDE_CIDR, "pod-ip-outside-cidr", "address")           \
-	X(POD_CIDR_OUTSIDE_NETWORK, "pod-cidr-outside-network", "address") \
-	X(POD_CIDR_OVERLAP, "pod-cidr-overlap", "address")                 \
-	X(PEER_AGENT_MISSING, "peer-agent-missing", "agent")               \
-	X(DUPLICATE_PUBLIC_IP, "duplicate-public-ip", "address")           \
-	X(MACVLAN_PARENT, "macvlan-parent", "interface")                   \
-	X(PEER_IP_IS_LOCAL, "peer-ip-is-local", "address")                 \
-	X(CLUSTER_IP_IN_POD_SUBNET, "cluster-ip-in-pod-subnet", "address") \
-	X(LEASE_REJECTED, "lease-rejected", "address")                     \
-	X(AGENT_DOWN, "agent-down", "agent")                               \
-	X(DATASTORE_UNREACHABLE, "datastore-unreachable", "source")        \
-	X(NETWORK_OVERLAP, "network-overlap", "address")                   \
-	X(ADDRESS_UNALLOCATED, "address-unallocated", "address")           \
-	X(NODE_LOCAL_DNS_MISSING, "node-local-dns-missing", "address")     \
-	X(LEASES_UNKNOWN, "leases-unknown", "address")                     \
-	X(INTERFACE_MISSING, "interface-missing", "interface")             \
-	X(INTERFACE_DOWN, "interface-down", "interface")                   \
-	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "interface")             \
-	X(VETH_DOWN, "veth-down", "port")                                  \
-	X(PTP_ROUTE_MISSING, "ptp-route-missing", "route")                 \
-	X(VETH_DETACHED, "veth-detached", "port")                          \
-	X(VETH_MTU_MISMATCH, "veth-mtu-mismatch", "port")                  \
-	X(FORWARDING_DISABLED, "forwarding-disabled", "forwarding")        \
-	X(IP_RULE, "ip-rule", "rule")                                      \
-	X(REJECT_ROUTE, "reject-route", "route")                           \
-	X(NO_DEFAULT_ROUTE, "no-default-route", "route")                   \
-	X(RP_FILTER, "rp-filter", "rp_filter")                             \
-	X(ROUTE_MISSING, "route-missing", "route")                         \
-	X(ROUTE_UNKNOWN, "route-unknown", "route")                         \
-	X(ROUTE_CONFLICT, "route-conflict", "route")                       \
-	X(NEXT_HOP_UNREACHABLE, "next-hop-unreachable", "neighbour")       \
-	X(VTEP_NEIGHBOUR, "vtep-neighbour", "neighbour")                   \
-	X(FDB_ENTRY, "fdb-entry", "FDB")                                   \
-	X(WIREGUARD_PEER_MISSING, "wireguard-peer-missing", "peer")        \
-	X(UNENCRYPTED_DROPPED, "unencrypted-dropped", "encryption")        \
-	X(SOURCE_SPOOFED, "source-spoofed", "policy")                      \
-	X(POLICY_DENIED, "policy-denied", "policy")                        \
-	X(UNKNOWN_TUNNEL_SOURCE, "unknown-tunnel-source", "guard")         \
-	X(FIREWALL_DROP, "firewall-drop", "firewall")                      \
-	X(NETFILTER_QUEUE, "netfilter-queue", "firewall")                  \
-	X(NDP_DROPPED, "ndp-dropped", "neighbour")                         \
-	X(FIREWALL_DROPS_LARGE, "firewall-drops-large", "size")            \
-	X(CONNECTION_REFUSED, "connection-refused", "port")                \
-	X(INBOUND_FILTERED, "inbound-filtered", "firewall")                \
-	X(UNEXPECTED_DNAT, "unexpected-dnat", "NAT")                       \
-	X(INTERCEPTED, "intercepted", "NAT")                               \
-	X(EGRESS_ROUTE, "egress-route", "route")                           \
-	X(NOT_MASQUERADED, "not-masqueraded", "masquerade")                \
-	X(SNAT_WRONG_SOURCE, "snat-wrong-source", "NAT")                   \
-	X(KUBE_PROXY_BYPASSED, "kube-proxy-bypassed", "NAT")               \
-	X(KUBE_PROXY_RULE_MISSING, "kube-proxy-rule-missing", "Service")   \
-	X(FORWARDED_NO_REPLY, "forwarded-no-reply", "arrives")             \
-	X(NAT_NOT_REVERSED, "nat-not-reversed", "NAT")                     \
-	X(BRIDGE_NETFILTER_OFF, "bridge-netfilter-off", "NAT")             \
-	X(REPLY_WRONG_SOURCE, "reply-wrong-source", "NAT")                 \
-	X(DUPLICATE_POD_IP, "duplicate-pod-ip", "address")                 \
-	X(NEIGHBOUR_WAS_STALE, "neighbour-was-stale", "neighbour")         \
-	X(DUPLICATE_HOST_IP, "duplicate-host-ip", "address")               \
-	X(ARP_FAILED, "arp-failed", "neighbour")                           \
-	X(POD_IP_NOT_CONFIGURED, "pod-ip-not-configured", "address")       \
-	X(NO_SUCH_POD, "no-such-pod", "neighbour")                         \
-	X(STALE_DNAT_RULE, "stale-dnat-rule", "address")                   \
-	X(POD_ROUTE_MISSING, "pod-route-missing", "pod")                   \
-	X(POD_PATH_UNTRACED, "pod-path-untraced", "pod")                   \
-	X(POD_ROUTE_CONFLICT, "pod-route-conflict", "pod")                 \
-	X(SOURCE_PORTS_EXHAUSTED, "source-ports-exhausted", "pod")         \
-	X(PORT_ON_OTHER_ADDRESS, "port-on-other-address", "port")          \
-	X(HOST_PORT_RULE_MISSING, "host-port-rule-missing", "port")        \
-	X(NODE_LOCAL_DNS_DOWN, "node-local-dns-down", "port")              \
-	X(NODE_PORT_RULE_MISSING, "node-port-rule-missing", "port")        \
-	X(PORT_CLOSED, "port-closed", "port")                              \
-	X(SIDECAR_NOT_LISTENING, "sidecar-not-listening", "port")          \
-	X(LISTEN_ADDRESS, "listen-address", "port")                        \
-	X(API_SERVER_NOT_LISTENING, "api-server-not-listening", "port")    \
-	X(ICMP_ERROR, "icmp-error", "route")                               \
-	X(POD_GATEWAY_MAC, "pod-gateway-mac", "pod")                       \
-	X(HAIRPIN_OFF, "hairpin-off", "port")                              \
-	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", "address")           \
-	X(TX_ERRORS, "tx-errors", "interface")                             \
-	X(WRONG_DESTINATION_MAC, "wrong-destination-mac", "interface")     \
-	X(SLOW_REPLY, "slow-reply", "arrives")                             \
-	X(KERNEL_DROP, "kernel-drop", "lost")                              \
-	X(LOST_IN_HOST, "lost-in-host", "lost")                            \
-	X(OVERLAY_PORTS_FILTERED, "overlay-ports-filtered", "network")     \
-	X(SNAT_PORTS_FILTERED, "snat-ports-filtered", "NAT")               \
-	X(CHECKSUM_OFFLOAD, "checksum-offload", "checksum")                \
-	X(BACKEND_MISMATCH, "backend-mismatch", "overlay")                 \
-	X(UPLINK_MTU_MISMATCH, "uplink-mtu-mismatch", "size")              \
-	X(PUBLIC_IP_WRONG, "public-ip-wrong", "underlay")                  \
-	X(PEER_UNREACHABLE, "peer-unreachable", "underlay")                \
-	X(NEIGHBOUR_STALE, "neighbour-stale", "neighbour")                 \
-	X(UNDERLAY_DROP, "underlay-drop", "network")                       \
-	X(UNDERLAY_MTU, "underlay-mtu", "network")                         \
-	X(PUBLIC_IP_UNREACHABLE, "public-ip-unreachable", "network")       \
-	X(KUBELET_TLS_STALLS, "kubelet-tls-stalls", "TCP")                 \
-	X(OVERLAY_REJECTED, "overlay-rejected", "overlay")                 \
-	X(WIREGUARD_NOT_DECRYPTED, "wireguard-not-decrypted", "overlay")   \
-	X(OVERLAY_INPUT_DROPPED, "overlay-input-dropped", "overlay")       \
-	X(OVERLAY_NO_REPLY, "overlay-no-reply", "overlay")                 \
-	X(OVERLAY_FRAGMENTS, "overlay-fragments", "MTU")                   \
-	X(MTU_UNTESTED, "mtu-untested", "size")                            \
-	X(MTU_BLACK_HOLE, "mtu-black-hole", "size")                        \
-	X(ESTABLISHED_UNTESTED, "established-untested", "later")           \
-	X(FOLLOW_UP_LOST, "follow-up-lost", "later")                       \
-	X(PING_IGNORED, "ping-ignored", "arrives")                         \
-	X(DELIVERED_NO_REPLY, "delivered-no-reply", "arrives")             \
-	X(POD_NO_REPLY, "pod-no-reply", "pod")                             \
-	X(POD_SOURCE_FILTERED, "pod-source-filtered", "arrives")           \
-	X(NO_REPLY, "no-reply", "arrives")                                 \
-	X(TCP_FILTERED, "tcp-filtered", "arrives")                         \
-	X(PORT_FILTERED, "port-filtered", "arrives")                       \
-	X(NODE_IP_UNROUTED, "node-ip-unrouted", "network")                 \
-	X(EXTERNAL_NO_REPLY, "external-no-reply", "arrives")               \
-	X(PACKET_LOSS, "packet-loss", "loss")                              \
-	X(API_SERVER_UNREACHABLE, "api-server-unreachable", "arrives")     \
-	X(CLIENT_SILENT, "client-silent", "pod")                           \
-	X(CLIENT_ROUTE_MISSING, "client-route-missing", "upstream")        \
-	X(ASYMMETRIC_ROUTING, "asymmetric-routing", "reply")               \
-	X(UPSTREAM_UNTESTED, "upstream-untested", "upstream")              \
-	X(ADDRESS_NOT_ANNOUNCED, "address-not-announced", "upstream")      \
-	X(CONNTRACK_STALE, "conntrack-stale", "conntrack")                 \
-	X(ROUTE_SOURCE_FILTERED, "route-source-filtered", "source")        \
-	X(CONNECT_FAILS, "connect-fails", "arrives")                       \
-	X(LARGE_PINGS_LOST, "large-pings-lost", "later")                   \
-	X(LARGE_PINGS_UNTESTED, "large-pings-untested", "later")           \
-	X(CGROUP_PROGRAM, "cgroup-program", "pod")                         \
-	X(TRAFFIC_SHAPED, "traffic-shaped", "speed")                       \
-	X(NOT_PROBED, "not-probed", "arrives")                             \
-	X(PORT_SHADOWED, "port-shadowed", "NAT")                           \
-	X(PROXY_PROTOCOL_BYPASSED, "proxy-protocol-bypassed", "NAT")       \
-	X(POD_TO_POD_SNAT, "pod-to-pod-snat", "NAT")                       \
-	X(NESTED_BRIDGE_MTU, "nested-bridge-mtu", "MTU")                   \
-	X(EGRESS_MTU, "egress-mtu", "MTU")                                 \
-	X(RESOLVER_REFUSES, "resolver-refuses", "DNS")                     \
-	X(RESOLVER_FAILS, "resolver-fails", "DNS")                         \
-	X(CLUSTER_DNS_UNUSED, "cluster-dns-unused", "DNS")                 \
-	X(RESOLVER_UPSTREAM, "resolver-upstream", "DNS")                   \
-	X(TLS_CERTIFICATE, "tls-certificate", "TLS")                       \
-	X(HTTP_ERROR, "http-error", "HTTP")                                \
-	X(HTTP_FORBIDDEN, "http-forbidden", "HTTP")                        \
-	X(NOT_TLS, "not-tls", "server")                                    \
-	X(PAYLOAD_FILTERED, "payload-filtered", "server")                  \
-	X(CONNECTION_CLOSED, "connection-closed", "server")                \
-	X(REQUEST_TIMEOUT, "request-timeout", "server")                    \
-	X(RESPONDER_UNKNOWN, "responder-unknown", "server")                \
-	X(TRACE_UNAVAILABLE, "trace-unavailable", "trace")                 \
-	X(POD_NOT_ENTERED, "pod-not-entered", "pod")                       \
-	X(HTTP_PROXY, "http-proxy", "proxy")
+/* clang-format off */
+#define WHY_PATH_CAUSES(X) \
+	X(POD_IP_OUTSIDE_CIDR, "pod-ip-outside-cidr", "address", \
+	  "A pod's IP is outside its node's podCIDR.", \
+	  "Check that the runtime uses Loden's CNI configuration, and recreate the pod.") \
+	X(POD_CIDR_OUTSIDE_NETWORK, "pod-cidr-outside-network", "address", \
+	  "A node's podCIDR is outside Loden's Network.", \
+	  "Set Network in net-conf.json to the --cluster-cidr.") \
+	X(POD_CIDR_OVERLAP, "pod-cidr-overlap", "address", \
+	  "Two nodes have overlapping podCIDRs.", "Recreate one of the Nodes.") \
+	X(PEER_AGENT_MISSING, "peer-agent-missing", "agent", \
+	  "No agent has registered the pod's node.", "Check the agent's pod there.") \
+	X(DUPLICATE_PUBLIC_IP, "duplicate-public-ip", "address", \
+	  "Two nodes share a public IP.", "Set --iface to the interface between them.") \
+	X(MACVLAN_PARENT, "macvlan-parent", "interface", \
+	  "A macvlan or ipvlan parent cannot reach the server.", \
+	  "Use the pod IP, or give the node such an interface.") \
+	X(PEER_IP_IS_LOCAL, "peer-ip-is-local", "address", \
+	  "The other node's public IP is configured here, too.", \
+	  "Remove it here. On kube-ipvs0, it is a Service's external IP.") \
+	X(CLUSTER_IP_IN_POD_SUBNET, "cluster-ip-in-pod-subnet", "address", \
+	  "The Service CIDR overlaps the pod network.", \
+	  "Move --service-cluster-ip-range out of the pod network.") \
+	X(LEASE_REJECTED, "lease-rejected", "address", \
+	  "The other node's lease is rejected.", "See the reason: loden status") \
+	X(AGENT_DOWN, "agent-down", "agent", \
+	  "A node's agent is not running.", "Check its pod, or start its service.") \
+	X(DATASTORE_UNREACHABLE, "datastore-unreachable", "source", \
+	  "The API server or etcd sends no updates.", NEXT_CHECK_NODE) \
+	X(NETWORK_OVERLAP, "network-overlap", "address", \
+	  "A host subnet overlaps the server's network.", "Renumber one of the two.") \
+	X(ADDRESS_UNALLOCATED, "address-unallocated", "address", \
+	  "The address is in no node's subnet.", "Check that a pod has it.") \
+	X(NODE_LOCAL_DNS_MISSING, "node-local-dns-missing", "address", \
+	  "NodeLocal DNSCache is not set up.", \
+	  "Run it on that node, or correct kubelet's clusterDNS.") \
+	X(LEASES_UNKNOWN, "leases-unknown", "address", \
+	  "A node has neither agent nor saved state.", "Start its agent.") \
+	X(INTERFACE_MISSING, "interface-missing", "interface", \
+	  "An interface on the path is missing.", NEXT_AGENT_REPAIRS) \
+	X(INTERFACE_DOWN, "interface-down", "interface", \
+	  "An interface on the path is down.", "Set it up: ip link set dev INTERFACE up") \
+	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "interface", \
+	  "A node's VTEP MAC differs from its lease.", NEXT_AGENT_REPAIRS) \
+	X(PTP_ROUTE_MISSING, "ptp-route-missing", "route", \
+	  "A `ptp` pod's host route is missing.", "Recreate the pod.") \
+	X(FORWARDING_DISABLED, "forwarding-disabled", "forwarding", \
+	  "IP forwarding is off.", "Set the sysctl that `why` names to 1.") \
+	X(IP_RULE, "ip-rule", "rule", \
+	  "Policy routing diverts the traffic.", \
+	  "Exempt cluster traffic from that rule, unless a VPN must carry it.") \
+	X(REJECT_ROUTE, "reject-route", "route", \
+	  "A route discards the traffic.", "Unless that is intended, remove the route.") \
+	X(NO_DEFAULT_ROUTE, "no-default-route", "route", \
+	  "A node has no default route.", \
+	  "Add one. For IPv6 router advertisements, set accept_ra to 2.") \
+	X(RP_FILTER, "rp-filter", "rp_filter", \
+	  "`rp_filter` drops the traffic.", "Set it to 2, or correct the return route.") \
+	X(ROUTE_MISSING, "route-missing", "route", \
+	  "A node lacks the route.", NEXT_CHECK_NODE) \
+	X(ROUTE_UNKNOWN, "route-unknown", "route", \
+	  "The route could not be read.", "Try it on the node: ip route get ADDRESS") \
+	X(ROUTE_CONFLICT, "route-conflict", "route", \
+	  "A route leads to the wrong interface.", \
+	  "Correct the route that `why` names, unless a VPN must carry the traffic.") \
+	X(NEXT_HOP_UNREACHABLE, "next-hop-unreachable", "neighbour", \
+	  "The next hop ignores ARP or NDP.", "Check that host, and the route.") \
+	X(VTEP_NEIGHBOUR, "vtep-neighbour", "neighbour", \
+	  "The other node's neighbour entry is missing or wrong.", NEXT_AGENT_REPAIRS) \
+	X(FDB_ENTRY, "fdb-entry", "FDB", \
+	  "The other node's FDB entry is missing or wrong.", NEXT_AGENT_REPAIRS) \
+	X(WIREGUARD_PEER_MISSING, "wireguard-peer-missing", "peer", \
+	  "The other node is no WireGuard peer.", NEXT_AGENT_REPAIRS) \
+	X(UNENCRYPTED_DROPPED, "unencrypted-dropped", "encryption", \
+	  "Loden drops unencrypted traffic.", \
+	  "Check --ip-masq, and look for a leftover flannel.1 on the other node.") \
+	X(SOURCE_SPOOFED, "source-spoofed", "policy", \
+	  "Loden drops a pod's foreign source IP.", \
+	  "If the pod is a router, exempt it. See docs/policies.md") \
+	X(POLICY_DENIED, "policy-denied", "policy", \
+	  "A NetworkPolicy or ClusterNetworkPolicy denies the traffic.", \
+	  "If the connection should work, change the policies as `why` shows.") \
+	X(UNKNOWN_TUNNEL_SOURCE, "unknown-tunnel-source", "guard", \
+	  "Overlay packets come from no node's public IP.", \
+	  "Set the sender's --iface, or behind NAT its annotation public-ip-overwrite.") \
+	X(FIREWALL_DROP, "firewall-drop", "firewall", \
+	  "A netfilter rule or chain policy blocks the traffic.", \
+	  "Unless that is intended, allow it in the firewall that `why` names.") \
+	X(NETFILTER_QUEUE, "netfilter-queue", "firewall", \
+	  "A user-space filter holds the traffic.", "Check the program behind that queue.") \
+	X(NDP_DROPPED, "ndp-dropped", "neighbour", \
+	  "A firewall drops IPv6 neighbour discovery.", "Allow ICMPv6 types 135 and 136.") \
+	X(FIREWALL_DROPS_LARGE, "firewall-drops-large", "size", \
+	  "A node's firewall drops large packets.", "Correct the rule that `why` names.") \
+	X(INBOUND_FILTERED, "inbound-filtered", "firewall", \
+	  "The server's node filters the client's new connections.", \
+	  "Check the rule that `why` names.") \
+	X(UNEXPECTED_DNAT, "unexpected-dnat", "NAT", \
+	  "A DNAT rule diverts the traffic.", "Exempt the traffic from that rule.") \
+	X(INTERCEPTED, "intercepted", "NAT", \
+	  "A sidecar or proxy intercepts the traffic.", "Check that it forwards the traffic.") \
+	X(EGRESS_ROUTE, "egress-route", "route", \
+	  "A separate egress route gets no reply.", \
+	  "Check rp_filter and the return route of its next hop.") \
+	X(NOT_MASQUERADED, "not-masqueraded", "masquerade", \
+	  "The traffic is not masqueraded.", \
+	  "Check the agent's --ip-masq and --no-masq, and rules that skip conntrack.") \
+	X(SNAT_WRONG_SOURCE, "snat-wrong-source", "NAT", \
+	  "The masquerade address gets no replies.", \
+	  "Check the first address of the outgoing interface.") \
+	X(KUBE_PROXY_BYPASSED, "kube-proxy-bypassed", "NAT", \
+	  "A rule bypasses kube-proxy.", "Exempt Services from that rule.") \
+	X(KUBE_PROXY_RULE_MISSING, "kube-proxy-rule-missing", "Service", \
+	  "kube-proxy has no rule for the server.", NEXT_KUBE_PROXY) \
+	X(NAT_NOT_REVERSED, "nat-not-reversed", "NAT", \
+	  "NAT is not reversed for replies.", \
+	  "Look for a rule that skips conntrack or kube-proxy's masquerading.") \
+	X(BRIDGE_NETFILTER_OFF, "bridge-netfilter-off", "NAT", \
+	  "Without `br_netfilter`, replies bypass NAT.", \
+	  "Load that module, and set bridge-nf-call-iptables and -ip6tables to 1.") \
+	X(REPLY_WRONG_SOURCE, "reply-wrong-source", "NAT", \
+	  "The server replies from another address.", \
+	  "Bind it to the requested address. Behind a router, enable hairpin NAT.") \
+	X(DUPLICATE_POD_IP, "duplicate-pod-ip", "address", \
+	  "A pod's IP is in use twice.", "Recreate the pod, or remove the other address.") \
+	X(NEIGHBOUR_WAS_STALE, "neighbour-was-stale", "neighbour", \
+	  "The probes refreshed a stale neighbour entry.", "Try the connection again.") \
+	X(DUPLICATE_HOST_IP, "duplicate-host-ip", "address", \
+	  "Two hosts on the path share an IP.", \
+	  "Remove it from one. For a load balancer IP with IPVS, set strictARP.") \
+	X(ARP_FAILED, "arp-failed", "neighbour", \
+	  "ARP or NDP fails at a pod interface.", "Check its filters and the pod's routes.") \
+	X(POD_IP_NOT_CONFIGURED, "pod-ip-not-configured", "address", \
+	  "The pod lacks the IP that the API lists.", "Recreate the pod.") \
+	X(NO_SUCH_POD, "no-such-pod", "neighbour", \
+	  "No running pod has that address.", "Look up the pod's current address.") \
+	X(STALE_DNAT_RULE, "stale-dnat-rule", "address", \
+	  "A NAT rule leads to a missing pod.", "Remove it if the pod was deleted.") \
+	X(ICMP_ERROR, "icmp-error", "route", \
+	  "An ICMP error comes back.", "Check the firewall and routes of its sender.") \
+	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", "address", \
+	  "A node lacks the IP that it publishes.", \
+	  "Restore the address, or restart the agent to publish the new one.") \
+	X(TX_ERRORS, "tx-errors", "interface", \
+	  "An interface fails to transmit.", \
+	  "If it is a tunnel, check its peer, and the rules for its outer packets.") \
+	X(WRONG_DESTINATION_MAC, "wrong-destination-mac", "interface", \
+	  "Frames arrive with a wrong destination MAC.", "Check the sender's neighbour entries.") \
+	X(KERNEL_DROP, "kernel-drop", "lost", \
+	  "A counter, drop reason or setting proves a kernel drop.", \
+	  "Correct the setting, limit or filter that `why` names.") \
+	X(LOST_IN_HOST, "lost-in-host", "lost", \
+	  "Traffic is lost inside a node or pod.", \
+	  "Check the filters and eBPF programs where `why` last saw it.") \
+	X(OVERLAY_PORTS_FILTERED, "overlay-ports-filtered", "network", \
+	  "Overlay packets are filtered by source port.", "Allow all source ports.") \
+	X(SNAT_PORTS_FILTERED, "snat-ports-filtered", "NAT", \
+	  "Connections time out with some SNAT ports.", \
+	  "Allow replies to ports 1024-65535 in the external firewall.") \
+	X(CHECKSUM_OFFLOAD, "checksum-offload", "checksum", \
+	  "Checksum offload corrupts packets.", "Turn it off: ethtool -K INTERFACE tx off") \
+	X(BACKEND_MISMATCH, "backend-mismatch", "overlay", \
+	  "The nodes' backend settings differ.", "Give both the same configuration.") \
+	X(UPLINK_MTU_MISMATCH, "uplink-mtu-mismatch", "size", \
+	  "The nodes have different MTUs.", "Set Backend.MTU to the smaller one.") \
+	X(PUBLIC_IP_WRONG, "public-ip-wrong", "underlay", \
+	  "The other node publishes a wrong IP.", \
+	  "Correct its public-ip-overwrite or --public-ip, and restart its agent.") \
+	X(PEER_UNREACHABLE, "peer-unreachable", "underlay", \
+	  "The other node is unreachable.", "Check that it is up, and the route to it.") \
+	X(NEIGHBOUR_STALE, "neighbour-stale", "neighbour", \
+	  "The other node's cached MAC address is stale.", "Delete it with `ip neigh del`.") \
+	X(UNDERLAY_DROP, "underlay-drop", "network", \
+	  "Packets are lost between the nodes.", \
+	  "Allow the backend's traffic between them. For partial loss, check the NICs.") \
+	X(UNDERLAY_MTU, "underlay-mtu", "network", \
+	  "Large packets are lost between the nodes.", "Set Backend.MTU to the path MTU.") \
+	X(PUBLIC_IP_UNREACHABLE, "public-ip-unreachable", "network", \
+	  "A running node is unreachable at its public IP.", \
+	  "Check its --iface and --public-ip, and the firewalls before it.") \
+	X(KUBELET_TLS_STALLS, "kubelet-tls-stalls", "TCP", \
+	  "The TLS handshake with kubelet stalls.", "Check the path's MTU and firewalls.") \
+	X(OVERLAY_REJECTED, "overlay-rejected", "overlay", \
+	  "Overlay packets are rejected.", "Check the other node's firewall and agent.") \
+	X(WIREGUARD_NOT_DECRYPTED, "wireguard-not-decrypted", "overlay", \
+	  "The other node does not decrypt the packets.", \
+	  "Compare the PSK and keys of both nodes, and check their firewalls.") \
+	X(OVERLAY_INPUT_DROPPED, "overlay-input-dropped", "overlay", \
+	  "A node drops incoming overlay packets.", "Allow them in its firewall.") \
+	X(OVERLAY_NO_REPLY, "overlay-no-reply", "overlay", \
+	  "No pod traffic passes between the nodes.", NEXT_TRACE) \
+	X(OVERLAY_FRAGMENTS, "overlay-fragments", "MTU", \
+	  "The overlay MTU is too large for the uplink.", "Set Backend.MTU to the uplink's MTU.") \
+	X(MTU_UNTESTED, "mtu-untested", "size", \
+	  "Full-size packets could not be tested.", "Try them: ping -M do -s SIZE ADDRESS") \
+	X(MTU_BLACK_HOLE, "mtu-black-hole", "size", \
+	  "Large packets are lost silently.", \
+	  "Between nodes, set Backend.MTU to the path MTU. Otherwise clamp the TCP MSS.") \
+	X(NODE_IP_UNROUTED, "node-ip-unrouted", "network", \
+	  "The network does not route a node's secondary address.", \
+	  "Use the node's public IP, or add a route.") \
+	X(PACKET_LOSS, "packet-loss", "loss", \
+	  "Some probes are lost.", NEXT_TRACE) \
+	X(CONNTRACK_STALE, "conntrack-stale", "conntrack", \
+	  "A stale conntrack entry misdirects the traffic.", NEXT_CONNTRACK) \
+	X(ROUTE_SOURCE_FILTERED, "route-source-filtered", "source", \
+	  "The server ignores a node's default source IP.", \
+	  "Allow that IP, or change the route's src.") \
+	X(TRAFFIC_SHAPED, "traffic-shaped", "speed", \
+	  "Traffic control applies to this path.", "If it is slow, see: tc -s qdisc") \
+	X(PORT_SHADOWED, "port-shadowed", "NAT", \
+	  "A NAT rule hides the listening process.", "Move one of them to another port.") \
+	X(PROXY_PROTOCOL_BYPASSED, "proxy-protocol-bypassed", "NAT", \
+	  "The client bypasses the load balancer's PROXY protocol.", \
+	  "Set ipMode: Proxy or a hostname on the load balancer.") \
+	X(POD_TO_POD_SNAT, "pod-to-pod-snat", "NAT", \
+	  "SNAT hides the client's IP.", \
+	  "If that matters, check the rule that `why` names, and --ip-masq.") \
+	X(NESTED_BRIDGE_MTU, "nested-bridge-mtu", "MTU", \
+	  "A bridge inside the client exceeds the pod's MTU.", "Lower it, as by dockerd --mtu.") \
+	X(EGRESS_MTU, "egress-mtu", "MTU", \
+	  "The route's MTU is smaller than the client's.", "Clamp the TCP MSS on each node.") \
+	X(TRACE_UNAVAILABLE, "trace-unavailable", "trace", \
+	  "Netfilter tracing is unavailable.", "Read the rules: nft list ruleset")
+/* clang-format on */
 
 #endif

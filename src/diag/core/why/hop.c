@@ -2,8 +2,8 @@
 #include "diag/core/why/hop.h"
 
 static const char *const stages[] = {
-#define X(name, id, stage) [CAUSE_##name] = (stage),
-	WHY_PATH_CAUSES(X)
+#define X(name, id, stage, ...) [CAUSE_##name] = (stage),
+	WHY_PATH_CAUSES(X) WHY_END_CAUSES(X)
 #undef X
 };
 
