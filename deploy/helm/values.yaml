@@ -28,9 +28,9 @@ loden:
   flowHistory: ""
   ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Tested from Linux 6.12.
   shortcut: ""
-  ## Speeds up busy connections between pods with eBPF. Tested from Linux 6.12.
+  ## Turns on the flow cache, which speeds up busy connections between pods. Tested from Linux 6.12.
   fastPath: false
-  ## Also speeds up NodePort, LoadBalancer, host port and egress traffic. It implies loden.fastPath.
+  ## Also uses the flow cache for NodePort, LoadBalancer, host port and egress traffic. It implies loden.fastPath.
   fastPathExternal: false
   ## With wireguard: the public address of a node that relays for nodes behind NAT.
   relay: ""

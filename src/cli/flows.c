@@ -46,7 +46,7 @@ static const char flows_usage[] =
 	"conntrack, which covers about two minutes, and those denied in the last ten minutes.\n"
 	"Verdicts reflect the current policies and pods; ENDED means allowed earlier, denied now.\n"
 	"COUNT is 0 if packets were seen but no connection. Loden's own probes are not counted.\n"
-	"(N fast) is the number of connections on the fast path.\n"
+	"(N cached) is the number of connections in the flow cache.\n"
 	"With any of these flags it lists this node's flow history instead, by workload. That\n"
 	"needs the key flow-history in the ConfigMap.\n"
 	"  --since=TIME       what was last seen within this time, such as 30m, 8h or 7d\n"

@@ -26,7 +26,7 @@ static const struct commands_flag status_flags[] = {
 	 "total"},
 	{"--for", "SETTING=VALUE",
 	 "also wait for this backend, encryption, policies, cluster-policies, shortcut, "
-	 "fast-path or ipv6"},
+	 "fast-path (the flow cache) or ipv6"},
 	{0},
 };
 

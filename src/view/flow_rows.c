@@ -92,7 +92,7 @@ static void set_cells(const void *arg, size_t i, struct arena *a, const char *re
 	ret[VERDICT] = verdict_names[row->verdict];
 	ret[POLICIES] = shown_policies(row);
 	if (row->n_fast)
-		ret[POLICIES] = arena_printf(a, "%s (%llu fast)", ret[POLICIES],
+		ret[POLICIES] = arena_printf(a, "%s (%llu cached)", ret[POLICIES],
 					     (unsigned long long)row->n_fast);
 	if (rows->now_s) {
 		if (is_allowed(row) && !row->answered)

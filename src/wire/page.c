@@ -158,8 +158,8 @@ static void add_sums(struct text *t, const struct status *s)
 			 status_denied(&s->netpol),
 			 s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
 	if (s->fast.asked)
-		text_add(t, "<div><dt>Fast path</dt><dd>%zu</dd><dd>%s</dd></div>\n",
-			 s->fast.n_flows, s->fast.on ? "fast flows" : "flows: it is off");
+		text_add(t, "<div><dt>Flow cache</dt><dd>%zu</dd><dd>%s</dd></div>\n",
+			 s->fast.n_flows, s->fast.on ? "cached flows" : "flows: it is off");
 	text_add(t, "</dl>\n");
 }
 
@@ -479,15 +479,25 @@ static void add_fact(struct text *t, const char *name, const char *text)
 	text_add(t, "\n");
 }
 
+static void add_fact_lines(struct text *t, const char *label, char *lines)
+{
+	for (char *rest = lines, *end; (end = strchr(rest, '\n')); rest = end + 1) {
+		*end = '\0';
+		add_fact(t, rest == lines ? label : "", rest);
+	}
+}
+
 static void add_fast(struct text *t, const struct fast_status *f)
 {
-	char lines[STATUS_FAST_SIZE] = "", *rest = lines;
+	char lines[STATUS_FAST_SIZE];
 
-	if (f->asked || f->shortcut.asked)
-		status_format_fast(f, &TEXT(lines));
-	for (char *end; (end = strchr(rest, '\n')); rest = end + 1) {
-		*end = '\0';
-		add_fact(t, rest == lines ? "Fast path" : "", rest);
+	if (f->shortcut.asked) {
+		status_format_shortcut(f, &TEXT(lines));
+		add_fact_lines(t, "Shortcut", lines);
+	}
+	if (f->asked) {
+		status_format_flow_cache(f, &TEXT(lines));
+		add_fact_lines(t, "Flow cache", lines);
 	}
 }
 

@@ -743,11 +743,17 @@ void status_format(const struct status *s, struct text *t)
 		status_format_netpol(&s->netpol, t);
 		text_add(t, "\n");
 	}
-	if (s->fast.asked || s->fast.shortcut.asked) {
+	if (s->fast.shortcut.asked) {
 		char lines[STATUS_FAST_SIZE];
 
-		status_format_fast(&s->fast, &TEXT(lines));
-		text_add_lines(t, INDENT, "fast path", lines);
+		status_format_shortcut(&s->fast, &TEXT(lines));
+		text_add_lines(t, INDENT, "shortcut", lines);
+	}
+	if (s->fast.asked) {
+		char lines[STATUS_FAST_SIZE];
+
+		status_format_flow_cache(&s->fast, &TEXT(lines));
+		text_add_lines(t, INDENT, "flow cache", lines);
 	}
 	text_add(t, LABEL "%zu, %zu of them verified", "peers", s->n_peers, s->n_verified);
 	if (s->saved_at[0])

@@ -24,9 +24,10 @@ void status_format_leak_guard(const struct status *s, struct text *t);
 void status_format_change(const struct status *s, struct text *t);
 /* Writes the line about NetworkPolicies. Call it only if they are not off. */
 void status_format_netpol(const struct netpol_status *p, struct text *t);
-/* Writes the lines about the fast path, if the flag asks for it. Each ends with a newline. */
+/* Write the lines about a level of acceleration that was asked for. Each ends with a newline. */
 #define STATUS_FAST_SIZE 3000
-void status_format_fast(const struct fast_status *f, struct text *t);
+void status_format_shortcut(const struct fast_status *f, struct text *t);
+void status_format_flow_cache(const struct fast_status *f, struct text *t);
 /* Returns the number of policy drops for all reasons except multicast. */
 unsigned long long status_denied(const struct netpol_status *p);
 

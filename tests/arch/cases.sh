@@ -147,7 +147,7 @@ cases_fast_path() {
 	want_eq 'it is on' 'true ' "$(fact b '.fast_path | "\(.on) \(.problem)"')"
 	start_on b flows ip netns exec b1 flow_probe serve 5000
 	wait_for 30 'it carries a stream without a wrong byte' streams_fast
-	on b loden status | grep 'fast path'
+	on b loden status | grep 'flow cache'
 
 	echo '--- only the shortcut, as in a new cluster'
 	emulated_stop agent-b
@@ -160,7 +160,7 @@ cases_fast_path() {
 # A kernel without fast unaligned access refuses the programs.
 cases_no_fast_path() {
 	echo '--- no fast path'
-	want_match 'the status says why' 'fast path +OFF: the kernel refuses .*misaligned' "$(on b loden status)"
+	want_match 'the status says why' 'flow cache +OFF: the kernel refuses .*misaligned' "$(on b loden status)"
 	start_on b flows ip netns exec b1 flow_probe serve 5000
 	wait_for 10 'a stream passes without it' in_pod a1 flow_probe tcp "$(cat "$T/b1.ip")" 5000 2
 }

@@ -13,7 +13,7 @@ if [ -n "${LODEN_SANDBOX:-}" ]; then
 	node_add a
 	agent_start a --fast-path
 	wait_for 10 'the node is ready' on a loden status
-	want_match 'status says why the fast path is off' '^fast path +OFF: this loden was built without the fast path' \
+	want_match 'status says why the fast path is off' '^flow cache +OFF: this loden was built without eBPF programs' \
 		"$(on a loden status)"
 	exit 0
 fi

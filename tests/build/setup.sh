@@ -40,5 +40,5 @@ exits 0 meson setup "$TMPDIR/out"
 says 'libraries        : shared' 'fast path        : no: it needs clang' 'tests            : no: they need cmocka'
 exits 0 ninja -C "$TMPDIR/out" src/bpf/code.h
 exits 0 ninja -C "$TMPDIR/out" libos.a.p/src_os_fast_programs.c.o
-grep -q 'built without the fast path' "$TMPDIR/out/libos.a.p/src_os_fast_programs.c.o" ||
+grep -q 'built without eBPF programs' "$TMPDIR/out/libos.a.p/src_os_fast_programs.c.o" ||
 	fail 'the agent would not say why the fast path is off'

@@ -38,7 +38,7 @@ def key():
         return on('a', f'cat /proc/{read("agent-a.pid")}/fdinfo/* 2>/dev/null || :').count('link_type')
     flow = Flow(TCP, to=None).short()
     set_key('shortcut', 'of')
-    until('the typo is named', lambda: 'shortcut: it must be off or on: "of"' in on('a', 'loden status'))
+    until('the typo is named', lambda: ' it must be off or on: "of"' in on('a', 'loden status'))
     assert flow.short() and attached()
     set_key('shortcut', 'off')
     until('no program is attached', lambda: flow.talk(20) or not attached())

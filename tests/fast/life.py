@@ -153,7 +153,7 @@ def no_right():
     """without the capability BPF the node is ready, and the status says why it has no fast path"""
     stop_agent('a')
     start_agent('a', 'setpriv', '--bounding-set=-bpf,-sys_admin')
-    assert 'fast path  OFF: the agent lacks the capability BPF' in on('a', 'loden status')
+    assert 'flow cache OFF: the agent lacks the capability BPF' in on('a', 'loden status')
     assert Flow(TCP).passes(forwarded, 'a') >= [200]
 
 
@@ -163,7 +163,7 @@ def flag_off():
     stop_agent('a')
     start_agent('a', flags=())
     assert not holds_bpf('a') and not status('a')
-    assert 'fast' not in on('a', 'loden status')
+    assert 'flow cache' not in on('a', 'loden status')
 
 
 @case

@@ -79,7 +79,7 @@ def policy():
 
     def shown():
         return [flow.talk(20) for flow in flows] and on('b', 'loden flows')
-    until('loden flows shows both', lambda: shown().count('(1 fast)') == 2)
+    until('loden flows shows both', lambda: shown().count('(1 cached)') == 2)
     admit('nobody')
     are_ended(flows)
     delete_policy()

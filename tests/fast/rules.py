@@ -65,7 +65,7 @@ def turns_off(flow, change, *words):
         problem = until(f'{words} turns it off', lambda: not (now := status('a'))['on'] and now['problem'])
         assert all(word in problem for word in words), problem
         assert flow.passes(forwarded, 'a') >= [200]
-        assert 'fast path  OFF: ' in on('a', 'loden status')
+        assert 'flow cache OFF: ' in on('a', 'loden status')
 
 
 def iptables(program, rule):

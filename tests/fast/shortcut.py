@@ -78,7 +78,7 @@ def first_packet():
 def shown():
     """status counts the peers"""
     flows = [Flow(UDP, v6).short() for v6 in (False, True)]
-    line = '\nfast path  shortcut: on; 2 peers use it now\n'
+    line = '\nshortcut   on; 2 peers use it now\n'
     until(line, lambda: [flow.talk(20) for flow in flows] and line in on('a', 'loden status'))
     now = whole_status('a')
     assert now['fast_path'] is None
@@ -269,7 +269,7 @@ def with_flow_cache():
             flow.ends_well()
     first_packet()
     lines = on('a', 'loden status')
-    assert '\nfast path  on; ' in lines and '\n           shortcut: on; ' in lines, lines
+    assert '\nflow cache on; ' in lines and '\nshortcut   on; ' in lines, lines
     flow = Flow(UDP).fast('a')
     with tap('a', 'flannel.1'):
         until('the cache pauses for a capture, too', lambda: flow.passes(forwarded, 'a') >= [200])

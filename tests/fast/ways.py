@@ -98,8 +98,8 @@ def shown():
     now = status('a')
     assert now['on'] and now['links'] == 5 and now['left_alone'] == [], now
     assert now['bytes'] - before['bytes'] == 142 * (now['packets'] - before['packets']), (before, now)
-    for command, line in (('loden status', '\nfast path  on; 1 fast flow now'),
-                          (f'loden why {address("a1")} {SERVICE[0]}:80/udp', 'fast path on this node carries 1 of')):
+    for command, line in (('loden status', '\nflow cache on; 1 flow now'),
+                          (f'loden why {address("a1")} {SERVICE[0]}:80/udp', 'flow cache on this node carries 1 of')):
         until(line, lambda: flow.talk(20) or line in on('a', command + ' || :'))
     until('the flow is not fast any more', lambda: status('a')['flows'] == 0)
 

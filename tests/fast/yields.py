@@ -187,11 +187,11 @@ def no_answer():
 def impossible():
     """without the capability BPF, or without probes, the node works and says why"""
     restart('setpriv', '--bounding-set=-bpf,-sys_admin')
-    assert 'shortcut: OFF: ' in on('a', 'loden status') and 'capability BPF' in status('a')['problem']
+    assert 'shortcut   OFF: ' in on('a', 'loden status') and 'capability BPF' in status('a')['problem']
     Flow(TCP).ends_well()
     restart(flags=['--shortcut', '--probe=false'])
     until('it is named', lambda: 'it needs probes' in status('a')['vxlan_problem'])
     Flow(TCP).stays(through_overlay, 'a')
     restart(flags=[])
-    assert status('a') is None and 'fast path' not in on('a', 'loden status')
+    assert status('a') is None and '\nshortcut ' not in on('a', 'loden status')
     assert not holds_bpf('a')

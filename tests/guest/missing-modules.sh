@@ -40,6 +40,6 @@ stop agent-a KILL
 agent_start a --fast-path
 wait_for 10 'with --fast-path the node is ready' settled a
 case $(uname -r) in
-5.* | 6.[0-5].*) want_exit 'and the status says why it is off' 0 status_has a '^fast path  OFF: this kernel has no tcx' ;;
-*) wait_for 10 'and it is on' status_has a '^fast path  on' ;;
+5.* | 6.[0-5].*) want_exit 'and the status says why it is off' 0 status_has a '^flow cache OFF: this kernel has no tcx' ;;
+*) wait_for 10 'and it is on' status_has a '^flow cache on' ;;
 esac

@@ -7,7 +7,7 @@
 . "$ROOT/tests/fast/cluster.sh"
 
 fast_path_is() {
-	on a loden status | grep -q "^fast path  $1"
+	on a loden status | grep -q "^flow cache $1"
 }
 
 etcd_start

@@ -178,7 +178,7 @@ is_up() {
 }
 wait_for 30 'the Node says so' is_up
 has_shortcut() {
-	probe readinessProbe | grep -Eq '^fast path +shortcut: (on|OFF: this kernel has no tcx)'
+	probe readinessProbe | grep -Eq '^shortcut +(on|OFF: this kernel has no tcx)'
 }
 wait_for 30 'the shortcut is on' has_shortcut
 wait_for 10 'the conflist is flannel'"'"'s' cmp "$T/config/cni-conf.json" "$host/etc/cni/net.d/10-flannel.conflist"

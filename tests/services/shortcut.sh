@@ -18,7 +18,7 @@ pod shop b1 '"app":"db"'
 all_ping pods a1 a2 b1
 want_eq 'without the key it is off' null "$(fact a .shortcut)"
 echo on >"$T/shortcut"
-wait_for 10 'the agent reads the key' status_has a '^fast path +shortcut'
+wait_for 10 'the agent reads the key' status_has a '^shortcut '
 ! on a loden status | grep -q 'no tcx' || skip 'this kernel has no tcx'
 
 export HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" KUBECTL="$KUBE_BIN/kubectl"

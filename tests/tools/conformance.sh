@@ -244,9 +244,9 @@ packets='[1-9][0-9]*'
 [ $# -lt 2 ] || [ $runner = cyclonus ] || packets='[0-9]+'
 for i in ${fast:+a b}; do
 	want_exit "$i: the agent answers" 0 agent_status "$i"
-	want_match "$i: $(echo "$out" | grep '^fast path')" "^fast path  on; .* $packets fast packets" "$out"
+	want_match "$i: $(echo "$out" | grep '^flow cache')" "^flow cache on; .* $packets packets" "$out"
 done
 for i in a b; do
 	want_exit "$i: the agent answers" 0 agent_status "$i"
-	want_match "$i: $(echo "$out" | grep 'shortcut: ')" 'shortcut: on' "$out"
+	want_match "$i: $(echo "$out" | grep '^shortcut ')" '^shortcut +on' "$out"
 done

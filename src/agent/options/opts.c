@@ -240,20 +240,20 @@ const struct opts_row opts_table[] = {
 	 .help = "Also replace another project's CNI plugins that have the names of Loden's, such "
 		 "as bridge and portmap. The plugin flannel is always replaced"},
 
-	{SECTION("Fast path, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
-	 .help = "Speed up pod traffic by skipping the kernel's VXLAN code. "
-		 "Firewall rules still see each packet of a pod. Needs the capability BPF; "
+	{SECTION("Acceleration, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
+	 .help = "Turn on the shortcut. It speeds up pod traffic by skipping the kernel's VXLAN "
+		 "code. Firewall rules still see each packet of a pod. Needs the capability BPF; "
 		 "tested from Linux 6.12. Overrides the key shortcut of the ConfigMap"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,
-	 .help = "Speed up busy connections between pods by caching the kernel's forwarding "
-		 "decision for up to a second. Has the requirements of --shortcut. Firewall "
-		 "counters miss these packets"},
+	 .help = "Turn on the flow cache. It speeds up busy connections between pods by caching "
+		 "the kernel's forwarding decision for up to a second. Has the requirements of "
+		 "--shortcut. Firewall counters miss these packets"},
 	{.name = "fast-path-external",
 	 BOOL(fast_path_external),
 	 OURS,
-	 .help = "Also speed up busy connections between pods and hosts outside the pod network: "
+	 .help = "Also use the flow cache between pods and hosts outside the pod network: "
 		 "NodePort, LoadBalancer, host port and egress traffic. It implies --fast-path, "
 		 "unless that is set to false"},
 	{.name = "fast-path-packets",
@@ -261,8 +261,8 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "16",
 	 .arg = "NUMBER",
-	 .help = "Packets per second at which a connection counts as busy for --fast-path, and a "
-		 "peer for the shortcut"},
+	 .help = "Packets per second at which a connection counts as busy for the flow cache, and "
+		 "a peer for the shortcut"},
 	{.name = "allow-extension",
 	 BOOL(allow_extension),
 	 OURS,

@@ -238,7 +238,9 @@ static void add_setting(const struct overview *o, size_t setting, bool all, stru
 	if (!first)
 		return;
 	some_unknown = !*next_value(o, setting, NULL);
-	text_add(t, LABEL, overview_setting_names[setting]);
+	/* --for and the facts keep the released name of the flow cache. */
+	text_add(t, LABEL,
+		 setting == OVERVIEW_FAST_PATH ? "flow cache" : overview_setting_names[setting]);
 	if (!some_unknown && !next_value(o, setting, first)) {
 		text_add(t, "%s\n", first);
 		return;

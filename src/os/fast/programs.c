@@ -189,7 +189,7 @@ int programs_load(bool caches, struct programs *ret, struct err *err)
 
 	if (!CODE_IS_BUILT)
 		return err_set(err, -ENOTSUP,
-			       "this loden was built without the fast path. Build it with clang "
+			       "this loden was built without eBPF programs. Build it with clang "
 			       "and -Dfast_path=enabled (docs/building.md)");
 	r = bpf_call_list(LOOPBACK, BPF_CALL_TCX_INGRESS, 0, &(struct bpf_call_list){0});
 	if (r == -EINVAL)

@@ -208,7 +208,7 @@ static void settings_of_all_nodes(void **state _unused_)
 		"backend     vxlan\n"
 		"encryption  off\n"
 		"policies    on\n"
-		"fast-path   off\n"
+		"flow cache  off\n"
 		"version     0.4.0 on 2\n");
 	/* Of a node that has not answered, the lease tells the backend. */
 	assert_non_null(strstr(screen(mixed, false),

@@ -82,7 +82,7 @@ static void no_tag_lets_a_node_speak_for_another(void **state _unused_)
 	assert_int_equal(merge_print(&m), 1);
 	assert_string_equal(out.text, "\n==== node b\nuntagged\n"
 				      "FROM  TO  PORT       COUNT  VERDICT     POLICIES\n"
-				      "x     y   80/tcp         2  open        - (1 fast)\n"
+				      "x     y   80/tcp         2  open        - (1 cached)\n"
 				      "a: fine\nb: forged\n");
 }
 

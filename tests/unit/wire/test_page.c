@@ -487,7 +487,7 @@ static void features_appear_when_they_are_on(void **state)
 	has(format(x), "5.1 MB");
 	has(format(x), "other nodes answer");
 	assert_unless(!strstr(format(x), "flows: it is off"), x->s.fast.asked, true);
-	assert_unless(!strstr(format(x), "Fast path"), x->s.fast.shortcut.asked, true);
+	assert_unless(!strstr(format(x), "Shortcut"), x->s.fast.shortcut.asked, true);
 	assert_unless(!strstr(format(x), "NetworkPolicies"), x->s.netpol.mode, NETPOL_ON);
 	assert_unless(!strstr(format(x), "Encryption"), x->s.leak_guard,
 		      STATUS_LEAK_GUARD_NONE + 1);

@@ -424,19 +424,19 @@ static void the_shortcut_says_what_it_does_not_skip(void **state _unused_)
 
 	*shortcut = (struct shortcut_status){true, false, "no tcx"};
 	status_format(&s, &TEXT(screen));
-	assert_non_null(strstr(screen, "\nfast path  shortcut: OFF: no tcx\npeers"));
+	assert_non_null(strstr(screen, "\nshortcut   OFF: no tcx\npeers"));
 	*shortcut = (struct shortcut_status){true, false, "", "IPsec"};
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(screen,
-			       "\nfast path  shortcut: OFF\n"
+			       "\nshortcut   OFF\n"
 			       "           it does not skip the VXLAN interface: IPsec\npeers"));
 	*shortcut = (struct shortcut_status){true, true, "a typo",
 					     .peers = {{1}, {3, ip_from_v4(0x01020304)}}};
 	s.fast.paused = true;
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(
-		screen, "\nfast path  shortcut: on; 1 peer uses it now\n"
-			"           shortcut: a typo\n"
+		screen, "\nshortcut   on; 1 peer uses it now\n"
+			"           a typo\n"
 			"           3 peer(s) stay on the normal path, such as 1.2.3.4: probes get "
 			"lost on the shortcut, and pass on the normal path\n"
 			"           paused while a packet capture runs"));
@@ -453,7 +453,7 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 
 	s.fast = (struct fast_status){true, false, "no tcx"};
 	status_format(&s, &TEXT(screen));
-	assert_non_null(strstr(screen, "\nfast path  OFF: no tcx\npeers"));
+	assert_non_null(strstr(screen, "\nflow cache OFF: no tcx\npeers"));
 	s.fast = (struct fast_status){true,
 				      true,
 				      "a rule",
@@ -465,7 +465,7 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 				      .shown = {{"eth\033", FAST_ALONE_IPSEC}}};
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(
-		screen, "\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 interfaces\n"
+		screen, "\nflow cache on; 1 flow now, 9 packets so far, 2 interfaces\n"
 			"           slower between nodes: a rule\n"
 			"           eth\\x1b is not accelerated: an IPsec policy must see incoming "
 			"packets\n"

@@ -68,7 +68,7 @@ static enum hop_flow note_limits(struct walk *w)
 	}
 	if (w->e.fast_flows)
 		hop_ok(w, "fast",
-		       "the fast path on this node carries %llu of their connections (%llu "
+		       "the flow cache on this node carries %llu of their connections (%llu "
 		       "packets). New ones, and the probes, take the normal path",
 		       (unsigned long long)w->e.fast_flows, (unsigned long long)w->e.fast_packets);
 	return CONTINUE;
