@@ -290,7 +290,9 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 	struct outcome *addresses = &s->outcomes[OUTCOME_UNIQUE_ADDRESSES];
 	struct condition *c;
 
-	s->has_pods |= count(p, NODE_POD_WAITING) + count(p, NODE_POD_STARTED) > 0;
+	/* Until the node moves, its Pods belong to the other pod network. */
+	if (!conditions_find(&s->conditions, CONDITION_MIGRATION_PENDING))
+		s->has_pods |= count(p, NODE_POD_WAITING) + count(p, NODE_POD_STARTED) > 0;
 	if (s->source_up && has_lasted(p, p->unready_ms, s->now_ms)) {
 		c = conditions_add(
 			&s->conditions, CONDITION_RUNTIME_WITHOUT_NETWORK,

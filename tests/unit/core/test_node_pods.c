@@ -55,6 +55,20 @@ static const char *judge(struct node_pods *p, uint32_t n_interfaces, uint64_t no
 	return judge_now(p, now_ms);
 }
 
+static void test_pods_of_another_network_do_not_count(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods p = watched();
+	_cleanup_(status_fini) struct status s = {0};
+
+	(void)state;
+	conditions_add(&s.conditions, CONDITION_MIGRATION_PENDING, "Cilium");
+	node_pods_status(&p, &s);
+	assert_false(s.has_pods);
+	conditions_clear(&s.conditions);
+	node_pods_status(&p, &s);
+	assert_true(s.has_pods);
+}
+
 static void test_a_pod_waits(void **state)
 {
 	_cleanup_(node_pods_clear) struct node_pods p = watched();
@@ -230,6 +244,7 @@ static void test_ready_dns_pods_take_turns(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_pods_of_another_network_do_not_count),
 		cmocka_unit_test(test_a_pod_waits),
 		cmocka_unit_test(test_a_plugin_cannot_run),
 		cmocka_unit_test(test_attempts_that_prove_nothing),
