@@ -194,6 +194,7 @@ step_prepare_calico() {
 }
 
 step_prepare_cilium() {
-	run_block 'upgrade cilium' "s|cilium/cilium --version VERSION|$CILIUM_CHART|"
+	run_block 'upgrade cilium' "s|cilium/cilium --version VERSION|$CILIUM_CHART|
+		s|BYTES|$(on a ip -j link show cilium_host | jq '.[0].mtu')|"
 	want_no_request_failed 'Cilium is prepared'
 }
