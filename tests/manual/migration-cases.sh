@@ -171,7 +171,7 @@ step_clean() { # REGEX: of the old network's pods
 }
 
 step_enforce() {
-	run_inline 'kubectl loden flows --dropped'
+	run_inline 'kubectl loden history NODE' 's|NODE|a|'
 	run_block 'networkPolicy=on'
 	want_exit 'policies are on' 0 on_laptop 'kubectl loden status --for policies=on'
 	want_no_request_failed 'at the end'
