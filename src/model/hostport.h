@@ -71,8 +71,8 @@ struct hostports hostport_minus(const struct hostports *all, const struct hostpo
 struct hostport_table {
 	struct nft_table nft;
 	struct hostports elements;
-	struct nft_rule entry;	/* the rule with its conditions; no matches = not known */
-	bool guards_all;	/* as release 0.2.0 does: all links, not those of a set */
+	struct nft_rule entry; /* the rule with its conditions; no matches = not known */
+	bool guards_all;       /* drops packets to 127/8 from all interfaces but lo, as 0.2.0 did */
 	struct nft_rules rules; /* have only */
 };
 

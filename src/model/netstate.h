@@ -106,7 +106,7 @@ enum object_kind {
 	OBJECT_SYSCTL,
 	OBJECT_ADDR,
 	OBJECT_PORT,	       /* never in the wanted state: ports are put back as they were */
-	OBJECT_LIVENESS_ROUTE, /* the marker of an earlier pod must not open a new one */
+	OBJECT_LIVENESS_ROUTE, /* before sets: a stale marker exempts a new pod from policies */
 	OBJECT_NFT_TABLE,
 	OBJECT_NFT_SET,
 	OBJECT_NFT_ELEMENT, /* early: the port guard must know a peer before we send to it */

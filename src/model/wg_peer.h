@@ -50,7 +50,7 @@ struct wg_peer {
 	enum wg_path path;		 /* want only */
 	uint32_t house, relay;		 /* want only: the endpoints of these ways; 0 = none */
 	bool greet;			 /* want only: a handshake starts when it is added */
-	bool was_heard;			 /* want only: before it was made anew */
+	bool was_heard;			 /* want only: it had sent packets before its reset */
 	bool seeks_direct;		 /* want only: why it has `need` */
 	enum wg_need need;		 /* want only */
 	/* Have only. The counters wrap, but not to 0. */

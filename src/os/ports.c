@@ -75,7 +75,7 @@ void ports_open(struct ports *p, const char *dir, const char *bridge)
 	     n -= (size_t)(end + 1 - line), line = end + 1) {
 		end = memchr(line, '\n', n);
 		if (!end)
-			break; /* a complete line ends with one */
+			break; /* ignores a truncated last line */
 		*end = '\0';
 		read_line(p, line);
 	}

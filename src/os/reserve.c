@@ -85,7 +85,7 @@ static void write_origin(int fd, const struct ipam_origin *o)
 		fsetxattr(fd, ORIGIN, text, strlen(text), 0);
 }
 
-/* With `boot`, a file that has no origin gets that one. */
+/* Reads a reservation's origin. If it has none, this stores the boot id `boot`, unless NULL. */
 static struct ipam_origin read_origin(int fd, const char *boot)
 {
 	struct ipam_origin o = {.boot = ""};

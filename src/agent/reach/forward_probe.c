@@ -26,8 +26,8 @@ static void send_all(struct forward_probe_agent *a, struct forward_probe_family 
 	}
 }
 
-/* `news`: all tries have come to their end. */
-static void tell(struct forward_probe_agent *a, bool news)
+/* Logs changed results. Sends them to the planner if one has changed, or with `must_send`. */
+static void report_results(struct forward_probe_agent *a, bool must_send)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const enum reach_forward_probe was = a->told.forward_probe[v6],
@@ -39,10 +39,10 @@ static void tell(struct forward_probe_agent *a, bool news)
 				 is == REACH_FORWARD_PROBE_NO_PATH_IN ? "in" : "out");
 		else if (is == REACH_FORWARD_PROBE_PASSES && reach_is_cut_off(was))
 			log_info("pods.forwarded", "family=%s", v6 ? "ipv6" : "ipv4");
-		news |= was != is;
+		must_send |= was != is;
 		a->told.forward_probe[v6] = is;
 	}
-	if (news)
+	if (must_send)
 		a->fn(a->arg,
 		      &(struct event){.type = EVENT_FORWARD_PROBE, .forward_probe = &a->told});
 }
@@ -98,7 +98,7 @@ static void on_time(void *arg)
 		loop_timer_at(a->timer, loop_now_ms(a->loop) + wait_ms);
 	else
 		probe_veth_rest(a->probe_veth);
-	tell(a, sends && !wait_ms);
+	report_results(a, sends && !wait_ms);
 }
 
 void forward_probe_agent_round(struct forward_probe_agent *a, const struct reach *r)
