@@ -80,7 +80,7 @@ static void told(const struct kube_read *r, int got, const struct err *err, uint
 {
 	mix(sum, &got, sizeof(got));
 	switch ((enum kube_read_type)got) {
-	case KUBE_READ_NODE:
+	case KUBE_READ_ITEM:
 		must(r->node.name[0] && r->node.uid[0]);
 		mix(sum, &r->event, sizeof(r->event));
 		node(&r->node, sum);

@@ -59,7 +59,7 @@ static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, bool is
 	if (is_custom)
 		kube_read_custom(&r);
 	while ((got = kube_read_next(&r, &piece, &err)) > 0) {
-		if (got == KUBE_READ_NODE)
+		if (got == KUBE_READ_ITEM)
 			decode(r.bytes, store, a);
 	}
 	kube_read_end(&r, &err);

@@ -605,7 +605,7 @@ static const char *read_body(enum kube_read_mode mode, const char *text)
 	kube_read_custom(&r);
 	for (size_t i = 0; got >= 0 && i < body.n; i++) {
 		got = kube_read_next(&r, &(struct pb_bytes){body.p + i, 1}, &err);
-		if (got == KUBE_READ_NODE &&
+		if (got == KUBE_READ_ITEM &&
 		    kube_netpol_decode(NETPOL_CLUSTER_POLICY, r.bytes, &arena, &item) == 0)
 			text_add(&t, "%s %s %.*s; ", kube_event_names[r.event], item.name,
 				 (int)item.policy->spec_bytes, item.policy->spec);

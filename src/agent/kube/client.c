@@ -180,7 +180,7 @@ static void on_data(void *arg, const void *bytes, size_t n)
 			request->conf.item(request->conf.arg, (enum kube_read_type)r,
 					   &request->read, &err);
 		/* An idle watch must not hold its last object, which can have megabytes. */
-		if (r == KUBE_READ_NODE && request->conf.watch)
+		if (r == KUBE_READ_ITEM && request->conf.watch)
 			arena_reset(&request->arena);
 	}
 	if (request->life.at && must_yield(request))

@@ -30,7 +30,7 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 {
 	struct kube_fetch *f = arg;
 
-	if (type == KUBE_READ_NODE)
+	if (type == KUBE_READ_ITEM)
 		f->conf.node(f->conf.arg, &r->node);
 	else if (type == KUBE_READ_BAD)
 		f->conf.bad(f->conf.arg, &r->node, err->text);

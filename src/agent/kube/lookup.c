@@ -52,7 +52,7 @@ static void on_pod(void *arg, enum kube_read_type type, const struct kube_read *
 	struct entry *e = l->asking;
 	struct netpol_item pod;
 
-	if (type != KUBE_READ_NODE || kube_netpol_decode(NETPOL_POD, r->bytes, &a, &pod) != 0 ||
+	if (type != KUBE_READ_ITEM || kube_netpol_decode(NETPOL_POD, r->bytes, &a, &pod) != 0 ||
 	    !ip_eq(&pod.ip[!ip_is_v4(&e->ip)], &e->ip))
 		return;
 	l->n_found++;

@@ -101,7 +101,7 @@ static void on_patched_node(void *arg, enum kube_read_type type, const struct ku
 	struct own_node *o = arg;
 
 	(void)err;
-	if (type != KUBE_READ_NODE)
+	if (type != KUBE_READ_ITEM)
 		return;
 	/* Lists and watches come from the server's cache, the answer to a patch from its etcd. */
 	if (kube_version_is_older(r->node.resource_version, o->patched)) {

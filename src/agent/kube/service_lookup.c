@@ -49,7 +49,7 @@ static void on_slice(void *arg, enum kube_read_type type, const struct kube_read
 	struct kube_service_lookup *l = arg;
 
 	(void)err;
-	if (type == KUBE_READ_NODE)
+	if (type == KUBE_READ_ITEM)
 		kube_service_decode_slice(r->bytes, &l->service);
 }
 
@@ -70,7 +70,7 @@ static void on_service(void *arg, enum kube_read_type type, const struct kube_re
 	struct kube_service_lookup *l = arg;
 
 	(void)err;
-	if (type == KUBE_READ_NODE && l->service.state != SERVICE_FOUND &&
+	if (type == KUBE_READ_ITEM && l->service.state != SERVICE_FOUND &&
 	    kube_service_decode(r->bytes, &l->query, &l->service))
 		l->service.state = SERVICE_FOUND;
 }

@@ -378,7 +378,7 @@ static void on_pod(void *arg, enum kube_read_type type, const struct kube_read *
 	struct source *s = arg;
 
 	(void)err;
-	if (type == KUBE_READ_NODE)
+	if (type == KUBE_READ_ITEM)
 		text_copy(s->node, sizeof(s->node), r->pod_node);
 }
 

@@ -11,7 +11,7 @@ static void on_object(void *arg, enum kube_read_type type, const struct kube_rea
 	struct kube_successor *s = arg;
 
 	(void)err;
-	if (type != KUBE_READ_NODE)
+	if (type != KUBE_READ_ITEM)
 		return;
 	if (s->asks_daemonset)
 		s->is_older = kube_netpol_makes_others(r->bytes);

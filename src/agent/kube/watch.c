@@ -252,7 +252,7 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 	struct kube_watch *w = arg;
 
 	switch (type) {
-	case KUBE_READ_NODE:
+	case KUBE_READ_ITEM:
 		on_node(w, r);
 		break;
 	case KUBE_READ_BOOKMARK:

@@ -319,9 +319,9 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 	struct kube_ask *a = arg;
 
 	(void)err;
-	if (type == KUBE_READ_NODE && r->kind)
+	if (type == KUBE_READ_ITEM && r->kind)
 		a->object(a->node_arg, r->bytes);
-	else if (type == KUBE_READ_NODE)
+	else if (type == KUBE_READ_ITEM)
 		a->node(a->node_arg, &r->node);
 	loop_timer_at(a->limit, loop_now_ms(a->loop) + KUBE_ASK_MS);
 }

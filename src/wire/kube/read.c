@@ -331,7 +331,7 @@ static int item_end(struct kube_read *r, struct err *err)
 		return bad(r, err, "metadata.name", "is missing");
 	if (!r->node.uid[0])
 		return bad(r, err, "metadata.uid", "is missing");
-	return KUBE_READ_NODE;
+	return KUBE_READ_ITEM;
 }
 
 static void map_entry_begin(struct kube_read *r)

@@ -30,7 +30,7 @@ enum kube_read_mode {
 
 /* The results of kube_read_next(); in brackets, the members that are valid until the next call. */
 enum kube_read_type {
-	KUBE_READ_NODE = 1, /* [event, node, bytes] */
+	KUBE_READ_ITEM = 1, /* [event, node, bytes] an object of any kind */
 	KUBE_READ_BOOKMARK, /* [node.resource_version] */
 	KUBE_READ_STATUS,   /* [status] an ERROR event, or a Status instead of an object */
 	KUBE_READ_LIST_END, /* [list] there are no more items */

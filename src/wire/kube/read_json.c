@@ -51,7 +51,7 @@ static int take_object(struct kube_read *r, const json_t *object, struct err *er
 	pb_end(&o, begin);
 	pb_put_bytes(&o, RESOURCE_SPEC, spec);
 	r->bytes = (struct pb_bytes){o.buf, o.n};
-	return KUBE_READ_NODE;
+	return KUBE_READ_ITEM;
 }
 
 static int take_event(struct kube_read *r, const json_t *event, struct err *err)

@@ -131,7 +131,7 @@ static inline void say_node(struct kube_request *call, enum kube_event event, co
 	text_copy(r.node.name, sizeof(r.node.name), name);
 	text_copy(r.node.uid, sizeof(r.node.uid), name);
 	text_copy(r.node.resource_version, sizeof(r.node.resource_version), version);
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 }
 
 static inline void say_bookmark(struct kube_request *call, const char *version)

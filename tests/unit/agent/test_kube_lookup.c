@@ -45,7 +45,7 @@ static void say_pod(void)
 		"\012\006\012\001p\032\001a\022\003\122\001n\032\012\062\01010.0.0.2";
 	static const struct kube_read r = {.bytes = {pod, sizeof(pod) - 1}};
 
-	say(asked("pods"), KUBE_READ_NODE, &r);
+	say(asked("pods"), KUBE_READ_ITEM, &r);
 }
 
 static void test_caches_for_a_minute(void **state _unused_)

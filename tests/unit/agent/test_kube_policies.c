@@ -103,7 +103,7 @@ static void say_pod(const char *path, const char *version)
 	static struct kube_read r = {KUBE_EVENT_MODIFIED, .bytes = {pod, sizeof(pod)}};
 
 	text_copy(r.node.resource_version, sizeof(r.node.resource_version), version);
-	say(asked(path), KUBE_READ_NODE, &r);
+	say(asked(path), KUBE_READ_ITEM, &r);
 }
 
 static void test_namespace_leaves_and_returns(void **state _unused_)

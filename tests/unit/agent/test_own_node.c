@@ -163,7 +163,7 @@ static void test_annotates_and_holds(void **state)
 	told(""); /* not before peers can know */
 	node("10.244.1.0/24", "192.168.0.1");
 	r.node = scene.node;
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 	answer(call, 0, "");
 	told("held 10.244.1.0/24");
 	assert_int_equal(n_calls(), 0);
@@ -281,7 +281,7 @@ static void test_back_in_time_beneath(void **state)
 	node("10.244.1.0/24", "192.168.0.1");
 	r.node = scene.node;
 	call = patch("public-ip");
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 	answer(call, 0, "");
 	assert_int_equal(n_calls(), 0); /* or it would never end */
 	told("held 10.244.1.0/24");
@@ -413,7 +413,7 @@ static void test_families(void **state)
 			snprintf(scene.node.resource_version, sizeof(scene.node.resource_version),
 				 "%u", ++scene.version);
 			r.node = scene.node;
-			say(call, KUBE_READ_NODE, &r);
+			say(call, KUBE_READ_ITEM, &r);
 			answer(call, 0, "");
 		}
 		told(rows[i].told);
@@ -535,7 +535,7 @@ static void test_patch_is_not_kept(void **state)
 				assert_true(n < 40);
 				node("10.244.1.0/24", i == 0 ? "" : "192.168.0.1");
 				r.node = scene.node;
-				say(call, s % 2 ? KUBE_READ_BAD : KUBE_READ_NODE, &r);
+				say(call, s % 2 ? KUBE_READ_BAD : KUBE_READ_ITEM, &r);
 				answer(call, 0, "");
 			}
 			fake_loop_pass(&scene.loop, 1000);
@@ -574,7 +574,7 @@ static void test_condition(void **state)
 	node("10.244.1.0/24", "192.168.0.1");
 	condition("False", "FlannelIsUp");
 	r.node = scene.node;
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 	answer(call, 0, "");
 	assert_int_equal(n_calls(), 0);
 
@@ -593,7 +593,7 @@ static void test_condition(void **state)
 	node("10.244.1.0/24", "192.168.0.1");
 	condition("True", "NetworkNotReady");
 	r.node = scene.node;
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 	answer(call, 0, "");
 	/* Another wording, another minute: no patch. */
 	own_node_ready(scene.own, false, "flannel.1 still cannot be made");
@@ -616,7 +616,7 @@ static void answer_condition(const char *status, const char *reason, const char 
 	text_copy(scene.node.network_unavailable.message,
 		  sizeof(scene.node.network_unavailable.message), message);
 	r.node = scene.node;
-	say(call, KUBE_READ_NODE, &r);
+	say(call, KUBE_READ_ITEM, &r);
 	answer(call, 0, "");
 	assert_int_equal(n_calls(), 0);
 }

@@ -23,7 +23,7 @@ static void note(struct text *t, const struct kube_read *r, int got, const struc
 	const struct kube_node *n = &r->node;
 
 	switch ((enum kube_read_type)got) {
-	case KUBE_READ_NODE:
+	case KUBE_READ_ITEM:
 		text_add(t, "%s %s %.8s rv %s t %lld%s cidr %s (%u: %s %s) anns %x cut %x %s%s%s\n",
 			 kube_event_names[r->event], n->name, n->uid, n->resource_version,
 			 (long long)n->created_s, n->metadata_only ? " meta" : "", n->pod_cidr,
