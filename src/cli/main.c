@@ -36,7 +36,7 @@
 #include "diag/cmd/explain.h"
 #include "diag/cmd/tags.h"
 #include "diag/cmd/why.h"
-#include "os/headroom.h"
+#include "os/memory_limit.h"
 
 static int help_main(int argc, char *argv[]);
 
@@ -72,7 +72,7 @@ static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
 	const char *help;      /* NULL: not listed */
-	int no_memory;	       /* exit code for headroom_claim(); 0 = it is never stopped */
+	int no_memory;	       /* exit code for memory_limit_enforce(); 0 = never stopped */
 	bool wraps;	       /* its output is laid out for a terminal */
 	unsigned pipe_columns; /* see terminal_start() */
 } commands[] = {
@@ -120,7 +120,7 @@ void *main_realloc(void *old, size_t bytes) __asm__("__wrap_realloc") __attribut
 static void claim(size_t bytes)
 {
 	if (running && running->no_memory)
-		headroom_claim(bytes, running->name, running->no_memory);
+		memory_limit_enforce(bytes, running->name, running->no_memory);
 }
 
 void *main_malloc(size_t bytes)

@@ -29,7 +29,7 @@ SECTIONS
 		*src_wire_kube_manifest*(.text .text.*)
 		*src_wire_nl_between*(.text .text.*)
 		*src_os_agent_socket*(.text .text.*)
-		*src_os_headroom*(.text .text.*)
+		*src_os_memory_limit*(.text .text.*)
 		/* What a packet meets in the rules of others; the page; plans that are only shown. */
 		*src_os_nft_fw_eval*(.text .text.*)
 		*src_wire_nft_packet*(.text .text.*)

@@ -16,8 +16,8 @@
 #include "model/service.h"
 #include "os/agent_socket.h"
 #include "os/file.h"
-#include "os/headroom.h"
 #include "os/kernel/flows.h"
+#include "os/memory_limit.h"
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_cluster.h"
 
@@ -35,7 +35,7 @@ struct loading {
 	struct arena arena; /* for one object */
 	enum netpol_kind kind;
 	struct index profiles; /* only their hashes count */
-	int code;	       /* of headroom_check() */
+	int code;	       /* of memory_limit_check() */
 	struct err err;
 };
 
@@ -105,7 +105,7 @@ static bool is_needed(struct loading *l, const struct netpol_item *pod)
 
 static bool has_room(struct loading *l)
 {
-	l->code = l->code ?: headroom_check(&l->err);
+	l->code = l->code ?: memory_limit_check(&l->err);
 	return l->code == 0;
 }
 

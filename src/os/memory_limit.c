@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/headroom.h"
+#include "os/memory_limit.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -27,12 +27,12 @@ static int require(uint64_t bytes, struct err *err)
 		       (unsigned long long)last.limit_bytes >> 20);
 }
 
-int headroom_check(struct err *err)
+int memory_limit_check(struct err *err)
 {
 	return last.free_bytes < RESERVE_BYTES + OBJECT_BYTES ? require(OBJECT_BYTES, err) : 0;
 }
 
-void headroom_claim(size_t bytes, const char *command, int code)
+void memory_limit_enforce(size_t bytes, const char *command, int code)
 {
 	const int saved_errno = errno;
 	struct err err;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef OS_HEADROOM_H
-#define OS_HEADROOM_H
+#ifndef OS_MEMORY_LIMIT_H
+#define OS_MEMORY_LIMIT_H
 /* A command that runs in the agent's container shares its memory limit, and with cgroup v2 an OOM
  * kill ends all processes of a container. So commands check the cgroup's free memory while they
  * allocate. Unlike an rlimit, that also counts their children, other commands, and the agent. */
@@ -8,8 +8,8 @@
 #include "base/err.h"
 
 /* Call before each allocation. Exits with a message and `code` if too little would be left. */
-void headroom_claim(size_t bytes, const char *command, int code);
+void memory_limit_enforce(size_t bytes, const char *command, int code);
 /* -ENOMEM if that is about to happen: for callers that can do without more data. */
-int headroom_check(struct err *err);
+int memory_limit_check(struct err *err);
 
 #endif
