@@ -272,7 +272,7 @@ static void run_for_all(const struct walk *w, const struct fw_verdict_rule *rule
 /* Searches a chain for a rule that must see every packet, and returns whether any packet comes back
  * from it. All packets have the same notes: those that rules can set are unknown. The chain "" has
  * all rules, so it needs no jump. */
-static bool reach(struct walk *w, const char *name, unsigned depth)
+static bool search_chain(struct walk *w, const char *name, unsigned depth)
 {
 	const struct fw_verdict_rule *rule = NULL;
 	bool back = false;
@@ -292,12 +292,13 @@ static bool reach(struct walk *w, const char *name, unsigned depth)
 		}
 		if (act.meets == FW_MEETS_NO || !name[0] || w->ret->result != FW_PASSES)
 			continue;
-		back |= act.effect == FW_EFFECT_RETURN || (act.any_chain && reach(w, "", depth));
+		back |= act.effect == FW_EFFECT_RETURN ||
+			(act.any_chain && search_chain(w, "", depth));
 		goes_on = act.effect == FW_EFFECT_NONE || act.any_verdict;
 		if (act.effect == FW_EFFECT_JUMP)
-			goes_on = reach(w, act.chain, depth + 1);
+			goes_on = search_chain(w, act.chain, depth + 1);
 		else if (act.effect == FW_EFFECT_GOTO)
-			back |= reach(w, act.chain, depth + 1);
+			back |= search_chain(w, act.chain, depth + 1);
 		if (act.meets == FW_MEETS_YES && !goes_on)
 			return back;
 	}
@@ -311,6 +312,6 @@ struct fw_verdict fw_verdict_watcher(const struct fw_ruleset *rules, const char 
 	struct fw_packet any = *p;
 
 	any.notes[FW_NOTE_MARK].unknown = any.notes[FW_NOTE_CT_MARK].unknown = UINT32_MAX;
-	reach(&(struct walk){rules, &any, .ret = &verdict}, base, 0);
+	search_chain(&(struct walk){rules, &any, .ret = &verdict}, base, 0);
 	return verdict;
 }

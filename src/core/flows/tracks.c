@@ -82,7 +82,7 @@ static uint32_t wall_of(const struct tracks_round *r, uint32_t at_s)
 
 /* ---- collecting ---- */
 
-static struct track_key key_of(const struct netpol_flow *f, bool is_dropped)
+static struct track_key track_key_of(const struct netpol_flow *f, bool is_dropped)
 {
 	const uint16_t port = netpol_protocol_name(f->protocol) ? f->port : 0;
 
@@ -98,7 +98,7 @@ static struct track_key key_of(const struct netpol_flow *f, bool is_dropped)
 /* Finds or adds a track. Returns NULL for probes, if no local pod is involved, or without room. */
 static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_dropped)
 {
-	const struct track_key key = key_of(f, is_dropped);
+	const struct track_key key = track_key_of(f, is_dropped);
 
 	if (!is_local_pod(&t->round, &f->from) && !is_local_pod(&t->round, &f->to))
 		return NULL;
@@ -202,7 +202,7 @@ bool tracks_end_count(struct tracks *t, struct ledger *l, uint64_t n_missed)
 
 void tracks_see(struct tracks *t, const struct netpol_flow *flow, bool is_open)
 {
-	const struct track_key key = key_of(flow, false);
+	const struct track_key key = track_key_of(flow, false);
 	const bool refreshes = is_open && t->round.now_s >= t->swept_s + SWEEP_S;
 	struct track *track = map_find(&t->all, &key);
 

@@ -134,7 +134,7 @@ static bool judge_whole(struct judge *j, const struct peer *p, const struct netc
 	return true;
 }
 
-static const struct wg_key *key_of(const struct judge *j, const struct peer *p)
+static const struct wg_key *public_key(const struct judge *j, const struct peer *p)
 {
 	return &offers_at(&j->t->offers, p->offer)->half[j->v6].key;
 }
@@ -162,8 +162,8 @@ static const struct wg_key *own_key(const struct judge *j, bool v6)
 
 static bool has_our_key(const struct judge *j, const struct peer *p)
 {
-	return p->offer && wg_key_is_set(key_of(j, p)) &&
-	       wg_key_eq(key_of(j, p), own_key(j, j->v6));
+	return p->offer && wg_key_is_set(public_key(j, p)) &&
+	       wg_key_eq(public_key(j, p), own_key(j, j->v6));
 }
 
 /* Returns whether `p` is older than `other`. In a tie, the first in the table is the older. */
@@ -364,7 +364,7 @@ static void judge_addresses(struct judge *j)
 /* Compares the MAC addresses or the keys of two peers, by which a backend tells nodes apart. */
 static int identity_cmp(const struct judge *j, const struct peer *x, const struct peer *y)
 {
-	return j->by_key ? wg_key_cmp(key_of(j, x), key_of(j, y))
+	return j->by_key ? wg_key_cmp(public_key(j, x), public_key(j, y))
 			 : mac_cmp(&x->lease.half[j->v6].mac, &y->lease.half[j->v6].mac);
 }
 
@@ -411,7 +411,7 @@ static void judge_identities(struct judge *j)
 		for (size_t i = 0; i < j->t->n; i++) {
 			struct peer *p = &j->t->peers[i];
 
-			if (is_ok(j, p) && (by_key ? p->offer && wg_key_is_set(key_of(j, p))
+			if (is_ok(j, p) && (by_key ? p->offer && wg_key_is_set(public_key(j, p))
 						   : mac_is_set(&p->lease.half[j->v6].mac)))
 				all[n++] = p;
 		}
@@ -441,7 +441,7 @@ static void judge_family(struct judge *j, bool v6)
 
 static bool claims_relay(const struct judge *j, const struct peer *p)
 {
-	return (is_ok(j, p) || p == j->published) && wg_key_is_set(key_of(j, p)) &&
+	return (is_ok(j, p) || p == j->published) && wg_key_is_set(public_key(j, p)) &&
 	       ip_eq(&p->lease.half[IPV4].public_ip, &j->relay);
 }
 
@@ -451,7 +451,7 @@ static bool is_better_relay(const struct judge *j, const struct peer *p, const s
 {
 	if (p->lease.relay_confirmed != other->lease.relay_confirmed)
 		return p->lease.relay_confirmed;
-	return wg_key_cmp(key_of(j, p), key_of(j, other)) < 0;
+	return wg_key_cmp(public_key(j, p), public_key(j, other)) < 0;
 }
 
 static void note_relay_shared(struct judge *j, const struct lease *relay, const struct lease *other)

@@ -24,7 +24,7 @@ struct wg_health_peer {
 	bool was_heard; /* its endpoint may be learnt, although its counters are new */
 };
 
-static uint64_t key_of(const struct wg_peer *p)
+static uint64_t peer_id(const struct wg_peer *p)
 {
 	uint64_t key = p->dev;
 
@@ -43,7 +43,7 @@ void wg_health_follow(struct wg_health *s, struct netstate *want)
 	if (s->n)
 		s->peers = arena_array(&s->arena, struct wg_health_peer, s->n);
 	for (size_t i = 0; i < s->n; i++) {
-		const uint64_t key = key_of(&wanted[i]);
+		const uint64_t key = peer_id(&wanted[i]);
 		const uint32_t endpoint = (uint32_t)hash_bytes(
 			HASH_SEED + wanted[i].port + ((uint64_t)wanted[i].house << 16),
 			&wanted[i].endpoint, sizeof(struct ip));

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-static uint64_t key_of(enum dev dev, const struct mac *mac)
+static uint64_t sort_key(enum dev dev, const struct mac *mac)
 {
 	uint64_t key = (uint64_t)dev;
 
@@ -22,12 +22,12 @@ static int by_key(const void *one, const void *other)
 void macs_add(struct macs *s, enum dev dev, const struct mac *mac, struct arena *a)
 {
 	s->keys = arena_room(a, s->keys, s->n, &s->room, sizeof(*s->keys));
-	s->keys[s->n++] = key_of(dev, mac);
+	s->keys[s->n++] = sort_key(dev, mac);
 }
 
 bool macs_has(struct macs *s, enum dev dev, const struct mac *mac)
 {
-	const uint64_t key = key_of(dev, mac);
+	const uint64_t key = sort_key(dev, mac);
 
 	if (s->n_sorted < s->n)
 		qsort(s->keys, s->n, sizeof(key), by_key);

@@ -100,7 +100,7 @@ static char *squeezed(const char *s, size_t n, struct arena *a)
 
 /* ---- the index ---- */
 
-static size_t key_of(const char *text)
+static size_t bucket_of(const char *text)
 {
 	uint64_t key = 0;
 
@@ -128,7 +128,7 @@ static void add_known(struct explain_index *x, const struct explain_row *row, co
 		line = end ? end + strlen(ANYTHING) : NULL;
 	}
 	assert(strlen(k->pieces[0]) >= KEY_SIZE);
-	key = key_of(k->pieces[0]);
+	key = bucket_of(k->pieces[0]);
 	k->next = x->keys[key];
 	x->keys[key] = k;
 }
@@ -199,7 +199,7 @@ static struct known *find(const struct explain_index *x, size_t n, size_t *ret_a
 	struct known *best = NULL;
 
 	for (size_t i = 0; i + KEY_SIZE <= n; i++) {
-		for (struct known *k = x->keys[key_of(x->squeezed + i)]; k; k = k->next) {
+		for (struct known *k = x->keys[bucket_of(x->squeezed + i)]; k; k = k->next) {
 			if (is_better(k, best) && is_at(k, x->squeezed + i, x->n_looks)) {
 				best = k;
 				*ret_at = x->at[i];
