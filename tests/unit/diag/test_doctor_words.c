@@ -17,7 +17,7 @@ static void no_name_is_cut(void **state _unused_)
 
 	for (int i = 0; i < 100; i++) {
 		snprintf(name, sizeof(name), "cali%09d", i);
-		ask_word(&a, "link", name);
+		ask_fill(&a, "link", name);
 	}
 	words_fill_remedy("ip link delete {link}\n", &a, &TEXT(text));
 	for (const char *line = text; *line; line = strchr(line, '\n') + 1, n++) {
@@ -32,9 +32,9 @@ static void no_command_is_cut(void **state _unused_)
 	struct ask a = {.n_words = 0};
 	char text[60] = "";
 
-	ask_word(&a, "link", "eth0");
-	ask_word(&a, "link", "eth1");
-	ask_word(&a, "link", "eth2");
+	ask_fill(&a, "link", "eth0");
+	ask_fill(&a, "link", "eth1");
+	ask_fill(&a, "link", "eth2");
 	words_fill_remedy("ip link delete {link}\n", &a, &TEXT(text));
 	assert_string_equal(text, "ip link delete eth0\nip link delete eth1\n");
 }
@@ -44,7 +44,7 @@ static void what_has_a_meaning_in_a_shell_is_quoted(void **state _unused_)
 	struct ask a = {.n_words = 0};
 	char text[100] = "";
 
-	ask_word(&a, "file", "a b'; reboot");
+	ask_fill(&a, "file", "a b'; reboot");
 	words_fill_remedy("rm {file}\n", &a, &TEXT(text));
 	assert_string_equal(text, "rm 'a b'\\''; reboot'\n");
 }

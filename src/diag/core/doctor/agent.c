@@ -15,7 +15,7 @@ static bool take(struct ask *a, const struct fact *f)
 	if (!agent_fact_holds(f))
 		return false;
 	ask_prove(a, f);
-	ask_word_once(a, "text", f->value);
+	ask_fill_once(a, "text", f->value);
 	return true;
 }
 
@@ -39,9 +39,9 @@ static bool agent_is_away(struct ask *a)
 	struct fact f;
 
 	if (facts_find(a->facts, "agent/run-dir", &f))
-		ask_word(a, "agent", "other");
+		ask_fill(a, "agent", "other");
 	else
-		ask_word(a, "agent",
+		ask_fill(a, "agent",
 			 facts_find(a->facts, "process/flanneld", &f) ? "flannel" : "usual");
 	return ask_fact(a, "agent/silent", &f) && take(a, &f);
 }

@@ -31,7 +31,7 @@ static bool name_is_unknown(struct ask *a)
 		return false;
 	ask_prove(a, &f);
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(f.value, " "), f.value);
-	ask_word(a, "host", host);
+	ask_fill(a, "host", host);
 	return true;
 }
 
@@ -46,7 +46,7 @@ static bool all_connections(struct ask *a, bool (*are)(const struct fact *f))
 		if (!are(&f))
 			return false;
 		ask_prove(a, &f);
-		ask_word(a, "address", f.name + strlen("api/connect/"));
+		ask_fill(a, "address", f.name + strlen("api/connect/"));
 		n++;
 	}
 	return n > 0;
@@ -82,7 +82,7 @@ static bool loses_packets(struct ask *a)
 	    !ask_fact(a, "api/link", &link))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "link", link.value);
+	ask_fill(a, "link", link.value);
 	return true;
 }
 
@@ -141,7 +141,7 @@ static bool certificate_is_for_others(struct ask *a)
 	    !fact_has(&f, "missing") || !ask_fact(a, "api/certificate", &cert))
 		return false;
 	snprintf(host, sizeof(host), "%.*s", (int)strcspn(f.value, " "), f.value);
-	ask_word(a, "host", host);
+	ask_fill(a, "host", host);
 	ask_prove(a, &cert);
 	return true;
 }
@@ -186,7 +186,7 @@ static bool kubelet_is_refused(struct ask *a)
 
 	if (!is_direct(a) || !cluster_by_kubeadm(a) || !cluster_begins(a, "api/node", "401"))
 		return false;
-	ask_word(a, "who", cluster_word(a, "kubelet/certificate", "of", who));
+	ask_fill(a, "who", cluster_word(a, "kubelet/certificate", "of", who));
 	return true;
 }
 
@@ -205,7 +205,7 @@ static bool proxy_is_needless(struct ask *a)
 	    !ask_is(a, "api/tls", "answered"))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "variable", f.value);
+	ask_fill(a, "variable", f.value);
 	return true;
 }
 

@@ -143,16 +143,16 @@ void ask_prove(struct ask *a, const struct fact *f)
 	text_add(&a->proof, "%s: %s\n", f->name, f->value);
 }
 
-void ask_word_once(struct ask *a, const char *name, const char *value)
+void ask_fill_once(struct ask *a, const char *name, const char *value)
 {
 	for (size_t i = 0; i < a->n_words; i++) {
 		if (strcmp(a->words[i].name, name) == 0)
 			return;
 	}
-	ask_word(a, name, value);
+	ask_fill(a, name, value);
 }
 
-void ask_word(struct ask *a, const char *name, const char *value)
+void ask_fill(struct ask *a, const char *name, const char *value)
 {
 	struct text t;
 	size_t i = 0;

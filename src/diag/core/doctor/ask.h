@@ -55,11 +55,11 @@ bool ask_runs(struct ask *a, const char *program);
 bool ask_is(struct ask *a, const char *name, const char *value);
 /* Keeps a fact as a proof. */
 void ask_prove(struct ask *a, const struct fact *f);
-/* Gives {name} a value. Each further call adds one more, if it fits whole. A sentence then lists
- * all values, and the fix repeats its line for each. */
-void ask_word(struct ask *a, const char *name, const char *value);
+/* Fills the placeholder {name}. Each further call adds one more value, if it fits whole. A sentence
+ * then lists all values, and the fix repeats its line for each. */
+void ask_fill(struct ask *a, const char *name, const char *value);
 /* The same, unless {name} has a value: some commands take only one. */
-void ask_word_once(struct ask *a, const char *name, const char *value);
+void ask_fill_once(struct ask *a, const char *name, const char *value);
 /* Returns whether each word has room for another address or interface name. Words of one command
  * need that, so that their values stay in step. */
 bool ask_has_room(const struct ask *a);

@@ -19,8 +19,8 @@ bool cluster_joined(struct ask *a)
 	if (!ask_fact(a, "kubelet/kubeconfig", &f) || strcmp(f.value, "none") == 0)
 		return false;
 	if (a->n_words == 0 && ask_fact(a, "kubelet/service", &f)) {
-		ask_word(a, "service", f.value);
-		ask_word(a, "init", strcmp(f.value, "talos") == 0 ? "talos" : "systemd");
+		ask_fill(a, "service", f.value);
+		ask_fill(a, "init", strcmp(f.value, "talos") == 0 ? "talos" : "systemd");
 	}
 	return true;
 }
@@ -102,8 +102,8 @@ static void name_place(struct ask *a, const char *setting)
 	struct fact f = {.value = "none"};
 
 	facts_find(a->facts, setting, &f);
-	ask_word(a, "in", f.value[0] == '/' ? "file" : f.value);
-	ask_word(a, "file", f.value);
+	ask_fill(a, "in", f.value[0] == '/' ? "file" : f.value);
+	ask_fill(a, "file", f.value);
 }
 
 static bool refuses_swap(struct ask *a)
@@ -140,7 +140,7 @@ static bool certificate_has_expired(struct ask *a)
 		return false;
 	ask_prove(a, &cert);
 	ask_prove(a, &clock);
-	ask_word(a, "who", fact_after(&cert, "of", text));
+	ask_fill(a, "who", fact_after(&cert, "of", text));
 	return true;
 }
 
@@ -160,8 +160,8 @@ static bool was_renamed(struct ask *a)
 		return false;
 	ask_prove(a, &cert);
 	ask_prove(a, &name);
-	ask_word(a, "old", who + strlen(prefix));
-	ask_word(a, "new", name.value);
+	ask_fill(a, "old", who + strlen(prefix));
+	ask_fill(a, "new", name.value);
 	name_place(a, "kubelet/name/in");
 	return true;
 }
@@ -196,8 +196,8 @@ static bool source_is_silent(struct ask *a)
 	if (!ask_fact(a, "agent/source", &source) || strcmp(source.value, "none") == 0)
 		return false;
 	ask_prove(a, &source);
-	ask_word(a, "problem", source.value);
-	ask_word(a, "server",
+	ask_fill(a, "problem", source.value);
+	ask_fill(a, "server",
 		 facts_find(a->facts, "agent/source/unreached", &source) ? "unreachable"
 									 : "other errors");
 	return true;

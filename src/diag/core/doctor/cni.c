@@ -29,7 +29,7 @@ static bool runtime_down(struct ask *a)
 	    !(fact_has(&f, "silent") || fact_has(&f, "missing")))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "service",
+	ask_fill(a, "service",
 		 facts_find(a->facts, "runtime/service", &own) ? own.value : service_of(f.value));
 	return true;
 }
@@ -45,7 +45,7 @@ static bool ask_containerd(struct ask *a, struct fact *ret_config)
 	    strcmp(process.value, "containerd") != 0)
 		return false;
 	config = *ret_config;
-	ask_word(a, "config", first_word(&config));
+	ask_fill(a, "config", first_word(&config));
 	return true;
 }
 
@@ -57,7 +57,7 @@ static bool without_cri(struct ask *a)
 	if (!ask_containerd(a, &config) || !fact_has(&config, "disabled"))
 		return false;
 	ask_prove(a, &config);
-	ask_word(a, "file", *fact_after(&config, "in", file) ? file : first_word(&config));
+	ask_fill(a, "file", *fact_after(&config, "in", file) ? file : first_word(&config));
 	return true;
 }
 
@@ -93,10 +93,10 @@ static void name_installer(struct ask *a, const char *dir)
 	if (!is_default && facts_find(a->facts, "cni/read-only", &read_only) &&
 	    strcmp(read_only.value, dir) == 0) {
 		ask_prove(a, &read_only);
-		ask_word(a, "by", "nobody");
+		ask_fill(a, "by", "nobody");
 		return;
 	}
-	ask_word(a, "by", has_installer(a) ? "loden" : is_usual ? "pod" : "volume");
+	ask_fill(a, "by", has_installer(a) ? "loden" : is_usual ? "pod" : "volume");
 }
 
 /* Returns whether CRI-O is configured to use the network with a certain name. */
@@ -169,9 +169,9 @@ static bool name_dir(struct ask *a, const char *name)
 	if (!text_begins(file, "/etc/containerd/") && !text_begins(file, "/etc/crio/"))
 		return false;
 	ask_prove(a, &dir);
-	ask_word_once(a, "dir", first_word(&dir));
-	ask_word(a, "config", file);
-	ask_word(a, "service", text_begins(file, "/etc/crio/") ? "crio" : "containerd");
+	ask_fill_once(a, "dir", first_word(&dir));
+	ask_fill(a, "config", file);
+	ask_fill(a, "service", text_begins(file, "/etc/crio/") ? "crio" : "containerd");
 	return true;
 }
 
@@ -195,16 +195,16 @@ static bool conf_missing(struct ask *a)
 		return false;
 	ask_prove(a, &dir);
 	ask_prove(a, &n);
-	ask_word(a, "dir", first_word(&dir));
+	ask_fill(a, "dir", first_word(&dir));
 	if (!facts_find(a->facts, "/etc/cni/net.d/10-flannel.conflist", &ours) ||
 	    strcmp(ours.value, "there") != 0 || !ask_fact(a, "cni/bin-dir", &bins)) {
-		ask_word(a, "kind", has_installer(a) ? "none" : "pod");
+		ask_fill(a, "kind", has_installer(a) ? "none" : "pod");
 		return true;
 	}
 	ask_prove(a, &bins);
 	ask_prove(a, &ours);
-	ask_word(a, "kind", has_installer(a) ? "elsewhere" : "volume");
-	ask_word(a, "plugins", first_word(&bins));
+	ask_fill(a, "kind", has_installer(a) ? "elsewhere" : "volume");
+	ask_fill(a, "plugins", first_word(&bins));
 	return true;
 }
 
@@ -218,8 +218,8 @@ static void name_conf(struct ask *a, const struct fact *conf)
 		return;
 	text_add(&TEXT(path), "%s/%s", first_word(&dir), conf->name + strlen("cni/conf/"));
 	ask_prove(a, conf);
-	ask_word(a, "dir", dir.value);
-	ask_word(a, "file", path);
+	ask_fill(a, "dir", dir.value);
+	ask_fill(a, "file", path);
 }
 
 static bool conf_invalid(struct ask *a)
@@ -231,7 +231,7 @@ static bool conf_invalid(struct ask *a)
 	if (!ask_used(a, &used) || !text_begins(used.value, "invalid:"))
 		return false;
 	name_conf(a, &used);
-	ask_word(a, "by", has_installer(a) ? "loden" : "pod");
+	ask_fill(a, "by", has_installer(a) ? "loden" : "pod");
 	return true;
 }
 
@@ -286,8 +286,8 @@ static bool other_named(struct ask *a)
 	ask_prove(a, &network);
 	ask_prove(a, there ? &used : &in);
 	ask_prove(a, &ours);
-	ask_word(a, "network", network.value);
-	ask_word(a, "state",
+	ask_fill(a, "network", network.value);
+	ask_fill(a, "state",
 		 there ? "which is not Loden's" : "and waits for a configuration with this name");
 	return true;
 }
@@ -338,7 +338,7 @@ static bool find_in_dir(struct ask *a, const char *state, const char *also,
 			continue;
 		text_copy(ret_dir, FACT_VALUE_SIZE, dir);
 		ask_prove(a, &f);
-		ask_word(a, "plugin", type);
+		ask_fill(a, "plugin", type);
 	}
 	return ret_dir[0] != '\0';
 }
@@ -350,7 +350,7 @@ static bool find_plugins(struct ask *a, const char *state)
 
 	if (!find_in_dir(a, state, NULL, dir))
 		return false;
-	ask_word(a, "dir", dir);
+	ask_fill(a, "dir", dir);
 	name_installer(a, dir);
 	return true;
 }
@@ -380,11 +380,11 @@ static bool plugins_elsewhere(struct ask *a)
 		return false;
 	if (fact_has(&bins, "default")) {
 		ask_prove(a, &bins);
-		ask_word(a, "dir", dir);
+		ask_fill(a, "dir", dir);
 	} else if (!name_dir(a, "cni/bin-dir")) {
 		return false;
 	} else if (has_installer(a)) {
-		ask_word(a, "by", "edit");
+		ask_fill(a, "by", "edit");
 		return true;
 	}
 	name_installer(a, dir);
@@ -443,8 +443,8 @@ static bool portmap_lacks_tools(struct ask *a)
 	ask_prove(a, &portmap);
 	ask_prove(a, &iptables);
 	ask_prove(a, &nft);
-	ask_word(a, "plugin", "portmap");
-	ask_word(a, "dir", dir_of(&portmap, dir));
+	ask_fill(a, "plugin", "portmap");
+	ask_fill(a, "dir", dir_of(&portmap, dir));
 	name_installer(a, dir);
 	return true;
 }
@@ -464,7 +464,7 @@ static bool folder_read_only(struct ask *a)
 		if (!fact_has(&f, "ro") || !strstr(f.name, "/cni/"))
 			continue;
 		ask_prove(a, &f);
-		ask_word_once(a, "dir", f.name + strlen("disk"));
+		ask_fill_once(a, "dir", f.name + strlen("disk"));
 		found = true;
 	}
 	return found;
@@ -481,7 +481,7 @@ static bool subnet_missing(struct ask *a)
 		if (!fact_has(&f, "flannel"))
 			continue;
 		ask_prove(a, &subnet);
-		ask_word(a, "file", strrchr(subnet.value, ' ') + 1);
+		ask_fill(a, "file", strrchr(subnet.value, ' ') + 1);
 		return true;
 	}
 	return false;

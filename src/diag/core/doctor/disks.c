@@ -18,7 +18,7 @@ static bool find_disk(struct ask *a, disk_fn *is_it)
 		if (!is_it(&disk))
 			continue;
 		ask_prove(a, &disk);
-		ask_word_once(a, "dir", disk.name + strlen("disk"));
+		ask_fill_once(a, "dir", disk.name + strlen("disk"));
 		found = true;
 	}
 	return found;

@@ -40,7 +40,7 @@ static enum inside judge_inside(struct ask *a)
 	if (!cluster_joined(a) || !ask_fact(a, "service/dns", &f))
 		return INSIDE_NO_FINDING;
 	ask_prove(a, &f);
-	ask_word(a, "dns", f.value);
+	ask_fill(a, "dns", f.value);
 	for (const char *at = a->facts; facts_next(&at, INSIDE, &f);) {
 		const char *client = f.name + strlen(INSIDE);
 		const bool is_pod = strcmp(client, "node") != 0;
@@ -95,7 +95,7 @@ static bool address_is_wrong(struct ask *a)
 	    judge_inside(a) < INSIDE_SILENT)
 		return false;
 	ask_prove(a, &service);
-	ask_word(a, "right", service.value);
+	ask_fill(a, "right", service.value);
 	return true;
 }
 
@@ -184,7 +184,7 @@ static bool outside_fails(struct ask *a, struct fact *ret_upstream)
 	    !ask_fact(a, "kubelet/nameserver/1", &f))
 		return false;
 	ask_prove(a, ret_upstream);
-	ask_word(a, "server", f.value);
+	ask_fill(a, "server", f.value);
 	return true;
 }
 
@@ -209,7 +209,7 @@ static bool has_wildcard(struct ask *a)
 
 	if (!all_outside(a, is_hijacked, &f))
 		return false;
-	ask_word(a, "domain", fact_after(&f, "search", domain));
+	ask_fill(a, "domain", fact_after(&f, "search", domain));
 	return true;
 }
 

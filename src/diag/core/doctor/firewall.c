@@ -65,7 +65,7 @@ static void add_dropped(struct ask *a, const struct fact *f, struct dropped *d)
 			d->networks[d->n_networks++] = network;
 	} else if (d->n_ports < IPV__COUNT && d->ports[0] != port) {
 		d->ports[d->n_ports++] = port;
-		ask_word(a, "port", fact_after(f, "port", word));
+		ask_fill(a, "port", fact_after(f, "port", word));
 	}
 }
 
@@ -122,21 +122,21 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
 		text_copy(owner, sizeof(owner), "nftables");
 		fix.iptables = NULL;
 	}
-	ask_word(a, "owner", owner);
+	ask_fill(a, "owner", owner);
 	if (fix.ufw || strcmp(owner, "firewalld") == 0) {
-		ask_word(a, "kind", owner);
+		ask_fill(a, "kind", owner);
 		fix.table = fix.ufw ? c.table : owner; /* also with its iptables backend */
 		if (!x.state)			       /* their commands cannot match a state */
 			add_commands(&fix, x, d, &a->commands);
 	} else if (strcmp(owner, "nftables") != 0 &&
 		   !(c.iptables && text_begins(owner, "iptables"))) {
-		ask_word(a, "kind", "other");
+		ask_fill(a, "kind", "other");
 	} else if (!c.plain) {
-		ask_word(a, "kind", "unusual name");
+		ask_fill(a, "kind", "unusual name");
 	} else {
 		fix.file = file_of(a, !fix.iptables, x.v6, hook);
-		ask_word(a, "kind", "plain rules");
-		ask_word(a, "saved", fix.file ?: "elsewhere");
+		ask_fill(a, "kind", "plain rules");
+		ask_fill(a, "saved", fix.file ?: "elsewhere");
 		add_commands(&fix, x, d, &a->commands);
 	}
 }
@@ -246,11 +246,11 @@ static bool handshake_is_missing(struct ask *a)
 		if (may_be_down(a->facts, fact_after(&f, "at", word)))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "node", fact_after(&f, "at", word));
+		ask_fill(a, "node", fact_after(&f, "at", word));
 		found = true;
 	}
 	if (found && ask_network(a, "port", word))
-		ask_word(a, "port", word);
+		ask_fill(a, "port", word);
 	return found;
 }
 
@@ -315,7 +315,7 @@ static bool any_drops(struct ask *a, const char *before, const char *reason)
 				continue;
 			ask_prove(a, &f);
 			c = chain_of(&f);
-			ask_word(a, "tool", c.iptables ? c.iptables : "iptables");
+			ask_fill(a, "tool", c.iptables ? c.iptables : "iptables");
 			return true;
 		}
 	}
@@ -346,10 +346,10 @@ static bool bridge_drops(struct ask *a)
 			continue;
 		found = true;
 		c = chain_of(&f);
-		ask_word(a, "table", c.table);
-		ask_word(a, "chain", c.chain);
-		ask_word(a, "kind", c.plain ? "nftables" : "unusual name");
-		ask_word(a, "policy", "{ policy accept; }");
+		ask_fill(a, "table", c.table);
+		ask_fill(a, "chain", c.chain);
+		ask_fill(a, "kind", c.plain ? "nftables" : "unusual name");
+		ask_fill(a, "policy", "{ policy accept; }");
 	}
 	return found;
 }
@@ -365,7 +365,7 @@ static bool reload_deletes_rules(struct ask *a)
 		    !fact_has(&f, "loaded-by"))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "file", files[i]);
+		ask_fill(a, "file", files[i]);
 		return true;
 	}
 	return false;
@@ -384,7 +384,7 @@ static bool boot_restores_old_rules(struct ask *a)
 		    fact_after(&f, "kubernetes", n)[0] == '0')
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "file", files[i]);
+		ask_fill(a, "file", files[i]);
 		return true;
 	}
 	return false;

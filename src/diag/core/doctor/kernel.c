@@ -36,10 +36,10 @@ static bool file_turns_it_off(struct ask *a)
 	    !fact_has(&f, "of"))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "line", fact_after(&f, "line", line));
+	ask_fill(a, "line", fact_after(&f, "line", line));
 	if (forwarding_is_off(a))
-		ask_word(a, "forwarding", "off");
-	ask_word(a, "file", fact_rest(&f, "of"));
+		ask_fill(a, "forwarding", "off");
+	ask_fill(a, "file", fact_rest(&f, "of"));
 	return true;
 }
 
@@ -64,7 +64,7 @@ static bool uplink_does_not_forward(struct ask *a)
 	    strcmp(all.value, "1") != 0)
 		return false;
 	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%.64s/forwarding", uplink.value);
-	ask_word(a, "link", uplink.value);
+	ask_fill(a, "link", uplink.value);
 	return ask_is(a, name, "0");
 }
 
@@ -82,7 +82,7 @@ static bool ask_module(struct ask *a, struct fact *ret)
 
 	if (!ask_network(a, "module", module) || !ask_fact(a, FACT_NAME("module/%s", module), ret))
 		return false;
-	ask_word(a, "module", module);
+	ask_fill(a, "module", module);
 	ask_prove(a, ret);
 	return true;
 }
@@ -119,10 +119,10 @@ static bool name_package(struct ask *a, const char *module)
 	if (!ask_kernel(a, &k))
 		return false;
 	text_copy(p.name, sizeof(p.name), module);
-	ask_word(a, "verb", module_package(&k, module, &p) ? "install" : "-v");
-	ask_word(a, "tool", p.tool);
-	ask_word(a, "package", p.name);
-	ask_word(a, "repository", p.repository ?: "none");
+	ask_fill(a, "verb", module_package(&k, module, &p) ? "install" : "-v");
+	ask_fill(a, "tool", p.tool);
+	ask_fill(a, "package", p.name);
+	ask_fill(a, "repository", p.repository ?: "none");
 	return true;
 }
 
@@ -157,7 +157,7 @@ static bool module_is_forbidden(struct ask *a)
 
 	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by"))
 		return false;
-	ask_word(a, "file", fact_rest(&f, "by")); /* it may have blanks */
+	ask_fill(a, "file", fact_rest(&f, "by")); /* it may have blanks */
 	return true;
 }
 
@@ -178,9 +178,9 @@ static bool proxy_has_modules(struct ask *a, const char *state, struct fact *ret
 		if (!text_begins(f.value, state))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "module", module_of(&f));
+		ask_fill(a, "module", module_of(&f));
 		if (fact_has(&f, "by"))
-			ask_word(a, "file", fact_rest(&f, "by"));
+			ask_fill(a, "file", fact_rest(&f, "by"));
 		if (!found)
 			*ret_first = f;
 		found = true;
@@ -196,7 +196,7 @@ static bool ask_proxy_mode(struct ask *a)
 	if (!ask_fact(a, "kube-proxy/mode", &mode) || strcmp(mode.value, "none") == 0)
 		return false;
 	ask_prove(a, &mode);
-	ask_word(a, "mode", mode.value);
+	ask_fill(a, "mode", mode.value);
 	return true;
 }
 
@@ -244,7 +244,7 @@ static bool ipv6_is(struct ask *a, const char *off)
 		if (!strchr(net.name, ':') || !fact_after(&net, "uplink", link)[0])
 			continue;
 		ask_prove(a, &net);
-		ask_word(a, "link", link);
+		ask_fill(a, "link", link);
 		return ask_is(a, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6", link), off);
 	}
 	return false;

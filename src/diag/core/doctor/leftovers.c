@@ -122,8 +122,8 @@ static bool find_left(struct ask *a, has_objects_fn *has_objects)
 			continue;
 		}
 		kind = state;
-		ask_word(a, "maker", n->name);
-		ask_word_once(a, "kind", kind);
+		ask_fill(a, "maker", n->name);
+		ask_fill_once(a, "kind", kind);
 	}
 	return kind;
 }
@@ -143,7 +143,7 @@ static bool has_links(struct ask *a, const struct other_network *n)
 		if (!other_network_has_link(n, link) || ask_needs_link(a, link))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", link);
+		ask_fill(a, "link", link);
 		found = true;
 	}
 	return found;
@@ -167,7 +167,7 @@ static bool has_rules(struct ask *a, const struct other_network *n)
 	for (const char *const *prefix = n->chains; *prefix; prefix++)
 		text_add(&t, "%s%s", t.len ? "|" : "", *prefix);
 	ask_prove(a, &f);
-	ask_word(a, "pattern", FACT_NAME("^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", prefixes, prefixes));
+	ask_fill(a, "pattern", FACT_NAME("^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", prefixes, prefixes));
 	return true;
 }
 
@@ -190,7 +190,7 @@ static bool has_conf(struct ask *a, const struct other_network *n)
 		text_add(&TEXT(path), "%.*s/%s", (int)strcspn(dir.value, " "), dir.value,
 			 f.name + strlen("cni/conf/"));
 		ask_prove(a, &f);
-		ask_word(a, "file", path);
+		ask_fill(a, "file", path);
 		found = true;
 	}
 	return found;
@@ -209,7 +209,7 @@ static bool find_programs_left(struct ask *a, has_objects_fn *has_programs)
 		facts_find(a->facts, "kube-proxy/healthz", &f) && strcmp(f.value, "refused") == 0;
 
 	if (is_refused && !facts_find(a->facts, "process/kube-proxy", &f))
-		ask_word(a, "kind", "serving");
+		ask_fill(a, "kind", "serving");
 	return find_left(a, has_programs);
 }
 
@@ -217,7 +217,7 @@ static bool has_pins(struct ask *a, const struct other_network *n)
 {
 	if (!n->pins || !ask_is(a, FACT_NAME("other/pins/%s", n->id), n->pins))
 		return false;
-	ask_word(a, "dir", n->pins);
+	ask_fill(a, "dir", n->pins);
 	return true;
 }
 
@@ -240,9 +240,9 @@ static bool has_filters(struct ask *a, const struct other_network *n)
 		    text_begins(link, n->id) || text_begins(link, n->pod_links))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", link);
-		ask_word(a, "hook", fact_after(&f, "hook", word));
-		ask_word(a, "pref", fact_after(&f, "pref", word));
+		ask_fill(a, "link", link);
+		ask_fill(a, "hook", fact_after(&f, "hook", word));
+		ask_fill(a, "pref", fact_after(&f, "pref", word));
 		found = true;
 	}
 	return found;
@@ -259,7 +259,7 @@ static bool has_stranded_pods(struct ask *a, const struct other_network *n)
 
 	if (!is_replaced(a, n) || !has_pods(a, n) || !ask_fact(a, "kubelet/name", &node))
 		return false;
-	ask_word_once(a, "node", node.value);
+	ask_fill_once(a, "node", node.value);
 	return true;
 }
 
@@ -286,8 +286,8 @@ static void name_route(struct ask *a, const struct fact *route)
 	char word[FACT_VALUE_SIZE];
 
 	ask_prove(a, route);
-	ask_word(a, "prefix", fact_after(route, "to", word));
-	ask_word(a, "proto", fact_after(route, "proto", word));
+	ask_fill(a, "prefix", fact_after(route, "to", word));
+	ask_fill(a, "proto", fact_after(route, "proto", word));
 }
 
 /* Leaves out the routes through its own interfaces, which end with these. */
@@ -349,8 +349,8 @@ static bool host_ports_are_left(struct ask *a)
 		text_add(&TEXT(element), "%s %s %s { %s%s%s . %s }", w[0], w[1], w[2], w[4],
 			 w[4][0] ? " . " : "", w[3], fact_after(&f, "port", w[5]));
 		ask_prove(a, &f);
-		ask_word(a, "port", w[5]);
-		ask_word(a, "element", element);
+		ask_fill(a, "port", w[5]);
+		ask_fill(a, "element", element);
 	}
 	return a->n_words;
 }
@@ -380,7 +380,7 @@ static bool own_tables_are_left(struct ask *a)
 			continue;
 		text_add(&TEXT(table), "%s %s", family, name);
 		ask_prove(a, &f);
-		ask_word(a, "table", table);
+		ask_fill(a, "table", table);
 	}
 	return a->n_words;
 }

@@ -16,8 +16,8 @@ static bool wireguard_holds_port(struct ask *a)
 		if (!fact_after(&user, "wireguard", link)[0])
 			continue;
 		ask_prove(a, &user);
-		ask_word(a, "link", link);
-		ask_word(a, "port", user.name + strlen("udp/"));
+		ask_fill(a, "link", link);
+		ask_fill(a, "port", user.name + strlen("udp/"));
 		return true;
 	}
 	return false;
@@ -40,10 +40,10 @@ static bool link_holds_port(struct ask *a)
 		    !fact_says(&link, "port", ours))
 			continue;
 		ask_prove(a, &link);
-		ask_word(a, "link", link.name + strlen("link/"));
+		ask_fill(a, "link", link.name + strlen("link/"));
 		found = true;
 	}
-	ask_word(a, "port", ours);
+	ask_fill(a, "port", ours);
 	return found;
 }
 
@@ -59,9 +59,9 @@ static bool program_holds_port(struct ask *a)
 		    !ask_fact(a, FACT_NAME("udp/%s", ours), &user) || !fact_has(&user, "program"))
 			continue;
 		ask_prove(a, &user);
-		ask_word(a, "port", ours);
-		ask_word(a, "program", fact_after(&user, "program", word));
-		ask_word(a, "process", fact_after(&user, "process", word));
+		ask_fill(a, "port", ours);
+		ask_fill(a, "program", fact_after(&user, "program", word));
+		ask_fill(a, "process", fact_after(&user, "process", word));
 		return true;
 	}
 	return false;
@@ -81,7 +81,7 @@ static bool uplink_has_no_carrier(struct ask *a)
 	ask_prove(a, &link);
 	if (ask_fact(a, name, &link))
 		ask_prove(a, &link);
-	ask_word(a, "link", uplink.value);
+	ask_fill(a, "link", uplink.value);
 	return true;
 }
 
@@ -123,8 +123,8 @@ static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[
 			continue;
 		ask_prove(a, &same);
 		ask_prove(a, &f);
-		ask_word(a, "link", link);
-		ask_word(a, "other", other);
+		ask_fill(a, "link", link);
+		ask_fill(a, "other", other);
 		return true;
 	}
 	return false;
@@ -176,9 +176,9 @@ static bool peer_is_dropped(struct ask *a)
 			return false;
 		ask_prove(a, &peer);
 		ask_prove(a, &dropped);
-		ask_word(a, "peer", peer.name + strlen("peer/"));
-		ask_word(a, "link", link);
-		ask_word(a, "other", fact_after(&peer, "by", other));
+		ask_fill(a, "peer", peer.name + strlen("peer/"));
+		ask_fill(a, "link", link);
+		ask_fill(a, "other", fact_after(&peer, "by", other));
 		return true;
 	}
 	return false;

@@ -24,7 +24,7 @@ static bool is_full(struct ask *a, const char *used, const char *limit, unsigned
 
 static void set_number(struct ask *a, const char *name, unsigned long long n)
 {
-	ask_word(a, name, FACT_NAME("%llu", n));
+	ask_fill(a, name, FACT_NAME("%llu", n));
 }
 
 /* Returns whether the conntrack table is nearly full. A full one refuses new connections. */
@@ -75,7 +75,7 @@ static bool uses_up_inotify(struct ask *a)
 		if (!ask_is(a, kinds[i].fact, "used up") || !ask_fact(a, kinds[i].limit, &limit))
 			continue;
 		ask_prove(a, &limit);
-		ask_word(a, "setting", kinds[i].setting);
+		ask_fill(a, "setting", kinds[i].setting);
 		set_number(a, "value", MAX(kinds[i].enough, text_number(limit.value) * 2));
 		return true;
 	}
@@ -94,7 +94,7 @@ static bool waits(struct ask *a, const char *name, unsigned percent)
 		return false;
 	ask_prove(a, &f);
 	share[strcspn(share, ".")] = '\0';
-	ask_word(a, "share", share);
+	ask_fill(a, "share", share);
 	return true;
 }
 
@@ -144,9 +144,9 @@ static bool killed_program(struct ask *a)
 			if (strcmp(program, needed[i]) != 0)
 				continue;
 			ask_prove(a, &f);
-			ask_word(a, "program", program);
+			ask_fill(a, "program", program);
 			if (!found)
-				ask_word(a, "kind", kind_of(program, &f));
+				ask_fill(a, "kind", kind_of(program, &f));
 			found = true;
 		}
 	}

@@ -24,8 +24,8 @@ static bool networkd_takes_links(struct ask *a)
 		if (!file[0] || !is_of_pods(a, f.name + strlen("networkd/")))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", f.name + strlen("networkd/"));
-		ask_word(a, "file", file);
+		ask_fill(a, "link", f.name + strlen("networkd/"));
+		ask_fill(a, "file", file);
 		return true; /* one shows it */
 	}
 	return false;
@@ -44,7 +44,7 @@ static bool has_leases(struct ask *a)
 		    (!fact_has(&f, "dynamic") && !text_begins(f.name, "addr/169.254.")))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", link);
+		ask_fill(a, "link", link);
 		return true;
 	}
 	return false;

@@ -76,11 +76,11 @@ static bool bridge_of_other_subnet(struct ask *a)
 		return false;
 	ask_prove(a, &bridge);
 	ask_prove(a, &fact);
-	ask_word(a, "link", bridge.name + strlen("cni/bridge/"));
-	ask_word(a, "kind",
+	ask_fill(a, "link", bridge.name + strlen("cni/bridge/"));
+	ask_fill(a, "kind",
 		 ask_needs_link(a, bridge.name + strlen("cni/bridge/")) ? "uplink" : "pods");
-	ask_word(a, "address", cidr_format(&addr, buf));
-	ask_word(a, "subnet", cidr_format(&subnet, buf));
+	ask_fill(a, "address", cidr_format(&addr, buf));
+	ask_fill(a, "subnet", cidr_format(&subnet, buf));
 	return true;
 }
 
@@ -97,8 +97,8 @@ static bool subnet_on_two_bridges(struct ask *a)
 			continue;
 		ask_prove(a, &ours);
 		ask_prove(a, &other);
-		ask_word(a, "ours", ours.name + strlen("cni/bridge/"));
-		ask_word(a, "link", other.name + strlen("cni/bridge/"));
+		ask_fill(a, "ours", ours.name + strlen("cni/bridge/"));
+		ask_fill(a, "link", other.name + strlen("cni/bridge/"));
 		return true;
 	}
 	return false;
@@ -142,15 +142,15 @@ static bool find_cut_off_pod(struct ask *a, bool down)
 			ask_prove(a, &link);
 		text_copy(found, sizeof(found), word);
 		ask_prove(a, &pod);
-		ask_word_once(a, "link", found);
-		ask_word(a, "pod", pod.name + strlen("ptp/"));
+		ask_fill_once(a, "link", found);
+		ask_fill(a, "pod", pod.name + strlen("ptp/"));
 		if (!fact_has(&pod, "unrouted"))
 			continue;
-		ask_word_once(a, "routes", "lost");
-		ask_word(a, "address", pod.name + strlen("ptp/"));
-		ask_word(a, "gateway", fact_after(&pod, "gateway", word));
+		ask_fill_once(a, "routes", "lost");
+		ask_fill(a, "address", pod.name + strlen("ptp/"));
+		ask_fill(a, "gateway", fact_after(&pod, "gateway", word));
 	}
-	ask_word_once(a, "routes", "kept");
+	ask_fill_once(a, "routes", "kept");
 	return found[0];
 }
 
@@ -206,9 +206,9 @@ static void prove_reserved(struct ask *a, const struct reserved *r)
 
 	ask_prove(a, &r->fact);
 	ask_prove(a, &r->bridge);
-	ask_word(a, "network", r->fact.name + strlen("cni/reserved/"));
+	ask_fill(a, "network", r->fact.name + strlen("cni/reserved/"));
 	text_add(&TEXT(n), "%llu", (unsigned long long)r->room);
-	ask_word(a, "room", n);
+	ask_fill(a, "room", n);
 }
 
 /* How many stay reserved if their pods are gone? Loden's plugin frees all that it can trace. */

@@ -45,10 +45,10 @@ static bool takes_pods(struct ask *a, enum taker who)
 		if (who_takes(a, &f) != who)
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", fact_after(&f, "by", link));
+		ask_fill(a, "link", fact_after(&f, "by", link));
 		at = a->facts;
 		if (facts_next(&at, "network/", &f)) /* that of IPv4 is the first */
-			ask_word(a, "network", f.name + strlen("network/"));
+			ask_fill(a, "network", f.name + strlen("network/"));
 		return true;
 	}
 	return false;
@@ -70,7 +70,7 @@ static bool tailscale_takes_packets(struct ask *a)
 			continue;
 		ask_prove(a, &f);
 		cidr = cidr_masked(&cidr);
-		ask_word(a, "network", cidr_format(&cidr, on));
+		ask_fill(a, "network", cidr_format(&cidr, on));
 		found = true;
 	}
 	return found;
@@ -106,8 +106,8 @@ static bool is_too_large(struct ask *a, const struct fact *net)
 			continue;
 		ask_prove(a, &overlay);
 		ask_prove(a, &peer);
-		ask_word(a, "peer", peer.name + strlen("peer/"));
-		ask_word(a, "mtu", fact_after(&peer, "mtu", word));
+		ask_fill(a, "peer", peer.name + strlen("peer/"));
+		ask_fill(a, "mtu", fact_after(&peer, "mtu", word));
 		return true;
 	}
 	return false;
