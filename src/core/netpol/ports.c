@@ -64,9 +64,10 @@ bool netpol_add_port(struct netpol *np, const struct port *port)
 
 /* Returns the owner of an interface that no plugin has reported: the Pod with its address, or else
  * its previous owner. */
-static uint64_t guess_owner(const struct netpol *np, const struct port *p,
-			    const struct port *before)
+static uint64_t guess_owner(const struct netpol *np, const struct port *p)
 {
+	const struct port *before = find_port(&np->ports, p);
+
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct netpol_item *pod =
 			ip_is_set(&p->ip[v6]) ? store_pod_at(&np->store, &p->ip[v6]) : NULL;
@@ -77,42 +78,63 @@ static uint64_t guess_owner(const struct netpol *np, const struct port *p,
 	return before ? before->owner : 0;
 }
 
-void netpol_update_ports(struct netpol *np, uint64_t now_ms)
+/* Gives each dumped interface its owner. Removes those without one, which their plugin is about to
+ * report. */
+static void assign_owners(const struct netpol *np, struct netpol_ports *dumped)
 {
-	const struct netpol_ports old = np->ports;
-	struct netpol_ports *next = &np->next_ports;
+	size_t n_kept = 0;
+
+	for (size_t i = 0; i < dumped->n; i++) {
+		struct port *p = &dumped->v[i];
+
+		if (!p->owner)
+			p->owner = guess_owner(np, p) ?: port_older_owner(dumped->v, n_kept, p);
+		if (p->owner)
+			dumped->v[n_kept++] = *p;
+		else
+			dumped->others = true;
+	}
+	dumped->n = n_kept;
+}
+
+static bool same_ports(const struct netpol_ports *a, const struct netpol_ports *b)
+{
+	bool same = a->n == b->n;
+
+	for (size_t i = 0; same && i < a->n; i++)
+		same = a->v[i].ifindex == b->v[i].ifindex && same_port(&a->v[i], &b->v[i]);
+	return same;
+}
+
+/* Forgets the deleted Pods whose interface is gone. */
+static void forget_left_pods(struct netpol *np)
+{
 	const struct netpol_item *item;
-	bool same = true;
-	size_t n = 0;
 
-	if (next->n > 1)
-		qsort(next->v, next->n, sizeof(*next->v), by_index);
-	for (size_t i = 0; i < next->n; i++) {
-		struct port *p = &next->v[i];
-		const struct port *before = find_port(&old, p);
-
-		if (!p->owner)
-			p->owner = guess_owner(np, p, before) ?: port_older_owner(next->v, n, p);
-		next->others |= !p->owner;
-		if (!p->owner)
-			continue; /* its plugin is about to report it */
-		same = same && before && same_port(before, p);
-		next->v[n++] = *p;
-	}
-	next->n = n;
-	for (size_t i = 0; i < old.n; i++) {
-		if (!find_port(next, &old.v[i]))
-			reused_add(&np->reused, old.v[i].ip, now_ms);
-	}
-	np->ports = *next;
-	*next = old;
-	np->ports_known = true;
-	np->dirty |= np->ports.others != old.others;
-	if (same && n == old.n)
-		return;
 	for (size_t at = MAP_END; (item = store_previous(&np->left, NETPOL_OWN_POD, NULL, &at));) {
 		if (!netpol_has_port(np, item->id))
 			store_delete(&np->left, item->id);
 	}
-	netpol_changed(np);
+}
+
+void netpol_update_ports(struct netpol *np, uint64_t now_ms)
+{
+	const struct netpol_ports old = np->ports;
+	struct netpol_ports dumped = np->next_ports;
+
+	if (dumped.n > 1)
+		qsort(dumped.v, dumped.n, sizeof(*dumped.v), by_index);
+	assign_owners(np, &dumped);
+	for (size_t i = 0; i < old.n; i++) {
+		if (!find_port(&dumped, &old.v[i]))
+			reused_add(&np->reused, old.v[i].ip, now_ms);
+	}
+	np->ports = dumped;
+	np->next_ports = old; /* the next dump reuses its arena */
+	np->ports_known = true;
+	np->dirty |= dumped.others != old.others;
+	if (!same_ports(&old, &dumped)) {
+		forget_left_pods(np);
+		netpol_changed(np);
+	}
 }
