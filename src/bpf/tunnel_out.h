@@ -69,6 +69,24 @@ INLINE bool is_confirmed_here(const struct shortcut_peer *p)
 	return cpu && cpu->confirmed[below(p->number, SHORTCUT_PEERS)] == p->serial;
 }
 
+/* Returns whether our own probe may take the shortcut, and if so, records that for the proof. */
+INLINE bool admit_probe(struct __sk_buff *skb, const uint8_t *f, bool v6, struct shortcut_peer *p,
+			uint64_t now)
+{
+	if (!p->on_trial || !may_go_out(skb, f, v6, p, now))
+		return false;
+	if (f[AT_PROTOCOL] == UDP)
+		p->passed.datagram = true;
+	else
+		p->passed.request = true;
+	return true;
+}
+
+INLINE bool is_ordinary_out(struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	return has_ports(skb, f, v6) && is_single(skb, f, v6, 0) && !is_on_last_hop(f, v6);
+}
+
 /* Encapsulates a packet at the VXLAN interface's egress, or asks for a permit. It passes on merged
  * packets, because only that interface can ask the NIC for their outer checksums. */
 INLINE int to_peer(struct __sk_buff *skb, bool v6)
@@ -84,22 +102,18 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
 		count_unproven(f, v6, now);
 		return NEXT;
 	}
-	if ((now >= p->due_ns && count_unproven(f, v6, now)) || skb->gso_size)
+	if (now >= p->due_ns && count_unproven(f, v6, now))
 		return NEXT;
-	if (!has(skb, f, AT_L4) || is_classified(skb, f, v6))
+	if (skb->gso_size || !has(skb, f, AT_L4) || is_classified(skb, f, v6))
 		return NEXT;
 	if (is_own_probe(skb, f, v6)) {
-		if (!p->on_trial || !may_go_out(skb, f, v6, p, now))
+		if (!admit_probe(skb, f, v6, p, now))
 			return ask_out(skb);
-		if (f[AT_PROTOCOL] == UDP)
-			p->passed.datagram = true;
-		else
-			p->passed.request = true;
-	} else if (now >= p->proven_until_ns || !has_ports(skb, f, v6) ||
-		   !is_single(skb, f, v6, 0) || is_on_last_hop(f, v6)) {
-		return NEXT;
-	} else if (!may_go_out(skb, f, v6, p, now) || !is_confirmed_here(p)) {
-		return ask_out(skb);
+	} else {
+		if (now >= p->proven_until_ns || !is_ordinary_out(skb, f, v6))
+			return NEXT;
+		if (!may_go_out(skb, f, v6, p, now) || !is_confirmed_here(p))
+			return ask_out(skb);
 	}
 	return encapsulate(skb, p, v6);
 }
