@@ -189,26 +189,37 @@ int edit_systemd_cgroup(struct edit *e)
 		       : err_set(&e->err, -EINVAL, "its place in this file is not certain");
 }
 
-/* Makes `new` the last item of the array that begins with `v`. Other programs need the others. */
-static int append(struct edit *e, const struct values *all, const struct value *v, const char *new)
+/* Returns whether `text` has the values of `old`, and also `new` after the array item `last`. */
+static bool adds_only(struct edit *e, const char *text, const struct values *old,
+		      const struct value *last, const char *new)
+{
+	const struct value *added;
+	struct values got;
+
+	if (read_values(e, text, &got) != 0 || !got.v || got.n != old->n + 1)
+		return false;
+	added = &got.v[last - old->v + 1];
+	return strcmp(added->path, last->path) == 0 && strcmp(added->text, new) == 0 &&
+	       differs_only(e, e->text, &got, added, NULL);
+}
+
+/* Appends `new` to the array that has `v`. The TOML reader gives no positions, so this tries each
+ * occurrence of the last item's text, until the file parses as intended. */
+static int append_to_array(struct edit *e, const struct values *all, const struct value *v,
+			   const char *new)
 {
 	const char *at = e->text;
-	struct values got;
 
 	if (find(all, v->path, new))
 		return 0;
 	while (v + 1 < all->v + all->n && strcmp(v[1].path, v->path) == 0)
 		v++;
 	for (int i = 0; i < LIMIT_TRIES && *v->text && (at = strstr(at + 1, v->text)); i++) {
-		const char *end = at + strlen(v->text);
-		const size_t next = (size_t)(v + 1 - all->v);
-		const char *text =
-			edit_splice(e, end, 0, arena_printf(e->a, "%c, %c%s", *end, *end, new));
+		const char *quote = at + strlen(v->text);
+		const char *item = arena_printf(e->a, "%c, %c%s", *quote, *quote, new);
+		const char *text = edit_splice(e, quote, 0, item);
 
-		if (read_values(e, text, &got) != 0 || !got.v || got.n != all->n + 1)
-			continue;
-		if (strcmp(got.v[next].path, v->path) == 0 && strcmp(got.v[next].text, new) == 0 &&
-		    differs_only(e, e->text, &got, &got.v[next], NULL)) {
+		if (adds_only(e, text, all, v, new)) {
 			e->text = text;
 			return 0;
 		}
@@ -235,7 +246,7 @@ static int set_dir(struct edit *e, const char *const *keys)
 	e->check = text_begins(v->path, "crio/") ? CRIO_CHECK : CONTAINERD_CHECK;
 	if (strstr(key, "_dirs")) {
 		e->wish = arena_printf(e->a, "add \"%s\" to %s", e->words[0], key);
-		return append(e, &all, v, e->words[0]);
+		return append_to_array(e, &all, v, e->words[0]);
 	}
 	e->wish = arena_printf(e->a, "set %s to \"%s\"", key, e->words[0]);
 	return strcmp(v->text, e->words[0]) == 0 ? 0 : change(e, &all, v, e->words[0]);
