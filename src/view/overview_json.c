@@ -5,19 +5,15 @@
 #include "view/json_writer.h"
 #include "wire/lines_json.h"
 
-static json_t *text_or_null(const char *s)
-{
-	return s && *s ? lines_json_string(s) : json_null();
-}
-
 static json_t *conditions_json(const struct overview_node *n)
 {
 	json_t *all = n->settings ? json_array() : json_null();
 
 	for (const struct overview_note *c = n->notes; c; c = c->next)
-		json_array_append_new(all, json_pack("{s:o, s:o, s:o}", "id", text_or_null(c->id),
-						     "severity", text_or_null(c->severity), "text",
-						     lines_json_string(c->text)));
+		json_array_append_new(all,
+				      json_pack("{s:o, s:o, s:o}", "id", lines_json_or_null(c->id),
+						"severity", lines_json_or_null(c->severity), "text",
+						lines_json_string(c->text)));
 	return all;
 }
 
@@ -29,7 +25,7 @@ static json_t *outcomes_json(const struct overview_node *n)
 		json_object_set_new(all, outcome_kinds[id].name,
 				    json_pack("{s:s, s:o}", "state",
 					      outcome_state_names[n->outcomes[id].state], "reason",
-					      text_or_null(n->outcomes[id].reason)));
+					      lines_json_or_null(n->outcomes[id].reason)));
 	return all;
 }
 
@@ -63,13 +59,13 @@ static json_t *node_json(const struct overview_node *n)
 	const bool has_age = (n->old || n->report) && n->age_s >= 0;
 	json_t *o = json_pack("{s:o, s:s, s:o, s:s?, s:o, s:o, s:o}", "name",
 			      lines_json_string(n->name), "state", overview_state_ids[n->state],
-			      "problem", text_or_null(n->why), "problem_id",
+			      "problem", lines_json_or_null(n->why), "problem_id",
 			      condition_kinds[n->problem].name, "report_age_s",
 			      has_age ? json_integer(n->age_s) : json_null(), "loden_version",
-			      text_or_null(n->version), "conditions", conditions_json(n));
+			      lines_json_or_null(n->version), "conditions", conditions_json(n));
 
 	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++)
-		json_object_set_new(o, keys[i], text_or_null(n->setting[i]));
+		json_object_set_new(o, keys[i], lines_json_or_null(n->setting[i]));
 	json_object_set_new(o, "outcomes", outcomes_json(n));
 	return o;
 }

@@ -12,6 +12,11 @@ json_t *lines_json_string(const char *s)
 	return j ? j : json_string(TEXT_ESCAPED(s));
 }
 
+json_t *lines_json_or_null(const char *s)
+{
+	return s && *s ? lines_json_string(s) : json_null();
+}
+
 json_t *lines_json(const char *text)
 {
 	json_t *lines = json_array();

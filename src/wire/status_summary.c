@@ -6,11 +6,7 @@
 
 #include "model/facts.h"
 #include "model/outcome.h"
-
-static const char *text_of(const json_t *o, const char *key)
-{
-	return json_string_value(json_object_get(o, key)) ?: "";
-}
+#include "wire/lines_json.h"
 
 static void add_setting(struct text *t, const char *name, const char *value, const char *suffix)
 {
@@ -31,7 +27,7 @@ static const char *state_of(const json_t *feature, const char *key, const char *
 static void add_policies(struct text *t, const char *name, const json_t *kind, bool in_force)
 {
 	const json_t *count = json_object_get(kind, "policies");
-	const char *mode = text_of(kind, "mode");
+	const char *mode = lines_json_text(kind, "mode");
 	const bool is_pending = !json_is_integer(count) || (json_integer_value(count) && !in_force);
 
 	add_setting(t, name, mode, is_pending && strcmp(mode, "off") != 0 ? "-pending" : "");
@@ -52,7 +48,7 @@ static void add_settings(const json_t *status, const char *node, struct text *fa
 	const json_t *leak_guard = json_object_get(status, "never_in_clear");
 	const bool in_force = json_is_true(json_object_get(policies, "in_force"));
 	const bool changing = json_is_object(json_object_get(status, "change"));
-	const char *backend = text_of(json_object_get(status, "backend"), "type");
+	const char *backend = lines_json_text(json_object_get(status, "backend"), "type");
 	char value[FACT_VALUE_SIZE] = "";
 	struct text t = TEXT(value);
 
@@ -76,7 +72,7 @@ static void add_notes(const json_t *status, const char *node, struct text *facts
 {
 	const json_t *conditions = json_object_get(status, "conditions"), *item;
 	const json_t *notes = conditions ? NULL : json_object_get(status, "notes");
-	const char *peer = text_of(json_array_get(conditions, 0), "peer");
+	const char *peer = lines_json_text(json_array_get(conditions, 0), "peer");
 	size_t i;
 
 	if (*peer)
@@ -84,8 +80,8 @@ static void add_notes(const json_t *status, const char *node, struct text *facts
 	json_array_foreach(conditions, i, item)
 	{
 		facts_add(facts, FACT_NAME("note/%s", node), "%s %s %s",
-			  FACT_WORD(text_of(item, "severity")), FACT_WORD(text_of(item, "id")),
-			  text_of(item, "text"));
+			  FACT_WORD(lines_json_text(item, "severity")),
+			  FACT_WORD(lines_json_text(item, "id")), lines_json_text(item, "text"));
 	}
 	json_array_foreach(notes, i, item)
 	{
@@ -106,8 +102,8 @@ static void add_outcomes(const json_t *status, const char *node, struct text *fa
 
 		if (o)
 			facts_add(facts, FACT_NAME("outcome-%s/%s", k->name, node), "%s %s",
-				  is_pending ? "pending" : FACT_WORD(text_of(o, "state")),
-				  text_of(o, "reason"));
+				  is_pending ? "pending" : FACT_WORD(lines_json_text(o, "state")),
+				  lines_json_text(o, "reason"));
 	}
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "wire/lines_json.h"
 
 static json_t *load(struct pb_bytes json)
 {
@@ -14,7 +15,7 @@ static json_t *load(struct pb_bytes json)
 
 static const char *text_at(const json_t *list, size_t i, const char *key)
 {
-	return json_string_value(json_object_get(json_array_get(list, i), key)) ?: "";
+	return lines_json_text(json_array_get(list, i), key);
 }
 
 /* Validates an API version, because it is used in request paths and in messages. */

@@ -6,13 +6,9 @@
 
 #include "wire/kube/fields.h"
 #include "wire/kube/netpol_cluster.h"
+#include "wire/lines_json.h"
 
 #define HEAD_BYTES (KUBE_NAME_SIZE + KUBE_UID_SIZE + 4 * PB_HEAD_MAX)
-
-static const char *text_of(const json_t *object, const char *key)
-{
-	return json_string_value(json_object_get(object, key)) ?: "";
-}
 
 static int invalid(struct kube_read *r, const char *what, struct err *err)
 {
@@ -23,7 +19,7 @@ static int invalid(struct kube_read *r, const char *what, struct err *err)
 /* Copies a string member. Returns false if it is absent, empty or too long. */
 static bool copy(char *to, size_t size_bytes, const json_t *object, const char *key)
 {
-	const char *text = text_of(object, key);
+	const char *text = lines_json_text(object, key);
 
 	text_copy(to, size_bytes, text);
 	return text[0] && strlen(text) < size_bytes;
@@ -57,10 +53,11 @@ static int take_object(struct kube_read *r, const json_t *object, struct err *er
 static int take_event(struct kube_read *r, const json_t *event, struct err *err)
 {
 	const json_t *object = json_object_get(event, "object");
-	const char *type = text_of(event, "type");
+	const char *type = lines_json_text(event, "type");
 
 	if (strcmp(type, "ERROR") == 0) {
-		kube_status_set(&r->status, text_of(object, "reason"), text_of(object, "message"));
+		kube_status_set(&r->status, lines_json_text(object, "reason"),
+				lines_json_text(object, "message"));
 		r->status.code = json_integer_value(json_object_get(object, "code"));
 		return KUBE_READ_STATUS;
 	}

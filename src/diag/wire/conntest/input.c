@@ -7,6 +7,7 @@
 
 #include "diag/model/kube_ref.h"
 #include "diag/model/record.h"
+#include "wire/lines_json.h"
 
 #define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/:@[]"
 
@@ -43,7 +44,7 @@ static struct conntest_item *item(struct reader *r, const char *key)
 
 static const char *text_at(struct reader *r, const json_t *o, const char *key)
 {
-	return arena_strdup(r->a, json_string_value(json_object_get(o, key)) ?: "");
+	return arena_strdup(r->a, lines_json_text(o, key));
 }
 
 /* Reads an array of addresses, or of objects with the key "ip". */

@@ -123,11 +123,6 @@ void conntest_output_manifests(const struct conntest_input *in, const struct con
 
 /* ---- the result ---- */
 
-static json_t *text_or_null(const char *s)
-{
-	return *s ? lines_json_string(s) : json_null();
-}
-
 static json_t *check_json(const struct conntest_check *c)
 {
 	static const char *const families[IPV__COUNT + 1] = {"IPv4", "IPv6", NULL};
@@ -135,11 +130,11 @@ static json_t *check_json(const struct conntest_check *c)
 	const struct conntest_cause *cause = c->cause ?: &none;
 
 	return json_pack("{s:s, s:s?, s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:o}", "id", c->id,
-			 "family", families[c->family], "from", c->from, "to", text_or_null(c->to),
-			 "result", conntest_results[c->result], "detail", text_or_null(c->detail),
-			 "cause", text_or_null(cause->id), "headline",
-			 text_or_null(cause->headline), "evidence", text_or_null(cause->evidence),
-			 "fix", lines_json(cause->fix));
+			 "family", families[c->family], "from", c->from, "to",
+			 lines_json_or_null(c->to), "result", conntest_results[c->result], "detail",
+			 lines_json_or_null(c->detail), "cause", lines_json_or_null(cause->id),
+			 "headline", lines_json_or_null(cause->headline), "evidence",
+			 lines_json_or_null(cause->evidence), "fix", lines_json(cause->fix));
 }
 
 char *conntest_output_json(const struct conntest *test)
