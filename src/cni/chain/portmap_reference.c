@@ -12,13 +12,12 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/sha512.h"
 #include "cni/chain/portmap.h"
 #include "cni/nft.h"
 #include "os/kernel/legacy.h"
+#include "os/shell.h"
 
 #define CHAIN_HEX 21 /* digits of the hash: iptables allows 28 characters */
 
@@ -71,22 +70,6 @@ static const char remove_legacy[] =
 	"jumps=$($1 -w 5 -t nat -S CNI-HOSTPORT-DNAT | sed -n \"s/^-A\\(.* -j $2\\)$/-D\\1/p\")\n"
 	"printf '*nat\\n%s\\n-F %s\\n-X %s\\nCOMMIT\\n' \"$jumps\" $2 $2 | $1-restore -w 5 -n\n";
 
-static void remove_legacy_chain(const char *chain, bool v6)
-{
-	pid_t pid;
-
-	if (!legacy_find_chain("/proc", v6, "nat", chain))
-		return;
-	pid = fork();
-	if (pid == 0) {
-		execl("/bin/sh", "sh", "-c", remove_legacy, "sh", v6 ? "ip6tables" : "iptables",
-		      chain, NULL);
-		_exit(127);
-	}
-	while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR)
-		;
-}
-
 void portmap_remove_reference(const char *network, const char *container_id, struct arena *a)
 {
 	const char *key = arena_printf(a, "%s%s", network, container_id);
@@ -100,6 +83,7 @@ void portmap_remove_reference(const char *network, const char *container_id, str
 	for (int v6 = 0; v6 < 2; v6++) {
 		nft_change(a, remove_rules,
 			   &(struct remains){v6 ? FW_IP6 : FW_IP, chain, container_id}, NULL);
-		remove_legacy_chain(chain, v6);
+		if (legacy_find_chain("/proc", v6, "nat", chain))
+			shell_run(remove_legacy, v6 ? "ip6tables" : "iptables", chain);
 	}
 }

@@ -7,17 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include "base/encoding.h"
 #include "base/text.h"
 #include "os/file.h"
+#include "os/shell.h"
 
 #define LIMIT_EDIT_BYTES (8 << 20)
 #define EXIT_USAGE	 2
-#define EXIT_NOT_FOUND	 127 /* of a shell */
 
 static const struct change {
 	const char *name, *words;
@@ -44,19 +43,12 @@ const char *edit_splice(const struct edit *e, const char *at, size_t n, const ch
 /* ---- the check ---- */
 
 /* Returns the exit code. The program's complaints go to the user. */
-static int run_check(const char *check, const char *path)
+static int run_check(const struct edit *e, const char *path)
 {
-	int status = 0;
-	const pid_t pid = fork();
+	const int status =
+		shell_run(arena_printf(e->a, "exec >/dev/null; %s", e->check), path, NULL);
 
-	if (pid == 0) {
-		dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDOUT_FILENO);
-		execl("/bin/sh", "sh", "-c", check, "sh", path, (char *)NULL);
-		_exit(EXIT_NOT_FOUND);
-	}
-	if (pid < 0 || waitpid(pid, &status, 0) < 0 || !WIFEXITED(status))
-		return -1;
-	return WEXITSTATUS(status);
+	return status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 static bool write_text(int fd, const char *text)
@@ -77,7 +69,7 @@ static int check_copy(struct edit *e, const char *path)
 		return file_fail(&e->err, "write a copy of", path);
 	if (!write_text(fd, e->text))
 		r = file_fail(&e->err, "write a copy of", path);
-	else if ((code = run_check(e->check, copy)) == EXIT_NOT_FOUND)
+	else if ((code = run_check(e, copy)) == SHELL_NOT_FOUND)
 		r = err_set(&e->err, -ENOENT, "%.*s is not here to check it", n, e->check);
 	else if (code != 0)
 		r = err_set(&e->err, -EINVAL, "%.*s refuses the changed copy", n, e->check);

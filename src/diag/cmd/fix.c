@@ -6,15 +6,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/text.h"
+#include "os/shell.h"
 
-#define EXIT_NOT_FOUND 127 /* of a shell */
-#define N_LOOKS	       3
-#define N_REMEDIES     8
-#define NOTHING	       "Nothing that could be fixed automatically."
+#define N_LOOKS	   3
+#define N_REMEDIES 8
+#define NOTHING	   "Nothing that could be fixed automatically."
 
 static bool has_word(const char *list, const char *word)
 {
@@ -42,8 +41,7 @@ static bool has_command(const char *remedy)
 static bool run_line(const char *line, size_t n)
 {
 	char *script;
-	int status = -1;
-	pid_t pid;
+	int status;
 
 	if (access("/bin/sh", X_OK) < 0) {
 		puts("  FAILED: there is no /bin/sh here. Run this on the node itself");
@@ -52,17 +50,13 @@ static bool run_line(const char *line, size_t n)
 	if (asprintf(&script, "loden() { /proc/%d/exe \"$@\"; }; %.*s", getpid(), (int)n, line) < 0)
 		abort();
 	fflush(stdout);
-	pid = fork();
-	if (pid == 0) {
-		execl("/bin/sh", "sh", "-c", script, (char *)NULL);
-		_exit(EXIT_NOT_FOUND);
-	}
+	status = shell_run(script, NULL, NULL);
 	free(script);
-	if (pid < 0 || waitpid(pid, &status, 0) < 0)
-		printf("  FAILED: cannot start a shell: %s\n", strerror(errno));
+	if (status < 0)
+		printf("  FAILED: cannot start a shell: %s\n", strerror(-status));
 	else if (WIFSIGNALED(status))
 		printf("  FAILED: signal %d killed this command\n", WTERMSIG(status));
-	else if (WEXITSTATUS(status) == EXIT_NOT_FOUND)
+	else if (WEXITSTATUS(status) == SHELL_NOT_FOUND)
 		puts("  FAILED: a program of this command is not installed");
 	else if (status)
 		printf("  FAILED: this command exited with code %d\n", WEXITSTATUS(status));
