@@ -11,11 +11,10 @@
 struct kube_own_pods {
 	struct loop *loop;
 	struct node_pods *pods;
-	struct kube_watch_resource resource;
 	struct kube_watch *watch;
 	struct netns_watch netns;
 	struct loop_watch *created, *connected; /* NULL = `netns` is not open */
-	char selector[KUBE_NAME_SIZE + 100], newest[KUBE_VERSION_SIZE];
+	char selector[KUBE_NAME_SIZE + 100];
 };
 
 /* Reads both kinds of notifications together, so that no creation is recorded after its veth. */
@@ -85,6 +84,7 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 
 struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client)
 {
+	struct kube_watch_resource resource = {.object = on_object, .refused = on_refused};
 	struct kube_own_pods *p;
 
 	if (!conf->own_pods)
@@ -92,28 +92,18 @@ struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct k
 	p = MUST(calloc(1, sizeof(*p)));
 	p->loop = conf->loop;
 	p->pods = conf->own_pods;
-	p->resource = (struct kube_watch_resource){
-		.kind = "Pod",
-		.plural = "Pods",
-		.path = "/api/v1/pods",
-		.selector = p->selector,
-		.object = on_object,
-		.refused = on_refused,
-		.newest = p->newest,
-	};
-	p->watch = kube_watch_new(
-		&(struct kube_watch_conf){
-			.loop = conf->loop,
-			.client = client,
-			.resource = &p->resource,
-			.seed = conf->seed,
-			.begin = on_begin,
-			.listed = on_current,
-			.watching = on_current,
-			.bad = on_bad,
-			.arg = p,
-		},
-		KUBE_WATCH_FULL);
+	resource.selector = p->selector;
+	p->watch = kube_watch_new_pods(&(struct kube_watch_conf){
+		.loop = conf->loop,
+		.client = client,
+		.resource = &resource,
+		.seed = conf->seed,
+		.begin = on_begin,
+		.listed = on_current,
+		.watching = on_current,
+		.bad = on_bad,
+		.arg = p,
+	});
 	return p;
 }
 

@@ -12,9 +12,7 @@
 
 struct kube_pods {
 	struct source_pods calls;
-	struct kube_watch_resource resource;
 	struct kube_watch *watch;
-	char newest[KUBE_VERSION_SIZE];
 	struct arena arena; /* for one object */
 };
 
@@ -30,12 +28,6 @@ static void on_listed(void *arg)
 	const struct kube_pods *p = arg;
 
 	p->calls.listed(p->calls.arg);
-}
-
-/* The connections of such a pod are recorded by its address. */
-static void on_bad(void *arg, const struct kube_node *n, const char *problem)
-{
-	(void)arg, (void)n, (void)problem;
 }
 
 static void on_object(void *arg, const struct kube_read *r)
@@ -63,31 +55,23 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 struct kube_pods *kube_pods_new(const struct source_conf *conf, struct kube_client *client,
 				const struct source_pods *calls)
 {
-	const struct kube_netpol_resource *r = &kube_netpol_resources[NETPOL_POD];
-	struct kube_pods *p = MUST(calloc(1, sizeof(*p)));
-
-	p->calls = *calls;
-	p->resource = (struct kube_watch_resource){
-		.kind = r->kind,
-		.plural = r->plural,
-		.path = r->path,
+	const struct kube_watch_resource resource = {
 		.selector = "&fieldSelector=spec.hostNetwork%3Dfalse",
 		.object = on_object,
 		.refused = on_refused,
-		.newest = p->newest,
 	};
-	p->watch = kube_watch_new(
-		&(struct kube_watch_conf){
-			.loop = conf->loop,
-			.client = client,
-			.resource = &p->resource,
-			.seed = conf->seed,
-			.begin = on_begin,
-			.listed = on_listed,
-			.bad = on_bad,
-			.arg = p,
-		},
-		KUBE_WATCH_FULL);
+	struct kube_pods *p = MUST(calloc(1, sizeof(*p)));
+
+	p->calls = *calls;
+	p->watch = kube_watch_new_pods(&(struct kube_watch_conf){
+		.loop = conf->loop,
+		.client = client,
+		.resource = &resource,
+		.seed = conf->seed,
+		.begin = on_begin,
+		.listed = on_listed,
+		.arg = p,
+	});
 	return p;
 }
 

@@ -64,6 +64,8 @@ struct kube_watch {
 	uint64_t jitter_ms;
 	uint64_t watched_ms; /* when the last watch ended; 0 = there was none */
 	uint64_t random;
+	struct kube_watch_resource pods; /* for kube_watch_new_pods() */
+	char newest_pod[KUBE_VERSION_SIZE];
 };
 
 static uint64_t random_below(struct kube_watch *w, uint64_t n)
@@ -268,7 +270,8 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 	case KUBE_READ_SERVER:
 		break; /* only GET /api has these */
 	case KUBE_READ_BAD:
-		w->conf.bad(w->conf.arg, &r->node, err->text);
+		if (w->conf.bad)
+			w->conf.bad(w->conf.arg, &r->node, err->text);
 		break;
 	}
 }
@@ -539,6 +542,19 @@ struct kube_watch *kube_watch_new(const struct kube_watch_conf *conf, enum kube_
 	w->list_wanted = true;
 	w->list_full = first == KUBE_WATCH_FULL;
 	w->timer = loop_timer(conf->loop, on_timer, w);
+	return w;
+}
+
+struct kube_watch *kube_watch_new_pods(const struct kube_watch_conf *conf)
+{
+	struct kube_watch *w = kube_watch_new(conf, KUBE_WATCH_FULL);
+
+	w->pods = *conf->resource;
+	w->pods.kind = "Pod";
+	w->pods.plural = "Pods";
+	w->pods.path = "/api/v1/pods";
+	w->pods.newest = w->newest_pod;
+	w->conf.resource = &w->pods;
 	return w;
 }
 

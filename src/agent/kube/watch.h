@@ -77,7 +77,7 @@ struct kube_watch_conf {
 	/* Called after `listed`: etcd's data is older than what was known, so etcd was restored
 	 * from a backup. May be NULL. */
 	void (*back)(void *arg);
-	/* Called for a malformed Node. `n` has what could be read, and `problem` is one line. */
+	/* Called for a malformed Node. `n` has what was read, `problem` one line. May be NULL. */
 	void (*bad)(void *arg, const struct kube_node *n, const char *problem);
 	void *arg;
 };
@@ -86,6 +86,8 @@ struct kube_watch;
 
 /* Creates a watch, never NULL. `first` selects how to read the first list. */
 struct kube_watch *kube_watch_new(const struct kube_watch_conf *conf, enum kube_watch_list first);
+/* Creates a watch of whole Pods. It copies `conf->resource`, and sets its names and `newest`. */
+struct kube_watch *kube_watch_new_pods(const struct kube_watch_conf *conf);
 /* To be called before the client is freed. NULL is fine. */
 void kube_watch_free(struct kube_watch *w);
 
