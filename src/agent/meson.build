@@ -27,6 +27,7 @@ agent_sources = files(
 	'etcd/withdraw.c',
 	'extension.c',
 	'fast/attach.c',
+	'fast/changes.c',
 	'fast/fast.c',
 	'fast/flows.c',
 	'fast/rules.c',

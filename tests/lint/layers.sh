@@ -30,4 +30,12 @@ FILENAME ~ /defined$/ { owner[$3] = $1; if (++definitions[$3] > 1) delete owner[
 	printf "src/layers.txt:1: %s/%s refers to %s of %s: move what is needed down, or pass it in\n", $1, $2, $3, owner[$3]
 }' src/layers.txt "$work/defined" -
 
+# The files of agent/fast share one header, so only their symbols show a circle of calls.
+for archive; do
+	[ "$(layer_of "$archive")" != agent ] || symbols "$archive" -u
+done | awk '
+FILENAME ~ /defined$/ { if ($1 == "agent" && $2 ~ /^fast_/) owner[$3] = $2; next }
+$2 in owner { print $1, owner[$2] }' "$work/defined" - | tsort >/dev/null 2>&1 ||
+	echo 'src/agent/fast/README.md:1: these files call each other in a circle: call only those further down'
+
 verdict

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <endian.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/fast/impl.h"
 #include "base/log.h"
-#include "os/clock.h"
 #include "os/fast/captures.h"
+#include "os/kernel/legacy.h"
 
 #define SLICE	 128 /* ring buffer records in one callback; each may query conntrack */
 #define PAUSE_MS 20  /* between two slices, because pods can make any number of flows busy */
-#define CHECK_MS 500 /* between two checks for captures; the shortcut stops after twice that */
 
 static bool asks_for_cache(const struct opts *o)
 {
@@ -63,29 +63,10 @@ void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *p
 	f->planner = pl;
 }
 
-/* ---- captures ---- */
-
-void fast_check_captures(struct fast_agent *f, enum fast_check how)
-{
-	struct fast_table *t = f->programs.table;
-	const uint64_t now_ms = clock_ms();
-
-	if (how == FAST_CHECK_IF_OLD && now_ms < f->checked_ms + CHECK_MS / 2)
-		return;
-	f->checked_ms = now_ms;
-	f->captured = captures_run(&f->node.devs, f->packet_fd, how == FAST_CHECK_STARTING);
-	t->shortcut.check_ns = (now_ms + CHECK_MS) * 1000000;
-	t->shortcut.until_ns = f->captured ? 0 : (now_ms + 2ull * CHECK_MS) * 1000000;
-	if (f->captured) {
-		t->alive_until_ns = 0;
-		fast_agent_doubt(f);
-	}
-}
-
 void fast_agent_check_captures(struct fast_agent *f)
 {
 	if (f && f->runs)
-		fast_check_captures(f, FAST_CHECK_NOW);
+		changes_check_captures(f, FAST_CHECK_NOW);
 }
 
 /* ---- running ---- */
@@ -95,8 +76,8 @@ static void on_news(void *arg, int fd _unused_)
 	struct fast_agent *f = arg;
 	struct fast_tuple news;
 
-	fast_check_captures(f, FAST_CHECK_IF_OLD);
-	attach_watch_routes(f);
+	changes_check_captures(f, FAST_CHECK_IF_OLD);
+	changes_watch_routes(f);
 	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
 		if (news.protocol == FAST_NEWS_PEER)
 			shortcut_prove(f, &news);
@@ -108,33 +89,64 @@ static void on_news(void *arg, int fd _unused_)
 		fast_flows_go_on(f);
 }
 
-static void run(struct fast_agent *f)
-{
-	f->runs = true;
-	f->programs.table->busy = f->busy_packets;
-	f->news = loop_readable(f->loop, f->programs.maps[FAST_MAP_RING], on_news, f);
-	attach_start(f);
-	rules_start(f);
-	shortcut_start(f);
-	if (f->caches)
-		fast_flows_start(f);
-}
-
 static void stop(struct fast_agent *f)
 {
 	if (f->caches)
 		fast_flows_stop(f);
 	shortcut_stop(f);
 	rules_stop(f);
+	changes_listen(f, false);
 	attach_stop(f);
+	loop_watch_free(f->look_timer);
+	loop_watch_free(f->attach_timer);
 	loop_watch_free(f->news);
 	f->runs = false;
 }
 
-void fast_rest_if_off(struct fast_agent *f)
+/* Changes the next program. After the last one, it stops all work if no level is on. */
+static void on_attach_timer(void *arg)
 {
-	if (!f->caches && !f->shortcut)
+	struct fast_agent *f = arg;
+
+	if (!attach_change_one(f) && !f->caches && !f->shortcut)
 		stop(f);
+}
+
+/* Reads the interfaces, and decides again. With iptables-legacy, which sends no notifications, it
+ * also has the firewall read. */
+static void look(void *arg)
+{
+	struct fast_agent *f = arg;
+	struct arena arena = {0};
+	struct err err = {0};
+	const size_t n_before = f->inventory.n_links;
+	const int r = inventory_read(&f->programs, &f->node.devs, &arena, &f->inventory, &err);
+
+	changes_schedule_poll(f, r == -EAGAIN);
+	arena_fini(r == 0 ? &f->arena : &arena);
+	if (r == 0)
+		f->arena = arena;
+	if (r == -EAGAIN)
+		return;
+	f->look_problem = r < 0 ? err : (struct err){""};
+	attach_choose(f);
+	if (f->rules_changed || f->inventory.n_links > n_before || legacy_is_used("/proc"))
+		rules_read_soon(f);
+}
+
+static void run(struct fast_agent *f)
+{
+	f->runs = true;
+	f->programs.table->busy = f->busy_packets;
+	f->news = loop_readable(f->loop, f->programs.maps[FAST_MAP_RING], on_news, f);
+	f->look_ms = UINT64_MAX;
+	f->look_timer = loop_timer(f->loop, look, f);
+	f->attach_timer = loop_timer(f->loop, on_attach_timer, f);
+	changes_listen(f, true);
+	rules_start(f);
+	shortcut_start(f);
+	if (f->caches)
+		fast_flows_start(f);
 }
 
 /* Starts or adapts the fast path after the node or a setting has changed. */
@@ -152,7 +164,7 @@ static void reconsider(struct fast_agent *f)
 	if (!f->runs)
 		run(f);
 	attach_choose(f);
-	attach_check_in(f, 0);
+	changes_poll_in(f, 0);
 	f->rules_changed = true;
 }
 
@@ -214,23 +226,6 @@ void fast_agent_new_rules(struct fast_agent *f)
 
 /* ---- for people ---- */
 
-static void cache_status(const struct fast_agent *f, struct fast_status *ret)
-{
-	struct text problem = TEXT(ret->problem);
-
-	ret->on = f->choice.on;
-	ret->external_on = f->choice.external;
-	if (f->look_problem.text[0])
-		text_add(&problem, "%s", f->look_problem.text);
-	else if (f->choice.watched_bridge)
-		text_add(&problem, "%s has a qdisc or a program, which must see every packet",
-			 TEXT_ESCAPED(f->choice.watched_bridge->name));
-	else
-		text_add(&problem, "%s", f->named.cache.text);
-	memcpy(ret->n_answers, f->n_answers, sizeof(ret->n_answers));
-	grants_status(f->grants, f->programs.table, loop_now_ms(f->loop), ret);
-}
-
 void fast_agent_status(const struct fast_agent *f, struct fast_status *ret)
 {
 	struct shortcut_status *shortcut = &ret->shortcut;
@@ -253,7 +248,7 @@ void fast_agent_status(const struct fast_agent *f, struct fast_status *ret)
 	ret->paused = captures_run(&f->node.devs, f->packet_fd, false);
 	links_status(f->inventory.links, f->inventory.n_links, ret);
 	if (f->caches)
-		cache_status(f, ret);
+		fast_flows_status(f, ret);
 	if (f->shortcut)
 		shortcut_status(f, shortcut);
 }

@@ -2,9 +2,10 @@
 /* Applies the decisions of core/fast/grants.h to the table and to conntrack. */
 #include <errno.h>
 #include <linux/netlink.h>
-#include <stdlib.h>
+#include <string.h>
 
 #include "agent/fast/impl.h"
+#include "base/log.h"
 #include "os/clock.h"
 #include "os/fast/entries.h"
 
@@ -22,10 +23,10 @@ static void read_timeouts(struct grants *g)
 static void go_on(struct fast_agent *f, uint64_t at_ms)
 {
 	if (f->grants->n_granted)
-		fast_check_captures(f, FAST_CHECK_IF_OLD);
+		changes_check_captures(f, FAST_CHECK_IF_OLD);
 	if (f->choice.on && !f->captured)
 		f->programs.table->alive_until_ns = (clock_ms() + ALIVE_MS) * 1000000;
-	attach_watch_routes(f);
+	changes_watch_routes(f);
 	f->visit_ms = MIN(f->visit_ms, at_ms);
 	loop_timer_at(f->visit_timer, f->visit_ms);
 }
@@ -122,9 +123,46 @@ void fast_flows_start(struct fast_agent *f)
 void fast_flows_stop(struct fast_agent *f)
 {
 	f->programs.table->alive_until_ns = 0;
-	fast_agent_doubt(f);
+	fast_table_end_permits(f->programs.table);
 	for (size_t i = 0; i < f->grants->n_places; i++)
 		visit(f, i, true, clock_ms());
 	loop_watch_free(f->visit_timer);
 	nlsock_close(&f->conntrack);
+}
+
+void fast_flows_choose(struct fast_agent *f, bool was_on)
+{
+	struct fast_status s = {0};
+
+	if (f->grants->external_on && !f->choice.external)
+		loop_timer_at(f->visit_timer, f->visit_ms = 0);
+	f->programs.table->caches = f->choice.on;
+	f->programs.table->external = f->grants->external_on = f->choice.external;
+	if (!f->choice.on)
+		f->programs.table->alive_until_ns = 0;
+	if (f->choice.on == was_on)
+		return;
+	fast_table_end_permits(f->programs.table);
+	fast_flows_status(f, &s);
+	if (s.on)
+		log_info("fast.on", "packets=%u", f->programs.table->busy);
+	else
+		log_warn("fast.off", "why=\"%s\"", s.problem);
+}
+
+void fast_flows_status(const struct fast_agent *f, struct fast_status *ret)
+{
+	struct text problem = TEXT(ret->problem);
+
+	ret->on = f->choice.on;
+	ret->external_on = f->choice.external;
+	if (f->look_problem.text[0])
+		text_add(&problem, "%s", f->look_problem.text);
+	else if (f->choice.watched_bridge)
+		text_add(&problem, "%s has a qdisc or a program, which must see every packet",
+			 TEXT_ESCAPED(f->choice.watched_bridge->name));
+	else
+		text_add(&problem, "%s", f->named.cache.text);
+	memcpy(ret->n_answers, f->n_answers, sizeof(ret->n_answers));
+	grants_status(f->grants, f->programs.table, loop_now_ms(f->loop), ret);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_FAST_IMPL_H
 #define AGENT_FAST_IMPL_H
-/* What the files of this folder share. */
+/* What the files of this folder share. Each calls only those that follow it in README.md. */
 
 #include "agent/fast/fast.h"
 #include "core/fast/grants.h"
@@ -48,7 +48,7 @@ struct fast_agent {
 	bool captured;
 	uint64_t checked_ms; /* for captures */
 
-	/* attach.c */
+	/* attach.c and changes.c */
 	struct arena arena; /* of `inventory` */
 	struct inventory inventory;
 	struct links_choice choice;
@@ -92,34 +92,26 @@ enum fast_check {
 	FAST_CHECK_STARTING, /* a link has changed, so one may be about to begin */
 };
 
-/* fast.c: ends all permits if a packet capture runs, and otherwise extends the shortcut's time. */
-void fast_check_captures(struct fast_agent *f, enum fast_check how);
-/* Stops all work if no level is on. No program may be attached. */
-void fast_rest_if_off(struct fast_agent *f);
-
-/* attach.c: keeps the programs on the links that should have them. */
-void attach_start(struct fast_agent *f);
-/* Schedules reading the interfaces again, in `ms` at the latest. */
-void attach_check_in(struct fast_agent *f, uint64_t ms);
-/* Decides again what each level may do. Call it when the interfaces or the firewall have
- * changed. */
-void attach_choose(struct fast_agent *f);
-/* Turns notifications of routes and neighbours on while packets use the fast path, and else off. */
-void attach_watch_routes(struct fast_agent *f);
-void attach_stop(struct fast_agent *f);
-
 /* rules.c: finds a rule that must see every packet. */
 void rules_start(struct fast_agent *f);
 void rules_read_soon(struct fast_agent *f);
-/* Returns whether rules can change without a notification, as in iptables-legacy. */
-bool rules_are_silent(void);
 void rules_stop(struct fast_agent *f);
+
+/* attach.c: decides again what each level may do, after interfaces or rules have changed. */
+void attach_choose(struct fast_agent *f);
+/* Detaches or attaches one program, or returns false. It sets `attach_timer` after a pause, because
+ * each change blocks the agent, and every other program that changes interfaces. */
+bool attach_change_one(struct fast_agent *f);
+void attach_stop(struct fast_agent *f);
 
 /* flows.c: gives and withdraws grants, and tends conntrack. */
 void fast_flows_start(struct fast_agent *f);
 /* Handles a busy flow, or FAST_NEWS_VISIT. Call fast_flows_go_on() after a batch of them. */
 void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news);
 void fast_flows_go_on(struct fast_agent *f);
+/* Turns the flow cache on or off, as `choice` says. */
+void fast_flows_choose(struct fast_agent *f, bool was_on);
+void fast_flows_status(const struct fast_agent *f, struct fast_status *ret);
 void fast_flows_stop(struct fast_agent *f);
 
 /* shortcut.c: tells the programs what the shortcut may skip, and proves peers. */
@@ -130,5 +122,16 @@ void shortcut_choose(struct fast_agent *f, enum links_obstacle rules);
 void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news);
 void shortcut_status(const struct fast_agent *f, struct shortcut_status *ret);
 void shortcut_stop(struct fast_agent *f);
+
+/* changes.c: opens or closes the sockets for notifications. */
+void changes_listen(struct fast_agent *f, bool on);
+/* Turns notifications of routes and neighbours on while packets use the fast path, and else off. */
+void changes_watch_routes(struct fast_agent *f);
+/* Ends all permits if a packet capture runs, and otherwise extends the shortcut's time. */
+void changes_check_captures(struct fast_agent *f, enum fast_check how);
+/* Schedules reading the interfaces again, in `ms` at the latest. */
+void changes_poll_in(struct fast_agent *f, uint64_t ms);
+/* Schedules the next regular read of the interfaces, or a retry. Call it after each read. */
+void changes_schedule_poll(struct fast_agent *f, bool is_retry);
 
 #endif

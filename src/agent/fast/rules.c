@@ -8,7 +8,6 @@
 #include <sys/mman.h>
 
 #include "agent/fast/impl.h"
-#include "os/kernel/legacy.h"
 #include "os/nft/fw_eval.h"
 
 /* syscalls: munmap */
@@ -159,11 +158,6 @@ void rules_read_soon(struct fast_agent *f)
 	f->rules_changed = true;
 	if (rules_matter && !f->reader && f->inventory.n_links)
 		loop_timer_at(f->rules_timer, f->read_ms);
-}
-
-bool rules_are_silent(void)
-{
-	return legacy_is_used("/proc");
 }
 
 void rules_start(struct fast_agent *f)

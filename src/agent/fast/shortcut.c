@@ -30,7 +30,7 @@ static void send_probes(struct fast_agent *f, const struct proof *proof)
 	echo = proofs_echo_target(proof);
 	v6 = !ip_is_v4(&echo);
 	size_bytes = f->proofs->paths[v6].mtu_bytes;
-	fast_check_captures(f, FAST_CHECK_IF_OLD);
+	changes_check_captures(f, FAST_CHECK_IF_OLD);
 	ping_send(&f->ping, &echo, proof->number, size_bytes);
 	udp_probe_send(&f->udp_probe, &(struct udp_probe_packet){
 					      .to = proofs_datagram_target(proof),
