@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "base/byte_order.h"
+
 #define BLOCK_BYTES 128
 #define ROUNDS	    80
 
@@ -41,15 +43,6 @@ static uint64_t rotate(uint64_t x, unsigned n)
 	return x >> n | x << (64 - n);
 }
 
-static uint64_t read_be64(const uint8_t *p)
-{
-	uint64_t v = 0;
-
-	for (size_t i = 0; i < 8; i++)
-		v = v << 8 | p[i];
-	return v;
-}
-
 /* FIPS 180-4, 6.4.2; the letters are the standard's. */
 static void block(uint64_t sum[8], const uint8_t *p)
 {
@@ -57,7 +50,7 @@ static void block(uint64_t sum[8], const uint8_t *p)
 	uint64_t e = sum[4], f = sum[5], g = sum[6], h = sum[7], w[ROUNDS];
 
 	for (size_t t = 0; t < 16; t++)
-		w[t] = read_be64(p + 8 * t);
+		w[t] = get_be64(p + 8 * t);
 	for (size_t t = 16; t < ROUNDS; t++) {
 		uint64_t x = w[t - 15], y = w[t - 2];
 

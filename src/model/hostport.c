@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "model/port.h"
 
 bool hostport_is_table(enum fw_family family, const char *name)
@@ -208,8 +209,8 @@ bool hostport_of(const struct nft_element *e, struct hostport *ret)
 			*(part == AT ? &p.at : &p.pod) = ip_from_bytes(v[part].b, ip_size);
 	}
 	p.proto = v[PROTO].b[0];
-	p.port = (uint16_t)(v[PORT].b[0] << 8 | v[PORT].b[1]);
-	p.pod_port = (uint16_t)(v[POD_PORT].b[0] << 8 | v[POD_PORT].b[1]);
+	p.port = get_be16(v[PORT].b);
+	p.pod_port = get_be16(v[POD_PORT].b);
 	memcpy(p.link, v[LINK].b, sizeof(p.link) - 1);
 	p.comment = nft_element_comment(e);
 	*ret = p;

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "base/text.h"
 
 #define V4_OFFSET 12 /* of the four bytes of an IPv4 address in struct ip */
@@ -14,13 +15,9 @@ static const uint8_t v4_prefix[V4_OFFSET] = {[10] = 0xff, [11] = 0xff};
 
 struct ip ip_from_v4(uint32_t host_order)
 {
-	uint8_t b[4] = {
-		(uint8_t)(host_order >> 24),
-		(uint8_t)(host_order >> 16),
-		(uint8_t)(host_order >> 8),
-		(uint8_t)host_order,
-	};
+	uint8_t b[4];
 
+	put_be32(b, host_order);
 	return ip_from_bytes(b, sizeof(b));
 }
 
@@ -28,8 +25,7 @@ uint32_t ip_to_v4(const struct ip *ip)
 {
 	if (!ip_is_v4(ip))
 		return 0;
-	return (uint32_t)ip->b[12] << 24 | (uint32_t)ip->b[13] << 16 | (uint32_t)ip->b[14] << 8 |
-	       ip->b[15];
+	return get_be32(ip->b + V4_OFFSET);
 }
 
 struct ip ip_from_bytes(const void *bytes, size_t n)
@@ -259,7 +255,7 @@ const char *ip_format(const struct ip *ip, char buf[IP_STRLEN])
 		return buf;
 	}
 	for (size_t i = 0; i < 8; i++)
-		group[i] = (uint16_t)(b[2 * i] << 8 | b[2 * i + 1]);
+		group[i] = get_be16(b + 2 * i);
 	gap = longest_zero_run(group, &gap_n);
 	for (size_t i = 0; i < 8; i++) {
 		if (gap_n > 0 && i == gap) {

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "base/sha512.h"
 #include "model/netpol_status.h"
 
@@ -192,7 +193,7 @@ uint16_t netpol_ending(const struct ip ip[IPV__COUNT])
 {
 	const struct ip *first = &ip[!ip_is_set(&ip[IPV4])];
 
-	return (uint16_t)(first->b[14] << 8 | first->b[15]);
+	return get_be16(first->b + 14);
 }
 
 void netpol_early_add(const struct netpol_item *pod, struct text *t)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "backend/backend.h"
+#include "base/byte_order.h"
 
 #define MAGIC_BYTES (sizeof(PEERS_FILE_MAGIC) - 1)
 #define START_BYTES (MAGIC_BYTES + 4)
@@ -36,17 +37,6 @@ static uint32_t crc_update(uint32_t crc, const void *bytes, size_t n)
 		crc = crc >> 4 ^ table[crc & 15];
 	}
 	return ~crc;
-}
-
-static void put_be32(uint8_t *at, uint32_t value)
-{
-	for (int i = 0; i < 4; i++)
-		at[i] = (uint8_t)(value >> (24 - 8 * i));
-}
-
-static uint32_t get_be32(const uint8_t *at)
-{
-	return (uint32_t)at[0] << 24 | (uint32_t)at[1] << 16 | (uint32_t)at[2] << 8 | at[3];
 }
 
 /* ---- a lease ---- */

@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 
+#include "base/byte_order.h"
 #include "core/want/own_rules.h"
 #include "model/own_traffic.h"
 
@@ -44,7 +45,7 @@ struct netpol_flow flows_of_element(const struct nft_set *set, const uint8_t *by
 			       protocol = nft_element_value(&e, 2), port = nft_element_value(&e, 3);
 
 	return (struct netpol_flow){ip_from_bytes(from.b, ip_bytes), ip_from_bytes(to.b, ip_bytes),
-				    protocol.b[0], (uint16_t)(port.b[0] << 8 | port.b[1])};
+				    protocol.b[0], get_be16(port.b)};
 }
 
 /* Begins a chain. All are optional, because a node is ready without flow history. */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "base/text.h"
 
 const char *const grpc_code_names[] = {
@@ -45,8 +46,7 @@ int grpc_split_next(struct grpc_split *s, struct pb_bytes *piece, struct pb_byte
 		if (s->head[0] != 0)
 			return -EBADMSG;
 		if (s->n_head == GRPC_HEAD_SIZE)
-			s->left = (size_t)s->head[1] << 24 | (size_t)s->head[2] << 16 |
-				  (size_t)s->head[3] << 8 | s->head[4];
+			s->left = get_be32(s->head + 1);
 	}
 	if (s->left > 0 && piece->n == 0)
 		return 0;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "base/text.h"
 #include "wire/kube/fields.h"
 #include "wire/kube/lease.h"
@@ -621,7 +622,7 @@ static void frame_begin(struct kube_read *r, uint32_t n)
 static int begin(struct kube_read *r, const struct pb_bytes *piece, struct err *err)
 {
 	const uint8_t *b = r->begin;
-	const uint32_t n = (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
+	const uint32_t n = get_be32(b);
 
 	if (r->mode == KUBE_READ_MODE_WATCH) {
 		if (n > LIMIT_KUBE_FRAME_BYTES)

@@ -6,6 +6,7 @@
 #include <linux/netfilter.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "wire/nft/content.h"
 
 /* False: the mask is no prefix, or `net` is set already. */
@@ -74,7 +75,7 @@ static enum fw_scope take(const struct nft_match *m, enum fw_family packets, str
 		return FW_SCOPE_PLACE;
 	rule->opaque |= f != NFT_FIELD_MARK || !take_mark(m, rule);
 	if (f == NFT_FIELD_DPORT && is_plain(m) && !step->port)
-		step->port = (uint16_t)(m->value.b[0] << 8 | m->value.b[1]);
+		step->port = get_be16(m->value.b);
 	else if (f != NFT_FIELD_PROTO || !is_plain(m) || m->value.b[0] != IPPROTO_UDP)
 		step->exact = false;
 	return link || nft_field_type(f) == NFT_TYPE_INDEX ? FW_SCOPE_PLACE : FW_SCOPE_SOME;

@@ -4,6 +4,7 @@
 #include <linux/netlink.h>
 #include <string.h>
 
+#include "base/byte_order.h"
 #include "base/text.h"
 
 #define ALIGN4(n) (((n) + 3) & ~(size_t)3)
@@ -227,30 +228,19 @@ uint32_t nl_get_u32(const struct nl_attr *a)
 	return v;
 }
 
-static uint64_t get_be(const struct nl_attr *a, size_t n)
-{
-	uint64_t v = 0;
-
-	if (a->value.n != n)
-		return 0;
-	for (size_t i = 0; i < n; i++)
-		v = v << 8 | a->value.p[i];
-	return v;
-}
-
 uint16_t nl_get_be16(const struct nl_attr *a)
 {
-	return (uint16_t)get_be(a, sizeof(uint16_t));
+	return a->value.n == sizeof(uint16_t) ? get_be16(a->value.p) : 0;
 }
 
 uint32_t nl_get_be32(const struct nl_attr *a)
 {
-	return (uint32_t)get_be(a, sizeof(uint32_t));
+	return a->value.n == sizeof(uint32_t) ? get_be32(a->value.p) : 0;
 }
 
 uint64_t nl_get_be64(const struct nl_attr *a)
 {
-	return get_be(a, sizeof(uint64_t));
+	return a->value.n == sizeof(uint64_t) ? get_be64(a->value.p) : 0;
 }
 
 struct ip nl_get_ip(const struct nl_attr *a)

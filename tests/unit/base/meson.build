@@ -4,6 +4,7 @@ unit_base = [
 	'backoff',
 	'base64',
 	'buffer',
+	'byte_order',
 	'encoding',
 	'err',
 	'log',
