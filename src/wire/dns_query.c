@@ -6,18 +6,12 @@
 
 #include "base/text.h"
 #include "wire/datagram.h"
+#include "wire/packets.h"
 
-#define HEADER_BYTES	  12
-#define ANCOUNT_AT	  6
-#define RESPONSE	  0x80
-#define RECURSION_DESIRED 0x01
-#define RCODE_MASK	  0x0f
-#define NXDOMAIN	  3
-#define TYPE_A		  1
-#define TYPE_PTR	  12
-#define CLASS_IN	  1
-#define UDP_BYTES	  8
-#define UDP_SUM_AT	  6
+#define NXDOMAIN 3
+#define TYPE_A	 1
+#define TYPE_PTR 12
+#define CLASS_IN 1
 
 static void add_labels(struct text *name, const char *dotted)
 {
@@ -45,14 +39,16 @@ static void add_reverse_name(struct text *name, const struct ip *ip)
 size_t dns_query_write(const struct service_probe *p, uint8_t buf[DNS_QUERY_BYTES])
 {
 	const bool is_reverse = p->question == SERVICE_QUESTION_REVERSE;
-	const uint16_t id = (uint16_t)p->number;
-	const uint8_t header[HEADER_BYTES] = {id >> 8, id & 0xff, RECURSION_DESIRED, [5] = 1};
+	struct dns_header *dns = (void *)buf;
 	const uint8_t end[] = {0 /* the root label */, 0, is_reverse ? TYPE_PTR : TYPE_A, 0,
 			       CLASS_IN};
-	struct text name = {.buf = (char *)buf + HEADER_BYTES,
-			    .size_bytes = DNS_QUERY_BYTES - HEADER_BYTES};
+	struct text name = {.buf = (char *)buf + sizeof(*dns),
+			    .size_bytes = DNS_QUERY_BYTES - sizeof(*dns)};
 
-	memcpy(buf, header, sizeof(header));
+	memset(dns, 0, sizeof(*dns));
+	put_be16(dns->id_be, p->number);
+	put_be16(dns->flags_be, DNS_RECURSION_DESIRED);
+	put_be16(dns->n_questions_be, 1);
 	if (is_reverse)
 		add_reverse_name(&name, &p->to);
 	else if (p->question == SERVICE_QUESTION_OUTSIDE)
@@ -60,29 +56,32 @@ size_t dns_query_write(const struct service_probe *p, uint8_t buf[DNS_QUERY_BYTE
 	else
 		add_labels(&name, "kubernetes.default.svc.cluster.local");
 	memcpy(name.buf + name.len, end, sizeof(end));
-	return HEADER_BYTES + name.len + sizeof(end);
+	return sizeof(*dns) + name.len + sizeof(end);
 }
 
 size_t dns_query_write_packet(const struct service_probe *p, uint8_t buf[DNS_QUERY_PACKET_BYTES])
 {
 	const struct datagram d = {
 		.from = p->from, .to = p->to, .protocol = IPPROTO_UDP, .hops = p->hops};
-	uint8_t *udp = buf + DATAGRAM_HEADER_BYTES(!ip_is_v4(&p->to));
-	const size_t n = UDP_BYTES + dns_query_write(p, udp + UDP_BYTES);
-	const uint16_t header[] = {htons(p->from_port), htons(p->to_port), htons((uint16_t)n), 0};
+	struct udp_header *udp = (void *)(buf + IP_HEADER_BYTES(!ip_is_v4(&p->to)));
+	const size_t n = sizeof(*udp) + dns_query_write(p, (uint8_t *)(udp + 1));
 
-	memcpy(udp, header, sizeof(header));
-	return datagram_finish(&d, n, UDP_SUM_AT, buf);
+	put_be16(udp->ports.source_be, p->from_port);
+	put_be16(udp->ports.destination_be, p->to_port);
+	put_be16(udp->length_be, n);
+	return datagram_finish(&d, n, offsetof(struct udp_header, sum_be), buf);
 }
 
 enum service_reply dns_query_read_reply(const uint8_t *message, size_t n, uint16_t id)
 {
-	if (n < HEADER_BYTES || (message[0] << 8 | message[1]) != id || !(message[2] & RESPONSE))
+	const struct dns_header *dns = (const void *)message;
+	const uint16_t flags = n < sizeof(*dns) ? 0 : get_be16(dns->flags_be);
+
+	if (!(flags & DNS_RESPONSE) || get_be16(dns->id_be) != id)
 		return SERVICE_REPLY_NONE;
-	if ((message[3] & RCODE_MASK) == NXDOMAIN)
+	if ((flags & DNS_RCODE) == NXDOMAIN)
 		return SERVICE_REPLY_NO_NAME;
-	if (message[3] & RCODE_MASK)
+	if (flags & DNS_RCODE)
 		return SERVICE_REPLY_ERROR;
-	return message[ANCOUNT_AT] | message[ANCOUNT_AT + 1] ? SERVICE_REPLY_ARRIVED
-							     : SERVICE_REPLY_NO_NAME;
+	return get_be16(dns->n_answers_be) ? SERVICE_REPLY_ARRIVED : SERVICE_REPLY_NO_NAME;
 }

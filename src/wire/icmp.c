@@ -3,9 +3,7 @@
 
 #include <string.h>
 
-/* Types: RFC 792, RFC 4443. */
-#define ECHO_REQUEST   8
-#define ECHO_REQUEST_6 128
+#include "wire/packets.h"
 
 uint16_t icmp_checksum(const uint8_t *p, size_t n)
 {
@@ -18,57 +16,55 @@ uint16_t icmp_checksum(const uint8_t *p, size_t n)
 	return (uint16_t)~sum;
 }
 
-static void put(uint8_t *p, uint16_t v)
-{
-	p[0] = (uint8_t)(v >> 8);
-	p[1] = (uint8_t)v;
-}
-
 void icmp_set_payload(uint8_t *buf, size_t n, bool v6, const char *payload)
 {
+	struct icmp_header *icmp = (void *)buf;
+
 	memcpy(buf + ICMP_HEADER_BYTES, payload, MIN(n - ICMP_HEADER_BYTES, strlen(payload)));
-	put(buf + 2, 0);
+	put_be16(icmp->sum_be, 0);
 	if (!v6)
-		put(buf + 2, icmp_checksum(buf, n));
+		put_be16(icmp->sum_be, icmp_checksum(buf, n));
 }
 
 void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq)
 {
+	struct icmp_header *icmp = (void *)buf;
+
 	assert(n >= ICMP_HEADER_BYTES);
 	memset(buf, 0, n);
-	buf[0] = v6 ? ECHO_REQUEST_6 : ECHO_REQUEST;
-	put(buf + 4, id);
-	put(buf + 6, seq);
+	icmp->type = ICMP_REQUEST_TYPE(v6);
+	put_be16(icmp->id_be, id);
+	put_be16(icmp->sequence_be, seq);
 	icmp_set_payload(buf, n, v6, ICMP_PAYLOAD);
 }
 
-/* Skips the IPv4 header, and returns the ICMP header. Returns NULL if the packet is too short. */
-static const uint8_t *pass_ip(const uint8_t *packet, size_t n, bool v6)
+/* Returns the ICMP header, or NULL unless `payload` follows it. */
+static const struct icmp_header *find_header(const uint8_t *packet, size_t n, bool v6,
+					     const char *payload)
 {
-	const size_t header = v6 || !n ? 0 : (packet[0] & 0xfu) * 4u;
+	const size_t at = v6 || !n ? 0 : IP4_HEADER_BYTES(packet[0]), end = at + ICMP_HEADER_BYTES;
 
-	return n < header + ICMP_HEADER_BYTES ? NULL : packet + header;
+	if (n < end + strlen(payload) || memcmp(packet + end, payload, strlen(payload)) != 0)
+		return NULL;
+	return (const void *)(packet + at);
 }
 
 bool icmp_is_answer(const uint8_t *packet, size_t n, bool v6, uint16_t id, uint16_t *ret_seq)
 {
-	const uint8_t *p = pass_ip(packet, n, v6);
+	const struct icmp_header *icmp = find_header(packet, n, v6, "");
 
-	if (!p || p[0] != ICMP_ANSWER_TYPE(v6) || (p[4] << 8 | p[5]) != id)
+	if (!icmp || icmp->type != ICMP_ANSWER_TYPE(v6) || get_be16(icmp->id_be) != id)
 		return false;
-	*ret_seq = (uint16_t)(p[6] << 8 | p[7]);
+	*ret_seq = get_be16(icmp->sequence_be);
 	return true;
 }
 
 bool icmp_is_request(const uint8_t *packet, size_t n, bool v6, uint16_t *ret_seq)
 {
-	const size_t payload = strlen(ICMP_PAYLOAD);
-	const uint8_t *p = pass_ip(packet, n, v6);
+	const struct icmp_header *icmp = find_header(packet, n, v6, ICMP_PAYLOAD);
 
-	if (!p || p[0] != (v6 ? ECHO_REQUEST_6 : ECHO_REQUEST) ||
-	    (size_t)(packet + n - p) < ICMP_HEADER_BYTES + payload ||
-	    memcmp(p + ICMP_HEADER_BYTES, ICMP_PAYLOAD, payload) != 0)
+	if (!icmp || icmp->type != ICMP_REQUEST_TYPE(v6))
 		return false;
-	*ret_seq = (uint16_t)(p[6] << 8 | p[7]);
+	*ret_seq = get_be16(icmp->sequence_be);
 	return true;
 }

@@ -6,9 +6,8 @@
 
 #include "base/base.h"
 
-#define ICMP_PAYLOAD	     "loden"
-#define ICMP_HEADER_BYTES    8
-#define ICMP_ANSWER_TYPE(v6) ((v6) ? 129 : 0)
+#define ICMP_PAYLOAD	  "loden"
+#define ICMP_HEADER_BYTES 8
 
 /* Returns the Internet checksum (RFC 1071), which IP and TCP use, too. */
 uint16_t icmp_checksum(const uint8_t *p, size_t n);

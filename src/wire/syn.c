@@ -5,30 +5,35 @@
 #include <string.h>
 
 #include "wire/datagram.h"
+#include "wire/packets.h"
 
-#define TCP	  6
-#define ESP	  50
-#define ICMP6	  58
-#define SOLICIT	  135
-#define TCP_BYTES 24
-#define AT_FLAGS  13
-#define AT_SUM	  16
-#define SYN	  0x02
-#define RST	  0x04
-#define ACK	  0x10
+#define TCP	     6
+#define ESP	     50
+#define ICMP6	     58
+#define SOLICIT	     135
+#define TCP_BYTES    24
+#define AT_FLAGS     13
+#define AT_SUM	     16
+#define SYN	     0x02
+#define RST	     0x04
+#define ACK	     0x10
+#define WINDOW_BYTES 64240 /* as Linux sends */
+#define MSS_BYTES    1220  /* fits the smallest MTU of IPv6 */
 
 size_t syn_write(const struct syn *s, uint8_t buf[SYN_BYTES])
 {
-	const uint32_t words[TCP_BYTES / 4] = {
-		htonl((uint32_t)s->from_port << 16 | s->to_port), htonl(s->sequence + s->is_reset),
-		[3] = htonl(TCP_BYTES / 4 << 28 | (s->is_reset ? RST : SYN) << 16 |
-			    64240),		  /* and a window */
-		[5] = htonl(0x0204 << 16 | 1220), /* MSS */
-	};
+	struct tcp_syn *syn = (void *)(buf + IP_HEADER_BYTES(!ip_is_v4(&s->to)));
 
-	memcpy(buf + DATAGRAM_HEADER_BYTES(!ip_is_v4(&s->to)), words, sizeof(words));
-	return datagram_finish(&(struct datagram){s->from, s->to, TCP, s->hops}, TCP_BYTES, AT_SUM,
-			       buf);
+	*syn = (struct tcp_syn){.option_kind = TCPOPT_MAXSEG, .option_bytes = TCPOLEN_MAXSEG};
+	put_be16(syn->tcp.ports.source_be, s->from_port);
+	put_be16(syn->tcp.ports.destination_be, s->to_port);
+	put_be32(syn->tcp.sequence_be, s->sequence + s->is_reset);
+	syn->tcp.data_offset = TCP_DATA_OFFSET(sizeof(*syn));
+	syn->tcp.flags = s->is_reset ? TH_RST : TH_SYN;
+	put_be16(syn->tcp.window_be, WINDOW_BYTES);
+	put_be16(syn->mss_be, MSS_BYTES);
+	return datagram_finish(&(struct datagram){s->from, s->to, IPPROTO_TCP, s->hops},
+			       sizeof(*syn), offsetof(struct tcp_header, sum_be), buf);
 }
 
 static bool read_question(const uint8_t *packet, size_t n, size_t at, size_t size,

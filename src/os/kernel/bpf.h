@@ -6,7 +6,7 @@
 
 #include <linux/filter.h>
 
-#define LOAD(size, at)	    BPF_STMT(BPF_LD | (size) | BPF_ABS, (at))
+#define LOAD(size, at)	    BPF_STMT(BPF_LD | (size) | BPF_ABS, (uint32_t)(at))
 #define JUMP_EQ(k, yes, no) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (k), (yes), (no))
 #define RETURN(k)	    BPF_STMT(BPF_RET | BPF_K, (k))
 

@@ -4,7 +4,6 @@
 #include <net/if.h>
 #include <netinet/in.h>
 
-#include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <linux/netlink.h>
@@ -13,16 +12,14 @@
 
 #include "os/clock.h"
 #include "os/file.h"
+#include "os/kernel/bpf.h"
 #include "os/kernel/impl.h"
 #include "wire/nl/nflog.h"
 #include "wire/nl/port.h"
+#include "wire/packets.h"
 
 #define PORTS_MAX  1024 /* BR_MAX_PORTS */
 #define HEAD_BYTES 128
-
-#define LOAD(offset)	   BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(offset))
-#define IF(value, yes, no) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, yes, no)
-#define KEEP(bytes)	   BPF_STMT(BPF_RET | BPF_K, bytes)
 
 struct pods {
 	const struct cidr *subnet;
@@ -44,41 +41,31 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static uint32_t last_word(const struct ip *ip)
-{
-	uint32_t word_be;
-
-	memcpy(&word_be, ip->b + sizeof(ip->b) - sizeof(word_be), sizeof(word_be));
-	return ntohl(word_be);
-}
-
 /* Keeps ordinary traffic from overflowing the socket. The kernel may refuse so long a filter. */
 static void attach_filter(int fd, const struct pods *pods)
 {
 	enum {
 		N_HEAD = 4,
 		N_EACH = 7,
-		SADDR4 = 12,
-		SADDR6_END = 20
 	};
 	struct sock_filter code[N_HEAD + N_EACH * PORTS_MAX + 1] = {
-		LOAD(SKF_LL_OFF),
+		LOAD(BPF_W, SKF_LL_OFF),
 		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 1u << 24, 0, 1), /* group bit */
-		KEEP(HEAD_BYTES), LOAD(SKF_AD_OFF + SKF_AD_IFINDEX)};
+		RETURN(HEAD_BYTES), LOAD(BPF_W, SKF_AD_OFF + SKF_AD_IFINDEX)};
 	struct sock_fprog filter = {N_HEAD, code};
 
 	for (const struct port *p = pods->v; p < pods->v + pods->n; p++, filter.len += N_EACH) {
-		const struct sock_filter one[N_EACH] = {IF(p->ifindex, 0, N_EACH - 1),
-							LOAD(SADDR4),
-							IF(last_word(&p->ip[IPV4]), 3, 0),
-							LOAD(SADDR6_END),
-							IF(last_word(&p->ip[IPV6]), 1, 0),
-							KEEP(HEAD_BYTES),
-							KEEP(0)};
+		const struct sock_filter one[N_EACH] = {JUMP_EQ(p->ifindex, 0, N_EACH - 1),
+							LOAD(BPF_W, IP_TAIL_AT(IPV4, source)),
+							JUMP_EQ(IP_TAIL(&p->ip[IPV4]), 3, 0),
+							LOAD(BPF_W, IP_TAIL_AT(IPV6, source)),
+							JUMP_EQ(IP_TAIL(&p->ip[IPV6]), 1, 0),
+							RETURN(HEAD_BYTES),
+							RETURN(0)};
 
 		memcpy(code + filter.len, one, sizeof(one));
 	}
-	code[filter.len++] = (struct sock_filter)KEEP(0);
+	code[filter.len++] = (struct sock_filter)RETURN(0);
 	setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
 }
 

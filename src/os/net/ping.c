@@ -13,14 +13,14 @@
 #include "os/file.h"
 #include "os/sockaddr.h"
 #include "wire/icmp.h"
+#include "wire/packets.h"
 
 /* syscalls: setsockopt sendmsg recvmsg close clock_gettime */
 
-#define PACKET_MAX    9216
-#define BYTES_MIN     16  /* with the payload that marks the packet as ours */
-#define READ_MAX      256 /* packets; more are a flood, and wait */
-#define HEADER6_BYTES 40
-#define RCVBUF_SIZE   (64 << 10)
+#define PACKET_MAX  9216
+#define BYTES_MIN   16	/* with the payload that marks the packet as ours */
+#define READ_MAX    256 /* packets; more are a flood, and wait */
+#define RCVBUF_SIZE (64 << 10)
 
 /* Attaches a filter that drops other ICMP packets. BPF loads in network byte order. */
 static void accept_ours(int fd, bool v6, const char *payload)
@@ -30,11 +30,10 @@ static void accept_ours(int fd, bool v6, const char *payload)
 		/* X = the length of the IP header, which sockets for IPv6 do not see. */
 		v6 ? (struct sock_filter)BPF_STMT(BPF_LDX | BPF_IMM, 0)
 		   : (struct sock_filter)BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
-		BPF_STMT(BPF_LD | BPF_B | BPF_IND, 0),
+		BPF_STMT(BPF_LD | BPF_B | BPF_IND, offsetof(struct icmp_header, type)),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ICMP_ANSWER_TYPE(v6), 0, payload ? 3 : 0),
-		BPF_STMT(BPF_LD | BPF_W | BPF_IND, 8),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
-			 (uint32_t)(word[0] << 24 | word[1] << 16 | word[2] << 8 | word[3]), 0, 1),
+		BPF_STMT(BPF_LD | BPF_W | BPF_IND, sizeof(struct icmp_header)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, get_be32(word), 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
 		BPF_STMT(BPF_RET | BPF_K, 0),
 	};
@@ -105,7 +104,7 @@ int ping_send_by(const struct ping *p, const struct change_ask *ask)
 	const uint32_t from = ip_is_v4(&ask->from) ? ip_to_v4(&ask->from) : INADDR_ANY;
 	const size_t n = ask->size_bytes;
 	const bool v6 = !ip_is_v4(to);
-	const size_t header = v6 ? HEADER6_BYTES : 20;
+	const size_t header = IP_HEADER_BYTES(v6);
 	const size_t info = v6 ? sizeof(struct in6_pktinfo) : sizeof(struct in_pktinfo);
 	const struct in_pktinfo link4 = {.ipi_ifindex = (int)ifindex,
 					 .ipi_spec_dst = {htonl(from)}};
@@ -170,7 +169,7 @@ static bool read_one(const struct ping *p, bool v6, ping_fn *fn, void *arg)
 
 	if (size < 0)
 		return errno == EINTR;
-	e.size_bytes = (uint32_t)size + (v6 ? HEADER6_BYTES : 0);
+	e.size_bytes = (uint32_t)size + (v6 ? sizeof(struct ip6_header) : 0);
 	e.request = icmp_is_request(bytes, n, v6, &e.number);
 	if (!e.request && !icmp_is_answer(bytes, n, v6, p->id, &e.number))
 		return true;

@@ -17,6 +17,7 @@
 #include "os/net/veth.h"
 #include "wire/nl/rt.h"
 #include "wire/nl/shaper.h"
+#include "wire/packets.h"
 
 /* syscalls: socket setsockopt bind sendto recvfrom close */
 
@@ -214,21 +215,21 @@ static bool accept_syns(int fd)
 		LOAD_BYTE(BPF_ABS, 0),
 		JUMP(1, BPF_JEQ, 0, LEAVES, 2),	 /* ARP */
 		JUMP(2, BPF_JSET, 0x20, 3, IP4), /* version 6 */
-		BPF_STMT(BPF_LDX | BPF_IMM, 40),
-		LOAD_BYTE(BPF_ABS, 6),
+		BPF_STMT(BPF_LDX | BPF_IMM, sizeof(struct ip6_header)),
+		LOAD_BYTE(BPF_ABS, offsetof(struct ip6_header, next_header)),
 		BPF_STMT(BPF_JMP | BPF_JA, WHAT - IP4),
 		[IP4] = BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
-		LOAD_BYTE(BPF_ABS, 9),
+		LOAD_BYTE(BPF_ABS, offsetof(struct ip4_header, protocol)),
 		JUMP(WHAT, BPF_JEQ, IPPROTO_TCP, TCP, 9),
 		JUMP(9, BPF_JEQ, IPPROTO_ESP, LEAVES, 10),
 		JUMP(10, BPF_JEQ, IPPROTO_ICMPV6, NEIGHBOUR, DROP),
-		[NEIGHBOUR] = LOAD_BYTE(BPF_IND, 0),
-		JUMP(12, BPF_JEQ, 135, LEAVES, DROP),
-		[TCP] = LOAD_BYTE(BPF_IND, 13),
-		JUMP(14, BPF_JSET, 0x02, LEAVES, DROP), /* SYN */
+		[NEIGHBOUR] = LOAD_BYTE(BPF_IND, offsetof(struct icmp_header, type)),
+		JUMP(12, BPF_JEQ, ND_NEIGHBOR_SOLICIT, LEAVES, DROP),
+		[TCP] = LOAD_BYTE(BPF_IND, offsetof(struct tcp_header, flags)),
+		JUMP(14, BPF_JSET, TH_SYN, LEAVES, DROP),
 		[LEAVES] = LOAD_BYTE(BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
 		JUMP(16, BPF_JEQ, PACKET_OUTGOING, KEEP, 17),
-		BPF_STMT(BPF_LD | BPF_H | BPF_IND, 0),
+		BPF_STMT(BPF_LD | BPF_H | BPF_IND, offsetof(struct transport_ports, source_be)),
 		JUMP(18, BPF_JEQ, REACH_PORT, KEEP, DROP),
 		[KEEP] = BPF_STMT(BPF_RET | BPF_K, 128),
 		[DROP] = BPF_STMT(BPF_RET | BPF_K, 0),

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/nflog.h"
 
-#include <netinet/in.h>
+#include <netinet/ip6.h>
 
 #include <linux/if_ether.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_log.h>
 #include <linux/netlink.h>
+
+#include "wire/datagram.h"
+#include "wire/packets.h"
 
 #define COPY_BYTES 128
 
@@ -26,31 +29,31 @@ bool nl_nflog_bind(struct nl_buf *b, uint32_t seq, uint16_t group)
 	return nl_end(b);
 }
 
-/* Offsets: RFC 791, 8200. Conntrack has joined the fragments. */
+/* The fragment header is left out, because conntrack has reassembled the packet. */
+static bool is_extension_header(uint8_t type)
+{
+	return type == IPPROTO_HOPOPTS || type == IPPROTO_ROUTING || type == IPPROTO_DSTOPTS;
+}
+
 bool nl_nflog_packet(struct nl_bytes packet, struct netpol_packet *ret)
 {
-	const uint8_t *p = packet.p;
-	struct netpol_flow f;
+	struct datagram d;
 	size_t at;
 
-	if (packet.n >= 20 && p[0] >> 4 == 4) {
-		f = (struct netpol_flow){ip_from_bytes(p + 12, 4), ip_from_bytes(p + 16, 4), p[9]};
-		at = (size_t)(p[0] & 15) * 4;
-	} else if (packet.n >= 40 && p[0] >> 4 == 6) {
-		f = (struct netpol_flow){ip_from_bytes(p + 8, 16), ip_from_bytes(p + 24, 16), p[6]};
-		for (at = 40; at + 2 <= packet.n &&
-			      (f.protocol == IPPROTO_HOPOPTS || f.protocol == IPPROTO_ROUTING ||
-			       f.protocol == IPPROTO_DSTOPTS);
-		     at += ((size_t)p[at + 1] + 1) * 8)
-			f.protocol = p[at];
-	} else {
+	if (!datagram_read(packet.p, packet.n, &d, &at))
 		return false;
+	while (IP_VERSION(packet.p[0]) == 6 && is_extension_header(d.protocol) &&
+	       at + sizeof(struct ip6_ext) <= packet.n) {
+		d.protocol = packet.p[at + offsetof(struct ip6_ext, ip6e_nxt)];
+		at += ((size_t)packet.p[at + offsetof(struct ip6_ext, ip6e_len)] + 1) * 8;
 	}
-	if (netpol_protocol_name(f.protocol) && at + 4 <= packet.n) {
-		ret->from_port = (uint16_t)(p[at] << 8 | p[at + 1]);
-		f.port = (uint16_t)(p[at + 2] << 8 | p[at + 3]);
+	ret->flow = (struct netpol_flow){d.from, d.to, d.protocol};
+	if (netpol_protocol_name(d.protocol) && at + sizeof(struct transport_ports) <= packet.n) {
+		const struct transport_ports *ports = (const void *)(packet.p + at);
+
+		ret->from_port = get_be16(ports->source_be);
+		ret->flow.port = get_be16(ports->destination_be);
 	}
-	ret->flow = f;
 	return true;
 }
 
@@ -73,7 +76,7 @@ static bool is_untagged_ip(struct nl_bytes attrs)
 	if (nl_attr_find(attrs, NFULA_VLAN, &a) || !nl_attr_find(attrs, NFULA_PACKET_HDR, &a) ||
 	    a.value.n < 2)
 		return false;
-	type = a.value.p[0] << 8 | a.value.p[1];
+	type = get_be16(a.value.p);
 	return type == ETH_P_IP || type == ETH_P_IPV6;
 }
 

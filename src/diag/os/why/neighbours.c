@@ -12,6 +12,7 @@
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/kernel/bpf.h"
+#include "wire/packets.h"
 
 #define AGAIN_MS 1100 /* the kernel repeats a question after a second */
 
@@ -56,11 +57,11 @@ void neighbours_begin(struct watch_place *p)
 		LOAD(BPF_H, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),
 		JUMP_EQ(ETH_P_ARP, 6, 0),
 		JUMP_EQ(ETH_P_IPV6, 0, 6),
-		LOAD(BPF_B, 6),
+		LOAD(BPF_B, offsetof(struct ip6_header, next_header)),
 		JUMP_EQ(IPPROTO_ICMPV6, 0, 4),
-		LOAD(BPF_B, 40),
-		JUMP_EQ(135, 1, 0),
-		JUMP_EQ(136, 0, 1),
+		LOAD(BPF_B, sizeof(struct ip6_header) + offsetof(struct icmp_header, type)),
+		JUMP_EQ(ND_NEIGHBOR_SOLICIT, 1, 0),
+		JUMP_EQ(ND_NEIGHBOR_ADVERT, 0, 1),
 		RETURN(NEIGHBOUR_BYTES),
 		RETURN(0),
 	};

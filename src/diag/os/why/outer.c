@@ -9,20 +9,22 @@
 #include "diag/os/why/impl.h"
 #include "os/file.h"
 #include "os/kernel/bpf.h"
+#include "wire/packets.h"
 
 /* The last four bytes of the address are enough. NAT may change the other node's port. */
 static int open_counter(const struct ip *node, uint16_t port, bool leaves)
 {
-	const bool v4 = ip_is_v4(node);
-	const uint8_t *end = node->b + 12;
+	const bool v6 = !ip_is_v4(node);
+	const size_t port_at = leaves ? offsetof(struct transport_ports, source_be)
+				      : offsetof(struct transport_ports, destination_be);
 	struct sock_filter code[] = {
 		LOAD(BPF_H, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),
-		JUMP_EQ(v4 ? ETH_P_IP : ETH_P_IPV6, 0, 7),
-		LOAD(BPF_B, v4 ? 9 : 6),
+		JUMP_EQ(v6 ? ETH_P_IPV6 : ETH_P_IP, 0, 7),
+		LOAD(BPF_B, IP_PROTOCOL_AT(v6)),
 		JUMP_EQ(IPPROTO_UDP, 0, 5),
-		LOAD(BPF_W, v4 ? 12 + 4 * leaves : 20 + 16 * leaves),
-		JUMP_EQ((uint32_t)end[0] << 24 | end[1] << 16 | end[2] << 8 | end[3], 0, 3),
-		LOAD(BPF_H, (v4 ? 20 : 40) + (leaves ? 0 : 2)),
+		LOAD(BPF_W, leaves ? IP_TAIL_AT(v6, destination) : IP_TAIL_AT(v6, source)),
+		JUMP_EQ(IP_TAIL(node), 0, 3),
+		LOAD(BPF_H, IP_HEADER_BYTES(v6) + port_at),
 		JUMP_EQ(port, 0, 1),
 		RETURN(1),
 		RETURN(0),

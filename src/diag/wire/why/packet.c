@@ -8,6 +8,7 @@
 #include "model/own_traffic.h"
 #include "wire/datagram.h"
 #include "wire/icmp.h"
+#include "wire/packets.h"
 #include "wire/syn.h"
 
 #define DNS_PORT    53
@@ -53,7 +54,7 @@ static uint32_t tag_of(const struct probe_path *path)
 
 size_t packet_header_bytes(bool v6)
 {
-	return DATAGRAM_HEADER_BYTES(v6);
+	return IP_HEADER_BYTES(v6);
 }
 
 bool packet_is_later(const struct packet *p)
