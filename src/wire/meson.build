@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 wire_sources = files(
-	'arp.c',
 	'backend_data.c',
 	'cni/allowlist.c',
 	'cni/bandwidth.c',
@@ -50,6 +49,7 @@ wire_sources = files(
 	'kube/status.c',
 	'lines_json.c',
 	'metrics.c',
+	'neighbour.c',
 	'netconf.c',
 	'netpol_file.c',
 	'netpol_mode.c',

@@ -1,22 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/syn.h"
 
-#include <netinet/in.h>
-#include <string.h>
-
 #include "wire/datagram.h"
+#include "wire/neighbour.h"
 #include "wire/packets.h"
 
-#define TCP	     6
-#define ESP	     50
-#define ICMP6	     58
-#define SOLICIT	     135
-#define TCP_BYTES    24
-#define AT_FLAGS     13
-#define AT_SUM	     16
-#define SYN	     0x02
-#define RST	     0x04
-#define ACK	     0x10
 #define WINDOW_BYTES 64240 /* as Linux sends */
 #define MSS_BYTES    1220  /* fits the smallest MTU of IPv6 */
 
@@ -36,37 +24,28 @@ size_t syn_write(const struct syn *s, uint8_t buf[SYN_BYTES])
 			       sizeof(*syn), offsetof(struct tcp_header, sum_be), buf);
 }
 
-static bool read_question(const uint8_t *packet, size_t n, size_t at, size_t size,
-			  struct reach_seen *ret)
-{
-	if (n < at + size)
-		return false;
-	*ret = (struct reach_seen){REACH_SEEN_QUESTION, .syn.to = ip_from_bytes(packet + at, size)};
-	return true;
-}
-
 bool syn_read(const uint8_t *packet, size_t n, struct reach_seen *ret)
 {
-	static const uint8_t arp[] = {0, 1, 8, 0, 6, 4, 0, 1}; /* a request; RFC 826 */
-	const bool v6 = n && packet[0] >> 4 == 6;
-	const size_t header = v6 || !n ? 40 : (packet[0] & 0xfu) * 4u, size = v6 ? 16 : 4;
-	uint8_t protocol;
+	const struct tcp_header *tcp;
+	struct neighbour said;
+	struct datagram d;
+	size_t at;
 
-	if (n >= sizeof(arp) && memcmp(packet, arp, sizeof(arp)) == 0)
-		return read_question(packet, n, 24, 4, ret);
-	if (header < 20 || n <= header + AT_FLAGS)
+	if (neighbour_read(packet, n, &said) && !said.answer) {
+		*ret = (struct reach_seen){REACH_SEEN_QUESTION, .syn.to = said.about};
+		return true;
+	}
+	if (!datagram_read(packet, n, &d, &at) || at < sizeof(struct ip4_header) ||
+	    n <= at + offsetof(struct tcp_header, flags))
 		return false;
-	protocol = packet[v6 ? 6 : 9];
-	if (v6 && protocol == ICMP6 && packet[header] == SOLICIT) /* RFC 4861 */
-		return read_question(packet, n, header + 8, 16, ret);
-	if (protocol != ESP &&
-	    (protocol != TCP || (packet[header + AT_FLAGS] & (SYN | ACK)) != SYN))
+	if (d.protocol == IPPROTO_ESP) {
+		*ret = (struct reach_seen){REACH_SEEN_IPSEC, .syn.from = d.from, .syn.to = d.to};
+		return true;
+	}
+	tcp = (const void *)(packet + at);
+	if (d.protocol != IPPROTO_TCP || (tcp->flags & (TH_SYN | TH_ACK)) != TH_SYN)
 		return false;
-	*ret = (struct reach_seen){
-		.kind = protocol == TCP ? REACH_SEEN_SYN : REACH_SEEN_IPSEC,
-		.syn.from = ip_from_bytes(packet + (v6 ? 8 : 12), size),
-		.syn.to = ip_from_bytes(packet + (v6 ? 8 : 12) + size, size),
-		.syn.port = protocol == TCP ? packet[header + 2] << 8 | packet[header + 3] : 0,
-	};
+	*ret = (struct reach_seen){REACH_SEEN_SYN, .syn.from = d.from, .syn.to = d.to,
+				   .syn.port = get_be16(tcp->ports.destination_be)};
 	return true;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* ICMP packets, which anybody can send to a node; and SYNs and ARP, which any pod can. */
 
-#include "wire/arp.h"
 #include "wire/dns_query.h"
 #include "wire/icmp.h"
+#include "wire/neighbour.h"
 #include "wire/syn.h"
 
 #include <stdlib.h>
@@ -37,8 +37,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (syn_read(data, size, &seen))
 		must(size >= (seen.kind == REACH_SEEN_QUESTION ? 28 : 34));
-	if (arp_read_reply(data, size, &(struct mac){0}, &(struct ip){0}))
-		must(size >= ARP_BYTES);
+	if (neighbour_read(data, size, &(struct neighbour){0}))
+		must(size >= 28);
 	if (dns_query_read_reply(data, size, ID) != SERVICE_REPLY_NONE)
 		must(size >= 12);
 	decode(data, size, false);

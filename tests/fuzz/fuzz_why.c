@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "diag/wire/why/neighbour.h"
 #include "diag/wire/why/reason.h"
 #include "diag/wire/why/trace.h"
+#include "wire/neighbour.h"
 #include "wire/nl/between.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

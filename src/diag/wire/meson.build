@@ -14,7 +14,6 @@ diag_wire_sources = files(
 	'suggested.c',
 	'toml.c',
 	'unit.c',
-	'why/neighbour.c',
 	'why/packet.c',
 	'why/reason.c',
 	'why/trace.c',

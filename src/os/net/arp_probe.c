@@ -12,8 +12,9 @@
 
 #include "os/file.h"
 #include "os/kernel/nlsock.h"
-#include "wire/arp.h"
+#include "wire/neighbour.h"
 #include "wire/nl/link.h"
+#include "wire/packets.h"
 
 /* syscalls: socket setsockopt bind getsockname sendto recvfrom close */
 
@@ -22,9 +23,9 @@
 int arp_probe_open(void)
 {
 	struct sock_filter only_replies[] = {
-		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct arphdr, ar_op)),
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct arp_header, operation_be)),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARPOP_REPLY, 0, 1),
-		BPF_STMT(BPF_RET | BPF_K, ARP_BYTES),
+		BPF_STMT(BPF_RET | BPF_K, sizeof(struct arp_header)),
 		BPF_STMT(BPF_RET | BPF_K, 0),
 	};
 	const struct sock_fprog filter = {ARRAY_SIZE(only_replies), only_replies};
@@ -35,20 +36,29 @@ int arp_probe_open(void)
 	return fd;
 }
 
-void arp_probe_send(int fd, uint32_t ifindex, const struct ip *ip)
+bool arp_probe_bind(int fd, uint32_t ifindex, struct mac *ret_own)
 {
 	struct sockaddr_ll link = {AF_PACKET, htons(ETH_P_ARP), (int)ifindex};
-	uint8_t packet[ARP_BYTES];
-	struct mac own;
 
 	if (bind(fd, (struct sockaddr *)&link, sizeof(link)) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&link, &(socklen_t){sizeof(link)}) < 0 ||
 	    link.sll_hatype != ARPHRD_ETHER)
-		return;
-	memcpy(own.b, link.sll_addr, ETH_ALEN);
-	arp_write_probe(&own, ip, packet);
-	memset(link.sll_addr, 0xff, ETH_ALEN);
-	(void)sendto(fd, packet, sizeof(packet), 0, (struct sockaddr *)&link, sizeof(link));
+		return false;
+	memcpy(ret_own->b, link.sll_addr, ETH_ALEN);
+	return true;
+}
+
+bool arp_probe_send(int fd, uint32_t ifindex, const struct ip *ip)
+{
+	struct sockaddr_ll all = {AF_PACKET, htons(ETH_P_ARP), (int)ifindex, .sll_halen = ETH_ALEN};
+	uint8_t packet[NEIGHBOUR_BYTES];
+	struct mac own;
+
+	if (!arp_probe_bind(fd, ifindex, &own))
+		return false;
+	memset(all.sll_addr, 0xff, ETH_ALEN);
+	return sendto(fd, packet, neighbour_write(ip, &own, packet), 0, (struct sockaddr *)&all,
+		      sizeof(all)) > 0;
 }
 
 struct replies {
@@ -76,17 +86,19 @@ static int drop_own(void *arg, const struct nl_msg *m)
 size_t arp_probe_read(int fd, struct reach_arp_reply ret[REACH_ARP_REPLIES])
 {
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
-	uint8_t packet[ARP_BYTES], rx[NLSOCK_RX_BYTES];
+	uint8_t packet[sizeof(struct arp_header)], rx[NLSOCK_RX_BYTES];
 	struct nl_buf b = NL_REQUEST;
 	struct replies r = {ret};
 
 	for (int i = 0; i < READ_MAX; i++) {
 		const ssize_t n = recv(fd, packet, sizeof(packet), 0);
+		struct neighbour said;
 
 		if (n < 0)
 			break;
-		if (r.n < REACH_ARP_REPLIES)
-			r.n += arp_read_reply(packet, (size_t)n, &ret[r.n].mac, &ret[r.n].ip);
+		if (r.n < REACH_ARP_REPLIES && neighbour_read(packet, (size_t)n, &said) &&
+		    said.answer)
+			ret[r.n++] = (struct reach_arp_reply){.mac = said.mac, .ip = said.about};
 	}
 	if (!r.n || nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0)
 		return 0;

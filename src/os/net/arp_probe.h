@@ -8,8 +8,10 @@
 
 /* Returns the socket, or -1, with which the other functions do nothing. The caller closes it. */
 int arp_probe_open(void);
-/* Broadcasts a probe. Does nothing on an interface that is not Ethernet. */
-void arp_probe_send(int fd, uint32_t ifindex, const struct ip *ip);
+/* Binds the socket to an interface, and reads its MAC address. Fails unless it is Ethernet. */
+bool arp_probe_bind(int fd, uint32_t ifindex, struct mac *ret_own);
+/* Binds the socket, broadcasts a probe (RFC 5227), and returns whether it was sent. */
+bool arp_probe_send(int fd, uint32_t ifindex, const struct ip *ip);
 /* Reads all replies, stores the first ones from other hosts, and returns how many it stored. */
 size_t arp_probe_read(int fd, struct reach_arp_reply ret[REACH_ARP_REPLIES]);
 

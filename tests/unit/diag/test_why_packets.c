@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "diag/wire/why/neighbour.h"
 #include "diag/wire/why/reason.h"
 #include "diag/wire/why/trace.h"
+#include "wire/neighbour.h"
 #include "wire/nl/between.h"
 
 static uint8_t buf[70000];

@@ -5,10 +5,10 @@
  * the namespace of the place. */
 
 #include "diag/os/why/watch.h"
-#include "diag/wire/why/neighbour.h"
 #include "diag/wire/why/trace.h"
 #include "os/kernel/legacy.h"
 #include "os/kernel/nlsock.h"
+#include "wire/neighbour.h"
 
 #define LIMIT_WATCH_LINKS   300 /* a flood passes all ports of a bridge */
 #define WATCH_LEGACY_TABLES 5

@@ -12,6 +12,7 @@
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/kernel/bpf.h"
+#include "os/net/arp_probe.h"
 #include "wire/packets.h"
 
 #define AGAIN_MS 1100 /* the kernel repeats a question after a second */
@@ -32,23 +33,12 @@ static bool ask_nd(const struct watch_arp_query *q, const struct mac *own)
 
 static bool put_question(const struct watch_arp_query *q)
 {
-	struct sockaddr_ll link = {AF_PACKET, 0, (int)q->ifindex};
-	_cleanup_(file_close) int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	uint8_t bytes[NEIGHBOUR_BYTES];
+	_cleanup_(file_close) int fd = arp_probe_open();
 	struct mac own;
 
-	/* The kernel knows the link's own MAC address. */
-	if (bind(fd, (struct sockaddr *)&link, sizeof(link)) < 0 ||
-	    getsockname(fd, (struct sockaddr *)&link, &(socklen_t){sizeof(link)}) < 0 ||
-	    link.sll_halen != ETH_ALEN)
-		return false;
-	memcpy(own.b, link.sll_addr, ETH_ALEN);
-	if (!ip_is_v4(&q->ip))
-		return ask_nd(q, &own);
-	memset(link.sll_addr, 0xff, ETH_ALEN);
-	link.sll_protocol = htons(ETH_P_ARP);
-	return sendto(fd, bytes, neighbour_write(&q->ip, &own, bytes), 0, (struct sockaddr *)&link,
-		      sizeof(link)) > 0;
+	if (ip_is_v4(&q->ip))
+		return arp_probe_send(fd, q->ifindex, &q->ip);
+	return arp_probe_bind(fd, q->ifindex, &own) && ask_nd(q, &own);
 }
 
 void neighbours_begin(struct watch_place *p)

@@ -134,25 +134,18 @@ static struct traced *find(struct watch_place *p, uint32_t id)
 	return NULL;
 }
 
-/* The trace ends before the address in question. */
-static bool is_discovery(const struct trace *t)
-{
-	return t->n_head > 40 && t->head[0] >> 4 == 6 && t->head[6] == IPPROTO_ICMPV6 &&
-	       (t->head[40] == 135 || t->head[40] == 136);
-}
-
 /* Of an encapsulated packet the trace has only the outer headers. But our rule has matched it. */
 static struct traced *recognise(struct watch_place *p, const struct trace *t, bool own, int hook)
 {
 	const struct watch_ask *ask = &p->watch->ask;
 	struct traced *known = find(p, t->id);
 	struct packet packet;
+	struct datagram d;
 
 	if (!t->n_head)
 		return known;
-	if (is_discovery(t)) {
-		packet = (struct packet){PACKET_NEIGHBOUR, .from = ip_from_bytes(t->head + 8, 16),
-					 .to = ip_from_bytes(t->head + 24, 16)};
+	if (neighbour_is_discovery(t->head, t->n_head, &d)) {
+		packet = (struct packet){PACKET_NEIGHBOUR, .from = d.from, .to = d.to};
 	} else if (!packet_read(&ask->path, t->head, t->n_head, &packet)) {
 		if (packet.protocol != ask->path.wrap.protocol ||
 		    (!(own && t->handle) && !(known && known->packet.wrapped)))

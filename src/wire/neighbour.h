@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef DIAG_WIRE_WHY_NEIGHBOUR_H
-#define DIAG_WIRE_WHY_NEIGHBOUR_H
+#ifndef WIRE_NEIGHBOUR_H
+#define WIRE_NEIGHBOUR_H
 /* Questions for the MAC address of a neighbour, and their answers: ARP, and neighbour discovery of
  * IPv6 (RFC 4861). */
 
-#include "model/ip.h"
+#include "wire/datagram.h"
 
 #define NEIGHBOUR_BYTES 64 /* have all that is written or read */
 
@@ -14,7 +14,9 @@ struct neighbour {
 	struct mac mac;		/* in an answer of ARP; else unset */
 };
 
-/* `bytes` begin with the header of ARP or IPv6. False: it is another packet. */
+/* Returns whether this is a neighbour solicitation or advertisement, even a truncated one. */
+bool neighbour_is_discovery(const uint8_t *bytes, size_t n, struct datagram *ret);
+/* Reads a packet from its ARP or IPv6 header on. Returns false for any other packet. */
 bool neighbour_read(const uint8_t *bytes, size_t n, struct neighbour *ret);
 
 /* A question of ARP has no sender's address (RFC 5227 2.1.1). One of IPv6 begins with its ICMP
