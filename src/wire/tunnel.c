@@ -5,53 +5,17 @@
 #include <string.h>
 
 #include "model/own_traffic.h"
+#include "wire/packets.h"
 
 static_assert(sizeof(struct virtio_net_hdr) == TUNNEL_HEAD_BYTES, "");
 
-/* Offsets and bits of headers: RFC 791, 3.1; RFC 9293, 3.1. */
-enum {
-	IP_LENGTH = 2,
-	IP_ID = 4,
-	IP_FRAGMENT = 6,
-	IP_TTL = 8,
-	IP_PROTOCOL = 9,
-	IP_SUM = 10,
-	IP_SOURCE = 12,
-	IP_DESTINATION = 16,
-	IP_BYTES = 20, /* without options */
-	IP_DONT_FRAGMENT = 0x4000,
-	IP_PROTOCOL_TCP = 6,
+#define IP_BYTES sizeof(struct ip4_header) /* without options */
+#define TCP_ECE	 0x40			   /* RFC 3168 6.1 */
+#define TCP_CWR	 0x80
 
-	TCP_SEQUENCE = 4,
-	TCP_ACKNOWLEDGED = 8,
-	TCP_OFFSET = 12,
-	TCP_FLAGS = 13,
-	TCP_WINDOW = 14,
-	TCP_SUM = 16,
-	TCP_URGENT = 18,
-	TCP_BYTES = 20,
-	TCP_FIN = 0x01,
-	TCP_PSH = 0x08,
-	TCP_ACK = 0x10,
-	TCP_ECE = 0x40,
-	TCP_CWR = 0x80,
-};
-
-static uint16_t get16(const uint8_t *p)
-{
-	return (uint16_t)(p[0] << 8 | p[1]);
-}
-
-static uint32_t get32(const uint8_t *p)
-{
-	return (uint32_t)get16(p) << 16 | get16(p + 2);
-}
-
-static void put16(uint8_t *p, size_t v)
-{
-	p[0] = (uint8_t)(v >> 8);
-	p[1] = (uint8_t)v;
-}
+/* The headers of a packet. */
+#define IP(packet)  ((struct ip4_header *)(packet))
+#define TCP(packet) ((struct tcp_header *)((packet) + ip_header_bytes(packet)))
 
 /* ---- checksums (RFC 1071). Sums are in the byte order of the packet. ---- */
 
@@ -87,22 +51,21 @@ static void sum_put(uint8_t *p, uint16_t sum)
 
 static size_t ip_header_bytes(const uint8_t *packet)
 {
-	return (size_t)(packet[0] & 0xf) * 4;
+	return IP4_HEADER_BYTES(IP(packet)->version_ihl);
 }
 
-static void ip_leak_guard(uint8_t *packet)
+static void update_ip_sum(uint8_t *packet)
 {
-	sum_put(packet + IP_SUM, 0);
-	sum_put(packet + IP_SUM, (uint16_t)~sum_fold(sum_add(0, packet, ip_header_bytes(packet))));
+	sum_put(IP(packet)->sum_be, 0);
+	sum_put(IP(packet)->sum_be,
+		(uint16_t)~sum_fold(sum_add(0, packet, ip_header_bytes(packet))));
 }
 
 static uint64_t tcp_pseudo_sum(const uint8_t *packet, size_t tcp_bytes)
 {
-	uint8_t pseudo[12] = {[9] = IP_PROTOCOL_TCP};
-
-	memcpy(pseudo, packet + IP_SOURCE, 8);
-	put16(pseudo + 10, tcp_bytes);
-	return sum_add(0, pseudo, sizeof(pseudo));
+	return sum_add(htons(IPPROTO_TCP) + htons(tcp_bytes),
+		       packet + offsetof(struct ip4_header, source),
+		       2 * sizeof(IP(packet)->source));
 }
 
 static uint16_t tcp_sum(const uint8_t *packet, size_t n)
@@ -117,17 +80,18 @@ static uint16_t tcp_sum(const uint8_t *packet, size_t n)
 /* Decrements the TTL as flannel does, except that of Loden's probes. */
 static void count_hop(uint8_t *packet)
 {
-	if (packet[IP_TTL] != OWN_TRAFFIC_HOPS)
-		packet[IP_TTL]--;
+	if (IP(packet)->ttl != OWN_TRAFFIC_HOPS)
+		IP(packet)->ttl--;
 }
 
 /* The size of the IPv4 packet with which the bytes begin, if it may make one more hop; else 0. */
 static size_t ip_size(const uint8_t *p, size_t n)
 {
-	if (n < IP_BYTES || p[0] >> 4 != 4 || p[IP_TTL] <= 1 || get16(p + IP_LENGTH) > n ||
-	    ip_header_bytes(p) < IP_BYTES || ip_header_bytes(p) > get16(p + IP_LENGTH))
+	if (n < IP_BYTES || IP_VERSION(p[0]) != 4 || IP(p)->ttl <= 1 ||
+	    get_be16(IP(p)->length_be) > n || ip_header_bytes(p) < IP_BYTES ||
+	    ip_header_bytes(p) > get_be16(IP(p)->length_be))
 		return 0;
-	return get16(p + IP_LENGTH);
+	return get_be16(IP(p)->length_be);
 }
 
 /* The size of both headers of a TCP segment with data; else 0. */
@@ -136,10 +100,10 @@ static size_t tcp_header_bytes(const uint8_t *packet, size_t n)
 	const size_t ip = ip_header_bytes(packet);
 	size_t tcp;
 
-	if (packet[IP_PROTOCOL] != IP_PROTOCOL_TCP || n < ip + TCP_BYTES)
+	if (IP(packet)->protocol != IPPROTO_TCP || n < ip + sizeof(struct tcp_header))
 		return 0;
-	tcp = (size_t)(packet[ip + TCP_OFFSET] >> 4) * 4;
-	return tcp >= TCP_BYTES && ip + tcp < n ? ip + tcp : 0;
+	tcp = TCP_HEADER_BYTES(TCP(packet)->data_offset);
+	return tcp >= sizeof(struct tcp_header) && ip + tcp < n ? ip + tcp : 0;
 }
 
 /* ---- from the link ---- */
@@ -156,7 +120,7 @@ bool tunnel_frame_decode(const uint8_t *frame, size_t n, struct tunnel_cut *ret)
 	c.n = ip_size(c.packet, n - sizeof(head));
 	if (!c.n)
 		return false;
-	c.to = get32(c.packet + IP_DESTINATION);
+	c.to = get_be32(IP(c.packet)->destination);
 	if (head.gso_type != VIRTIO_NET_HDR_GSO_NONE) {
 		c.at = c.header_bytes = tcp_header_bytes(c.packet, c.n);
 		c.step_bytes = head.gso_size;
@@ -190,23 +154,20 @@ static size_t segment(struct tunnel_cut *c, uint8_t *out)
 {
 	const size_t before = c->at - c->header_bytes, data = MIN(c->step_bytes, c->n - c->at);
 	const size_t n = c->header_bytes + data;
-	uint8_t *tcp = out + ip_header_bytes(c->packet);
-	uint32_t sequence;
+	struct tcp_header *tcp = (void *)(out + ip_header_bytes(c->packet));
 
 	memcpy(out, c->packet, c->header_bytes);
 	memcpy(out + c->header_bytes, c->packet + c->at, data);
 	c->at += data;
-	put16(out + IP_LENGTH, n);
-	put16(out + IP_ID, get16(out + IP_ID) + before / c->step_bytes);
-	sequence = get32(tcp + TCP_SEQUENCE) + (uint32_t)before;
-	put16(tcp + TCP_SEQUENCE, sequence >> 16);
-	put16(tcp + TCP_SEQUENCE + 2, sequence);
+	put_be16(IP(out)->length_be, n);
+	put_be16(IP(out)->id_be, get_be16(IP(out)->id_be) + before / c->step_bytes);
+	put_be32(tcp->sequence_be, get_be32(tcp->sequence_be) + (uint32_t)before);
 	if (before)
-		tcp[TCP_FLAGS] &= (uint8_t)~TCP_CWR;
+		tcp->flags &= (uint8_t)~TCP_CWR;
 	if (c->at < c->n)
-		tcp[TCP_FLAGS] &= (uint8_t)~(TCP_FIN | TCP_PSH);
-	sum_put(tcp + TCP_SUM, 0);
-	sum_put(tcp + TCP_SUM, (uint16_t)~tcp_sum(out, n));
+		tcp->flags &= (uint8_t)~(TH_FIN | TH_PUSH);
+	sum_put(tcp->sum_be, 0);
+	sum_put(tcp->sum_be, (uint16_t)~tcp_sum(out, n));
 	return n;
 }
 
@@ -218,7 +179,7 @@ size_t tunnel_cut_next(struct tunnel_cut *c, uint8_t *ret_datagram)
 		return 0;
 	n = c->step_bytes ? segment(c, ret_datagram) : whole(c, ret_datagram);
 	count_hop(ret_datagram);
-	ip_leak_guard(ret_datagram);
+	update_ip_sum(ret_datagram);
 	return n;
 }
 
@@ -230,7 +191,7 @@ size_t tunnel_datagram_decode(uint8_t *datagram, size_t n)
 	if (!n || sum_fold(sum_add(0, datagram, ip_header_bytes(datagram))) != UINT16_MAX)
 		return 0;
 	count_hop(datagram);
-	ip_leak_guard(datagram);
+	update_ip_sum(datagram);
 	return n;
 }
 
@@ -242,32 +203,36 @@ static size_t joinable(const uint8_t *packet, size_t n)
 	const size_t header_bytes = tcp_header_bytes(packet, n);
 
 	if (!header_bytes || ip_header_bytes(packet) != IP_BYTES ||
-	    get16(packet + IP_FRAGMENT) != IP_DONT_FRAGMENT ||
-	    (packet[IP_BYTES + TCP_FLAGS] & ~(TCP_PSH | TCP_ECE)) != TCP_ACK)
+	    get_be16(IP(packet)->fragment_be) != IP_DF ||
+	    (TCP(packet)->flags & ~(TH_PUSH | TCP_ECE)) != TH_ACK)
 		return 0;
 	return header_bytes;
 }
 
-static bool same(const uint8_t *a, const uint8_t *b, size_t from, size_t to)
+#define SAME(a, b, field) (memcmp(&(a)->field, &(b)->field, sizeof((a)->field)) == 0)
+
+static bool same_ip_header(const struct ip4_header *a, const struct ip4_header *b)
 {
-	return memcmp(a + from, b + from, to - from) == 0;
+	return a->tos == b->tos && a->ttl == b->ttl && SAME(a, b, source) &&
+	       SAME(a, b, destination);
 }
 
-/* Is it the next segment, and are its headers the same in all else? */
+/* Returns whether it is the next segment, and its headers are the same in all else. */
 static bool continues(const struct tunnel_join *j, const uint8_t *packet, size_t n)
 {
 	const uint8_t *first = j->frame + TUNNEL_HEAD_BYTES;
-	const uint8_t *a = first + IP_BYTES, *b = packet + IP_BYTES;
+	const struct tcp_header *a = TCP(first), *b = TCP(packet);
 	const size_t h = j->header_bytes;
 
-	return j->open && joinable(packet, n) == h && n - h <= j->step_bytes &&
-	       j->n + n - h <= TUNNEL_PACKET_MAX && same(first, packet, 0, IP_LENGTH) &&
-	       first[IP_TTL] == packet[IP_TTL] &&
-	       same(first, packet, IP_SOURCE, IP_BYTES + TCP_SEQUENCE) &&
-	       get32(b + TCP_SEQUENCE) - get32(a + TCP_SEQUENCE) == j->n - h &&
-	       same(a, b, TCP_ACKNOWLEDGED, TCP_FLAGS) &&
-	       (b[TCP_FLAGS] & ~TCP_PSH) == a[TCP_FLAGS] && same(a, b, TCP_WINDOW, TCP_SUM) &&
-	       same(a, b, TCP_URGENT, h - IP_BYTES);
+	if (!j->open || joinable(packet, n) != h || n - h > j->step_bytes ||
+	    j->n + n - h > TUNNEL_PACKET_MAX)
+		return false;
+	if (!same_ip_header(IP(first), IP(packet)) || !SAME(a, b, ports) || !SAME(a, b, ack_be) ||
+	    get_be32(b->sequence_be) - get_be32(a->sequence_be) != j->n - h)
+		return false;
+	return a->data_offset == b->data_offset && a->flags == (b->flags & ~TH_PUSH) &&
+	       SAME(a, b, window_be) && SAME(a, b, urgent_be) &&
+	       memcmp(a + 1, b + 1, h - IP_BYTES - sizeof(*a)) == 0; /* the options */
 }
 
 static bool is_joined(const struct tunnel_join *j)
@@ -295,7 +260,7 @@ bool tunnel_join_add(struct tunnel_join *j, const uint8_t *packet, size_t n)
 	memcpy(first + j->n, packet + h, n - h);
 	j->n += n - h;
 	j->open = n - h == j->step_bytes;
-	first[IP_BYTES + TCP_FLAGS] = packet[IP_BYTES + TCP_FLAGS]; /* none continues a PSH */
+	TCP(first)->flags = TCP(packet)->flags; /* none continues a PSH */
 	return true;
 }
 
@@ -314,12 +279,11 @@ size_t tunnel_join_end(struct tunnel_join *j)
 			.hdr_len = (uint16_t)j->header_bytes,
 			.gso_size = (uint16_t)j->step_bytes,
 			.csum_start = IP_BYTES,
-			.csum_offset = TCP_SUM,
+			.csum_offset = offsetof(struct tcp_header, sum_be),
 		};
-		put16(packet + IP_LENGTH, n);
-		ip_leak_guard(packet);
-		sum_put(packet + IP_BYTES + TCP_SUM,
-			sum_fold(tcp_pseudo_sum(packet, n - IP_BYTES)));
+		put_be16(IP(packet)->length_be, n);
+		update_ip_sum(packet);
+		sum_put(TCP(packet)->sum_be, sum_fold(tcp_pseudo_sum(packet, n - IP_BYTES)));
 	}
 	memcpy(j->frame, &head, sizeof(head));
 	j->n = 0;
