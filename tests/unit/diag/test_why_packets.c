@@ -13,6 +13,7 @@
 #include "diag/wire/why/trace.h"
 #include "wire/neighbour.h"
 #include "wire/nl/between.h"
+#include "wire/packets.h"
 
 static uint8_t buf[70000];
 
@@ -56,11 +57,11 @@ static struct packet must_read(const struct probe_path *path, size_t n, enum pac
 /* Puts `n` bytes at `at` into a packet of this protocol. */
 static size_t wrap(const struct probe_path *path, uint8_t protocol, size_t at, size_t n)
 {
-	const size_t head = packet_header_bytes(!ip_is_v4(&path->to));
+	const size_t head = IP_HEADER_BYTES(!ip_is_v4(&path->to));
 
 	memset(buf, 0, at);
-	packet_write_header(
-		&(struct packet){.from = path->to, .to = path->from, .protocol = protocol},
+	datagram_write_header(
+		&(struct datagram){.from = path->to, .to = path->from, .protocol = protocol},
 		at + n - head, buf);
 	return at + n;
 }
@@ -71,7 +72,7 @@ static void each_kind_is_recognised(void **state _unused_)
 		const bool v6 = i % 2;
 		const struct probe_path path = path_of(
 			v6, (uint8_t[]){0, IPPROTO_TCP, IPPROTO_UDP}[i / 2], i < 2 ? 0 : 53);
-		const size_t head = packet_header_bytes(v6);
+		const size_t head = IP_HEADER_BYTES(v6);
 		struct probe_path other = path;
 		size_t n = request(&path, buf);
 		struct packet p;
@@ -134,7 +135,7 @@ static void answers(void **state _unused_)
 static void traced_overlay_packet_is_no_query(void **state _unused_)
 {
 	struct probe_path path = path_of(false, IPPROTO_UDP, 53);
-	const size_t head = packet_header_bytes(false);
+	const size_t head = IP_HEADER_BYTES(false);
 
 	for (int i = 0; i < 4096; i++) {
 		const size_t n = wrap(&path, IPPROTO_UDP, path.wrap.bytes,
@@ -261,7 +262,7 @@ static void test_too_big(void **state)
 {
 	(void)state;
 	for (int v6 = 0; v6 < 2; v6++) {
-		const size_t header = packet_header_bytes(v6);
+		const size_t header = IP_HEADER_BYTES(v6);
 		struct packet p = {PACKET_REQUEST, .protocol = v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP};
 		struct probe_path path = {0}, other;
 		uint8_t bytes[2000] = {0};
@@ -271,8 +272,8 @@ static void test_too_big(void **state)
 		path.from = p.from;
 		path.to = p.to;
 		other = (struct probe_path){p.from, ip_add(&p.to, 1)};
-		packet_write_header(&p, 8 + packet_write(&path, &p, 1400, bytes + header + 8),
-				    bytes);
+		datagram_write_header(&(struct datagram){p.from, p.to, p.protocol},
+				      8 + packet_write(&path, &p, 1400, bytes + header + 8), bytes);
 		bytes[header] = v6 ? 2 : 3;
 		bytes[header + 1] = v6 ? 0 : 4;
 		assert_true(is_too_big(&path, bytes));

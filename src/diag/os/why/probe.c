@@ -18,11 +18,12 @@
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
+#include "wire/datagram.h"
+#include "wire/packets.h"
 
-#define SENDING_MS	 200 /* the packets of each probe are spread over this time */
-#define UDP_HEADER_BYTES 8
-#define REACTION_MS	 20
-#define PAIR_MS		 100 /* between a pair's packets: the first may only reveal the MTU */
+#define SENDING_MS  200 /* the packets of each probe are spread over this time */
+#define REACTION_MS 20
+#define PAIR_MS	    100 /* between a pair's packets: the first may only reveal the MTU */
 
 struct probe_state {
 	const struct probe *probe;
@@ -105,7 +106,7 @@ static void open_raw(const struct run *r, struct probe_state *f)
 	if (outside.oif)
 		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
 	sockaddr_set_hops(f->fd, OWN_TRAFFIC_HOPS);
-	watch_filter(f->fd, r->path, v6 ? packet_header_bytes(v6) : 0);
+	watch_filter(f->fd, r->path, v6 ? IP_HEADER_BYTES(v6) : 0);
 	if (v6) {
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_RECVFRAGSIZE, &on, sizeof(on));
@@ -143,7 +144,7 @@ static bool send_offloaded(const struct run *r, const struct packet *p, uint8_t 
 {
 	struct virtio_net_hdr card = {
 		VIRTIO_NET_HDR_F_NEEDS_CSUM,
-		.csum_start = (uint16_t)(ETH_HLEN + packet_header_bytes(!ip_is_v4(&p->to))),
+		.csum_start = (uint16_t)(ETH_HLEN + IP_HEADER_BYTES(!ip_is_v4(&p->to))),
 		.csum_offset = (uint16_t)packet_leave_sum(p, n, buf)};
 	struct iovec parts[] = {{&card, sizeof(card)}, {(void *)&r->frame, ETH_HLEN}, {buf, n}};
 
@@ -154,7 +155,7 @@ static bool send_offloaded(const struct run *r, const struct packet *p, uint8_t 
  * Returns whether it was sent. */
 static bool send_datagram(const struct run *r, const struct packet *p, const uint8_t *buf, size_t n)
 {
-	const size_t skip = packet_header_bytes(!ip_is_v4(&p->to)) + UDP_HEADER_BYTES;
+	const size_t skip = IP_HEADER_BYTES(!ip_is_v4(&p->to)) + sizeof(struct udp_header);
 	_cleanup_(file_close) int fd = -1;
 	union sockaddr_ip from, to;
 	const socklen_t size = sockaddr_fill(&p->to, p->to_port, &to);
@@ -193,7 +194,7 @@ static size_t send_packet(const struct run *r, const struct probe_state *f, unsi
 			  const struct packet *opened, enum packet_kind kind)
 {
 	static uint8_t buf[65535];
-	const size_t skip = f->by_link ? 0 : packet_header_bytes(!ip_is_v4(&f->packet.to));
+	const size_t skip = f->by_link ? 0 : IP_HEADER_BYTES(!ip_is_v4(&f->packet.to));
 	const uint32_t full = PROBE_PAIR(PROBE_LATER_FULL) | PROBE_PAIR(PROBE_PING_FULL);
 	const size_t full_bytes = r->pairs.mtu[number] ?: f->probe->size_bytes;
 	struct packet p = f->packet;
@@ -336,7 +337,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 /* Reads the answers from the probe's socket. Raw IPv6 sockets omit the header, so it is rebuilt. */
 static void receive(struct run *r, struct probe_state *f)
 {
-	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : packet_header_bytes(true);
+	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : IP_HEADER_BYTES(true);
 	uint8_t buf[PACKET_HEAD_BYTES];
 	union sockaddr_ip from = {0};
 	struct packet p;
@@ -346,11 +347,11 @@ static void receive(struct run *r, struct probe_state *f)
 	ssize_t n;
 
 	while ((n = recvmsg(f->fd, &m, 0)) >= 0) {
-		p = (struct packet){.from = sockaddr_address(&from),
-				    .to = f->packet.from,
-				    .protocol = f->packet.protocol};
+		const struct datagram d = {sockaddr_address(&from), f->packet.from,
+					   f->packet.protocol};
+
 		if (skip)
-			packet_write_header(&p, (size_t)n, buf);
+			datagram_write_header(&d, (size_t)n, buf);
 		if (!packet_read(r->path, buf, skip + (size_t)n, &p) ||
 		    p.probe != f->packet.probe || !watch_takes(r->watch, &p))
 			continue;

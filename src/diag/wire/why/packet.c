@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include <linux/icmp.h> /* after netinet/in.h; netinet/ip_icmp.h has another struct ip */
+
 #include "model/own_traffic.h"
 #include "wire/datagram.h"
 #include "wire/icmp.h"
@@ -13,34 +15,35 @@
 
 #define DNS_PORT    53
 #define SMALL_BYTES 64
-#define TCP_SYN	    0x02
-#define TCP_RST	    0x04
-#define TCP_ACK	    0x10
-#define TAG_SPARE   0x10000u /* a later segment begins up to 64 kB before its tag */
-#define TAG_END	    0x40     /* two fixed bits; then the run, and a bit that TCP's answer sets */
+
+/* The bits of a tag. The run lies between TAG_FIXED and TAG_ACKED. */
+#define TAG_PATH       0xffff0000u
+#define TAG_SPARE      0x00010000u /* is set: a later segment begins up to 64 kB before its tag */
+#define TAG_PROBE      0x0000e000u /* the packet's number fills the rest of this byte */
+#define TAG_FIXED      0x000000c0u
+#define TAG_END	       0x00000040u /* the value of TAG_FIXED */
+#define TAG_ACKED      0x00000001u /* TCP's answer adds 1 */
+#define LATER_BITS     0x1cu	   /* the bits that the numbers of PROBE_SEGMENTS share */
+#define TAG_LATER      (TAG_PROBE | LATER_BITS << 8 | TAG_FIXED)
+/* A DNS id has only the first byte of the path, and the byte with probe and number. */
+#define DNS_ID_OF(tag) ((tag) >> 24 << 8 | ((tag) >> 8 & 0xff))
 
 /* The cluster's DNS answers this name by itself. Servers repeat the case of its letters, and other
- * clients do not write them so. */
-static const uint8_t query[] = "\0\0\1\0\0\1\0\0\0\0\0\0"
-			       "\12kUbernetes\7default\3svc\7cluster\5local\0"
-			       "\0\1\0\1";
-#define NAME_AT	    12
-#define QUERY_BYTES (8 + sizeof(query) - 1) /* with its UDP header */
+ * clients do not write them so. So its first four bytes mark queries, and later segments, too. */
+static const uint8_t question[] = "\12kUbernetes\7default\3svc\7cluster\5local\0"
+				  "\0\1\0\1"; /* type A, class IN */
+#define MARK get_be32(question)
 
-static uint32_t get(const uint8_t *p, size_t n)
-{
-	uint32_t v = 0;
+struct query {
+	struct udp_header udp;
+	struct dns_header dns;
+	uint8_t question[sizeof(question) - 1];
+};
 
-	for (size_t i = 0; i < n; i++)
-		v = v << 8 | p[i];
-	return v;
-}
-
-static void put(uint8_t *p, size_t n, uint32_t v)
-{
-	for (; n; v >>= 8)
-		p[--n] = (uint8_t)v;
-}
+struct echo {
+	struct icmp_header icmp;
+	uint8_t tag_be[4], payload[sizeof(ICMP_PAYLOAD)];
+};
 
 /* The upper half of each tag. */
 static uint32_t tag_of(const struct probe_path *path)
@@ -49,12 +52,7 @@ static uint32_t tag_of(const struct probe_path *path)
 
 	for (size_t i = 0; i < sizeof(path->from.b); i++)
 		hash = ((hash ^ path->from.b[i]) * 16777619 ^ path->to.b[i]) * 16777619; /* FNV */
-	return (hash * 2654435761u & 0xffff0000) | TAG_SPARE;
-}
-
-size_t packet_header_bytes(bool v6)
-{
-	return IP_HEADER_BYTES(v6);
+	return (hash * 2654435761u & TAG_PATH) | TAG_SPARE;
 }
 
 bool packet_is_later(const struct packet *p)
@@ -64,21 +62,62 @@ bool packet_is_later(const struct packet *p)
 
 /* ---- writing ---- */
 
-void packet_write_header(const struct packet *p, size_t n, uint8_t *buf)
+static size_t sum_offset(uint8_t protocol)
 {
-	datagram_write_header(&(struct datagram){p->from, p->to, p->protocol, OWN_TRAFFIC_HOPS}, n,
-			      buf);
+	if (protocol == IPPROTO_TCP)
+		return offsetof(struct tcp_header, sum_be);
+	return protocol == IPPROTO_UDP ? offsetof(struct udp_header, sum_be)
+				       : offsetof(struct icmp_header, sum_be);
+}
+
+/* Writes a later segment of at most `n` bytes, whose data ends at its tag. Returns its length. */
+static size_t write_later(const struct packet *p, uint32_t tag, size_t n, struct tcp_header *tcp)
+{
+	const bool ends = p->kind == PACKET_RESET;
+	const size_t data_bytes = ends ? 0 : MIN(n - sizeof(*tcp), MAX(p->mss_bytes, sizeof(MARK)));
+
+	put_be16(tcp->ports.source_be, p->from_port);
+	put_be16(tcp->ports.destination_be, p->to_port);
+	put_be32(tcp->sequence_be, tag + 1 - (uint32_t)data_bytes);
+	put_be32(tcp->ack_be, p->sequence + 1);
+	tcp->data_offset = TCP_DATA_OFFSET(sizeof(*tcp));
+	tcp->flags = TH_ACK | (ends ? TH_RST : 0);
+	put_be16(tcp->window_be, tag & ~TAG_PATH);
+	put_be32((uint8_t *)(tcp + 1), MARK);
+	return sizeof(*tcp) + data_bytes;
+}
+
+static size_t write_query(const struct packet *p, uint32_t tag, struct query *q)
+{
+	memset(q, 0, sizeof(*q));
+	put_be16(q->udp.ports.source_be, p->from_port);
+	put_be16(q->udp.ports.destination_be, p->to_port);
+	put_be16(q->udp.length_be, sizeof(*q));
+	put_be16(q->dns.id_be, DNS_ID_OF(tag));
+	put_be16(q->dns.flags_be, DNS_RECURSION_DESIRED);
+	put_be16(q->dns.n_questions_be, 1);
+	memcpy(q->question, question, sizeof(q->question));
+	return sizeof(*q);
+}
+
+static void write_echo(const struct packet *p, uint32_t tag, struct echo *e)
+{
+	e->icmp.type = ICMP_REQUEST_TYPE(!ip_is_v4(&p->to));
+	put_be16(e->icmp.id_be, p->from_port);
+	put_be16(e->icmp.sequence_be, p->number);
+	put_be32(e->tag_be, tag);
+	memcpy(e->payload, ICMP_PAYLOAD, sizeof(e->payload));
 }
 
 size_t packet_write(const struct probe_path *path, const struct packet *p, size_t size_bytes,
 		    uint8_t *buf)
 {
-	const bool v6 = !ip_is_v4(&p->to);
-	const size_t head = packet_header_bytes(v6);
+	const struct datagram d = {p->from, p->to, p->protocol, OWN_TRAFFIC_HOPS};
+	const size_t head = IP_HEADER_BYTES(!ip_is_v4(&p->to));
 	const uint32_t number = (uint32_t)p->probe * PROBE_PACKETS_MAX + p->number;
 	const uint32_t tag = tag_of(path) | number << 8 | TAG_END | p->run % PACKET_RUNS * 2u;
-	size_t n = MIN(MAX(size_bytes, (size_t)SMALL_BYTES), (size_t)65535) - head, sum_at = 2;
-	uint8_t *b = buf + head;
+	size_t n = MIN(MAX(size_bytes, (size_t)SMALL_BYTES), (size_t)UINT16_MAX) - head;
+	void *payload = buf + head;
 
 	static_assert(PROBES_MAX * PROBE_PACKETS_MAX == 256, "one byte");
 	if (p->protocol == IPPROTO_TCP && !p->mss_bytes)
@@ -92,164 +131,196 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 				.hops = OWN_TRAFFIC_HOPS,
 			},
 			buf);
-	memset(b, 0, n);
-	put(b, 4, (uint32_t)p->from_port << 16 | p->to_port);
-	if (p->protocol == IPPROTO_TCP) {
-		const bool ends = p->kind == PACKET_RESET;
-
-		n = ends ? 20 : MIN(n, 20u + MAX(p->mss_bytes, 4)), sum_at = 16;
-		put(b + 4, 4, tag + 1 - (uint32_t)(n - 20));
-		put(b + 8, 4, p->sequence + 1);
-		put(b + 12, 4, 5u << 28 | (TCP_ACK | (ends ? TCP_RST : 0)) << 16 | (tag & 0xffff));
-		memcpy(b + 20, query + NAME_AT, 4);
-	} else if (p->protocol == IPPROTO_UDP) {
-		n = QUERY_BYTES, sum_at = 6;
-		put(b + 4, 2, (uint32_t)n);
-		memcpy(b + 8, query, sizeof(query) - 1);
-		put(b + 8, 2, tag >> 24 << 8 | number);
-	} else {
-		put(b, 4, v6 ? 128u << 24 : 8u << 24);
-		put(b + 4, 4, (uint32_t)p->from_port << 16 | p->number);
-		put(b + 8, 4, tag);
-		memcpy(b + 12, ICMP_PAYLOAD, sizeof(ICMP_PAYLOAD));
-	}
-	return datagram_finish(&(struct datagram){p->from, p->to, p->protocol, OWN_TRAFFIC_HOPS}, n,
-			       sum_at, buf);
+	memset(payload, 0, n);
+	if (p->protocol == IPPROTO_TCP)
+		n = write_later(p, tag, n, payload);
+	else if (p->protocol == IPPROTO_UDP)
+		n = write_query(p, tag, payload);
+	else
+		write_echo(p, tag, payload);
+	return datagram_finish(&d, n, sum_offset(p->protocol), buf);
 }
 
 size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf)
 {
-	const size_t head = packet_header_bytes(!ip_is_v4(&p->to));
-	const size_t sum_at = p->protocol == IPPROTO_TCP ? 16 : 6;
-	uint32_t sum = (uint32_t)(n - head) + p->protocol;
+	const bool v6 = !ip_is_v4(&p->to);
+	const size_t head = IP_HEADER_BYTES(v6), addresses = v6 ? 32 : 8; /* they end the header */
+	uint32_t sum = (uint16_t)~icmp_checksum(buf + head - addresses, addresses);
 
-	for (size_t at = ip_is_v4(&p->to) ? 12 : 8; at < head; at += 2)
-		sum += get(buf + at, 2);
-	while (sum >> 16)
-		sum = (sum & 0xffff) + (sum >> 16);
-	put(buf + head + sum_at, 2, sum);
-	return sum_at;
+	sum += (uint32_t)(n - head) + p->protocol;
+	put_be16(buf + head + sum_offset(p->protocol), sum + (sum >> 16));
+	return sum_offset(p->protocol);
 }
 
 /* ---- signs ---- */
 
-static struct packet_sign with(struct packet_sign s, size_t at, uint32_t mask, uint32_t value)
+/* Up to four bytes, at an offset from the header that a sign has reached. */
+struct field {
+	size_t at, n_bytes;
+};
+
+#define FIELD(type, name) \
+	((struct field){offsetof(struct type, name), sizeof(((struct type *)0)->name)})
+#define TCP(name) FIELD(tcp_header, name)
+#define WORD(at)  ((struct field){at, 4})
+#define ALL	  UINT32_MAX
+
+/* Requires that the bits `mask` of a field have a value. Fields of one word share a test. */
+static void match(struct packet_sign *s, struct field f, uint32_t mask, uint32_t value)
 {
-	assert(s.n < PACKET_TESTS_MAX);
-	s.tests[s.n++] = (struct packet_test){(uint8_t)at, mask, value & mask};
-	return s;
+	const uint8_t word_at = (uint8_t)(s->header_at + f.at / 4 * 4);
+	const size_t shift = 8 * (4 - f.at % 4 - f.n_bytes);
+
+	if (!s->n || s->tests[s->n - 1].at != word_at) {
+		assert(s->n < PACKET_TESTS_MAX);
+		s->tests[s->n++] = (struct packet_test){word_at};
+	}
+	mask &= ALL >> 8 * (4 - f.n_bytes);
+	s->tests[s->n - 1].mask |= mask << shift;
+	s->tests[s->n - 1].value |= (value & mask) << shift;
 }
 
-/* An IP header at `at`. Nobody answers with options or extension headers. */
-static struct packet_sign with_ip(struct packet_sign s, size_t at, bool v6, uint32_t protocol)
+/* Requires an IP header without options or extension headers, and moves on to its payload. */
+static struct packet_sign after_ip(struct packet_sign s, bool v6, uint8_t protocol)
 {
+	match(&s, (struct field){IP_PROTOCOL_AT(v6), 1}, ALL, protocol);
 	if (v6)
-		return with(with(s, at + 4, 0xff00, protocol << 8), at, 0xf0000000, 0x60000000);
-	return with(with(s, at + 8, 0xff0000, protocol << 16), at, 0xff000000, 0x45000000);
-}
-
-static struct packet_sign of_kind(struct packet_sign s, enum packet_kind kind, size_t number_at)
-{
-	s.kind = kind;
-	s.number_at = (uint8_t)number_at;
-	s.number_mask = 0xff;
+		match(&s, FIELD(ip6_header, version_class), 0xf0, 6 << 4);
+	else
+		match(&s, FIELD(ip4_header, version_ihl), ALL, IP4_WITHOUT_OPTIONS);
+	s.header_at += IP_HEADER_BYTES(v6);
 	return s;
 }
 
-/* `tcp` describes all up to the header at `b`. The lower half of a segment's tag is its window. The
- * other kernel's reset has no tag at all. */
-static size_t add_later(const struct probe_path *path, struct packet_sign tcp, size_t b,
+/* Requires the tail of an address at the offset `at` of the preceding IP header. */
+static void match_address(struct packet_sign *s, bool v6, size_t at, const struct ip *ip)
+{
+	s->header_at -= IP_HEADER_BYTES(v6);
+	match(s, WORD(at), ALL, IP_TAIL(ip));
+	s->header_at += IP_HEADER_BYTES(v6);
+}
+
+static void match_plain_segment(struct packet_sign *s, uint8_t flags)
+{
+	match(s, TCP(data_offset), 0xf0, TCP_DATA_OFFSET(sizeof(struct tcp_header)));
+	match(s, TCP(flags), TH_FIN | TH_SYN | TH_RST | TH_ACK, flags);
+}
+
+/* Completes a sign. Field `f` ends with the packet's number, or with that and the run. */
+static void finish(struct packet_sign *s, enum packet_kind kind, struct field f, bool has_run)
+{
+	s->kind = kind;
+	s->has_run = has_run;
+	s->number_at = (uint8_t)(s->header_at + f.at + f.n_bytes - 1 - has_run);
+	s->number_mask = UINT8_MAX;
+}
+
+/* Completes the sign of a reply without a tag. The sender's port ends with the packet's number. */
+static void finish_untagged(struct packet_sign *s, enum packet_kind kind, bool v6,
+			    const struct ip *sender)
+{
+	match_address(s, v6, IP_TAIL_AT(v6, destination), sender);
+	finish(s, kind, FIELD(transport_ports, destination_be), false);
+	s->number_mask = PROBE_PACKETS_MAX - 1;
+}
+
+/* Adds the signs of later segments. The lower half of a segment's tag is its window. */
+static size_t add_later(const struct probe_path *path, bool v6, struct packet_sign tcp,
 			struct packet_sign *ret)
 {
 	const uint32_t tag = tag_of(path) | PROBE_LATER << 8 | TAG_END;
-	const uint32_t flags = 0xf0170000, plain = 5u << 28; /* no options; no SYN, no FIN */
-	struct packet_sign s =
-		with(tcp, b + 12, flags | 0xfcc0, plain | TCP_ACK << 16 | (tag & 0xffff));
+	struct packet_sign *request = ret, *answer = ret + 1, *reset = ret + 2, *reaction = ret + 3;
 
-	s = with(with(s, b + 4, ~(2 * TAG_SPARE - 1), tag), b + 20, UINT32_MAX,
-		 get(query + NAME_AT, 4));
-	ret[0] = of_kind(s, PACKET_REQUEST, b + 14);
-	s = with(with(tcp, b + 8, 0xfffffcc1, tag + 1), b + 12, flags, plain | TCP_ACK << 16);
-	ret[1] = of_kind(s, PACKET_ANSWER, b + 10);
+	*request = *answer = tcp;
+	match_plain_segment(request, TH_ACK);
+	match(request, TCP(window_be), TAG_LATER, tag);
+	match(request, TCP(sequence_be), TAG_PATH & ~TAG_SPARE, tag);
+	match(request, WORD(sizeof(struct tcp_header)), ALL, MARK);
+	finish(request, PACKET_REQUEST, TCP(window_be), true);
+
+	match(answer, TCP(ack_be), TAG_PATH | TAG_LATER | TAG_ACKED, tag + 1);
+	match_plain_segment(answer, TH_ACK);
+	finish(answer, PACKET_ANSWER, TCP(ack_be), true);
 	if (tcp.wrapped)
 		return 2;
-	s = with(tcp, b, PROBE_PORT_MIN | 0x1c, PROBE_PORT_MIN | PROBE_LATER);
-	s = with(with(s, b + 12, flags, plain | TCP_RST << 16), b - 4, UINT32_MAX,
-		 get(path->from.b + 12, 4));
-	ret[2] = of_kind(s, PACKET_RESET, b + 3);
-	ret[2].number_mask = PROBE_PACKETS_MAX - 1;
-	ret[2].has_run = false;
-	s = with(with(tcp, b + 4, 0xfffffcc1, tag + 1), b + 12, flags, plain | TCP_RST << 16);
-	ret[3] = of_kind(s, PACKET_REACTION, b + 6);
-	ret[3].stops = true;
+
+	*reset = *reaction = tcp;
+	match(reset, TCP(ports.destination_be), PROBE_PORT_MIN | LATER_BITS,
+	      PROBE_PORT_MIN | PROBE_LATER);
+	match_plain_segment(reset, TH_RST);
+	finish_untagged(reset, PACKET_RESET, v6, &path->from);
+
+	match(reaction, TCP(sequence_be), TAG_PATH | TAG_LATER | TAG_ACKED, tag + 1);
+	match_plain_segment(reaction, TH_RST);
+	finish(reaction, PACKET_REACTION, TCP(sequence_be), true);
+	reaction->stops = true;
 	return 4;
 }
 
-/* Of packets that begin at `at`, behind what `outer` describes. `first`: only the first probe. */
-static size_t add_signs(const struct probe_path *path, bool v6, struct packet_sign outer, size_t at,
-			bool first, struct packet_sign *ret)
+/* Adds the signs of the packets that follow what `outer` describes. Returns how many. */
+static size_t add_signs(const struct probe_path *path, bool v6, struct packet_sign outer,
+			bool only_first_probe, struct packet_sign *ret)
 {
-	static const struct {
-		enum packet_kind kind;
-		uint8_t flags, tag_at;
-	} segments[] = {{PACKET_REQUEST, TCP_SYN, 4},
-			{PACKET_ANSWER, TCP_SYN | TCP_ACK, 8},
-			{PACKET_RESET, TCP_RST | TCP_ACK, 8},
-			{PACKET_REACTION, TCP_RST, 4}};
+	static const uint8_t handshake[] = {[PACKET_REQUEST] = TH_SYN,
+					    [PACKET_ANSWER] = TH_SYN | TH_ACK,
+					    [PACKET_RESET] = TH_RST | TH_ACK,
+					    [PACKET_REACTION] = TH_RST};
+	const uint32_t tag = tag_of(path) | TAG_END;
+	const uint32_t mask = TAG_PATH | TAG_FIXED | (only_first_probe ? TAG_PROBE : 0);
+	const bool is_tcp = path->protocol == IPPROTO_TCP, is_udp = path->protocol == IPPROTO_UDP;
+	struct packet_sign *s = ret;
 
-	const size_t b = at + packet_header_bytes(v6);
-	const uint32_t tag = tag_of(path) | TAG_END, probe = first ? 0xe0 : 0;
-	const uint32_t mask = 0xffff00c0 | probe << 8;
-	const struct packet_sign udp = with_ip(outer, at, v6, IPPROTO_UDP);
-	struct packet_sign s;
-	size_t n = 0;
+	for (enum packet_kind kind = 0; is_tcp && kind < ARRAY_SIZE(handshake); kind++, s++) {
+		const struct field tagged =
+			handshake[kind] & TH_ACK ? TCP(ack_be) : TCP(sequence_be);
 
-	outer.has_run = true;
-	for (size_t i = 0; path->protocol == IPPROTO_TCP && i < ARRAY_SIZE(segments); i++) {
-		s = with(with_ip(outer, at, v6, IPPROTO_TCP), b + segments[i].tag_at, mask, tag);
-		s = with(s, b + 12, (TCP_SYN | TCP_RST | TCP_ACK) << 16,
-			 (uint32_t)segments[i].flags << 16);
-		ret[n++] = of_kind(s, segments[i].kind, b + segments[i].tag_at + 2);
+		*s = after_ip(outer, v6, IPPROTO_TCP);
+		match(s, tagged, mask, tag);
+		match(s, TCP(flags), TH_SYN | TH_RST | TH_ACK, handshake[kind]);
+		finish(s, kind, tagged, true);
 	}
-	if (path->protocol == IPPROTO_TCP && v6 == !ip_is_v4(&path->to))
-		n += add_later(path, with_ip(outer, at, v6, IPPROTO_TCP), b, ret + n);
-	for (uint32_t answer = 0; answer < 2; answer++) {
-		s = with(with_ip(outer, at, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP), b + 8, mask,
-			 tag);
-		s = with(s, b, 0xff000000, (v6 ? 128 + answer : 8 - 8 * answer) << 24);
-		ret[n++] = of_kind(s, answer ? PACKET_ANSWER : PACKET_REQUEST, b + 10);
+	if (is_tcp && v6 == !ip_is_v4(&path->to))
+		s += add_later(path, v6, after_ip(outer, v6, IPPROTO_TCP), s);
+	for (int answer = 0; answer < 2; answer++, s++) {
+		*s = after_ip(outer, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+		match(s, FIELD(echo, tag_be), mask, tag);
+		match(s, FIELD(echo, icmp.type), ALL,
+		      answer ? ICMP_ANSWER_TYPE(v6) : ICMP_REQUEST_TYPE(v6));
+		finish(s, answer ? PACKET_ANSWER : PACKET_REQUEST, FIELD(echo, tag_be), true);
 	}
 	/* Other servers answer what they like, and may repeat the query. */
-	if (path->protocol == IPPROTO_UDP && path->port != DNS_PORT) {
-		s = with(udp, b, 0xffff0000 | PROBE_PORT_MIN,
-			 (uint32_t)path->port << 16 | PROBE_PORT_MIN);
-		s = with(s, b - 4, UINT32_MAX, get(path->from.b + 12, 4));
-		ret[n] = of_kind(s, PACKET_ANSWER, b + 3);
-		ret[n++].number_mask = PROBE_PACKETS_MAX - 1;
+	if (is_udp && path->port != DNS_PORT) {
+		*s = after_ip(outer, v6, IPPROTO_UDP);
+		match(s, FIELD(transport_ports, source_be), ALL, path->port);
+		match(s, FIELD(transport_ports, destination_be), PROBE_PORT_MIN, PROBE_PORT_MIN);
+		finish_untagged(s++, PACKET_ANSWER, v6, &path->from);
 	}
 	/* Without a look into the overlay, a query goes to its port. */
-	for (uint32_t answer = 0;
-	     answer < 2 && (path->protocol == IPPROTO_UDP || !path->wrap.bytes); answer++) {
-		s = with(udp, b + 8, 0xff008000 | probe << 16, (tag & 0xff000000) | answer << 15);
-		s = with(s, b + 8 + NAME_AT, UINT32_MAX, get(query + NAME_AT, 4));
+	for (int answer = 0; answer < 2 && (is_udp || !path->wrap.bytes); answer++, s++) {
+		*s = after_ip(outer, v6, IPPROTO_UDP);
+		match(s, FIELD(query, dns.id_be), DNS_ID_OF(mask), DNS_ID_OF(tag));
+		match(s, FIELD(query, dns.flags_be), DNS_RESPONSE, answer ? DNS_RESPONSE : 0);
+		match(s, WORD(offsetof(struct query, question)), ALL, MARK);
 		/* A trace ends before the name, and the overlay's header can look like the id. */
 		if (!answer)
-			s = with(s, b + 4, 0xffff0000, (uint32_t)QUERY_BYTES << 16);
-		ret[n++] = of_kind(s, answer ? PACKET_ANSWER : PACKET_REQUEST, b + 9);
+			match(s, FIELD(query, udp.length_be), ALL, sizeof(struct query));
+		finish(s, answer ? PACKET_ANSWER : PACKET_REQUEST, FIELD(query, dns.id_be), false);
 	}
-	return n;
+	return (size_t)(s - ret);
 }
+
+static const struct packet_sign any;
 
 size_t packet_too_big_signs(const struct probe_path *path, struct packet_sign ret[PACKET_SIGNS_MAX])
 {
 	const bool v6 = !ip_is_v4(&path->to);
-	const size_t b = packet_header_bytes(v6);
-	struct packet_sign icmp =
-		with_ip((struct packet_sign){.n = 0}, 0, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+	struct packet_sign icmp = after_ip(any, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
 	size_t n = 0;
 
-	icmp = with(icmp, b, 0xffff0000, v6 ? 0x02000000 : 0x03040000); /* type and code */
-	for (size_t i = 0, n_all = add_signs(path, v6, icmp, b + 8, false, ret); i < n_all; i++) {
+	match(&icmp, FIELD(icmp_header, type), ALL, v6 ? ICMP6_PACKET_TOO_BIG : ICMP_DEST_UNREACH);
+	match(&icmp, FIELD(icmp_header, code), ALL, v6 ? 0 : ICMP_FRAG_NEEDED);
+	icmp.header_at += sizeof(struct icmp_header);
+	for (size_t i = 0, n_all = add_signs(path, v6, icmp, false, ret); i < n_all; i++) {
 		if (ret[i].kind != PACKET_REQUEST)
 			continue;
 		ret[n] = ret[i];
@@ -262,37 +333,42 @@ size_t packet_too_big_signs(const struct probe_path *path, struct packet_sign re
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX])
 {
-	const size_t b = packet_header_bytes(v6);
-	const struct packet_sign none = {.n = 0};
-	struct packet_sign s = with_ip(none, 0, v6, path->wrap.protocol);
-	size_t n = add_signs(path, v6, none, 0, false, ret);
+	/* These types are unreachable and time exceeded; in IPv6 "too big" lies between them. */
+	const uint32_t error_mask =
+		v6 ? ~ICMP6_TIME_EXCEEDED : ~(ICMP_DEST_UNREACH ^ ICMP_TIME_EXCEEDED);
+	struct packet_sign overlay = after_ip(any, v6, path->wrap.protocol);
+	size_t n = add_signs(path, v6, any, false, ret);
 
 	if (path->wrap.port)
-		s = with(s, b, 0xffff, path->wrap.port);
-	s.wrapped = true;
+		match(&overlay, FIELD(transport_ports, destination_be), ALL, path->wrap.port);
+	overlay.wrapped = true;
+	overlay.header_at = path->wrap.bytes;
 	if (path->wrap.bytes && path->wrap.bytes < 128 && v6 == !ip_is_v4(&path->to))
-		n += add_signs(path, v6, s, path->wrap.bytes, few, ret + n);
-	/* Unreachable and time exceeded; in IPv6 "too big" lies between them. */
-	s = with(with_ip(none, 0, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP), b,
-		 v6 ? 0xfc000000 : 0xf7000000, v6 ? 0 : 3u << 24);
-	if (!few)
-		ret[n++] = of_kind(s, PACKET_ERROR, 0);
-	return n;
+		n += add_signs(path, v6, overlay, few, ret + n);
+	if (few)
+		return n;
+	ret[n] = after_ip(any, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+	match(&ret[n], FIELD(icmp_header, type), error_mask, v6 ? 0 : ICMP_DEST_UNREACH);
+	ret[n].kind = PACKET_ERROR;
+	ret[n].number_mask = UINT8_MAX;
+	return n + 1;
 }
 
 size_t packet_neighbour_signs(const struct probe_path *path,
 			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS])
 {
-	const size_t b = packet_header_bytes(true);
-	const struct packet_sign icmp =
-		with_ip((struct packet_sign){.n = 0}, 0, true, IPPROTO_ICMPV6);
-	/* The last 32 bits of the source, of the destination, and of the address in question. */
-	const size_t places[] = {20, 36, b + 20};
+	const size_t places[] = {IP_TAIL_AT(IPV6, source), IP_TAIL_AT(IPV6, destination),
+				 sizeof(struct ip6_header) + offsetof(struct nd_header, target) +
+					 IP6_TAIL};
 	size_t n = 0;
 
-	for (size_t i = 0; i < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&path->to); i++)
-		ret[n++] = with(with(icmp, b, 0xff000000, (135u + i % 2) << 24), places[i / 4],
-				UINT32_MAX, get((i & 2 ? path->to.b : path->from.b) + 12, 4));
+	/* Each place has four signs: both types for both ends. */
+	for (; n < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&path->to); n++) {
+		ret[n] = after_ip(any, IPV6, IPPROTO_ICMPV6);
+		match(&ret[n], FIELD(icmp_header, type), ALL,
+		      n & 1 ? ND_NEIGHBOR_ADVERT : ND_NEIGHBOR_SOLICIT);
+		match_address(&ret[n], IPV6, places[n / 4], n & 2 ? &path->to : &path->from);
+	}
 	return n;
 }
 
@@ -303,8 +379,8 @@ size_t packet_neighbour_signs(const struct probe_path *path,
 static bool has_sign(const struct packet_sign *s, const uint8_t *bytes, size_t n)
 {
 	for (const struct packet_test *t = s->tests; t < s->tests + s->n; t++) {
-		if (t->at + 4u > n ? t->value != get(query + NAME_AT, 4)
-				   : (get(bytes + t->at, 4) & t->mask) != t->value)
+		if (t->at + 4u > n ? t->value != MARK
+				   : (get_be32(bytes + t->at) & t->mask) != t->value)
 			return false;
 	}
 	return s->number_at < n;
@@ -313,26 +389,31 @@ static bool has_sign(const struct packet_sign *s, const uint8_t *bytes, size_t n
 /* As the kernel tells programs: net/ipv4/icmp.c, net/ipv6/icmp.c. */
 static int error_of(bool v6, uint8_t type, uint8_t code)
 {
-	if (v6 ? type == 2 : type == 3 && code == 4)
+	if (v6 ? type == ICMP6_PACKET_TOO_BIG
+	       : type == ICMP_DEST_UNREACH && code == ICMP_FRAG_NEEDED)
 		return EMSGSIZE;
-	if (type != (v6 ? 1 : 3))
+	if (type != (v6 ? ICMP6_DST_UNREACH : ICMP_DEST_UNREACH))
 		return ELOOP; /* too many hops; the kernel has no number for it */
-	if (v6 ? code == 4 : code == 2 || code == 3)
+	if (v6 ? code == ICMP6_DST_UNREACH_NOPORT
+	       : code == ICMP_PROT_UNREACH || code == ICMP_PORT_UNREACH)
 		return ECONNREFUSED;
-	if (v6 ? code == 1 || code > 4 : code == 9 || code == 10 || code == 13)
+	if (v6 ? code == ICMP6_DST_UNREACH_ADMIN || code > ICMP6_DST_UNREACH_NOPORT
+	       : code == ICMP_NET_ANO || code == ICMP_HOST_ANO || code == ICMP_PKT_FILTERED)
 		return EACCES;
 	return code ? EHOSTUNREACH : ENETUNREACH;
 }
 
-static void read_handshake(const uint8_t *tcp, size_t n, struct packet *ret)
+static void read_handshake(const struct tcp_syn *syn, size_t n, struct packet *ret)
 {
-	if (n < 20 || !(tcp[13] & TCP_SYN))
+	if (n < sizeof(syn->tcp) || !(syn->tcp.flags & TH_SYN))
 		return;
 	if (ret->kind == PACKET_ANSWER) {
-		ret->sequence = get(tcp + 4, 4);
 		/* Our SYN has no other option, so the answer has none. */
-		ret->mss_bytes =
-			n >= 24 && get(tcp + 20, 2) == 0x0204 ? (uint16_t)get(tcp + 22, 2) : 536;
+		const bool has_mss = n >= sizeof(*syn) && syn->option_kind == TCPOPT_MAXSEG &&
+				     syn->option_bytes == TCPOLEN_MAXSEG;
+
+		ret->sequence = get_be32(syn->tcp.sequence_be);
+		ret->mss_bytes = has_mss ? get_be16(syn->mss_be) : TCP_MSS_DEFAULT;
 	}
 	ret->kind = PACKET_HANDSHAKE;
 }
@@ -340,20 +421,21 @@ static void read_handshake(const uint8_t *tcp, size_t n, struct packet *ret)
 static bool read_plain(const struct probe_path *path, const uint8_t *bytes, size_t n,
 		       struct packet *ret)
 {
-	const bool v6 = n && bytes[0] >> 4 == 6;
-	const size_t b = packet_header_bytes(v6), size = v6 ? 16 : 4;
+	const bool v6 = n && IP_VERSION(bytes[0]) == 6;
+	const size_t head = IP_HEADER_BYTES(v6), id_at = head + offsetof(struct query, dns.id_be);
 	struct packet_sign signs[PACKET_SIGNS_MAX];
 	const size_t n_signs = packet_signs(path, v6, false, signs);
+	const struct query *q;
+	struct datagram d;
 
 	*ret = (struct packet){0};
-	if (n < b + 4)
+	if (n < head + sizeof(q->udp.ports) || !datagram_read(bytes, n, &d, &(size_t){0}))
 		return false;
-	ret->from = ip_from_bytes(bytes + b - 2 * size, size);
-	ret->to = ip_from_bytes(bytes + b - size, size);
-	ret->protocol = bytes[v6 ? 6 : 9];
-	if (ret->protocol == IPPROTO_TCP || ret->protocol == IPPROTO_UDP) {
-		ret->from_port = (uint16_t)get(bytes + b, 2);
-		ret->to_port = (uint16_t)get(bytes + b + 2, 2);
+	*ret = (struct packet){.from = d.from, .to = d.to, .protocol = d.protocol};
+	q = (const void *)(bytes + head);
+	if (d.protocol == IPPROTO_TCP || d.protocol == IPPROTO_UDP) {
+		ret->from_port = get_be16(q->udp.ports.source_be);
+		ret->to_port = get_be16(q->udp.ports.destination_be);
 	}
 	for (const struct packet_sign *s = signs; s < signs + n_signs; s++) {
 		if (!has_sign(s, bytes, n))
@@ -363,13 +445,10 @@ static bool read_plain(const struct probe_path *path, const uint8_t *bytes, size
 		ret->probe = (bytes[s->number_at] & s->number_mask) / PROBE_PACKETS_MAX;
 		ret->number = bytes[s->number_at] % PROBE_PACKETS_MAX;
 		ret->run = s->has_run ? bytes[s->number_at + 1] / 2 % PACKET_RUNS : PACKET_RUNS;
-		if (s->kind == PACKET_ANSWER && !s->wrapped && s->number_at == b + 9)
-			ret->dns_error = bytes[b + 11] & 0xf;
-		if (packet_is_later(ret) && path->protocol == IPPROTO_TCP) {
-			const size_t at = b + (s->wrapped ? path->wrap.bytes : 0);
-
-			read_handshake(bytes + MIN(at, n), n - MIN(at, n), ret);
-		}
+		if (s->kind == PACKET_ANSWER && !s->wrapped && s->number_at == id_at + 1)
+			ret->dns_error = get_be16(q->dns.flags_be) & DNS_RCODE;
+		if (packet_is_later(ret) && path->protocol == IPPROTO_TCP && s->header_at < n)
+			read_handshake((const void *)(bytes + s->header_at), n - s->header_at, ret);
 		return true;
 	}
 	return false;
@@ -382,15 +461,17 @@ static bool is_refused_answer(const struct packet *about)
 
 bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, struct packet *ret)
 {
+	const bool v6 = n && IP_VERSION(bytes[0]) == 6;
+	const struct icmp_header *icmp;
+	const size_t quote_at = IP_HEADER_BYTES(v6) + sizeof(*icmp);
 	struct packet about;
-	size_t b;
 
 	if (!read_plain(path, bytes, n, ret))
 		return false;
 	if (ret->kind != PACKET_ERROR)
 		return true;
-	b = packet_header_bytes(bytes[0] >> 4 == 6);
-	if (n < b + 8 || !read_plain(path, bytes + b + 8, n - b - 8, &about) ||
+	icmp = (const void *)(bytes + IP_HEADER_BYTES(v6));
+	if (n < quote_at || !read_plain(path, bytes + quote_at, n - quote_at, &about) ||
 	    (about.kind != PACKET_REQUEST && !is_refused_answer(&about)))
 		return false;
 	ret->probe = about.probe;
@@ -400,8 +481,8 @@ bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, 
 	if (about.kind == PACKET_ANSWER)
 		ret->kind = PACKET_REACTION;
 	else
-		ret->error = error_of(bytes[0] >> 4 == 6, bytes[b], bytes[b + 1]);
+		ret->error = error_of(v6, icmp->type, icmp->code);
 	if (ret->error == EMSGSIZE)
-		ret->mtu = (uint16_t)get(bytes + b + 6, 2);
+		ret->mtu = get_be16(icmp->mtu_be);
 	return true;
 }

@@ -50,9 +50,6 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf);
 /* Is it one of PROBE_SEGMENTS? */
 bool packet_is_later(const struct packet *p);
-size_t packet_header_bytes(bool v6);
-/* Writes only an IP header, for the `n` bytes that follow. */
-void packet_write_header(const struct packet *p, size_t n, uint8_t *buf);
 
 #define PACKET_TESTS_MAX 8
 #define PACKET_SIGNS_MAX 24
@@ -68,6 +65,7 @@ struct packet_sign {
 	bool wrapped, has_run;
 	bool stops; /* drop it: it would end a probe's connection, or change the path MTU */
 	uint8_t number_at, number_mask;
+	uint8_t header_at; /* of the innermost header that it describes */
 };
 
 /* `few`: no errors, and of wrapped packets only those of the first probe. Returns how many. */
