@@ -20,7 +20,8 @@ static const struct explain_row rows[] = {
 			 "time.",
 		.causes = "The agent runs, but waits for something: loden status names it.\n"
 			  "The agent is not running on this node.",
-		.next = "loden status",
+		.next = "loden status\n"
+			"# after an uninstall, delete /etc/cni/net.d/10-flannel.conflist instead",
 	},
 	{
 		.texts = "NetworkPolicies are not in force, so it may not start yet",
@@ -41,8 +42,8 @@ static const struct explain_row rows[] = {
 			  "Loden's plugin host-local frees them, others do not.\n"
 			  "The node has as many pods as its subnet has addresses.",
 		.next = "ls /var/lib/cni/networks/* | wc -l; crictl pods -q | wc -l\n"
-			"# many more files than pods? Use Loden's plugins:\n"
-			"loden install-cni --cni-replace",
+			"# many more files than pods? This shows how to free them:\n"
+			"loden explain pod-addresses-leaked",
 	},
 	{
 		.texts = "already has an IP address different from",

@@ -144,7 +144,9 @@ static const struct explain_row rows[] = {
 		.causes = "The name is misspelt, or lacks its namespace: SERVICE.NAMESPACE.svc\n"
 			  "No DNS server answers: then nslookup says \"timed out\".",
 		.next = "kubectl exec POD -- nslookup NAME\n"
-			"kubectl get services -A",
+			"kubectl get services -A\n"
+			"# for a name outside the cluster, check where CoreDNS forwards it:\n"
+			"kubectl -n kube-system get configmap coredns -o yaml",
 		.vague = EXPLAIN_GENERAL,
 	},
 };

@@ -251,7 +251,8 @@ static const struct explain_row rows[] = {
 		.causes = "Nothing loads the module at boot.\n"
 			  "The module is not installed. RHEL and its derivatives have it in the "
 			  "package kernel-modules-extra.",
-		.next = "echo br_netfilter >/etc/modules-load.d/br_netfilter.loden.conf\n"
+		.next = "# the reference bridge plugin and pod multicast still need it:\n"
+			"echo br_netfilter >/etc/modules-load.d/br_netfilter.loden.conf\n"
 			"echo net.bridge.bridge-nf-call-iptables=1 "
 			">/etc/sysctl.d/90-bridge.loden.conf\n"
 			"modprobe br_netfilter && sysctl -p /etc/sysctl.d/90-bridge.loden.conf",

@@ -18,7 +18,8 @@
 	X(DNS_ONE_FAMILY_FAILS, "dns-one-family-fails", \
 	  "The A or the AAAA query fails, and the other succeeds.", NEXT_UPSTREAM) \
 	X(DNS_POD_HOSTNAME, "dns-pod-hostname", \
-	  "The pod's `hostname` differs from the requested name.", "Set spec.hostname.") \
+	  "The pod's `hostname` differs from the requested name.", \
+	  "Recreate the pod with that spec.hostname.") \
 	X(DNS_POD_MISSING, "dns-pod-missing", \
 	  "The headless Service has no pod of that name.", "Check the pod's name.") \
 	X(DNS_POD_NOT_READY, "dns-pod-not-ready", \
@@ -31,7 +32,7 @@
 	  "The client's `dnsPolicy` bypasses cluster DNS.", NEXT_DNS_POLICY) \
 	X(DNS_POD_SUBDOMAIN, "dns-pod-subdomain", \
 	  "The pod's `subdomain` is not the requested Service.", \
-	  "Set it, or the StatefulSet's serviceName.") \
+	  "Recreate the pod with it, or the StatefulSet with that serviceName.") \
 	X(DNS_POD_UNSELECTED, "dns-pod-unselected", \
 	  "The Service does not select the pod.", NEXT_SELECTOR) \
 	X(DNS_SEARCH_NODATA, "dns-search-nodata", \
@@ -80,7 +81,8 @@
 	  "`internalTrafficPolicy` is `Local`, and the client's node is unknown.", \
 	  "Run `why` on that node, with NODE_NAME set.") \
 	X(SERVICE_NOT_TRANSLATED, "service-not-translated", \
-	  "An external host responds to the untranslated ClusterIP.", NEXT_KUBE_PROXY) \
+	  "An external host responds to the untranslated ClusterIP.", \
+	  NEXT_KUBE_PROXY " The Service CIDR must overlap no other network.") \
 	X(SERVICE_NO_ENDPOINTS, "service-no-endpoints", \
 	  "No endpoint is ready, and no selected pods are known.", \
 	  "Check the Service's selector and EndpointSlices.") \
