@@ -233,7 +233,7 @@ want_match 'says how to go back' 'helm -n kube-flannel rollback flannel' "$out"
 loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 wait_for 120 'it runs' runs_image "$loden_image"
 want_eq 'nothing of flannel is left in the DaemonSet' \
-	'add-cni-plugins ["run-flannel","run-loden","state","cni-bin","cni-parent","cni-conf","proc-sys-net","run-netns","flannel-cfg"]' \
+	'add-cni-plugins ["run-flannel","run-loden","state","cni-bin","cni-parent","cni-conf","proc-sys-net","flannel-cfg","run-netns"]' \
 	"$(spec | jq -r '.template.spec | "\(.initContainers | map(.name) | join(" ")) \([.volumes[].name] | tojson)"')"
 want_eq 'the values of the release stay' --iface=eth0 "$(spec | jq -r '.template.spec.containers[0].args[-1]')"
 want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
