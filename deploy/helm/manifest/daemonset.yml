@@ -128,7 +128,7 @@ spec:
             drop: [ALL]
             # NET_RAW: echo requests to other nodes, for loden nodes.
             # DAC_OVERRIDE: the CNI directories may belong to another user than root (Kubespray).
-            # BPF: to load the programs of the fast path. The agent drops it at its start.
+            # BPF: to load the eBPF programs. The agent drops it at its start.
             add: [NET_ADMIN, NET_RAW, DAC_OVERRIDE, BPF]
           seccompProfile:
             type: RuntimeDefault

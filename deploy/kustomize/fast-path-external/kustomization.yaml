@@ -1,4 +1,4 @@
-# Turns on the fast path, also for external traffic (docs/fast-path.md). Use it in place of ../fast-path:
+# Turns on the flow cache, also for external traffic (docs/fast-path.md). Use it in place of ../fast-path:
 #	resources: [../k3s]
 #	components: [../fast-path-external]
 apiVersion: kustomize.config.k8s.io/v1alpha1

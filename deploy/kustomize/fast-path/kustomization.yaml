@@ -1,4 +1,4 @@
-# Turns on the fast path (docs/fast-path.md). It goes with any of the other folders. In your own kustomization:
+# Turns on the flow cache (docs/fast-path.md). It goes with any of the other folders. In your own kustomization:
 #	resources: [../k3s]
 #	components: [../fast-path]
 apiVersion: kustomize.config.k8s.io/v1alpha1
