@@ -69,6 +69,7 @@ workload_add() {
 		      - name: web
 		        image: localhost/test:1
 		        command: [httpd, -f, -h, /etc]
+		        resources: {requests: {cpu: 250m}} # else it starves while Cilium compiles
 		        readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 2, timeoutSeconds: 5}
 		---
 		apiVersion: v1
@@ -93,6 +94,7 @@ workload_add() {
 		      - name: client
 		        image: localhost/test:1
 		        command: [sh, /requests/client, "$WEB:80", dns]
+		        resources: {requests: {cpu: 250m}}
 		        env: [{name: FROM, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]
 		        volumeMounts: [{name: requests, mountPath: /requests}]
 		      volumes: [{name: requests, hostPath: {path: $T/requests}}]
