@@ -71,6 +71,7 @@ void session_end_round(struct session *s, int result, unsigned pause_ms)
 	if (result < 0 && !s->is_retrying)
 		buffer_printf(&s->output.notes, "Trying again after an error: %s\n", s->failure);
 	s->is_retrying = result < 0;
+	s->saw_outage = false;
 	calls_fini(&s->calls);
 	arena_reset(&s->a);
 	calls_sleep(s, pause_ms);

@@ -37,7 +37,7 @@ struct session {
 	const char *failure;
 	bool prints_document; /* so remarks are no part of the output */
 	uint64_t deadline_ms; /* at which all calls time out; 0 = none */
-	bool saw_outage;      /* a call has timed out, or found the API server down */
+	bool saw_outage;      /* a call of this round timed out, or found the API server down */
 	bool is_retrying, is_ending;
 };
 
