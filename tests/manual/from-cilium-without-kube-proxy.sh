@@ -26,7 +26,7 @@ for node in a b; do
 	wait_for 60 "$node has kube-proxy's rules" on $node sh -c 'iptables-save | grep KUBE-SVC'
 done
 step_check Cilium
-step_prepare_cilium
+step_prepare_cilium '--set kubeProxyReplacement=false,bpf.masquerade=false,socketLB.enabled=true'
 step_install
 move_both 05-cilium.conflist
 run_inline 'helm -n kube-system uninstall cilium'

@@ -30,7 +30,7 @@ workload_add
 step_check Cilium
 want_match 'and counts its policy' '1 object.*CiliumNetworkPolicy will stop' "$out"
 want_match 'and avoids its port' 'backendPort=8473' "$VALUES"
-step_prepare_cilium
+step_prepare_cilium ''
 step_install
 step_move a 05-cilium.conflist
 step_move_back a 05-cilium.conflist

@@ -195,8 +195,10 @@ step_prepare_calico() {
 	run_block 'GlobalNetworkPolicy'
 }
 
-step_prepare_cilium() {
-	run_block 'upgrade cilium' "s|cilium/cilium --version VERSION|$CILIUM_CHART|
+step_prepare_cilium() { # FLAGS: further ones, from the page
+	[ -z "$1" ] ||
+		want_exit 'the page has them' 0 grep -F -- "\`$1\`" "$ROOT/docs/install/from-cilium-or-calico.md"
+	run_block 'upgrade cilium' "s|cilium/cilium --version VERSION|$CILIUM_CHART $1|
 		s|BYTES|$(on a ip -j link show cilium_host | jq '.[0].mtu')|"
 	want_no_request_failed 'Cilium is prepared'
 }
