@@ -349,7 +349,6 @@ static bool bridge_drops(struct ask *a)
 		ask_fill(a, "table", c.table);
 		ask_fill(a, "chain", c.chain);
 		ask_fill(a, "kind", c.plain ? "nftables" : "unusual name");
-		ask_fill(a, "policy", "{ policy accept; }");
 	}
 	return found;
 }
@@ -593,7 +592,7 @@ static const struct check checks[] = {
 		.found = bridge_drops,
 		.cause = "The nftables chain {table} {chain} drops every packet on every bridge",
 		.effect = "Pods on this node reach nothing, not even their own node",
-		.remedy = "{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
+		.remedy = "{kind=nftables}nft chain bridge {table} {chain} '{ policy accept; }'\n"
 			  "{kind=nftables}# also remove it from the configuration that is loaded "
 			  "at boot\n" UNUSUAL,
 	},

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other pod networks have left behind. It may be deleted if {kind} is "gone". */
+/* What other pod networks have left behind. It may be deleted if {kind} is "uninstalled". */
 #include <string.h>
 
 #include "diag/core/doctor/chain.h"
@@ -95,13 +95,14 @@ static bool has_pods(struct ask *a, const struct other_network *n)
  * is ready, and its leftovers can prevent that. */
 static const char *state_of(struct ask *a, const struct other_network *n)
 {
-	const char *gone = n == &other_network_table[OTHER_NETWORK_ANTREA] ? "Antrea" : "gone";
+	const char *gone =
+		n == &other_network_table[OTHER_NETWORK_ANTREA] ? "Antrea" : "uninstalled";
 
 	if (is_replaced(a, n))
 		return gone;
 	if (is_configured(a, n))
-		return "configured";
-	return has_pods(a, n) || a->missing.len ? "used" : gone;
+		return "still configured";
+	return has_pods(a, n) || a->missing.len ? "still used" : gone;
 }
 
 /* Returns whether the network has one kind of object here, and sets the proofs and words. */
@@ -209,7 +210,7 @@ static bool find_programs_left(struct ask *a, has_objects_fn *has_programs)
 		facts_find(a->facts, "kube-proxy/healthz", &f) && strcmp(f.value, "refused") == 0;
 
 	if (is_refused && !facts_find(a->facts, "process/kube-proxy", &f))
-		ask_fill(a, "kind", "serving");
+		ask_fill(a, "kind", "no kube-proxy");
 	return find_left(a, has_programs);
 }
 
@@ -385,14 +386,14 @@ static bool own_tables_are_left(struct ask *a)
 	return a->n_words;
 }
 
-#define MAY_RETURN                                                                               \
-	"{kind=configured}# it may only be restarting. If it was uninstalled, remove its CNI "   \
-	"configuration, and reboot\n"                                                            \
-	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, " \
+#define MAY_RETURN                                                                                     \
+	"{kind=still configured}# it may only be restarting. If it was uninstalled, remove its CNI "   \
+	"configuration, and reboot\n"                                                                  \
+	"{kind=still used}# pods may still use it. Restart the pods that have an address of {maker}, " \
 	"and run this again\n"
 
 #define NEEDS_KUBE_PROXY \
-	"{kind=serving}# Services may depend on them. Install kube-proxy, and run this again\n"
+	"{kind=no kube-proxy}# Services may depend on them. Install kube-proxy, and run this again\n"
 
 static const struct check checks[] = {
 	{
@@ -413,7 +414,7 @@ static const struct check checks[] = {
 		.found = pins_are_left,
 		.cause = "Pinned eBPF programs of {maker} remain, but {maker} is not running here",
 		.effect = "They can send connections for Services to pods that no longer exist",
-		.remedy = "{kind=gone}rm -r {dir}\n" NEEDS_KUBE_PROXY MAY_RETURN,
+		.remedy = "{kind=uninstalled}rm -r {dir}\n" NEEDS_KUBE_PROXY MAY_RETURN,
 	},
 	{
 		.id = "old-tc-filters-left",
@@ -423,7 +424,7 @@ static const struct check checks[] = {
 		.found = filters_are_left,
 		.cause = "tc filters of {maker} remain, but {maker} is not running here",
 		.effect = "They can send connections for NodePorts to pods that no longer exist",
-		.remedy = "{kind=gone}tc filter delete dev {link} {hook} "
+		.remedy = "{kind=uninstalled}tc filter delete dev {link} {hook} "
 			  "pref {pref} handle 1 bpf\n" NEEDS_KUBE_PROXY MAY_RETURN,
 	},
 	{
@@ -434,7 +435,7 @@ static const struct check checks[] = {
 		.found = links_are_left,
 		.cause = "{maker} interfaces remain, but {maker} is not running here",
 		.effect = "Its routes and rules can divert pod traffic",
-		.remedy = "{kind=gone}ip link delete {link}\n" MAY_RETURN
+		.remedy = "{kind=uninstalled}ip link delete {link}\n" MAY_RETURN
 			  "# a reboot removes all that is left, such as firewall rules",
 	},
 	{
@@ -445,11 +446,12 @@ static const struct check checks[] = {
 		.found = rules_are_left,
 		.cause = "{maker} firewall rules remain, but {maker} is not running here",
 		.effect = "A new pod that gets the address of an old one can be cut off",
-		.remedy = "{kind=gone}# a reboot removes them, too\n"
-			  "{kind=gone}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
-			  "-vE {pattern} | iptables-restore\n"
-			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
-			  "-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+		.remedy =
+			"{kind=uninstalled}# a reboot removes them, too\n"
+			"{kind=uninstalled}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
+			"-vE {pattern} | iptables-restore\n"
+			"{kind=uninstalled}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
+			"-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
 	},
 	{
 		.id = "old-routes-left",
@@ -459,7 +461,7 @@ static const struct check checks[] = {
 		.cause =
 			"{maker} routes remain in the pod network, but {maker} is not running here",
 		.effect = "This node does not reach new pods that get one of these addresses",
-		.remedy = "{kind=gone}ip route delete {prefix} proto {proto}\n" MAY_RETURN,
+		.remedy = "{kind=uninstalled}ip route delete {prefix} proto {proto}\n" MAY_RETURN,
 	},
 	{
 		.id = "route-hides-pods",

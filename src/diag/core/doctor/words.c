@@ -60,7 +60,7 @@ static bool add_filled(struct text *t, const char *words, size_t n, const struct
 		if (words == end)
 			break;
 		len = strcspn(++words, "}");
-		if (*words == '.') /* kubectl's JSONPath */
+		if (*words == '.' || *words == ' ') /* kubectl's JSONPath, or a block of nft */
 			text_add(t, "{%.*s}", (int)len, words);
 		else
 			more |= add_word(t, a, words, len, i);

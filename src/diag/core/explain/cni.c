@@ -210,7 +210,7 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "/var/lib/calico/nodename: no such file\n"
-			 "error getting ClusterInformation: connection is unauthorized",
+			 "error getting ClusterInformation",
 		.means = "The container runtime calls the CNI plugin of Calico, and Calico does "
 			 "not answer.",
 		.causes = "Calico was removed, but its file in /etc/cni/net.d stayed, and comes "

@@ -12,7 +12,7 @@ static const struct explain_row rows[] = {
 			 "the one in /etc/resolv.conf.",
 		.causes = "Only pods on some nodes: these nodes cannot reach the node on which "
 			  "CoreDNS runs. Run loden doctor on both.\n"
-			  "All pods: CoreDNS is not running.\n"
+			  "All pods: CoreDNS or kube-proxy is not running.\n"
 			  "Only names on the internet: CoreDNS cannot reach the node's DNS "
 			  "server.",
 		.next = "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"

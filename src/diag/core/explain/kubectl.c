@@ -247,7 +247,7 @@ static const struct explain_row rows[] = {
 			 "bridge-nf-call-iptables contents are not set to 1\n"
 			 "bridge-nf-call-iptables: No such file or directory",
 		.means = "The kernel module br_netfilter is not loaded, or is off. kubeadm and "
-			 "flanneld insist on it; Loden does not need it.",
+			 "flanneld insist on it; Loden's own plugins work without it.",
 		.causes = "Nothing loads the module at boot.\n"
 			  "The module is not installed. RHEL and its derivatives have it in the "
 			  "package kernel-modules-extra.",
