@@ -38,4 +38,6 @@ run_inline 'kubectl delete pods -A --field-selector spec.hostNetwork=false'
 want_workload_ready
 want_pods_reach_each_other
 want_exit 'the status is content' 0 on_laptop 'kubectl loden status --wait'
+# A deleted pod's namespace lasts while its TCP sockets retransmit their FIN.
+for node in a b; do wait_for 120 "$node has no interface of an old pod" prints_no lxc on $node ip link; done
 want_no_match 'doctor finds no leftover' '\[old-|taint' "$(must_print on_laptop 'kubectl loden doctor')"

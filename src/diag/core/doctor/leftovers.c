@@ -482,7 +482,8 @@ static const struct check checks[] = {
 		.remedy = "# after the other fixes, restart this node's pods. One without a "
 			  "controller does not return:\n"
 			  "kubectl delete pods -A --field-selector "
-			  "spec.hostNetwork=false,spec.nodeName={node}",
+			  "spec.hostNetwork=false,spec.nodeName={node}\n"
+			  "# the interface of a deleted pod can remain for two minutes",
 	},
 	{
 		.id = "loden-tables-left",
