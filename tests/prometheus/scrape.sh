@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A real Prometheus reads two agents: each query of the Grafana dashboard has a result, no alert is
-# there while all is well, and one begins when the network of a node does not work.
+# there while all is well, and one begins when both nodes become unready.
 PROGRAM=$(command -v prometheus) || {
 	echo "skip: needs Debian's package prometheus"
 	exit 77
@@ -48,8 +48,7 @@ while read -r query; do
 done <"$T/queries"
 
 want_eq 'no alert begins while all is well' '' "$(must query_prometheus ALERTS)"
-on a ip link set eth0 down
-on a ip route flush default
-wait_for 10 'a is not ready' agent_says 1 a
-on a ip link set eth0 up
+etcd_conf '{"Network":"typo"}'
+for node in a b; do wait_for 10 "$node is not ready" agent_says 1 $node; done
 wait_for 20 'an alert begins' has_result 'ALERTS{alertname="LodenNetworkDown"}'
+want_eq 'only one' 1 "$(query_prometheus ALERTS | wc -l)"
