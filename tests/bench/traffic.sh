@@ -65,7 +65,8 @@ networks="flannel ${networks:-loden}"
 [ -n "$json" ] || pass() { :; }
 
 # --- networks -------------------------------------------------------------------------------------
-# Network number N has the nodes nNa and nNb. The client is the pod nNa1, and the servers are nNa2 and nNb1.
+# Network N has the nodes netNa and netNb. The client is the pod netNa1, and the servers are netNa2 and netNb1.
+# A pod's name is its container id, of which Cilium needs five characters.
 
 # each_network FUNCTION: calls it with $name, $kind, $options, the nodes $a and $b, and their numbers $at_a and $at_b
 each_network() {
@@ -74,7 +75,7 @@ each_network() {
 		number=$((number + 1))
 		first=${network%%,*}
 		name=${first%%=*} kind=${first#*=} options=$(echo "${network#"$first"}" | tr , ' ')
-		a=n${number}a b=n${number}b at_a=$((2 * number - 1)) at_b=$((2 * number))
+		a=net${number}a b=net${number}b at_a=$((2 * number - 1)) at_b=$((2 * number))
 		"$1"
 	done
 }
@@ -240,8 +241,8 @@ time_add() {
 
 print_costs() {
 	case $kind in flannel) agent=flanneld ;; cilium*) agent=cilium ;; *) agent=agent ;; esac
-	printf '%-22s CNI ADD %s ms (median of 12), RSS of the agent %s kB\n' "$name" \
-		"$(sort -n "$T/$name.adds" | sed -n 6p)" "$(ps -o rss= -p "$(cat "$T/$agent-$a.pid")" | xargs)"
+	echo "add_ms $name $(xargs <"$T/$name.adds")"
+	echo "rss_kB $name $(ps -o rss= -p "$(cat "$T/$agent-$a.pid")" | xargs)"
 }
 
 print_table() {

@@ -69,6 +69,21 @@ bench_host-gw() {
 	path_rows
 }
 
+# The rows SETUP/NETWORK/…: Cilium's defaults beside vxlan, and its tuning beside host-gw, which has no overlay either.
+bench_cilium() {
+	local setup network path
+	reduced_by ROUNDS
+	for setup in default tuned; do
+		if [ $setup = default ]; then set -- cilium; else set -- --backend=host-gw cilium=cilium-tuned; fi
+		traffic --costs --paths=pod,local "$@" shortcut cached=both
+		for network in cilium shortcut cached; do
+			for path in pod local; do speed_rows $setup/$network/$path $network:$path; done
+		done
+		row $setup/add "$(marked add_ms shortcut)" "$(marked add_ms cilium)"
+		row $setup/rss "$(marked rss_kB shortcut)" "$(marked rss_kB cilium)"
+	done
+}
+
 bench_tending() {
 	measure tending.sh
 	row cpu "$(marked percent)"
