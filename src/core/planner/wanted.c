@@ -256,6 +256,8 @@ void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret)
 	struct peer *new;
 
 	in.n_peers = leases_take_new(&pl->learnt.leases, a, &new);
+	/* While deletions are held, the kernel still has the objects of peers that are gone. */
+	pl->learnt.leases.any_gone = mass_delete_holds(&pl->learnt.mass_delete);
 	in.peers = new;
 	want_build_peers(&in, a, ret);
 }

@@ -160,6 +160,11 @@ static bool is_urgent(const struct adopt *rule, const struct object *have)
 	       cidr_contains(dst, &rule->source);
 }
 
+bool adopt_may_delete_fdb(const struct fdb *have)
+{
+	return dev_is_overlay(have->dev) && have->permanent;
+}
+
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 {
 	if (rule->only_urgent && !is_urgent(rule, have))
@@ -179,7 +184,7 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 	case OBJECT_NEIGH:
 		return neigh_may_go(rule, have->neigh);
 	case OBJECT_FDB:
-		return dev_is_overlay(have->fdb->dev) && have->fdb->permanent;
+		return adopt_may_delete_fdb(have->fdb);
 	case OBJECT_WG_PEER:
 		return wg_peer_may_go(have->wg_peer);
 	case OBJECT_ROUTE:

@@ -75,6 +75,8 @@ void adopt_leak_guard(struct adopt *rule, const struct peer *peers, size_t n, st
 
 /* May `have`, which is not wanted, be deleted? */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);
+/* The same for an FDB entry, on which no rule has an effect. */
+bool adopt_may_delete_fdb(const struct fdb *have);
 
 /* Does it belong to flannel's firewall? Such objects are deleted only after a dump has shown that
  * our own rules are in force. One plan cannot do both: if an op fails, the next ones still run. */

@@ -169,18 +169,22 @@ static void feed_equal(struct diff *d, enum object_kind kind, size_t i)
 }
 
 /* Returns whether an unwanted object may be deleted. An FDB entry does not show who made it, so it
- * is deleted only together with a neighbour entry that has the same MAC address. */
+ * is deleted together with the last neighbour entry that has its MAC address. That also holds
+ * without a sweep, because a replaced neighbour entry leaves no proof for a later one. */
 static bool may_go(struct diff *d, const struct object *have)
 {
-	if (!d->sweep || !adopt_may_delete(d->sweep, have))
-		return false;
-	return have->kind != OBJECT_FDB || macs_has(&d->stale, have->fdb->dev, &have->fdb->mac);
+	const struct fdb *f = have->fdb;
+
+	if (have->kind != OBJECT_FDB)
+		return d->sweep && adopt_may_delete(d->sweep, have);
+	return adopt_may_delete_fdb(f) && macs_has(&d->stale, f->dev, &f->mac) &&
+	       !macs_has(&d->kept, f->dev, &f->mac);
 }
 
-static void note_stale(struct diff *d, const struct object *have)
+static void note_mac(struct diff *d, const struct object *have, struct macs *set)
 {
 	if (have->kind == OBJECT_NEIGH)
-		macs_add(&d->stale, have->neigh->dev, &have->neigh->mac, d->arena);
+		macs_add(set, have->neigh->dev, &have->neigh->mac, d->arena);
 }
 
 /* Plans to reattach a detached port or to correct its isolation, if a bridge is wanted. A routed
@@ -219,8 +223,10 @@ void diff_feed(struct diff *d, const struct object *have)
 	i = find(d, have);
 	if (i < 0) {
 		if (may_go(d, have)) {
-			note_stale(d, have);
+			note_mac(d, have, &d->stale);
 			add_extra(d, have->kind, keep(d, have), false);
+		} else if (have->kind == OBJECT_NEIGH && have->neigh->permanent) {
+			note_mac(d, have, &d->kept);
 		}
 		return;
 	}
@@ -229,7 +235,7 @@ void diff_feed(struct diff *d, const struct object *have)
 		feed_equal(d, have->kind, (size_t)i);
 		return;
 	}
-	note_stale(d, have);
+	note_mac(d, have, &d->stale);
 	feed_different(d, have, (size_t)i);
 	if (have->kind == OBJECT_LINK && link_compare(want.link, have->link, NULL) == LINK_RECREATE)
 		d->lost_devs |= 1u << want.link->dev;

@@ -56,6 +56,7 @@ struct diff {
 	unsigned pack_tried;		 /* kinds */
 
 	struct macs stale;  /* of neighbours that go or change: their FDB entries may be deleted */
+	struct macs kept;   /* of neighbours that stay although they are not wanted */
 	unsigned lost_devs; /* bits of enum dev: links that will be recreated */
 
 	/* Where diff_next() goes on. */
