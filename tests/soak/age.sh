@@ -3,6 +3,9 @@
 # Runs the age soak (README.md) with the options of age.py.
 . "$(dirname "$0")/../kube/policies.sh"
 
+# shellcheck disable=SC2034 # for lib.sh
+case $* in *lsan*) SANDBOX_FREE=1 ;; esac # that agent has no sandbox, and logs it
+
 # These save CPU time in etcd and the API server.
 export GOGC=800 GOMAXPROCS=1
 kube_up
