@@ -15,7 +15,7 @@ LAPTOP=$T/laptop REGISTRY=192.168.77.254:5000
 laptop_up() {
 	mkdir -p "$LAPTOP/bin" "$LAPTOP/clone" "$LAPTOP/tmp"
 	laptop_install "$KUBE_BIN/kubectl" sh awk cat cp cut date grep head mkfifo mktemp mv rm sed sleep sort stty tail \
-		tee tr wc
+		tee tr wc tar gzip
 	ln -s "$ROOT/deploy" "$ROOT/examples" "$LAPTOP/clone"
 	# The build has the tools of this machine, leaves build/manifests alone, and is for one architecture.
 	cat >"$LAPTOP/clone/dev" <<-END
