@@ -250,7 +250,7 @@ static void test_fdb_entries_go_with_neighbours(void **state)
 		    "fdb.del 02:00:00:00:00:08 dev vx dst -\n"
 		    "fdb.del 02:00:00:00:00:09 dev vx dst -\n"
 		    "neigh.del 10.1.0.9 dev vx mac 02:00:00:00:00:08\n");
-	/* While deletions are held, only that of the replaced neighbour goes, unless another has it. */
+	/* Without a sweep, only the replaced neighbour's goes, unless another one needs it. */
 	assert_plan(have, ARRAY_SIZE(have), OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB), NULL,
 		    4,
 		    "neigh.set 10.1.0.0 dev vx mac 02:00:00:00:00:01 (was mac 02:00:00:00:00:09)\n"

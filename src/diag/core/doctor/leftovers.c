@@ -386,14 +386,15 @@ static bool own_tables_are_left(struct ask *a)
 	return a->n_words;
 }
 
-#define MAY_RETURN                                                                                     \
-	"{kind=still configured}# it may only be restarting. If it was uninstalled, remove its CNI "   \
-	"configuration, and reboot\n"                                                                  \
-	"{kind=still used}# pods may still use it. Restart the pods that have an address of {maker}, " \
-	"and run this again\n"
+#define MAY_RETURN                                                                            \
+	"{kind=still configured}# it may only be restarting. If it was uninstalled, remove "  \
+	"its CNI configuration, and reboot\n"                                                 \
+	"{kind=still used}# pods may still use it. Restart the pods that have an address of " \
+	"{maker}, and run this again\n"
 
-#define NEEDS_KUBE_PROXY \
-	"{kind=no kube-proxy}# Services may depend on them. Install kube-proxy, and run this again\n"
+#define NEEDS_KUBE_PROXY                                                                  \
+	"{kind=no kube-proxy}# Services may depend on them. Install kube-proxy, and run " \
+	"this again\n"
 
 static const struct check checks[] = {
 	{
@@ -446,12 +447,11 @@ static const struct check checks[] = {
 		.found = rules_are_left,
 		.cause = "{maker} firewall rules remain, but {maker} is not running here",
 		.effect = "A new pod that gets the address of an old one can be cut off",
-		.remedy =
-			"{kind=uninstalled}# a reboot removes them, too\n"
-			"{kind=uninstalled}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
-			"-vE {pattern} | iptables-restore\n"
-			"{kind=uninstalled}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
-			"-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+		.remedy = "{kind=uninstalled}# a reboot removes them, too\n"
+			  "{kind=uninstalled}rules=$(iptables-save) && printf '%s\\n' \"$rules\" "
+			  "| grep -vE {pattern} | iptables-restore\n"
+			  "{kind=uninstalled}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" "
+			  "| grep -vE {pattern} | ip6tables-restore\n" MAY_RETURN,
 	},
 	{
 		.id = "old-routes-left",
