@@ -167,6 +167,8 @@ class Function:
             yield from self.shape(path, words[0])
         elif name == 'lines_json':
             yield from ((path, 'array'), (path + '[]', 'string'))
+        elif name == 'lines_json_or_null':
+            yield from ((path, 'string'), (path, 'null'))
         elif name in self.others:
             yield from Function(self.source, name).printed(path, 'return')
         else:
