@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # The networks `cilium` and `cilium-tuned` of traffic.sh: the real agent, operator and CNI plugin, with the chart's
-# ConfigMap. They run without containers, behind tests/kube/cilium-guard.sh. A run can have only one of the two.
+# ConfigMap. They run without containers, behind tests/tools/cilium-guard.sh. A run can have only one of the two.
 CILIUM=$LODEN_PEERS/cilium
 
 # The recommendation of Cilium's tuning guide, for IPv4. netkit is added if the kernel has it.
@@ -23,7 +23,7 @@ cilium_configure_() { # KIND
 		while read -r key_ value_; do printf %s "$value_" >"$T/cilium/config/$key_"; done
 	for program_ in daemon:agent operator:operator-generic; do
 		ln -s "$CILIUM/${program_%:*}" "$T/cilium/real/cilium-${program_#*:}"
-		install "$ROOT/tests/kube/cilium-guard.sh" "$T/cilium/cilium-${program_#*:}"
+		install "$ROOT/tests/tools/cilium-guard.sh" "$T/cilium/cilium-${program_#*:}"
 	done
 	ln -s "$CILIUM/responder" "$T/cilium/cilium-health-responder"
 	ln -s "$(command -v clang-19)" "$T/cilium/clang"

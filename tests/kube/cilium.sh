@@ -6,7 +6,7 @@
 #
 # Cilium sets sysctls of the whole kernel, attaches programs to the root cgroup, and enters process 1's namespaces.
 # Here it gets copies of those sysctls, its machine's cgroup, and no init container with the host's /proc.
-# cilium-guard.sh checks that before each start. It also has fewer capabilities, and no Envoy.
+# tests/tools/cilium-guard.sh checks that before each start. It also has fewer capabilities, and no Envoy.
 if [ -z "${LODEN_SANDBOX:-}" ]; then
 	for program_ in clang-19 bpftool ipset; do
 		command -v $program_ >/dev/null || { echo "skip: no $program_" && exit 77; }
@@ -32,7 +32,7 @@ image_cilium() {
 	image_iptables "$root_"
 	for program_ in daemon:agent operator:operator-generic cilium-dbg:dbg cilium-health:health; do
 		cp "$CILIUM/${program_%:*}" "$root_/bin/real/cilium-${program_#*:}"
-		install "$ROOT/tests/kube/cilium-guard.sh" "$root_/bin/cilium-${program_#*:}"
+		install "$ROOT/tests/tools/cilium-guard.sh" "$root_/bin/cilium-${program_#*:}"
 	done
 	cp "$CILIUM/responder" "$root_/bin/cilium-health-responder"
 	cp "$CILIUM/cilium-cni" "$root_/opt/cni/bin"
@@ -69,7 +69,7 @@ kernel_state_() {
 # cilium_install [FLAG…]: installs the chart, with these further flags of Helm
 cilium_install() {
 	want_exit 'outside of its container, the guard refuses to start Cilium' 1 \
-		on a env CILIUM_GUARD=try sh "$ROOT/tests/kube/cilium-guard.sh"
+		on a env CILIUM_GUARD=try sh "$ROOT/tests/tools/cilium-guard.sh"
 	kernel_state_ >"$T/kernel-state"
 	want_exit 'Cilium is installed' 0 helm -n kube-system install cilium "$CILIUM_CHART" \
 		--set image.override=localhost/cilium:1,operator.image.override=localhost/cilium:1 \

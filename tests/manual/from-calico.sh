@@ -13,7 +13,7 @@ export KUBE_ADMISSION=no # the chart has these policies
 
 # imitate_felix NODE NUMBER NUMBER_OF_PEER
 imitate_felix() {
-	install "$ROOT/tests/kube/calico-cni.sh" "$T/disk-$1/opt/cni/bin/calico"
+	install "$ROOT/tests/tools/calico-cni.sh" "$T/disk-$1/opt/cni/bin/calico"
 	on "$1" sh -e <<-END
 		sysctl -qw net.ipv4.ip_forward=1
 		ip link add vxlan.calico up address 66:00:00:00:00:0$2 mtu 1450 type vxlan id 4096 dstport 4789 dev eth0 nolearning
