@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# timeout: 1200
+# timeout: 1800
 # `kubectl loden` on two machines with real kubelets: with both families, with a closed firewall,
 # with few rights, and with a dead machine. Its short-lived pods do not stay, however it ends.
 KUBE_FAMILY=46
@@ -77,8 +77,10 @@ for pod in client:a web:b; do
 		--command -- httpd -f -p 8080
 done
 quiet kubectl -n web expose pod web --name=shop --port=80 --target-port=8080 --cluster-ip=10.96.0.80
-quiet kubectl -n web run dns --image=localhost/test:1 --command \
-	--overrides='{"spec":{"nodeName":"b","dnsPolicy":"None","dnsConfig":{"nameservers":["192.168.77.254"]}}}' -- \
+# The DNS server requests CPU time, as CoreDNS does.
+quiet kubectl -n web run dns --image=localhost/test:1 --command --override-type=strategic \
+	--overrides='{"spec":{"nodeName":"b","dnsPolicy":"None","dnsConfig":{"nameservers":["192.168.77.254"]},
+		"containers":[{"name":"dns","resources":{"requests":{"cpu":"100m"}}}]}}' -- \
 	dnsmasq --no-daemon --user=root --conf-file=/dev/null --no-resolv --no-hosts --address=/#/ \
 	--server=/far.example/192.168.77.254 --host-record=kubernetes.default.svc.cluster.local,10.96.0.1 \
 	--host-record=shop.web.svc.cluster.local,10.96.0.80 --host-record=dns.web.svc.cluster.local,10.96.0.53 \

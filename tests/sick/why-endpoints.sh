@@ -91,6 +91,23 @@ while p := raw.recv(999):
         udp.sendto(p[28:30] + b"\x81\x80" + p[32:], (socket.inet_ntoa(p[12:16]), struct.unpack("!H", p[20:22])[0]))'
 wait_for 10 'it listens' in_pod b1 sh -c 'ss -Hlun | grep :53'
 want_verdict 1 '\[checksum-offload].*6 of 24' why "$B:53/udp"
+# pausing_server SECONDS: pauses after its fourth reply, as on a busy node
+pausing_server() {
+	stop dns
+	on_bg b dns ip netns exec b1 python3 -c 'import itertools, socket, sys, time
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(("", 53))
+for number in itertools.count():
+    query, client = udp.recvfrom(999)
+    if number == 4:
+        time.sleep(int(sys.argv[1]))
+    udp.sendto(query[:2] + b"\x81\x80" + query[4:], client)' "$1"
+	wait_for 10 'it listens' in_pod b1 sh -c 'ss -Hlun | grep :53'
+}
+pausing_server 1
+want_exit 'late replies are no packet loss' 0 why "$A" "$B:53/udp"
+pausing_server 60
+want_verdict 1 '\[packet-loss].*20 of 24' why "$A" "$B:53/udp"
 on a ip route add 203.0.113.0/24 via $CLIENT
 ip address add 203.0.113.9/32 dev lo
 nft 'table ip far { chain c { type filter hook input priority 0; tcp dport 81 drop; }; }'

@@ -208,10 +208,10 @@ static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
 		.target_fd = e->to.fd,
 		.outer = e->tables.node,
 		.outer_port = e->sealed_port,
-		.ms = PROBE_MS,
 	};
 
 	why_ask_path(facts->buf, &ask.path);
+	ask.ms = ask.path.protocol == IPPROTO_UDP ? PROBE_PAUSED_MS : PROBE_MS;
 	ask.links[WATCH_LINK_ROUTE_TO] = route_to(&e->tables.to).oif;
 	ask.links[WATCH_LINK_ROUTE_FROM] = route_to(&e->tables.from).oif;
 	if (ip_is_set(&e->tables.node))

@@ -440,16 +440,28 @@ static void end_pairs(struct run *r, struct text *facts)
 			  s->mtu[PROBE_LATER_FULL], s->fragmented ? " fragmented" : "");
 }
 
+/* Returns how long the run may take. UDP replies come from a process, which a busy node can pause.
+ * So replies that arrive without a gap and then stop may be late, and not lost. */
+static uint64_t time_limit_ms(const struct run *r)
+{
+	const struct probe_state *f = r->states;
+	const bool has_gap = f->answered & (f->answered + 1);
+	const bool replies_stopped = f->answered && !has_gap && !is_done(f);
+
+	return r->path->protocol == IPPROTO_UDP && replies_stopped ? PROBE_PAUSED_MS : PROBE_MS;
+}
+
 static void send_and_wait(struct run *r)
 {
 	const uint64_t start_ms = clock_ms();
 	uint64_t read_ms = start_ms;
 	bool waits = true;
 
-	for (uint64_t ms = 0; waits && ms < PROBE_MS; ms = clock_ms() - start_ms) {
+	for (uint64_t ms = 0; waits && ms < time_limit_ms(r); ms = clock_ms() - start_ms) {
 		struct pollfd fds[PROBES_MAX + 1];
 		const unsigned pairs_ms = send_pairs(r);
-		uint64_t next_ms = pairs_ms ? MIN(ms + pairs_ms, (uint64_t)PROBE_MS) : PROBE_MS;
+		const uint64_t limit_ms = time_limit_ms(r);
+		uint64_t next_ms = pairs_ms ? MIN(ms + pairs_ms, limit_ms) : limit_ms;
 
 		for (size_t i = 0; i < r->n; i++) {
 			struct probe_state *f = &r->states[i];

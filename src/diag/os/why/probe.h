@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_PROBE_H
 #define DIAG_OS_WHY_PROBE_H
-/* Sends probes and waits for their answers, all at the same time, for PROBE_MS at most:
+/* Sends probes and waits for their answers, all at the same time, normally for PROBE_MS at most:
  *
  *	probe/from pod
  *	connect/to answer 312 packets 24 which fffffe
@@ -20,7 +20,8 @@
 
 #include "diag/os/why/watch.h"
 
-#define PROBE_MS WATCH_ANSWERS_MS
+#define PROBE_MS	WATCH_ANSWERS_MS
+#define PROBE_PAUSED_MS 3000 /* instead, while a UDP server may have paused */
 
 struct probe_sender {
 	int pod_fd;	  /* its network namespace; -1 = it cannot be entered */
