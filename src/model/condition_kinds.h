@@ -60,8 +60,8 @@
 	  "Some probed nodes do not respond.", "See which: loden nodes", \
 	  .primary = true, FAILS(POD_TO_POD)) \
 	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, \
-	  "The previous agent reported lost nodes, and probes have no result yet. At most 40 s.", \
-	  "Probe them now: loden nodes", .primary = true) \
+	  "The previous agent reported lost nodes, and probes have no result yet. This lasts at " \
+	  "most 40 s.", "Probe them now: loden nodes", .primary = true) \
 	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, \
 	  "A command of the `extension` backend fails.", \
 	  "Correct the command. If its text changes, restart the agent.", .primary = true) \
@@ -126,7 +126,7 @@
 	  FAILS(UNIQUE_ADDRESSES)) \
 	X(POD_INTERFACE_LOST, "pod-interface-lost", SEVERITY_FAULT, \
 	  "The interface of a running pod has been down or missing for 20 s.", \
-	  "Set the interface up, or recreate the pod.", FAILS(POD_TO_POD)) \
+	  "Bring the interface up, or recreate the pod.", FAILS(POD_TO_POD)) \
 	X(SERVICES_UNREACHABLE, "services-unreachable", SEVERITY_FAULT, \
 	  "Three new connections in a row from the pod bridge to a Service have failed.", \
 	  NEXT_DOCTOR, FAILS(SERVICES)) \
@@ -162,7 +162,7 @@
 	  "Restart the DaemonSet. See docs/install/settings.md") \
 	X(UPLINK_KEPT, "uplink-kept", SEVERITY_RISK, \
 	  "The default route has moved, and pod traffic stays on its interface until the agent " \
-	  "restarts.", "Choose one with --iface. See docs/install/settings.md") \
+	  "restarts.", "Choose the interface with --iface. See docs/install/settings.md") \
 	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK, \
 	  "Pod traffic does not use the interface with the Node's InternalIP.", \
 	  "Choose the interface with --iface.") \

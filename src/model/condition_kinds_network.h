@@ -59,10 +59,11 @@
 	  "The API server returns status 429.", "Check its load. The agent retries.") \
 	/* Backends and encryption. */ \
 	X(HOST_PORT_CONFLICT, "host-port-conflict", SEVERITY_FAULT, \
-	  "A pod has taken the backend's UDP port as its `hostPort`.", "Give it another one.") \
+	  "A pod has taken the backend's UDP port as its `hostPort`.", \
+	  "Give the pod another hostPort.") \
 	X(HANDSHAKE_MISSING, "handshake-missing", SEVERITY_FAULT, \
-	  "A WireGuard peer does not respond. A risk during a backend change, or if all nodes " \
-	  "respond to probes.", \
+	  "A WireGuard peer does not respond. This is only a risk during a backend change, or " \
+	  "if all nodes respond to probes.", \
 	  "Allow its UDP port. If both nodes are behind NAT, set Backend.Relay.") \
 	X(POD_MTU_MIXED, "pod-mtu-mixed", SEVERITY_FAULT, \
 	  "Pods have two MTUs. They started while it changed, as on a node that was off during " \
@@ -79,7 +80,7 @@
 	  "The new backend needs a restart of the agent.", NEXT_REMEDY, \
 	  .remedy = FIX_BACKEND_WAITS) \
 	X(BACKEND_UNNAMED, "backend-unnamed", SEVERITY_RISK, \
-	  "The configuration has no `Backend`. A fault if that keeps IPv6 off.", \
+	  "The configuration has no `Backend`. This is a fault if it keeps IPv6 off.", \
 	  "Set Backend.Type. See docs/backends/README.md") \
 	X(CHANGE_IN_PROGRESS, "change-in-progress", SEVERITY_RISK, \
 	  "A backend change has not ended yet.", "Wait. See docs/backends/change.md") \
@@ -88,8 +89,8 @@
 	X(POD_MTU_KEPT, "pod-mtu-kept", SEVERITY_RISK, \
 	  "Running pods keep an earlier MTU.", "To change it, drain or reboot the node.") \
 	X(PATH_MTU_LOW, "path-mtu-low", SEVERITY_RISK, \
-	  "The path to a node has a small MTU, which its route now has. A fault if the backend " \
-	  "sets no routes.", "Find the hop with the small MTU, and raise it.") \
+	  "The path to a node has a small MTU, which its route now has. This is a fault if the " \
+	  "backend sets no routes.", "Find the hop with the small MTU, and raise it.") \
 	X(CHECKSUM_OFFLOAD_OFF, "checksum-offload-off", SEVERITY_RISK, \
 	  "The NIC corrupts checksums, so the kernel computes them.", \
 	  "No fix is needed: Loden has turned the offload off.") \
@@ -97,7 +98,8 @@
 	  "The forwarder of the `udp` backend has exited.", \
 	  "The agent restarts it. If this recurs, report a bug.") \
 	X(NETWORK_OVERLAPS_HOST, "network-overlaps-host", SEVERITY_RISK, \
-	  "Too many networks of the host lie inside `Network`.", "Choose one only for pods.") \
+	  "Too many networks of the host lie inside `Network`.", \
+	  "Choose a Network that only pods use.") \
 	X(CLEAR_PACKETS_DROPPED, "clear-packets-dropped", SEVERITY_RISK, \
 	  "Unencrypted packets from pod addresses were dropped.", NEXT_REMEDY, \
 	  .remedy = FIX_UNENCRYPTED_DROPPED) \

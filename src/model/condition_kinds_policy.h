@@ -15,38 +15,39 @@
 	  .unready = true, FAILS(NEW_PODS)) \
 	X(POLICY_RULES_REFUSED, "policy-rules-refused", SEVERITY_FAULT, \
 	  "The kernel refuses the policy rules, as without `nft_fib`. The node is unready, and " \
-	  "no pod can start. Only a risk in `audit`.", \
+	  "no pod can start. In audit mode, this is only a risk.", \
 	  "Install the kernel modules. See docs/policies.md") \
 	X(POLICY_INCOMPLETE, "policy-incomplete", SEVERITY_FAULT, \
-	  "The kernel refuses the policy rules for the bridge, so pods can bypass policies. A " \
-	  "risk in `audit`.", "Use a kernel with CONFIG_NF_TABLES_BRIDGE. See docs/policies.md") \
+	  "The kernel refuses the policy rules for the bridge, so pods can bypass policies. In " \
+	  "audit mode, this is only a risk.", \
+	  "Use a kernel with CONFIG_NF_TABLES_BRIDGE. See docs/policies.md") \
 	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT, \
 	  "A policy key of the ConfigMap is invalid. Its last valid value stays in use.", \
 	  "Correct that key.") \
 	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT, \
 	  "The agent cannot follow NetworkPolicies, ClusterNetworkPolicies, or the Namespaces, " \
-	  "Pods or Nodes that they need. A risk in `audit`.", \
+	  "Pods or Nodes that they need. In audit mode, this is only a risk.", \
 	  "If access is forbidden, apply the ClusterRole in deploy/kube-loden.yml.") \
 	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT, \
 	  "A pod was refused its network within the last minute, and has not started since.", \
 	  "Check that the API has its Pod, or the mirror Pod of a static pod.", FAILS(NEW_PODS)) \
 	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT, \
-	  "An object or a namespace exceeds a limit. A risk in `audit`, or if it concerns no " \
-	  "local pod.", "Make it smaller. See docs/reference/policy-limits.md") \
+	  "An object or a namespace exceeds a limit. This is only a risk in audit mode, or if " \
+	  "it concerns no local pod.", "Make it smaller. See docs/reference/policy-limits.md") \
 	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT, \
-	  "A change of a policy or pod has been pending for more than 10 s. A risk in `audit`.", \
-	  "Unless the agent waits for the API server, raise its CPU request.") \
+	  "A change of a policy or pod has been pending for more than 10 s. In audit mode, this " \
+	  "is only a risk.", "Unless the agent waits for the API server, raise its CPU request.") \
 	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT, \
-	  "The kernel refuses elements of the policy sets, so no pod can start. A risk in " \
-	  "`audit`.", NEXT_MESSAGE) \
+	  "The kernel refuses elements of the policy sets, so no pod can start. In audit mode, " \
+	  "this is only a risk.", NEXT_MESSAGE) \
 	/* The faults above may explain it. */ \
 	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT, \
 	  "The last two attempts to give a pod its interface and address failed, the later one " \
 	  "within a minute.", NEXT_DOCTOR, FAILS(NEW_PODS)) \
 	X(POLICY_INVALID, "policy-invalid", SEVERITY_FAULT, \
 	  "A part of a policy is invalid or unsupported. In a NetworkPolicy it allows nothing; " \
-	  "in a ClusterNetworkPolicy it can deny all traffic. A risk in `audit`.", \
-	  "Correct that part. See docs/reference/policies.md") \
+	  "in a ClusterNetworkPolicy it can deny all traffic. In audit mode, this is only a " \
+	  "risk.", "Correct that part. See docs/reference/policies.md") \
 	X(POLICY_RECHECK_FAILED, "policy-recheck-failed", SEVERITY_FAULT, \
 	  "Connections continue that a changed policy forbids.", NEXT_MESSAGE) \
 	X(POLICY_MEMORY_LOW, "policy-memory-low", SEVERITY_RISK, \

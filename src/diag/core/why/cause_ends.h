@@ -6,9 +6,10 @@
 /* clang-format off */
 #define WHY_END_CAUSES(X) \
 	X(VETH_DOWN, "veth-down", "port", \
-	  "A pod's interface is down.", "Set it up, or recreate the pod.") \
+	  "A pod's interface is down.", "Bring the interface up, or recreate the pod.") \
 	X(VETH_DETACHED, "veth-detached", "port", \
-	  "A pod is detached from the bridge.", "Attach it again, or recreate the pod.") \
+	  "A pod is detached from the bridge.", \
+	  "Recreate the pod, or attach its veth: ip link set dev VETH master cni0") \
 	X(VETH_MTU_MISMATCH, "veth-mtu-mismatch", "port", \
 	  "The ends of a veth pair have different MTUs.", "Give both the same MTU.") \
 	X(CONNECTION_REFUSED, "connection-refused", "port", \

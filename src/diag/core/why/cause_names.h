@@ -32,7 +32,7 @@
 	  "The client's `dnsPolicy` bypasses cluster DNS.", NEXT_DNS_POLICY) \
 	X(DNS_POD_SUBDOMAIN, "dns-pod-subdomain", \
 	  "The pod's `subdomain` is not the requested Service.", \
-	  "Recreate the pod with it, or the StatefulSet with that serviceName.") \
+	  "Recreate the pod with that spec.subdomain, or the StatefulSet with that serviceName.") \
 	X(DNS_POD_UNSELECTED, "dns-pod-unselected", \
 	  "The Service does not select the pod.", NEXT_SELECTOR) \
 	X(DNS_SEARCH_NODATA, "dns-search-nodata", \
@@ -53,7 +53,8 @@
 	X(DNS_WRONG_DOMAIN, "dns-wrong-domain", \
 	  "The name does not end with the cluster domain.", "Leave the domain out.") \
 	X(DNS_WRONG_SERVER, "dns-wrong-server", \
-	  "kubelet's `clusterDNS` is not a DNS Service.", "Set it to that Service's IP.") \
+	  "kubelet's `clusterDNS` is not a DNS Service.", \
+	  "Set kubelet's clusterDNS to the IP of the DNS Service.") \
 	X(ENDPOINT_ONLY_VIA_SERVICE, "endpoint-only-via-service", \
 	  "The Service works, but its pod IPs do not.", \
 	  "If clients use pod IPs, run `why` for one of the pods.") \

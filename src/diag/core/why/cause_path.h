@@ -16,10 +16,12 @@
 	X(PEER_AGENT_MISSING, "peer-agent-missing", "agent", \
 	  "No agent has registered the pod's node.", "Check the agent's pod there.") \
 	X(DUPLICATE_PUBLIC_IP, "duplicate-public-ip", "address", \
-	  "Two nodes share a public IP.", "Set --iface to the interface between them.") \
+	  "Two nodes share a public IP.", \
+	  "On both nodes, set --iface to an interface that has a unique address and reaches the " \
+	  "other node.") \
 	X(MACVLAN_PARENT, "macvlan-parent", "interface", \
 	  "A macvlan or ipvlan parent cannot reach the server.", \
-	  "Use the pod IP, or give the node such an interface.") \
+	  "Use the pod IP, or give the node its own macvlan or ipvlan interface.") \
 	X(PEER_IP_IS_LOCAL, "peer-ip-is-local", "address", \
 	  "The other node's public IP is configured here, too.", \
 	  "Remove it here. On kube-ipvs0, it is a Service's external IP.") \
@@ -35,7 +37,8 @@
 	X(NETWORK_OVERLAP, "network-overlap", "address", \
 	  "A host subnet overlaps the server's network.", "Renumber one of the two.") \
 	X(ADDRESS_UNALLOCATED, "address-unallocated", "address", \
-	  "The address is in no node's subnet.", "Check that a pod has it.") \
+	  "The address is in no node's subnet.", \
+	  "Check that a pod has this address: kubectl get pods -A -o wide") \
 	X(NODE_LOCAL_DNS_MISSING, "node-local-dns-missing", "address", \
 	  "NodeLocal DNSCache is not set up.", \
 	  "Run it on that node, or correct kubelet's clusterDNS.") \
@@ -44,7 +47,7 @@
 	X(INTERFACE_MISSING, "interface-missing", "interface", \
 	  "An interface on the path is missing.", NEXT_AGENT_REPAIRS) \
 	X(INTERFACE_DOWN, "interface-down", "interface", \
-	  "An interface on the path is down.", "Set it up: ip link set dev INTERFACE up") \
+	  "An interface on the path is down.", "Bring it up: ip link set dev INTERFACE up") \
 	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "interface", \
 	  "A node's VTEP MAC differs from its lease.", NEXT_AGENT_REPAIRS) \
 	X(PTP_ROUTE_MISSING, "ptp-route-missing", "route", \
@@ -53,7 +56,7 @@
 	  "IP forwarding is off.", "Set the sysctl that `why` names to 1.") \
 	X(IP_RULE, "ip-rule", "rule", \
 	  "Policy routing diverts the traffic.", \
-	  "Exempt cluster traffic from that rule, unless a VPN must carry it.") \
+	  "Exempt cluster traffic from the rule that `why` names, unless a VPN must carry it.") \
 	X(REJECT_ROUTE, "reject-route", "route", \
 	  "A route discards the traffic.", "Unless that is intended, remove the route.") \
 	X(NO_DEFAULT_ROUTE, "no-default-route", "route", \
@@ -75,7 +78,7 @@
 	X(FDB_ENTRY, "fdb-entry", "FDB", \
 	  "The other node's FDB entry is missing or wrong.", NEXT_AGENT_REPAIRS) \
 	X(WIREGUARD_PEER_MISSING, "wireguard-peer-missing", "peer", \
-	  "The other node is no WireGuard peer.", NEXT_AGENT_REPAIRS) \
+	  "The other node is not a WireGuard peer.", NEXT_AGENT_REPAIRS) \
 	X(UNENCRYPTED_DROPPED, "unencrypted-dropped", "encryption", \
 	  "Loden drops unencrypted traffic.", \
 	  "Check --ip-masq, and look for a leftover flannel.1 on the other node.") \
@@ -86,7 +89,7 @@
 	  "A NetworkPolicy or ClusterNetworkPolicy denies the traffic.", \
 	  "If the connection should work, change the policies as `why` shows.") \
 	X(UNKNOWN_TUNNEL_SOURCE, "unknown-tunnel-source", "guard", \
-	  "Overlay packets come from no node's public IP.", \
+	  "The source of overlay packets is not a node's public IP.", \
 	  "Set the sender's --iface, or behind NAT its annotation public-ip-overwrite.") \
 	X(FIREWALL_DROP, "firewall-drop", "firewall", \
 	  "A netfilter rule or chain policy blocks the traffic.", \
@@ -152,7 +155,7 @@
 	X(WRONG_DESTINATION_MAC, "wrong-destination-mac", "interface", \
 	  "Frames arrive with a wrong destination MAC.", "Check the sender's neighbour entries.") \
 	X(KERNEL_DROP, "kernel-drop", "lost", \
-	  "A counter, drop reason or setting proves a kernel drop.", \
+	  "The kernel drops the packets, as a counter, drop reason or setting shows.", \
 	  "Correct the setting, limit or filter that `why` names.") \
 	X(LOST_IN_HOST, "lost-in-host", "lost", \
 	  "Traffic is lost inside a node or pod.", \
@@ -214,7 +217,8 @@
 	X(TRAFFIC_SHAPED, "traffic-shaped", "speed", \
 	  "Traffic control applies to this path.", "If it is slow, see: tc -s qdisc") \
 	X(PORT_SHADOWED, "port-shadowed", "NAT", \
-	  "A NAT rule hides the listening process.", "Move one of them to another port.") \
+	  "A NAT rule hides the listening process.", \
+	  "Move the process, or the hostPort or NodePort, to another port.") \
 	X(PROXY_PROTOCOL_BYPASSED, "proxy-protocol-bypassed", "NAT", \
 	  "The client bypasses the load balancer's PROXY protocol.", \
 	  "Set ipMode: Proxy or a hostname on the load balancer.") \
@@ -222,7 +226,8 @@
 	  "SNAT hides the client's IP.", \
 	  "If that matters, check the rule that `why` names, and --ip-masq.") \
 	X(NESTED_BRIDGE_MTU, "nested-bridge-mtu", "MTU", \
-	  "A bridge inside the client exceeds the pod's MTU.", "Lower it, as by dockerd --mtu.") \
+	  "A bridge inside the client exceeds the pod's MTU.", \
+	  "Lower the bridge's MTU, for example with dockerd --mtu.") \
 	X(EGRESS_MTU, "egress-mtu", "MTU", \
 	  "The route's MTU is smaller than the client's.", "Clamp the TCP MSS on each node.") \
 	X(TRACE_UNAVAILABLE, "trace-unavailable", "trace", \
