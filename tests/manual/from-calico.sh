@@ -71,9 +71,7 @@ workload_add
 step_check Calico
 step_prepare_calico
 step_install
-run_inline 'helm -n kube-flannel uninstall loden'
-quiet kubectl -n kube-system delete namespace/kube-flannel pdb/migration
-want_no_request_failed 'after the rollback of the installation'
+step_install_back
 step_install
 move_both 10-calico.conflist
 quiet kubectl delete -f "$T/calico.yml"

@@ -153,6 +153,19 @@ step_install() {
 	want_no_request_failed 'beside Loden'
 }
 
+step_install_back() {
+	run_inline 'helm -n kube-flannel uninstall loden --wait'
+	quiet kubectl -n kube-system delete namespace/kube-flannel pdb/migration
+	page docs/install/remove.md
+	run_block 'daemonset/loden-remove'
+	page docs/install/from-cilium-or-calico.md
+	for node_ in a b; do
+		want_no_match "$node_ has no interface, table or CNI file of Loden" 'flannel|cni0|loden' \
+			"$(must on $node_ sh -ec 'ip link; nft list tables; ls /etc/cni/net.d')"
+	done
+	want_no_request_failed 'after the rollback of the installation'
+}
+
 step_move() { # NODE FILE
 	run_block 'drain NODE' "s|NODE|$1|g; s|FILE|$2|g"
 	want_no_request_failed "$1 has moved"
