@@ -124,7 +124,7 @@ standin_boot() {
 	tunnel_by_mark "$1" "$3"
 	on "$1" ip address add $HOST_DNS/32 dev lo scope host
 	machine_bg_ "$1" dns dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces \
-		--listen-address=$HOST_DNS --local=/#/ --host-record=www.example.test,192.0.2.1
+		--listen-address=$HOST_DNS,127.0.0.53 --local=/#/ --host-record=www.example.test,192.0.2.1
 	standin_kubelet_ "$1" "192.168.77.$2"
 	machine_proxy "$1"
 }
