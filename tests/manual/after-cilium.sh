@@ -19,7 +19,7 @@ for node in a b; do cilium_confine $node; done
 cilium_install --set kubeProxyReplacement=true,bpf.enableTCX=false
 workload_add
 
-run_block 'uninstall cilium'
+step_uninstall_cilium
 quiet kubectl taint nodes --all --overwrite node.cilium.io/agent-not-ready=:NoSchedule # its operator may not be in time
 want_exit 'Loden is installed' 0 kubectl apply -f "$T/manifests/kubeadm.yml"
 for node in a b; do

@@ -59,13 +59,11 @@ echo '--- after the last step'
 step_prepare_cilium ''
 step_install
 for node in a b; do step_move $node 05-cilium.conflist; done
-run_block 'uninstall cilium'
+step_uninstall_cilium
 step_clean cilium
 step_enforce
 
-run_block 'networkPolicy=on' 's/=on/=audit/g; /pdb/d'
-run_block 'install loden' '/pdb/!d'
-want_exit 'policies are audited' 0 on_laptop 'kubectl loden status --for policies=audit'
+step_enforce_back
 want_exit 'Cilium is installed again' 0 on_laptop "helm -n kube-system install cilium $CILIUM_CHART -f prepared.yaml"
 want_exit 'and ready' 0 kubectl -n kube-system rollout status daemonset/cilium --timeout=10m
 want_no_request_failed 'beside Cilium again'

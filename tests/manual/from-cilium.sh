@@ -38,7 +38,7 @@ move_both 05-cilium.conflist
 
 on_laptop 'kubectl loden doctor a --fix --yes --allow=leftovers' || :
 want_exit 'doctor removes nothing of a Cilium that runs' 0 on a sh -ec 'ip link show cilium_vxlan; ls /sys/fs/bpf/cilium'
-run_block 'uninstall cilium'
+step_uninstall_cilium
 step_clean cilium
 step_enforce
 want_match 'the policy is reported' 'nothing enforces 1 .*CiliumNetworkPolicy' "$(on_laptop 'kubectl loden status')"

@@ -176,6 +176,10 @@ step_move_back() { # NODE FILE
 	want_no_request_failed "$1 has moved back"
 }
 
+step_uninstall_cilium() {
+	run_block 'uninstall cilium'
+}
+
 step_clean() { # REGEX: of the old network's pods
 	wait_for 120 "the old network's pods are gone" prints_no "$1" kubectl -n kube-system get pods -o name
 	for node_ in a b; do
@@ -191,6 +195,12 @@ step_enforce() {
 	want_exit 'policies are on' 0 on_laptop 'kubectl loden status --for policies=on'
 	want_no_request_failed 'at the end'
 	want_no_match 'doctor finds no leftover' '\[old-|taint' "$(must_print on_laptop 'kubectl loden doctor')"
+}
+
+step_enforce_back() {
+	run_block 'networkPolicy=on' 's/=on/=audit/g; /pdb/d'
+	run_block 'install loden' '/pdb/!d'
+	want_exit 'policies are audited' 0 on_laptop 'kubectl loden status --for policies=audit'
 }
 
 # move_both FILE: moves the nodes, with pods of both networks in between
