@@ -74,7 +74,8 @@ static void test_a_lookup_has_its_key_or_asks_for_the_catch_all(void **state _un
 
 	assert_true(
 		nft_msg_get_element(&b, 1, FW_IP, "t", "s", (struct nl_bytes){&(uint8_t){7}, 1}));
-	assert_string_equal(ATTR(&b, nfgenmsg, NFTA_SET_ELEM_LIST_TABLE)->value.p, "t");
+	assert_string_equal((const char *)ATTR(&b, nfgenmsg, NFTA_SET_ELEM_LIST_TABLE)->value.p,
+			    "t");
 	assert_int_equal(nl_get_u8(ELEMENT(&b, NFTA_SET_ELEM_KEY, NFTA_DATA_VALUE)), 7);
 	assert_true(nft_msg_get_element(&b, 1, FW_IP, "t", "s", (struct nl_bytes){0}));
 	assert_int_equal(nl_get_be32(ELEMENT(&b, NFTA_SET_ELEM_FLAGS)), NFT_SET_ELEM_CATCHALL);

@@ -98,13 +98,14 @@ static void test_an_ifb_has_its_name_address_mtu_and_no_queue(void **state _unus
 	struct nl_buf b = NL_REQUEST;
 
 	assert_true(nl_shaper_add_ifb(&b, "bwp1", &mac, 1450, 1));
-	assert_string_equal(ATTR(&b, ifinfomsg, IFLA_IFNAME)->value.p, "bwp1");
-	assert_string_equal(ATTR(&b, ifinfomsg, IFLA_LINKINFO, IFLA_INFO_KIND)->value.p, "ifb");
+	assert_string_equal((const char *)ATTR(&b, ifinfomsg, IFLA_IFNAME)->value.p, "bwp1");
+	assert_string_equal(
+		(const char *)ATTR(&b, ifinfomsg, IFLA_LINKINFO, IFLA_INFO_KIND)->value.p, "ifb");
 	assert_memory_equal(ATTR(&b, ifinfomsg, IFLA_ADDRESS)->value.p, mac.b, 6);
 	assert_memory_equal(ATTR(&b, ifinfomsg, IFLA_TXQLEN)->value.p, &(uint32_t){0}, 4);
 	assert_int_equal(nl_get_u32(ATTR(&b, ifinfomsg, IFLA_MTU)), 1450);
 	assert_true(nl_shaper_set_alias(&b, "bwp2", "pod", 1));
-	assert_string_equal(ATTR(&b, ifinfomsg, IFLA_IFNAME)->value.p, "bwp2");
+	assert_string_equal((const char *)ATTR(&b, ifinfomsg, IFLA_IFNAME)->value.p, "bwp2");
 	assert_memory_equal(ATTR(&b, ifinfomsg, IFLA_IFALIAS)->value.p, "pod", 3);
 }
 
@@ -117,7 +118,7 @@ static void test_the_filter_redirects_to_the_ifb(void **state _unused_)
 	struct nl_buf b = NL_REQUEST;
 
 	assert_true(nl_shaper_redirect(&b, 5, 9, 1));
-	assert_string_equal(ATTR(&b, tcmsg, TCA_KIND)->value.p, "u32");
+	assert_string_equal((const char *)ATTR(&b, tcmsg, TCA_KIND)->value.p, "u32");
 	assert_int_equal(ATTR(&b, tcmsg, TCA_OPTIONS, TCA_U32_SEL)->value.p[0], TC_U32_TERMINAL);
 	assert_string_equal(ACTION(&b, TCA_ACT_KIND), "mirred");
 	assert_memory_equal(ACTION(&b, TCA_ACT_OPTIONS, TCA_MIRRED_PARMS), &to_ifb, sizeof(to_ifb));
