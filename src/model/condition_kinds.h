@@ -60,8 +60,8 @@
 	  "Some probed nodes do not respond.", "See which: loden nodes", \
 	  .primary = true, FAILS(POD_TO_POD)) \
 	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, \
-	  "The previous agent reported lost nodes, and probes have no result yet. This lasts at " \
-	  "most 40 s.", "Probe them now: loden nodes", .primary = true) \
+	  "Some nodes were unreachable before the agent restarted, and it is checking them " \
+	  "again. This lasts at most 40 s.", "Probe them now: loden nodes", .primary = true) \
 	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, \
 	  "A command of the `extension` backend fails.", \
 	  "Correct the command. If its text changes, restart the agent.", .primary = true) \

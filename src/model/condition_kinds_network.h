@@ -59,7 +59,7 @@
 	  "The API server returns status 429.", "Check its load. The agent retries.") \
 	/* Backends and encryption. */ \
 	X(HOST_PORT_CONFLICT, "host-port-conflict", SEVERITY_FAULT, \
-	  "A pod has taken the backend's UDP port as its `hostPort`.", \
+	  "A pod's `hostPort` conflicts with the UDP port of the overlay network.", \
 	  "Give the pod another hostPort.") \
 	X(HANDSHAKE_MISSING, "handshake-missing", SEVERITY_FAULT, \
 	  "A WireGuard peer does not respond. This is only a risk during a backend change, or " \
@@ -80,7 +80,8 @@
 	  "The new backend needs a restart of the agent.", NEXT_REMEDY, \
 	  .remedy = FIX_BACKEND_WAITS) \
 	X(BACKEND_UNNAMED, "backend-unnamed", SEVERITY_RISK, \
-	  "The configuration has no `Backend`. This is a fault if it keeps IPv6 off.", \
+	  "The network configuration does not set `Backend`. This is a fault if IPv6 is enabled " \
+	  "and the backend in use supports only IPv4.", \
 	  "Set Backend.Type. See docs/backends/README.md") \
 	X(CHANGE_IN_PROGRESS, "change-in-progress", SEVERITY_RISK, \
 	  "A backend change has not ended yet.", "Wait. See docs/backends/change.md") \
@@ -89,8 +90,9 @@
 	X(POD_MTU_KEPT, "pod-mtu-kept", SEVERITY_RISK, \
 	  "Running pods keep an earlier MTU.", "To change it, drain or reboot the node.") \
 	X(PATH_MTU_LOW, "path-mtu-low", SEVERITY_RISK, \
-	  "The path to a node has a small MTU, which its route now has. This is a fault if the " \
-	  "backend sets no routes.", "Find the hop with the small MTU, and raise it.") \
+	  "The path MTU to another node is too low, so Loden has lowered the MTU of that route. " \
+	  "This is a fault if the backend sets no routes.", \
+	  "Raise the MTU of the link that limits the path.") \
 	X(CHECKSUM_OFFLOAD_OFF, "checksum-offload-off", SEVERITY_RISK, \
 	  "The NIC corrupts checksums, so the kernel computes them.", \
 	  "No fix is needed: Loden has turned the offload off.") \
@@ -98,8 +100,9 @@
 	  "The forwarder of the `udp` backend has exited.", \
 	  "The agent restarts it. If this recurs, report a bug.") \
 	X(NETWORK_OVERLAPS_HOST, "network-overlaps-host", SEVERITY_RISK, \
-	  "Too many networks of the host lie inside `Network`.", \
-	  "Choose a Network that only pods use.") \
+	  "The pod network overlaps more host networks than Loden can exempt from encryption. " \
+	  "Unencrypted traffic of the rest is dropped.", \
+	  "Set Network to a range that only pods use.") \
 	X(CLEAR_PACKETS_DROPPED, "clear-packets-dropped", SEVERITY_RISK, \
 	  "Unencrypted packets from pod addresses were dropped.", NEXT_REMEDY, \
 	  .remedy = FIX_UNENCRYPTED_DROPPED) \

@@ -18,8 +18,8 @@
 	  "no pod can start. In audit mode, this is only a risk.", \
 	  "Install the kernel modules. See docs/policies.md") \
 	X(POLICY_INCOMPLETE, "policy-incomplete", SEVERITY_FAULT, \
-	  "The kernel refuses the policy rules for the bridge, so pods can bypass policies. In " \
-	  "audit mode, this is only a risk.", \
+	  "The kernel rejects the nftables rules for the pod bridge, so pods can bypass " \
+	  "policies. In audit mode, this is only a risk.", \
 	  "Use a kernel with CONFIG_NF_TABLES_BRIDGE. See docs/policies.md") \
 	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT, \
 	  "A policy key of the ConfigMap is invalid. Its last valid value stays in use.", \
@@ -32,11 +32,14 @@
 	  "A pod was refused its network within the last minute, and has not started since.", \
 	  "Check that the API has its Pod, or the mirror Pod of a static pod.", FAILS(NEW_PODS)) \
 	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT, \
-	  "An object or a namespace exceeds a limit. This is only a risk in audit mode, or if " \
-	  "it concerns no local pod.", "Make it smaller. See docs/reference/policy-limits.md") \
+	  "An object or a namespace exceeds a size limit for network policies. This is only a " \
+	  "risk in audit mode, or if it concerns no local pod.", \
+	  "Reduce the object or namespace that the message names. See " \
+	  "docs/reference/policy-limits.md") \
 	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT, \
-	  "A change of a policy or pod has been pending for more than 10 s. In audit mode, this " \
-	  "is only a risk.", "Unless the agent waits for the API server, raise its CPU request.") \
+	  "The agent has not applied a change to a policy or pod within 10 s. In audit mode, " \
+	  "this is only a risk.", \
+	  "Unless the agent waits for the API server, raise its CPU request.") \
 	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT, \
 	  "The kernel refuses elements of the policy sets, so no pod can start. In audit mode, " \
 	  "this is only a risk.", NEXT_MESSAGE) \
