@@ -120,7 +120,7 @@ static void test_the_filter_redirects_to_the_ifb(void **state _unused_)
 	assert_true(nl_shaper_redirect(&b, 5, 9, 1));
 	assert_string_equal((const char *)ATTR(&b, tcmsg, TCA_KIND)->value.p, "u32");
 	assert_int_equal(ATTR(&b, tcmsg, TCA_OPTIONS, TCA_U32_SEL)->value.p[0], TC_U32_TERMINAL);
-	assert_string_equal(ACTION(&b, TCA_ACT_KIND), "mirred");
+	assert_string_equal((const char *)ACTION(&b, TCA_ACT_KIND), "mirred");
 	assert_memory_equal(ACTION(&b, TCA_ACT_OPTIONS, TCA_MIRRED_PARMS), &to_ifb, sizeof(to_ifb));
 }
 
