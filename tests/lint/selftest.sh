@@ -23,16 +23,26 @@ for source in core/bad model/good; do
 		-c "$work/tree/src/$source.c" -o "$work/src_${layer}_${source#*/}.c.o"
 	ar rc "$work/lib$layer.a" "$work/src_${layer}_${source#*/}.c.o"
 done
+# Two files of agent/fast that call each other.
+mkdir "$work/impure"
+for pair in up:down down:up; do
+	from=fast_${pair%:*} to=fast_${pair#*:}
+	echo "void $to(void); void $from(void) { $to(); }" |
+		${CC:-cc} -fno-pic -x c -c - -o "$work/src_agent_$from.c.o"
+	ar rc "$work/impure/libagent.a" "$work/src_agent_$from.c.o"
+done
 
 ar rc "$work/libbase.a"
 
-failed=0
+option=${1:-} failed=0
 for lint in *.sh; do
 	case $lint in lib.sh | selftest.sh) continue ;; esac
 	code=0
-	"./$lint" "$work/tree" "$work"/lib*.a >"$work/was" || code=$?
+	set -- "$work"/lib*.a
+	[ "$lint" != layers.sh ] || set -- "$@" "$work/impure/libagent.a"
+	"./$lint" "$work/tree" "$@" >"$work/was" || code=$?
 	want=selftest/want/${lint%.sh}
-	[ "${1:-}" != --bless ] || cp "$work/was" "$want"
+	[ "$option" != --bless ] || cp "$work/was" "$want"
 	if [ "$code" != 1 ] || ! diff -u --label wanted --label was "$want" "$work/was"; then
 		echo "tests/lint/$lint: exit $code on the bad tree; wanted 1, and the text above"
 		failed=1
