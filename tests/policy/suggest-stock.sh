@@ -74,6 +74,14 @@ is_recorded() {
 		| "\(.from | sub(".*/"; "")) \(.to | sub(".*/"; ""))"' "$T/flows.json" | sort | diff "$T/edges" -
 }
 
+# drops_since TIME: without calls of the application's Services while they had no endpoint. kube-proxy does not
+# translate those, so they keep the ClusterIP, and fail without policies, too.
+drops_since() {
+	cluster_ips=$(shop get services -o json | jq '[.items[].spec.clusterIP]')
+	kubectl loden flows --dropped -o json | jq -c --arg since "$1" --argjson cluster_ips "$cluster_ips" '
+		.flows | map(select(.last_seen > $since and (.to | IN($cluster_ips[]) | not)))'
+}
+
 # pod_of WORKLOAD FIELD: of one of its running pods
 pod_of() {
 	jq -r --arg name "$1" "first(.items[] | select(.metadata.labels[\"app.kubernetes.io/name\"] == \$name and
@@ -149,8 +157,7 @@ want_exit 'a new job reaches db by its name' 0 shop wait job/now --for=condition
 quiet shop run backup --image=localhost/test:1 --labels=app.kubernetes.io/name=backup
 want_exit 'a pod stands for the job' 0 shop wait pod/backup --for=condition=Ready --timeout=2m
 shop get pods -o json | jq '.items |= map(select(.metadata.labels["job-name"] | not))' >"$T/pods.json"
-want_eq 'nothing was dropped since' '[]' \
-	"$(kubectl loden flows --dropped -o json | jq -c --arg since "$replaced" '.flows | map(select(.last_seen > $since))')"
+want_eq 'nothing was dropped since' '[]' "$(drops_since "$replaced")"
 for from in $SERVERS backup; do wait_for 15 "$from reaches its targets, and no other workload" reaches_only "$from"; done
 for byte in 1 2 1 2 1 2; do want_exit "the NodePort answers at 192.168.77.$byte" 0 enters $byte; done
 asks_api() { shop exec "$(pod_of "$1" .metadata.name)" -- sh -c "echo | nc -w 3 $KUBE_SERVICE 443"; }
