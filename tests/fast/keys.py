@@ -5,7 +5,7 @@ import os
 import socket
 import subprocess
 
-from lab import TCP, UDP, Flow, T, case, on, read, sock, through_bridge, through_overlay, until, whole_status
+from lab import TCP, UDP, Flow, T, case, counted, on, read, sock, through_bridge, through_overlay, until, whole_status
 
 
 def set_key(key, value):
@@ -76,7 +76,7 @@ def policy():
 def audit():
     """an audit counts each packet with a forged source"""
     def n_counted():
-        return int(on('a', 'nft list chain bridge loden_policy other_address').split('packets ')[1].split()[0])
+        return counted('a', 'chain bridge loden_policy other_address')
     set_key('network-policy', 'audit')
     until('the rules only count', lambda: 'drop' not in on('a', 'nft list chain bridge loden_policy other_address'))
     flow = Flow(UDP, to=None, server_port=6001)

@@ -130,8 +130,13 @@ def serve(pod):
             }}''')
 
 
+def counted(node, where):
+    """The packets of the first counter in an nftables table or chain."""
+    return int(re.search(r'packets (\d+)', on(node, 'nft list ' + where))[1])
+
+
 def forwarded(node):
-    return int(re.search(r'packets (\d+)', on(node, 'nft list table inet seen'))[1])
+    return counted(node, 'table inet seen')
 
 
 def through(node, name):

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Flows between pods and the outside host o, which external_cluster makes."""
-import re
-
-from lab import PORT, TCP, UDP, Flow, address, on, start_agent
+from lab import PORT, TCP, UDP, Flow, address, counted, on, start_agent
 
 FLAGS = ('--fast-path-external', '--fast-path-packets=4')
 NODE_A, HOST = ('192.168.77.1', 'fd77::1'), ('192.168.77.9', 'fd77::9')
@@ -32,7 +30,7 @@ def publish():
 
 def invalid(node):
     """How many segments conntrack has refused."""
-    return int(re.search(r'packets (\d+)', on(node, 'nft list chain inet ports invalid'))[1])
+    return counted(node, 'chain inet ports invalid')
 
 
 def external(kind, v6, nodes, **where):
