@@ -7,8 +7,8 @@ import resource
 import socket
 import time
 
-from lab import (PORT, TCP, UDP, Flow, case, chain, change_backend, changed, forwarded, heard, on, plugin, sock,
-                 start_agent, status, stop_agent, tap, until)
+from lab import (PORT, TCP, UDP, Flow, case, chain, change_backend, changed, counted, forwarded, heard, on, plugin,
+                 sock, start_agent, status, stop_agent, tap, until)
 from outside import BALANCER, FAR, HOST, KINDS, LOCAL, NODE_A, egress, external, invalid, local, remote, restart
 
 
@@ -175,6 +175,8 @@ def gateway_failover():
 @case
 def balancer_failover():
     """a load balancer's address is fast on the node that has it, also after it moves"""
+    def forwarded_udp(node):  # even an idle node forwards other packets, such as the agent's probes
+        return counted(node, 'table inet x')
     for v6 in False, True:
         with changed('o', f'ip route add {BALANCER[v6]} via {NODE_A[v6]}', f'ip route del {BALANCER[v6]}'):
             carries(remote(TCP, v6, BALANCER))
@@ -185,7 +187,8 @@ def balancer_failover():
             flow.server.bind(('', PORT))
             flow.client.send(b'moved')
             flow.server.connect(flow.server.recvfrom(9)[1])
-            assert flow.fast('b').passes(forwarded, 'a') == [0]
+            with chain('a', 'forward', 'meta l4proto udp counter'):
+                assert flow.fast('b').passes(forwarded_udp, 'a') == [0]
             flow.server.close()
 
 
