@@ -77,8 +77,11 @@ def audit():
     """an audit counts each packet with a forged source"""
     def n_counted():
         return counted('a', 'chain bridge loden_policy other_address')
+
+    def drops(node):
+        return any('drop' in on(node, f'nft list table {family} loden_policy') for family in ('bridge', 'ip'))
     set_key('network-policy', 'audit')
-    until('the rules only count', lambda: 'drop' not in on('a', 'nft list chain bridge loden_policy other_address'))
+    until('the rules of both nodes only count', lambda: not drops('a') and not drops('b'))
     flow = Flow(UDP, to=None, server_port=6001)
     before, other = n_counted(), forger(flow)
     for _ in range(100):
