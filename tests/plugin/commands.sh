@@ -113,7 +113,8 @@ want_eq 'and one refusal' 1 "$(echo "$out" | grep -c forbidden)"
 sed -n '/^...yaml$/,$ {/^[a-z-].*: \|^rules\|^---/p}' "$ROOT/docs/kubectl.md" | quiet kubectl apply -f -
 quiet kubectl create clusterrolebinding viewer-nodes --clusterrole=loden-nodes --user=viewer
 wait_for 30 'and loden-nodes' viewer status
-want_match 'it has the Nodes' '^ok b outcomes .* backend vxlan .* version [0-9.]+ on 1$' \
+no_outside_dns='note b: [^[]*\[dns-inside-only\] ' # the sandbox has no upstream DNS server
+want_match 'it has the Nodes' "^ok b ($no_outside_dns)?outcomes .* backend vxlan .* version [0-9.]+ on 1\$" \
 	"$(viewer status b | sed 1,2d | xargs -d '\n' | tr -s ' ')"
 on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
 wait_for 60 'a fault' eval '! viewer status'
