@@ -91,8 +91,8 @@ class Report:
             origins[bench.date, bench.commit, bench.machine or self.run.machine].append(f"`{name}`")
         lines = []
         for (date, commit, machine), names in sorted(origins.items()):
-            subject = f"For {', '.join(names)}, commit" if lines else "Commit"
-            lines.append(f"{subject} {commit} was measured on {date}. Test machine: {machine}.")
+            subject = f"The results for {', '.join(names)}" if lines else "The results"
+            lines.append(f"{subject} are from commit {commit}, measured on {date}. Test machine: {machine}.")
         absent = [f"`{name}`" for name in self.table.benches() if name not in self.run.benches]
         if absent:
             lines.append(f"This run does not include {', '.join(absent)}.")

@@ -142,7 +142,7 @@ class Page(unittest.TestCase):
         report = self.report()
         report.run.update(Run("", "arm", benches={"b": Bench("abc", "Monday", 1, 0, rows={"b/rate": Row(40, 10, 4)})}))
         self.assertEqual(report.fill("{a/time} {b/rate}"), "2.5 ms 40 MB/s")
-        self.assertIn("For `b`, commit abc was measured on Monday. Test machine: arm.", report.about())
+        self.assertIn("The results for `b` are from commit abc, measured on Monday. Test machine: arm.", report.about())
 
     def test_flannel_wins(self):
         self.assertEqual(self.report().flannel_wins().splitlines()[2:], ["| a time | 2.5 ms | flannel: 1.2 ms |"])
