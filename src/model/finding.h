@@ -32,6 +32,7 @@ struct finding {
 	const char *condition;
 	struct ip peer;
 	bool hint; /* a SEVERITY_RISK that is often intended: it does not change the exit code */
+	bool needs_trace; /* a packet trace from this node alone has proven no cause */
 };
 
 /* A check that could not be made. */

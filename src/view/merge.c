@@ -38,6 +38,7 @@ static const struct record_field finding_fields[] = {
 	RECORD_FIELD(merge_finding, key),
 	RECORD_KEY(merge_finding, has_commands, "commands"),
 	RECORD_KEY(merge_finding, is_fixable, "fixable"),
+	RECORD_KEY(merge_finding, needs_trace, "open"),
 	{0},
 };
 
@@ -250,6 +251,12 @@ static void print_names(const struct merge_item *i, struct buffer *out)
 		buffer_printf(out, "%s%s", name == i->first ? "" : ", ", name->node);
 }
 
+/* Returns whether to print only the headline: below why's report, its advice is circular. */
+static bool is_brief(const struct merge *m, const struct merge_item *i)
+{
+	return m->conf.last_rank && i->finding.needs_trace;
+}
+
 static void print_item(const struct merge *m, const struct merge_item *i)
 {
 	const size_t n_headline = strcspn(i->text, "\n");
@@ -258,7 +265,7 @@ static void print_item(const struct merge *m, const struct merge_item *i)
 	if (i->finding.rank != TAGS_SUMMARY) {
 		buffer_printf(out, "%.*s\n  on      ", (int)n_headline, i->text);
 		print_names(i, out);
-		buffer_printf(out, "%s\n", i->text + n_headline);
+		buffer_printf(out, "%s\n", is_brief(m, i) ? "\n" : i->text + n_headline);
 	} else if (m->conf.joins_text && i->n_nodes == m->n_nodes) {
 		buffer_add_text(out, i->text);
 	} else {
@@ -298,7 +305,7 @@ static void print_items(const struct merge *m)
 					out, "\nDoctor also reports this, which may be unrelated:");
 			print_item(m, i);
 			any = true;
-			has_commands |= i->finding.has_commands;
+			has_commands |= i->finding.has_commands && !is_brief(m, i);
 			if (!fixable && i->finding.is_fixable)
 				fixable = i->first->node;
 		}

@@ -48,8 +48,19 @@ want_kubectl_why 1 client stray:8080
 want_match 'without the file, doctor has looked' '^Doctor finds no fault on a, b\.$' "$out"
 
 echo '--- a dead machine'
+# As long as ARP has its address, no trace can tell a dead node from a firewall.
+on a ip neighbour change 192.168.77.2 dev eth0 nud permanent
 machine_kill b
 want_kubectl_why 1 client web:8080 --timeout 5
 want_match 'its short-lived pod is missed' '^The pod on b did not start' "$out"
 want_kubectl_why 2 web client:8080 --timeout 5
 want_match 'doctor is tried there, too' "^NOT KNOWN: kubelet did not start the pod" "$out"
+
+echo '--- the agent has noticed it'
+# is_reported: whether doctor has the finding, and advises a trace on both nodes
+is_reported() {
+	kubectl loden doctor a | grep -A 3 agent-partly-ready | grep -q 'do  *kubectl loden why '
+}
+wait_for 60 'doctor reports the dead node' is_reported
+want_kubectl_why 1 client web:8080 --timeout 5
+want_match 'the finding stays' '^FAULT: .*agent-partly-ready' "$out"

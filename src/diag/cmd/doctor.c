@@ -60,9 +60,9 @@ static void print_item(struct finding *v, size_t n, struct text t)
 		fixable |= fix_is_possible(&v[i]) && collect_sees_node();
 	}
 	if (tags_node())
-		printf("@item %u key %llx%s%s\n", v->hint ? TAGS_HINT : ranks[v->severity],
+		printf("@item %u key %llx%s%s%s\n", v->hint ? TAGS_HINT : ranks[v->severity],
 		       (unsigned long long)key, remedy_needs_shell(v->remedy) ? " commands" : "",
-		       fixable ? " fixable" : "");
+		       fixable ? " fixable" : "", v->needs_trace ? " open" : "");
 	report(&(struct findings){v, n}, &t);
 	fputs(t.buf, stdout);
 }

@@ -248,6 +248,11 @@ static void test_doctor(void **state)
 	why_explain_finding(&w, &v[1], &a);
 	assert_string_equal(v[1].cause, "192.168.0.22 is silent. A packet trace shows: it is lost");
 	assert_string_equal(v[1].remedy, "tc\n");
+	assert_false(v[1].needs_trace);
+	w.hops[w.n - 1].open = true;
+	why_explain_finding(&w, &v[1], &a);
+	assert_true(v[1].needs_trace);
+	w.hops[w.n - 1].open = false;
 	v[1].cause = "TCP of pods reaches no other node";
 	v[1].peer = (struct ip){0};
 	assert_non_null(why_find_silence(facts, &found, &to, &port));
