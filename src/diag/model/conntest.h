@@ -38,9 +38,10 @@ struct conntest_cause {
 
 /* All that is known under one key. */
 struct conntest_item {
-	const char *key;   /* "Pod/client-0", "Service/kubernetes", "agent/NODE", or a check's */
-	const char *error; /* why it is missing or unusable */
-	bool exists;	   /* a pod: it runs. A check: it has a result */
+	const char *key;     /* "Pod/client-0", "Service/kubernetes", "agent/NODE", or a check's */
+	const char *error;   /* why it is missing or unusable */
+	unsigned error_step; /* of a pod: how far its start had come at that error */
+	bool exists;	     /* a pod: it runs. A check: it has a result */
 	struct ip ip[IPV__COUNT];      /* an agent: the pod networks */
 	struct ip node_ip[IPV__COUNT]; /* of a pod */
 	uint16_t node_port;	       /* of a Service */

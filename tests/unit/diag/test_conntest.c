@@ -199,6 +199,33 @@ static void test_cannot_run(void **state _unused_)
 	assert_false(check("policy-deny/0/0/0")->runnable);
 }
 
+static void add_warning(const char *reason, const char *message)
+{
+	add("objects - {'items':[{'involvedObject':{'kind':'Pod','name':'server-0'},"
+	    "'type':'Warning','reason':'%s','message':'%s'}]}",
+	    reason, message);
+	plan();
+}
+
+static void test_names_what_stops_a_pod(void **state _unused_)
+{
+	cluster(1, "on", false);
+	add("objects - {'items':[{'kind':'Pod','metadata':{'name':'server-0'},'status':"
+	    "{'phase':'Pending'}}]}");
+	results("", "ok");
+	add_warning("FailedToRetrieveImagePullSecret", "no secret");
+	add_warning("DNSConfigForming", "too many name servers");
+	assert_says("UNKNOWN: Pod/server-0 is Pending\n");
+	add_warning("FailedMount", "the cache is late");
+	assert_says("is Pending: the cache is late\n");
+	add_warning("FailedCreatePodSandBox", "no CNI");
+	add_warning("FailedScheduling", "a taint");
+	assert_says("is Pending: no CNI\n");
+	add_warning("Failed", "no such image");
+	add_warning("Failed", "Error: ErrImagePull");
+	assert_says("is Pending: no such image\n");
+}
+
 static void test_missing_family(void **state _unused_)
 {
 	cluster(1, "off", false);
@@ -451,16 +478,14 @@ int main(void)
 		cmocka_unit_test(test_ok_needs_a_result),
 		cmocka_unit_test(test_skipped),
 		cmocka_unit_test(test_cannot_run),
+		cmocka_unit_test(test_names_what_stops_a_pod),
 		cmocka_unit_test(test_missing_family),
 		cmocka_unit_test(test_causes),
 		cmocka_unit_test(test_cluster_policy_denies),
 		cmocka_unit_test(test_sample),
 		cmocka_unit_test(test_cluster_policy_accepts),
-		cmocka_unit_test(test_sample),
 		cmocka_unit_test(test_baseline_is_overridden),
-		cmocka_unit_test(test_sample),
 		cmocka_unit_test(test_why_limit),
-		cmocka_unit_test(test_sample),
 		cmocka_unit_test(test_manifests),
 		cmocka_unit_test(test_target),
 		cmocka_unit_test(test_invalid),

@@ -71,6 +71,35 @@ static void read_policy(struct reader *r, const char *name, const json_t *spec)
 		r->in.other_ingress = name;
 }
 
+/* Returns the step of a pod's start that a warning with this reason stops, counted from 1. It is 0
+ * if the pod starts anyway. Unknown reasons count as the last step, that of the containers. */
+static unsigned step_of(const char *reason)
+{
+	static const char harmless[] = "FailedToRetrieveImagePullSecret\nDNSConfigForming\n"
+				       "MissingClusterDNS\nCheckLimitsForResolvConf";
+	static const char *const steps[] = {"FailedScheduling", "NetworkNotReady", "FailedMount",
+					    "FailedCreatePodSandBox"};
+	unsigned i = 0;
+
+	if (*reason && text_has_line(harmless, reason, strlen(reason)))
+		return 0;
+	while (i < ARRAY_SIZE(steps) && strcmp(steps[i], reason) != 0)
+		i++;
+	return i + 1;
+}
+
+/* Keeps the first warning of the furthest step. The pod has passed the earlier steps, and later
+ * warnings, such as BackOff, say less. */
+static void read_event(struct reader *r, const json_t *event, struct conntest_item *i)
+{
+	const unsigned step = step_of(lines_json_text(event, "reason"));
+
+	if (strcmp(lines_json_text(event, "type"), "Warning") != 0 || step <= i->error_step)
+		return;
+	i->error = text_at(r, event, "message");
+	i->error_step = step;
+}
+
 static void read_object(struct reader *r, const json_t *o)
 {
 	const json_t *spec = json_object_get(o, "spec"), *status = json_object_get(o, "status");
@@ -81,9 +110,7 @@ static void read_object(struct reader *r, const json_t *o)
 	struct conntest_item *i = item(r, arena_printf(r->a, "%s/%s", kind, name));
 
 	if (subject) {
-		/* Later warnings, such as BackOff, say less than the first. */
-		if (strcmp(text_at(r, o, "type"), "Warning") == 0 && !*i->error)
-			i->error = text_at(r, o, "message");
+		read_event(r, o, i);
 	} else if (strcmp(kind, "NetworkPolicy") == 0) {
 		i->exists = true;
 		read_policy(r, name, spec);
