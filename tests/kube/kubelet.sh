@@ -354,10 +354,20 @@ machine_add() {
 	[ "${KUBE_PROXY_MODE:-}" = none ] || machine_proxy "$1"
 }
 
+# Runs its arguments, and again after a crash of a Go program, which exits with 2. On a real node systemd does that.
+# shellcheck disable=SC2016 # expanded by the inner shell
+RESTART_='trap "kill \$!; wait \$!; exit" TERM
+	while :; do
+		"$@" &
+		wait $!
+		[ $? = 2 ] || exit
+		sleep 1
+	done'
+
 # machine_kubelet NAME NODE_IPS: starts or restarts its kubelet
 machine_kubelet() {
 	stop "kubelet-$1"
-	machine_bg_ "$1" kubelet "$KUBE_BIN/kubelet" --config="$KUBE_CONF/kubelet-$1" \
+	machine_bg_ "$1" kubelet sh -c "$RESTART_" restart "$KUBE_BIN/kubelet" --config="$KUBE_CONF/kubelet-$1" \
 		--kubeconfig="$KUBE_CONF/kubelet-$1.conf" --hostname-override="$1" --node-ip="$2"
 }
 

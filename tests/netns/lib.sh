@@ -131,6 +131,7 @@ failed_() {
 	for log_ in "$T"/*.log; do
 		[ -s "$log_" ] || continue
 		echo "--- last lines of ${log_##*/}"
+		grep -aE -m 1 -A 12 '^(panic|fatal error): ' "$log_" || : # a long dump follows it
 		tail -n 15 "$log_"
 	done
 	if [ -n "${KEEP:-}" ] && [ -t 0 ]; then
