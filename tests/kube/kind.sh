@@ -13,7 +13,7 @@ if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../peers/debian.sh" kind-node systemd conntrack iptables nftables iproute2 ethtool kmod procps jq \
 		curl containerd runc || { echo 'skip: no Debian mirror answers, or mmdebstrap is missing' && exit 77; }
 	# The page builds for two architectures, and the sandbox cannot download the libraries of the other one.
-	(cd "$(dirname "$0")/../.." && LODEN_OUTPUT=build/kind-image ./dev image >/dev/null) || exit
+	(cd "$(dirname "$0")/../.." && LODEN_OUTPUT=build/kind-image ./dev image) || exit
 fi
 . "$(dirname "$0")/../kube/docker.sh"
 
