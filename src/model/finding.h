@@ -32,7 +32,7 @@ struct finding {
 	const char *condition;
 	struct ip peer;
 	bool hint; /* a SEVERITY_RISK that is often intended: it does not change the exit code */
-	bool needs_trace; /* a packet trace from this node alone has proven no cause */
+	bool needs_trace; /* its remedy is a packet trace on both nodes */
 };
 
 /* A check that could not be made. */

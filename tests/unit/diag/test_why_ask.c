@@ -251,6 +251,9 @@ static void test_doctor(void **state)
 	assert_false(v[1].needs_trace);
 	w.hops[w.n - 1].open = true;
 	why_explain_finding(&w, &v[1], &a);
+	assert_false(v[1].needs_trace);
+	w.advises_both = true;
+	why_explain_finding(&w, &v[1], &a);
 	assert_true(v[1].needs_trace);
 	w.hops[w.n - 1].open = false;
 	v[1].cause = "TCP of pods reaches no other node";

@@ -150,7 +150,7 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 		return;
 	f->cause = arena_printf(a, "%s. A packet trace shows: %s", f->cause, last->headline);
 	f->proof = arena_printf(a, "%s%s\n%s\n", f->proof, w->head, last->text);
-	f->needs_trace = last->open;
+	f->needs_trace = last->open && w->advises_both;
 	if (last->remedy[0])
 		f->remedy = arena_printf(a, "%s\n", last->remedy);
 }

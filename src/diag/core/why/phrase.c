@@ -223,6 +223,7 @@ const char *phrase_trace_both(struct walk *w)
 	if (w->q.port)
 		to = FMT(w, w->q.v6 ? "'[%s]:%u%s'" : "%s:%u%s", to, w->q.port,
 			 w->q.udp ? "/udp" : "");
+	w->ret->advises_both = true;
 	return FMT(w, WALK_BOTH "\n# or on node %s: loden why %s %s", w->from, to, phrase_peer(w),
 		   w->from, to);
 }

@@ -101,6 +101,7 @@ struct why {
 	bool unheld; /* no Service has the address, and nothing outside answers for it */
 	bool peer_traced, peer_is_talos; /* of the other node */
 	bool only_pinged;		 /* the server is a pod, and TCP was not tested */
+	bool advises_both;		 /* a fix is to trace on both nodes */
 };
 
 /* Analyses the path that the facts describe. The texts of the result are in `a`. */
