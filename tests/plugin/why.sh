@@ -63,4 +63,5 @@ is_reported() {
 }
 wait_for 60 'doctor reports the dead node' is_reported
 want_kubectl_why 1 client web:8080 --timeout 5
-want_match 'the finding stays' '^FAULT: .*agent-partly-ready' "$out"
+# The fault becomes an outage after 30 s, because a has no other peer.
+want_match 'the finding stays' '^(FAULT|BROKEN): .*agent-partly-ready' "$out"
