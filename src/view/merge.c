@@ -251,7 +251,8 @@ static void print_names(const struct merge_item *i, struct buffer *out)
 		buffer_printf(out, "%s%s", name == i->first ? "" : ", ", name->node);
 }
 
-/* Returns whether to print only the headline: below why's report, its advice is circular. */
+/* Returns whether to print only the finding's headline. The output of `why` omits the rest if it
+ * would tell the user to run `why` again. */
 static bool is_brief(const struct merge *m, const struct merge_item *i)
 {
 	return m->conf.last_rank && i->finding.needs_trace;

@@ -25,7 +25,7 @@ struct merge_finding {
 	uint64_t rank;
 	const char *key; /* equal for the same finding on other nodes; "" = the text decides */
 	bool has_commands, is_fixable;
-	bool needs_trace; /* its next step is `why` */
+	bool needs_trace; /* its remedy is to run `why` */
 };
 
 /* The caller sets `conf`, and zeroes the rest. */

@@ -71,8 +71,8 @@ static void read_policy(struct reader *r, const char *name, const json_t *spec)
 		r->in.other_ingress = name;
 }
 
-/* Returns the step of a pod's start that a warning with this reason stops, counted from 1. It is 0
- * if the pod starts anyway. Unknown reasons count as the last step, that of the containers. */
+/* Returns the step of pod startup that an Event with this reason blocks, counted from 1, or 0 if it
+ * blocks none. An unknown reason counts as the last step, which starts the containers. */
 static unsigned step_of(const char *reason)
 {
 	static const char harmless[] = "FailedToRetrieveImagePullSecret\nDNSConfigForming\n"
