@@ -83,6 +83,7 @@ want_files_read() {
 # Those that QEMU's user mode cannot run (check.sh).
 cases_unit() {
 	cp "$ROOT/build/$ARCH-root"/usr/lib/*/libcmocka.so.0 "$T"
+	allow_crash test_os_sandbox SIGABRT # it checks that abort() works
 	for unit in os_sandbox os_plugin agent_process; do
 		cp "$ROOT/build/$ARCH/tests/unit/test_$unit" "$T"
 		want_exit "the unit test $unit" 0 on b env "LD_LIBRARY_PATH=$T" "$T/test_$unit"

@@ -51,6 +51,13 @@ says 'the agent of a had been killed'
 detects 'the records cannot be read' 'CRASHES_=false'
 detects 'process accounting has stopped' 'touch "$T/elsewhere"; "$CRASHES_" record "$T/elsewhere"'
 
+echo '--- the console of a virtual machine'
+console='printf "[   11.482717] %s potentially unexpected fatal signal 6.\r\n[   11.482728] CPU: 0 Comm: loden\r\n"'
+detects 'loden SIGABRT' "allow_crash loden SIGSEGV; $console 'loden: loden:' >\$T/console.log"
+inner 0 "allow_crash loden SIGABRT; $console 'loden: loden:' >\$T/console.log"
+detects 'unknown SIGABRT' "$console '' >\$T/console-b.log"
+says 'Comm: loden'
+
 echo '--- a child of the agent'
 detects 'loden-installer SIGBUS' 'child=$(pgrep -x loden-installer)
 	kill -BUS "$child"

@@ -44,16 +44,30 @@ list_oom_kills_() {
 		/TaskOOM/ && is_agent[id] { print "loden OOM", id }'
 }
 
+# list_console_crashes_: those that a virtual machine's kernel reports. Older kernels name the program only in the next
+# line, so allow_crash does not apply to them.
+list_console_crashes_() {
+	cat "$T"/console*.log 2>/dev/null | awk '
+		/unexpected fatal signal/ {
+			signal = $NF + 0
+			name = sub(/: potentially unexpected.*/, "") ? $NF : "unknown"
+			getline details
+			print signal, name, details
+		}' | while read -r signal_ name_ details_; do
+		echo "$name_ SIG$(kill -l "$signal_") in a virtual machine: $details_"
+	done
+}
+
 # list_crashes_: those of the sandbox, and those on the consoles of its virtual machines
 list_crashes_() {
 	{
 		"$CRASHES_" list "$T/accounting" 2>&1 || echo 'the records cannot be read'
 		list_oom_kills_
+		list_console_crashes_
 	} | grep -vf "$T/allowed-crashes" || :
 	# The kernel drops records silently if the file system is nearly full.
 	size_=$(stat -c %s "$T/accounting")
 	[ "$(stat -c %s "$T/accounting")" -gt "$size_" ] || echo "process accounting has stopped. Is $T full?"
-	grep -asH -A 1 'unexpected fatal signal' "$T"/console*.log || :
 }
 
 # print_reports_: the first sanitizer report of each log, with the function and the line of Loden's frames
