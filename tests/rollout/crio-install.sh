@@ -20,6 +20,7 @@ pods_talk() {
 echo '--- the Debian node'
 guest_boot
 cluster_up
+upstream_start
 image_test
 image_loden
 machine_add a 1
