@@ -8,10 +8,10 @@
 # tools, ninja for all headers, and the programs are linked again.
 OBJECTS=$BUILD/first-objects.tar
 
-# save_objects DIRECTORY
+# save_objects DIRECTORY: includes the .gcno files, without which gcovr ignores an object
 save_objects() {
 	(cd "$1" && find . \( -name go -o -name released \) -prune -o \
-		\( -path '*.p/*.o' -o -name .ninja_log -o -name .ninja_deps \) -print |
+		\( -path '*.p/*.o' -o -name '*.gcno' -o -name .ninja_log -o -name .ninja_deps \) -print |
 		tar -c --format=posix -T - -f "$OBJECTS.$$") || [ $? = 1 ] # a build runs there
 	mv "$OBJECTS.$$" "$OBJECTS"
 }
