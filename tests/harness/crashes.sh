@@ -57,6 +57,8 @@ detects 'loden SIGABRT' "allow_crash loden SIGSEGV; $console 'loden: loden:' >\$
 inner 0 "allow_crash loden SIGABRT; $console 'loden: loden:' >\$T/console.log"
 detects 'unknown SIGABRT' "$console '' >\$T/console-b.log"
 says 'Comm: loden'
+detects 'bridge SIGSEGV' 'allow_crash loden SIGABRT
+	printf "%s: potentially unexpected fatal signal %s.\n" loden 6 bridge 11 >"$T/console.log"'
 
 echo '--- a child of the agent'
 detects 'loden-installer SIGBUS' 'child=$(pgrep -x loden-installer)

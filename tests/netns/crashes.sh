@@ -48,12 +48,13 @@ list_oom_kills_() {
 # line, so allow_crash does not apply to them.
 list_console_crashes_() {
 	cat "$T"/console*.log 2>/dev/null | awk '
+		crash { print crash, $0; crash = "" }
 		/unexpected fatal signal/ {
 			signal = $NF + 0
 			name = sub(/: potentially unexpected.*/, "") ? $NF : "unknown"
-			getline details
-			print signal, name, details
-		}' | while read -r signal_ name_ details_; do
+			crash = signal " " name
+		}
+		END { if (crash) print crash }' | while read -r signal_ name_ details_; do
 		echo "$name_ SIG$(kill -l "$signal_") in a virtual machine: $details_"
 	done
 }
