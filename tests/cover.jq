@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# gcovr's summary as a row per layer; fails if one is below what we want.
+# gcovr's summary as a row per layer; fails if one has no data, or is below what we want.
 def least: {line: 95, branch: 85};
+def layers: ["backend", "core", "wire", "view", "kubectl"];
 def layer: .filename | sub("^src/(diag/)?"; "") | split("/")[0]; # diag/core counts as core
 def columns: [.[] | tostring | . + "            "[length:]] | add;
 
@@ -12,5 +13,7 @@ def columns: [.[] | tostring | . + "            "[length:]] | add;
 | (["layer", "files", "lines %", "branches %"] | columns),
 	(.[] | [.layer, .files, .line, .branch] | columns),
 	"which are missing: build/cover/lines.txt, build/cover/branches.txt",
+	((layers - map(.layer))[]
+		| "\(.): gcovr has no data for this layer. Delete build/cover, and run it again\n" | halt_error(1)),
 	(.[] | select(.line < least.line or .branch < least.branch)
 		| "\(.layer): wanted are \(least.line) % of lines and \(least.branch) % of branches\n" | halt_error(1))
