@@ -229,9 +229,10 @@ flannel_annotations() {
 	kube_node "$1" '.metadata.annotations | with_entries(select(.key | startswith("flannel.") and (contains("/loden-") | not))) | tojson'
 }
 
-# pod_has_restarted POD: whether its container is ready after a restart
+# pod_has_restarted POD [EARLIER_RESTARTS]: whether its container is ready after a new restart
 pod_has_restarted() {
-	[ "$(kubectl get pod "$1" -o json | jq '.status.containerStatuses[0] | .ready and .restartCount > 0')" = true ]
+	[ "$(kubectl get pod "$1" -o json |
+		jq ".status.containerStatuses[0] | .ready and .restartCount > ${2:-0}")" = true ]
 }
 
 # echoes POD SERVICE: whether the pod reaches port 7 of the Service by its name

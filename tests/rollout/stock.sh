@@ -3,7 +3,8 @@
 # timeout: 1200
 # The unchanged manifest gives a stock cluster working Services and DNS, without br_netfilter (node a) and with it
 # (node b). The packaged CNI plugins stay as they are, and the agent's memory limit is enforced. A cluster that is
-# upgraded from 0.3.0 keeps its plugins, also after a reboot. Its status reports the broken Services, and the fix works.
+# upgraded from 0.3.0 keeps its Services if a reboot turns br_netfilter off. With builtinPlugins set to false, its status
+# reports the broken Services, and the fix works.
 # smoke: the manifest with kubelets
 # sanitized: the agent, plugins and commands in pods
 [ -n "${LODEN_SANDBOX:-}" ] || [ -z "${LODEN_SELDOM:-}" ] ||
@@ -41,6 +42,23 @@ resolves() {
 # first_line_is NODE REGEX
 first_line_is() {
 	on "$1" loden status | head -n 1 | grep -E "$2"
+}
+
+# builtin_key_is VALUE: in the CNI configuration of node a
+builtin_key_is() {
+	on a jq -e ".plugins[0].builtinPlugins == $1" /etc/cni/net.d/10-flannel.conflist
+}
+
+# reboot_a: returns when the node's pods and its kube-proxy run again
+reboot_a() {
+	restarts=$(kubectl get pod a1 -o 'jsonpath={.status.containerStatuses[0].restartCount}')
+	machine_kill a
+	machine_add a 1
+	for pod in a1 a3; do
+		wait_for 120 "$pod runs again" pod_has_restarted $pod "$restarts"
+		name_pod $pod
+	done
+	wait_for 30 'the node reaches the Service' on a "$BUILD/tests/netns/tcp_probe" ask $SERVICE_A 80
 }
 
 SERVICE_A=10.96.0.81 SERVICE_B=10.96.0.82
@@ -139,14 +157,21 @@ want_exit 'and so does explain' 0 kubectl loden explain 'cni plugin not initiali
 
 echo '--- upgraded, and rebooted'
 roll_out "$T/manifests/kubeadm-upgrade.yml"
-machine_kill a
-machine_add a 1
-for pod in a1 a3; do
-	wait_for 120 "$pod runs again" pod_has_restarted $pod
-	name_pod $pod
-done
-wait_for 30 'the node reaches the Service' on a "$BUILD/tests/netns/tcp_probe" ask $SERVICE_A 80
-want_exit 'a pod does not: it still has the reference bridge' 1 asks a3 $SERVICE_A '.* a1'
+reboot_a
+want_eq 'br_netfilter is off' 0 "$(on a sysctl -n net.bridge.bridge-nf-call-iptables)"
+want_exit 'the configuration selects no plugins' 0 builtin_key_is null
+want_exit 'a pod reaches the Service, with the built-in plugins' 0 asks a3 $SERVICE_A '.* a1'
+wait_for 30 'and DNS' resolves a3
+wait_for 60 'status finds no fault' kubectl loden status
+
+echo '--- the reference bridge, without br_netfilter'
+kubectl -n kube-flannel get configmap kube-flannel-cfg -o json |
+	jq '.data["cni-conf.json"] |= (fromjson | .plugins[0].builtinPlugins = false | tojson)' >"$T/reference.json"
+want_exit 'builtinPlugins is set to false' 0 kubectl replace -f "$T/reference.json"
+quiet kubectl -n kube-flannel rollout restart daemonset/kube-flannel-ds
+wait_for 60 'the node has that configuration' builtin_key_is false
+reboot_a
+want_exit 'a pod does not reach the Service' 1 asks a3 $SERVICE_A '.* a1'
 wait_for 60 'the first line of status says so' first_line_is a '^READY, BUT.*br_netfilter'
 want_exit 'so does the cluster status' 1 kubectl loden status
 want_match 'with the cause' br_netfilter "$out"
