@@ -46,6 +46,15 @@ own=$(etcdctl_ get --prefix /coreos.com/network/subnets/10.2 | grep -B 1 192.168
 lease_version() { etcdctl_ get "$own" -w json | jq '.kvs[0].version'; }
 before=$(lease_version)
 
+# lease_history: prints each version of the node's lease, the newest first
+lease_history() {
+	revision=0
+	while entry=$(etcdctl_ get "$own" --rev=$revision -w json | jq -ce '.kvs[0]'); do
+		echo "$entry" | jq -r '"version \(.version), revision \(.mod_revision): \(.value | @base64d)"'
+		revision=$(($(echo "$entry" | jq .mod_revision) - 1))
+	done
+}
+
 put_config host-gw
 crowd "$VXLAN"',"LodenAlso":{"Type":"host-gw"}'
 wait_for 60 'all peers that answer are moved' has_routes eth0 4999
@@ -55,5 +64,6 @@ wait_for 60 'until it answers' has_routes eth0 5000
 crowd '"BackendType":"host-gw","LodenAlso":{}'
 wait_for 60 'the change ends' has_changed a host-gw
 want_eq 'the overlay is gone' '' "$(overlays a)"
+lease_history
 want_eq 'the node has written three times' $((before + 3)) "$(lease_version)"
 want_eq 'nothing counts as a repair' 0 "$(fact a .repairs)"
