@@ -74,7 +74,8 @@ struct h2 {
 	/* When a frame was last complete. Single bytes do not count: over a link that passes one
 	 * byte a second, the answer to a PING takes too long, and an event several minutes. */
 	uint64_t heard_ms;
-	uint64_t batch_us; /* spent on the present batch of input */
+	uint64_t batch_us; /* spent on the present batch of input, after its first read */
+	bool in_batch;	   /* the next read continues a batch */
 	bool ping_sent;	   /* and no frame has come since */
 	enum state state;
 	unsigned depth;		    /* calls on the stack that use this object */
@@ -454,18 +455,22 @@ static void receive(struct h2 *c, struct evbuffer *in)
 	}
 }
 
-/* libevent reads one TLS record in each iteration of the loop. If each iteration also did a slice
- * of other work, input would queue up without bound. */
+/* Schedules another read in this iteration of the loop, while input waits and the batch has time.
+ * libevent alone reads one TLS record in each. If each iteration also did a slice of other work,
+ * input would queue up without bound.
+ *
+ * The first read does not count: its callback may do the work that has become due since the last
+ * batch, such as a reconcile pass over all peers. */
 static void continue_batch(struct h2 *c, uint64_t spent_us)
 {
 	const int fd = bufferevent_getfd(c->transport);
 	int n_waiting = 0;
 
-	c->batch_us += spent_us;
-	if (c->batch_us < BATCH_US && ioctl(fd, FIONREAD, &n_waiting) == 0 && n_waiting > 0)
+	c->batch_us = c->in_batch ? c->batch_us + spent_us : 0;
+	c->in_batch =
+		c->batch_us < BATCH_US && ioctl(fd, FIONREAD, &n_waiting) == 0 && n_waiting > 0;
+	if (c->in_batch)
 		event_base_active_by_fd(loop_base(c->conf.loop), fd, EV_READ);
-	else
-		c->batch_us = 0;
 }
 
 static void on_readable(struct bufferevent *transport, void *arg)

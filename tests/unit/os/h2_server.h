@@ -41,6 +41,7 @@ struct scene {
 	struct bufferevent *silent; /* the server, behind TLS */
 	size_t n_dripped, n_data;
 	unsigned data_us, n_slices; /* the cost of a piece of data; see on_slice() */
+	unsigned first_data_us;	    /* the cost of the first piece after each slice */
 	nghttp2_session *server;
 	size_t echo_left[16]; /* by stream id: bytes of the answer still to send */
 	struct h2 *client;

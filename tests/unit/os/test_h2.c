@@ -34,6 +34,8 @@ static void on_data(void *arg, const void *bytes _unused_, size_t n)
 {
 	struct scene *s = arg;
 
+	if (s->first_data_us && !s->n_data)
+		usleep(s->first_data_us);
 	s->n_data += n;
 	if (s->data_us)
 		usleep(s->data_us);
@@ -223,7 +225,20 @@ static void input_is_read_in_bounded_batches(void **state)
 	s->data_us = 11000;
 	request(s, "/bytes/60000", "", false);
 	loop_run(s->loop);
-	assert_in_range(s->n_slices, 14, 30);
+	assert_in_range(s->n_slices, 7, 30); /* at most two reads in each */
+}
+
+static void a_slow_first_read_does_not_end_its_batch(void **state)
+{
+	struct scene *s = *state;
+
+	come_up(s);
+	s->drip = loop_timer(s->loop, on_slice, s);
+	loop_timer_at(s->drip, 0);
+	s->first_data_us = 11000;
+	request(s, "/bytes/60000", "", false);
+	loop_run(s->loop);
+	assert_in_range(s->n_slices, 1, 10);
 }
 
 static void a_large_answer_passes_flow_control(void **state)
@@ -577,6 +592,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(answers_arrive),
 		T(input_is_read_in_bounded_batches),
+		T(a_slow_first_read_does_not_end_its_batch),
 		T(a_large_answer_passes_flow_control),
 		T(several_at_once),
 		T(an_open_stream_ends_when_the_server_ends_it),
