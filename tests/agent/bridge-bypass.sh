@@ -51,6 +51,14 @@ on a ip link add old type veth peer name oldpod
 on a ip link set old master cni0 up
 sleep 1.5
 want_exit 'a pod of ours is not counted, nor a port that a plugin still sets up' 0 no_notes 'not isolated'
+# A new port has IFF_RUNNING for up to a second. A new address makes the agent read the links meanwhile.
+for n in $(seq 20); do
+	echo "link add new$n group 7 master cni0 up type veth"
+	echo "address add 172.30.0.$n/32 dev eth0"
+	sleep 0.1
+done | on a ip -batch -
+want_no_match 'nor one that has just been created' 'not isolated' "$(agent_log a)"
+on a ip link del group 7
 # Two ports that are not isolated: one of another plugin, and one whose configuration asks for it.
 on a ip link set oldpod up
 add_pod_with_keys two ',"localTraffic":"bridged"'

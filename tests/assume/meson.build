@@ -17,6 +17,7 @@ assume_facts = [
 	'missed_ack_leaves_a_short_timeout',
 	'missed_packets_make_the_next_invalid',
 	'routes_of_many_scopes_stay_cheap',
+	'new_veth_has_no_carrier',
 	'nexthop_takes_routes_with_it',
 	'one_ack_reports_every_error',
 	'promiscuous_capture_is_announced',

@@ -3,8 +3,8 @@
 
 #include <errno.h>
 #include <linux/fib_rules.h>
+#include <linux/if.h>
 #include <linux/rtnetlink.h>
-#include <net/if.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -22,8 +22,6 @@ static bool is_prefix(const struct cidr *c)
 }
 
 /* ---- links ---- */
-
-#define OPERSTATE_UP 6 /* IF_OPER_UP */
 
 const char *const nl_link_kind_names[] = {
 	[NL_LINK_OTHER] = "",
@@ -170,11 +168,12 @@ int nl_link_decode(const struct nl_msg *m, struct nl_link *ret)
 	l->ifindex = (uint32_t)head.ifi_index;
 	l->type = head.ifi_type;
 	l->up = head.ifi_flags & IFF_UP;
-	l->running = head.ifi_flags & IFF_RUNNING;
+	/* IFF_RUNNING follows the carrier late: a new veth has it, although its peer is down. */
+	l->running = (head.ifi_flags & IFF_RUNNING) && (head.ifi_flags & IFF_LOWER_UP);
 	l->promisc = head.ifi_flags & IFF_PROMISC;
 	l->allmulti = head.ifi_flags & IFF_ALLMULTI;
 	l->is_virtual = raw.kind[0] != '\0';
-	l->operational = l->operstate == OPERSTATE_UP;
+	l->operational = l->operstate == IF_OPER_UP;
 	*ret = *l;
 	return 0;
 }

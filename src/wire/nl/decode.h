@@ -47,8 +47,9 @@ struct nl_link {
 	bool peer_elsewhere; /* that is another namespace */
 	uint32_t peer_nsid;  /* its id */
 	uint32_t mtu_bytes, txqlen;
-	uint16_t type;			     /* ARPHRD_… */
-	bool up, running, promisc, allmulti; /* IFF_…; a program such as tcpdump does not count */
+	uint16_t type;		    /* ARPHRD_… */
+	bool up, promisc, allmulti; /* IFF_…; a program such as tcpdump does not count */
+	bool running;		    /* has carrier, and is not dormant */
 	bool is_virtual;  /* made by a request: it has a kind, also if `kind` is NL_LINK_OTHER */
 	bool operational; /* operstate is UP */
 	uint8_t operstate;

@@ -13,7 +13,7 @@
 /* A link as the planner sees it. */
 struct nl_role {
 	uint32_t ifindex;
-	bool running;	  /* has carrier (IFF_RUNNING) */
+	bool running;	  /* has carrier */
 	struct link link; /* dev = DEV_NONE: only the caller knows the role */
 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <errno.h>
+#include <linux/if.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
-#include <net/if.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -183,7 +183,7 @@ static void test_kinds_are_told_apart(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct ifinfomsg head = {.ifi_index = 3, .ifi_flags = IFF_RUNNING};
+		struct ifinfomsg head = {.ifi_index = 3, .ifi_flags = IFF_RUNNING | IFF_LOWER_UP};
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);
 		struct nl_role l;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include <linux/if.h>
 #include <linux/if_addr.h>
 #include <linux/if_link.h>
 #include <linux/neighbour.h>
 #include <linux/netconf.h>
 #include <linux/rtnetlink.h>
-#include <net/if.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -80,7 +80,7 @@ static void test_links(void **state)
 	} cases[] = {
 		{"as seen",
 		 RTM_NEWLINK,
-		 {.ifi_index = VXLAN, .ifi_flags = IFF_UP | IFF_RUNNING},
+		 {.ifi_index = VXLAN, .ifi_flags = IFF_UP | IFF_RUNNING | IFF_LOWER_UP},
 		 "flannel.1",
 		 1450,
 		 0,
@@ -110,7 +110,7 @@ static void test_links(void **state)
 		 false},
 		{"bridge gets carrier",
 		 RTM_NEWLINK,
-		 {.ifi_index = BRIDGE, .ifi_flags = IFF_UP | IFF_RUNNING},
+		 {.ifi_index = BRIDGE, .ifi_flags = IFF_UP | IFF_RUNNING | IFF_LOWER_UP},
 		 "cni0",
 		 1450,
 		 0,
@@ -124,7 +124,7 @@ static void test_links(void **state)
 		 false},
 		{"uplink as seen",
 		 RTM_NEWLINK,
-		 {.ifi_index = UPLINK, .ifi_flags = IFF_UP | IFF_RUNNING},
+		 {.ifi_index = UPLINK, .ifi_flags = IFF_UP | IFF_RUNNING | IFF_LOWER_UP},
 		 "eth0",
 		 1500,
 		 0,
@@ -420,7 +420,8 @@ static void test_cached_routes_are_no_news(void **state _unused_)
 
 static bool overlay_has_changed(void)
 {
-	const struct ifinfomsg head = {.ifi_index = VXLAN, .ifi_flags = IFF_UP | IFF_RUNNING};
+	const struct ifinfomsg head = {.ifi_index = VXLAN,
+				       .ifi_flags = IFF_UP | IFF_RUNNING | IFF_LOWER_UP};
 	struct nl_buf b = NL_REQUEST;
 
 	nl_begin(&b, RTM_NEWLINK, 0, 0, &head, sizeof(head));
