@@ -44,7 +44,7 @@ docker-registry serve "$T/private.yml" >"$T/private.log" 2>&1 &
 rm -r "$LAPTOP/clone"
 mkdir "$LAPTOP/clone"
 tar -c -C "$ROOT" --exclude=./build . | tar -x --no-same-owner -C "$LAPTOP/clone"
-laptop_install cksum dirname id ls mkdir uname
+laptop_install cksum dirname id ln ls mkdir uname
 
 # architectures IMAGE: those whose programs it has, by their ELF headers
 architectures() {
