@@ -55,12 +55,18 @@ lease_history() {
 	done
 }
 
+# has_written N: whether etcd has confirmed so many writes of this change. Behind 5,000 events, a confirmation can miss
+# its deadline on a slow machine, and the node then repeats the write.
+has_written() { [ "$(agent_log a | grep -c ' own.written ')" -ge $((before + $1)) ]; }
+
 put_config host-gw
+wait_for 60 'the node offers both backends' has_written 1
 crowd "$VXLAN"',"LodenAlso":{"Type":"host-gw"}'
 wait_for 60 'all peers that answer are moved' has_routes eth0 4999
 want_match 'the other one keeps the old way' 'dev flannel.1' "$(on a ip route get 10.7.7.2)"
 on m nft delete table ip cloud
 wait_for 60 'until it answers' has_routes eth0 5000
+wait_for 60 'the node says that it has drained the old one' has_written 2
 crowd '"BackendType":"host-gw","LodenAlso":{}'
 wait_for 60 'the change ends' has_changed a host-gw
 want_eq 'the overlay is gone' '' "$(overlays a)"
