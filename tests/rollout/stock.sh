@@ -3,8 +3,8 @@
 # timeout: 1200
 # The unchanged manifest gives a stock cluster working Services and DNS, without br_netfilter (node a) and with it
 # (node b). The packaged CNI plugins stay as they are, and the agent's memory limit is enforced. A cluster that is
-# upgraded from 0.3.0 keeps its Services if a reboot turns br_netfilter off. With builtinPlugins set to false, its status
-# reports the broken Services, and the fix works.
+# upgraded from 0.3.0 keeps its Services if a reboot turns br_netfilter off. With builtinPlugins set to false, its
+# status reports the broken Services, and the fix works.
 # smoke: the manifest with kubelets
 # sanitized: the agent, plugins and commands in pods
 [ -n "${LODEN_SANDBOX:-}" ] || [ -z "${LODEN_SELDOM:-}" ] ||
