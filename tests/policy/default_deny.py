@@ -24,6 +24,7 @@ import time
 
 METRICS = 9090
 NODES = ["a", "b"]
+POD_NETWORK = "10.244."
 SLOW = int(os.environ.get("SLOW", "1"))
 CLONE_NEWNET = 0x40000000
 # Prints the addresses of a headless Service.
@@ -217,9 +218,8 @@ def missing_pods(wanted, must_be_ready):
     return [name for name in wanted if name not in pods or (must_be_ready and not pods[name].is_ready)]
 
 
-def unrecorded(apps):
+def unrecorded(apps, flows):
     """Connections that happen during the recording, and are not in the flow history yet."""
-    flows = json.loads(kubectl("loden", "flows", "--all", "-o", "json").stdout)["flows"]
     seen = {(f["from"].split("/")[-1], f["to"], f["port"]) for f in flows if f["answered"] or "udp" in f["port"]}
     for app in apps:
         def has(source, targets, port, app=app):
@@ -234,6 +234,15 @@ def unrecorded(apps):
                 yield app.namespace, "host client", service.name
         if app.has_scraper and not all(has(f"{app.namespace}-scraper", app.services, f"{METRICS}/tcp")):
             yield app.namespace, "scraper"
+
+
+def recording_problems(apps):
+    """What is unrecorded, and then the flows that have a pod's address: its status has come too late for a name."""
+    flows = json.loads(kubectl("loden", "flows", "--all", "-o", "json").stdout)["flows"]
+    missing = list(unrecorded(apps, flows))
+    unnamed = [("unnamed", f["from"], f["to"], f["port"]) for f in flows
+               if any(f[end].startswith(POD_NETWORK) for end in ("from", "to"))]
+    return missing and missing + unnamed
 
 
 # ---- the oracle: real packets, and what the seed says ----
@@ -354,7 +363,7 @@ def record(apps):
     apply(o for app in apps for o in new_objects(app))
     everything = [name for app in apps for name in identities(app)]
     wait_for("all pods are ready", lambda: missing_pods(everything, must_be_ready=True))
-    wait_for("their connections are recorded", lambda: list(unrecorded(apps)))
+    wait_for("their connections are recorded", lambda: recording_problems(apps))
 
 
 def enforce(app):
