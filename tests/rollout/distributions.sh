@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 900
 # seldom: it boots a machine for each distribution
+# unsanitized: its disks are in memory, where 36 copies of the sanitized plugin exceed the pod's limit
 # The manifests of ./dev image run pods on machines that imitate their distributions: containerd has their
 # directories, without any plugin, and the Node has their pod network. On "k3s", Loden replaces a flannel that is
 # no pod, and goes back, as docs/install/k3s.md says; the node stays Ready. On "microk8s", Loden is removed.
