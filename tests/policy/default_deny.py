@@ -237,7 +237,7 @@ def unrecorded(apps, flows):
 
 
 def recording_problems(apps):
-    """What is unrecorded, and then the flows that have a pod's address: its status has come too late for a name."""
+    """Lists the unrecorded connections. If there are any, it adds the flows that name a pod only by its address."""
     flows = json.loads(kubectl("loden", "flows", "--all", "-o", "json").stdout)["flows"]
     missing = list(unrecorded(apps, flows))
     unnamed = [("unnamed", f["from"], f["to"], f["port"]) for f in flows
