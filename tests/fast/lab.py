@@ -263,17 +263,27 @@ class Flow:
         self.talk(100)
         return [count(node) - n for node, n in zip(nodes or self.nodes, before)]
 
-    def fast(self, nodes=None):
-        until(f'{self} is fast', lambda: max(self.passes(forwarded, nodes)) < 20)
+    def skips(self, count, nodes, what):
+        """Waits until the counter misses almost all packets."""
+        seen = []
+
+        def is_skipped():
+            seen.append(self.passes(count, nodes))
+            return max(seen[-1]) < 20
+        try:
+            until(f'{self} {what}', is_skipped)
+        except AssertionError as error:
+            raise AssertionError(f'{error}; the last of {len(seen)} bursts of 200 packets: {seen[-5:]}') from None
         return self
+
+    def fast(self, nodes=None):
+        return self.skips(forwarded, nodes, 'is fast')
 
     def by_hand(self, nodes=None):
-        until(f'{self} skips the VXLAN link', lambda: max(self.passes(through_overlay, nodes)) < 20)
-        return self
+        return self.skips(through_overlay, nodes, 'skips the VXLAN link')
 
     def short(self, nodes=None):
-        until(f'{self} takes the shortcut', lambda: max(self.passes(through_overlay, nodes)) < 20)
-        return self
+        return self.skips(through_overlay, nodes, 'takes the shortcut')
 
     def stays(self, count=forwarded, nodes=None, least=200):
         """Longer than it takes to become fast, the counter sees all packets."""
@@ -338,6 +348,8 @@ def main(module, *names):
         except Exception as error:
             print(*(on(node, 'loden status || :') for node in 'ab'), sep='')
             print(f'FAIL: {CASES[name].__doc__}: {error!r}', flush=True)
+            for node in 'ab':
+                print(f'the flow cache of {node}: {status(node)}', flush=True)
             raise
         print(f'ok: {CASES[name].__doc__} ({time.monotonic() - began:.1f} s)', flush=True)
 
