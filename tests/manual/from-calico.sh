@@ -74,11 +74,6 @@ step_install
 step_install_back
 step_install
 move_both 10-calico.conflist
-uids=$(kubectl -n kube-system get pods -l k8s-app=calico-node -o 'jsonpath={.items[*].metadata.uid}' | tr ' ' '|')
 quiet kubectl delete -f "$T/calico.yml"
-# Without a grace period, a Pod leaves the API while it still runs, and doctor leaves a running network alone.
-for node in a b; do
-	wait_for 30 "$node's kubelet has removed calico-node" prints_no "$uids" on $node ls /var/lib/kubelet/pods
-done
 step_clean calico
 step_enforce

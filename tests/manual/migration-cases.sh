@@ -180,9 +180,18 @@ step_uninstall_cilium() {
 	run_block 'uninstall cilium'
 }
 
+# kubelet_pods_ NODE: lists the pods whose directories kubelet still has
+kubelet_pods_() {
+	for pod_ in $(must on "$1" ls /var/log/pods); do
+		if on "$1" test -e "/var/lib/kubelet/pods/${pod_##*_}"; then echo "$pod_"; fi
+	done
+}
+
 step_clean() { # REGEX: of the old network's pods
 	wait_for 120 "the old network's pods are gone" prints_no "$1" kubectl -n kube-system get pods -o name
 	for node_ in a b; do
+		# A Pod leaves the API seconds before kubelet removes it. Until then, doctor finds nothing.
+		wait_for 30 "$node_'s kubelet has removed them" prints_no "$1" kubelet_pods_ $node_
 		run_block 'allow=leftovers' "s|NODE|$node_|"
 		want_no_match "$node_ has no such interface or chain" 'cilium_|CILIUM_|vxlan.calico|cali-' \
 			"$(must on $node_ sh -c 'ip link; iptables-save')"
