@@ -496,6 +496,26 @@ static void isolated_pods_may_discover_neighbours_on_the_link(void **state _unus
 	}
 }
 
+static void igmp_is_dropped_without_a_record(void **state _unused_)
+{
+	const struct netpol_flow report = {node_ip("10.0.1.1"), node_ip("224.0.0.22"),
+					   IPPROTO_IGMP};
+
+	for (int isolated = 0; isolated < 2; isolated++) {
+		struct node_verdict verdict;
+
+		set_policy(0, isolated ? "policyTypes: [Ingress]" : NULL);
+		set_packet(&report, 0);
+		field[NFT_FIELD_MAC_DADDR].b[0] = 1;
+		field[NFT_FIELD_OIF] = nft_value_name(
+			local_pods_find(netpol_own(&n.np), n.ports[0].owner, 10)->port_name);
+		verdict = walk_both(FW_BRIDGE, "to_pod");
+		assert_int_equal(verdict.dropped, isolated);
+		assert_int_equal(verdict.counted, NETPOL_DROP__COUNT);
+		assert_false(verdict.logged);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -514,6 +534,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(the_log_names_cause_and_fix, begin_both, end_both),
 		cmocka_unit_test_setup_teardown(isolated_pods_may_discover_neighbours_on_the_link,
 						begin_both, end_both),
+		cmocka_unit_test_setup_teardown(igmp_is_dropped_without_a_record, begin_both,
+						end_both),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,9 +4,6 @@
 # are, and go on dropping, in audit and in on.
 . "$(dirname "$0")/../kube/policies.sh"
 
-# The node's own IGMP reports can reach the isolated pod at any time.
-MULTICAST='(, and [0-9]+ multicast .* pods)?'
-
 others_are() {
 	fact a '.network_policy.other_enforcers | join(" ")' | grep -x -- "$1"
 }
@@ -15,7 +12,7 @@ others_are() {
 want_enforcer_named() {
 	wait_for 10 "$1 is named" others_are "$2"
 	want_match 'also in the text' \
-		"^policies +audit; .*dropped$MULTICAST. Another enforcer has rules here .$2.: they apply" "$(on a loden status)"
+		"^policies +audit; .*dropped. Another enforcer has rules here .$2.: they apply" "$(on a loden status)"
 	on a sh -e
 	wait_for 10 'until it is gone' others_are ''
 }

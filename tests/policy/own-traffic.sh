@@ -58,6 +58,8 @@ is_enforcing() { # NODE
 }
 
 policy_cluster
+# Linux announces a new bridge with two IGMP reports. These go on for the whole test, and must not be observed either.
+for node in a b; do on $node sysctl -qw net.ipv4.igmp_qrv=250; done
 policy_mode audit
 printf 1d >"$T/flow-history"
 namespace shop ''

@@ -665,8 +665,9 @@ static void accept_discovery(struct writer *w, const struct tables_sources *t)
 	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&link_local), may_send), ACCEPT);
 }
 
-/* Adds the chain for packets that are not for the receiving pod's address. Copies that the bridge
- * floods for an unknown MAC address, such as a deleted pod's, are dropped without being counted. */
+/* Adds the chain for packets that are not for the receiving pod's address. Two kinds are dropped
+ * without being counted, because no application misses them: IGMP, which Linux sends for each new
+ * bridge, and copies that the bridge floods for an unknown MAC address, such as a deleted pod's. */
 static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 {
 	begin_chain(w, "not_for_pod");
@@ -675,6 +676,8 @@ static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 	     NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&link_local),
 			 nft_match_not(restricted)),
 	     ACCEPT);
+	RULE(w, NFT_MATCHES(to_group, is_family(w, false), is_byte(NFT_FIELD_PROTO, IPPROTO_IGMP)),
+	     .action = denial(w), .comment = "IGMP for an isolated pod");
 	RULE(w, NFT_MATCHES(to_group), GOTO(counters[NETPOL_DROP_MULTICAST]));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (cidr_is_set(&w->conf->subnet[v6]))
