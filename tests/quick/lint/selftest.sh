@@ -14,6 +14,11 @@ awk 'BEGIN {
 	for (i = 0; i < 800; i++) print "\t;"
 	print "}"
 }' >"$work/tree/src/core/long.c"
+# Two more long files, which the list of exceptions names: one with a reason, and one without.
+for name in excused unexcused; do
+	awk 'BEGIN { for (i = 0; i <= 800; i++) print "/* SPDX-License-Identifier: Apache-2.0 */" }' \
+		>"$work/tree/tests/$name.c"
+done
 for source in core/bad model/good; do
 	layer=${source%/*}
 	${CC:-cc} -w -Wno-implicit-function-declaration -O0 -fno-pic -std=gnu17 \

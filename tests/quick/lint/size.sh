@@ -2,15 +2,31 @@
 # SPDX-License-Identifier: Apache-2.0
 # Limits for the length of files and functions, for parameters and for nesting. This relies on the
 # format that format.sh checks: a function's braces are alone in column 1, and statements are
-# indented by their nesting.
+# indented by their nesting. A file may be longer if tests/quick/lint/allow-size.txt lists it with a reason.
 . "$(dirname "$0")/lib.sh"
 
+exceptions=tests/quick/lint/allow-size.txt
+
 # shellcheck disable=SC2046 # file names without blanks
-awk '
+awk -v exceptions="$exceptions" '
 function file_end() {
 	limit = file ~ /\.h$/ ? 250 : file ~ /\.md$/ ? 40 : 800
-	if (lines > limit)
-		printf "%s:%d: %d lines, the budget is %d: split it by subject\n", file, lines, lines, limit
+	if (lines <= limit)
+		return
+	too_long[file] = 1
+	if (!(file in has_reason))
+		printf "%s:%d: %d lines, the budget is %d: split it by subject, or list it in %s with a reason\n",
+			file, lines, lines, limit, exceptions
+}
+FILENAME == exceptions {
+	if (/^#/ || !NF)
+		next
+	listed[FNR] = $1; last_listed = FNR
+	if (NF > 1)
+		has_reason[$1] = 1
+	else
+		printf "%s:%d: %s has no reason: say why it cannot be split\n", FILENAME, FNR, $1
+	next
 }
 FNR == 1 { if (file) file_end(); file = FILENAME; head = ""; inside = 0 }
 { lines = FNR }
@@ -47,7 +63,13 @@ inside {
 	next
 }
 { head = head " " $0 }
-END { if (file) file_end() }
-' $(files 'src/*.[ch]' 'tests/*.[ch]' 'src/*/README.md')
+END {
+	if (file)
+		file_end()
+	for (i = 1; i <= last_listed; i++)
+		if (i in listed && !(listed[i] in too_long))
+			printf "%s:%d: %s needs no exception: remove this line\n", exceptions, i, listed[i]
+}
+' $(files "$exceptions") $(files 'src/*.[ch]' 'tests/*.[ch]' 'src/*/README.md')
 
 verdict
