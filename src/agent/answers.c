@@ -495,8 +495,9 @@ static enum control_exit admit(void *arg, const char *request, struct text *why)
 		/* The source learns from this step that a pod waits. */
 		reconcile_feed(a, (struct event){.type = EVENT_TIMER});
 	} else if (pod.id) {
-		const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod,
-						 kernel_port_claim(a->os, link, pod.id, pod.ip)};
+		const struct netpol_news news = {
+			NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod,
+			kernel_port_set_owner(a->os, link, pod.id, pod.ip)};
 
 		reconcile_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
 		netpol_sync_run(a);

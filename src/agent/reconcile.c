@@ -385,7 +385,7 @@ static void choose_uplink(struct agent *a)
 
 	if (r >= 0) {
 		ev.uplink.ifaces = &found.ifaces;
-		ev.uplink.n_shortcuts = found.ifaces.n_shortcuts;
+		ev.uplink.n_unfiltered_ports = found.ifaces.n_unfiltered_ports;
 	}
 	if (r == 0 || r == UPLINK_HALF)
 		ev.uplink.uplink = &found.uplink;

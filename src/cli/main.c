@@ -119,7 +119,7 @@ void *main_malloc(size_t bytes) __asm__("__wrap_malloc") __attribute__((used));
 void *main_calloc(size_t n, size_t bytes) __asm__("__wrap_calloc") __attribute__((used));
 void *main_realloc(void *old, size_t bytes) __asm__("__wrap_realloc") __attribute__((used));
 
-static void claim(size_t bytes)
+static void enforce_limit(size_t bytes)
 {
 	if (running && running->no_memory)
 		memory_limit_enforce(bytes, running->name, running->no_memory);
@@ -127,19 +127,19 @@ static void claim(size_t bytes)
 
 void *main_malloc(size_t bytes)
 {
-	claim(bytes);
+	enforce_limit(bytes);
 	return real_malloc(bytes);
 }
 
 void *main_calloc(size_t n, size_t bytes)
 {
-	claim(n * bytes);
+	enforce_limit(n * bytes);
 	return real_calloc(n, bytes);
 }
 
 void *main_realloc(void *old, size_t bytes)
 {
-	claim(bytes);
+	enforce_limit(bytes);
 	return real_realloc(old, bytes);
 }
 

@@ -75,7 +75,7 @@ struct ifaces {
 	size_t n_others;
 	/* Ports of our bridge whose pods bypass the firewall: they are not isolated, and
 	 * br_netfilter is off. */
-	uint32_t n_shortcuts;
+	uint32_t n_unfiltered_ports;
 	/* Ports of our plugin that are isolated although br_netfilter is on. It bridges packets
 	 * after DNAT, so those for Services on this node are dropped. */
 	uint32_t n_blocked_ports;

@@ -130,12 +130,12 @@ static void complete(const struct ports *p, const struct port *known, struct por
 		memcpy(port->ip, known->ip, sizeof(port->ip));
 		port->owner = known->owner;
 	}
-	if (strcmp(port->name, p->claim.name) != 0)
+	if (strcmp(port->name, p->pending.name) != 0)
 		return;
-	port->owner = p->claim.owner;
+	port->owner = p->pending.owner;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!ip_is_set(&port->ip[v6]))
-			port->ip[v6] = p->claim.ip[v6];
+			port->ip[v6] = p->pending.ip[v6];
 	}
 }
 
@@ -172,7 +172,7 @@ void ports_end(struct ports *p, const char *dir)
 		same = is_same(&before.v[i], &p->next.v[i]);
 	p->known = p->next;
 	p->next = before;
-	p->claim.name[0] = '\0';
+	p->pending.name[0] = '\0';
 	if (!same && dir)
 		save(p, dir);
 }

@@ -30,7 +30,7 @@ struct ports {
 		size_t n, room;
 	} known, next; /* next: of the dump that is under way */
 
-	struct port claim; /* name, owner and addresses of a new link; the next dump takes it */
+	struct port pending; /* name, owner and addresses of a new link; the next dump takes it */
 };
 
 /* Reads the file of an earlier agent, once for each name of a bridge. `dir` NULL = no file. */

@@ -5,10 +5,10 @@
 
 /* An agent that found the lease in etcd begins with one round, so that the older holder keeps
  * it. */
-#define ROUNDS_MAX    3
-#define ROUND_MS      5000
-#define CLAIM_NEWS_MS (24 * 3600 * 1000) /* flanneld writes its lease once a day */
-#define FOUND_NEWS_MS (3600 * 1000)
+#define ROUNDS_MAX	  3
+#define ROUND_MS	  5000
+#define WRITE_REPORTED_MS (24 * 3600 * 1000) /* flanneld writes its lease once a day */
+#define FOUND_NEWS_MS	  (3600 * 1000)
 
 void etcd_rival_found(struct etcd_rival *r, bool known, uint64_t now_ms)
 {
@@ -22,7 +22,7 @@ bool etcd_rival_wrote(struct etcd_rival *r, uint64_t now_ms)
 {
 	if (now_ms - r->round_ms > ROUND_MS)
 		r->n_rounds = 0;
-	r->round_ms = r->claimed_ms = now_ms;
+	r->round_ms = r->written_ms = now_ms;
 	return ++r->n_rounds >= ROUNDS_MAX;
 }
 
@@ -56,13 +56,13 @@ void etcd_rival_conditions(const struct etcd_rival *r, const struct lease *l, ui
 	char ip[IP_STRLEN], shared[CONDITION_TEXT_SIZE];
 	struct condition *c;
 
-	if (r->claimed_ms && now_ms - r->claimed_ms < CLAIM_NEWS_MS) {
+	if (r->written_ms && now_ms - r->written_ms < WRITE_REPORTED_MS) {
 		add_shared(l, "has written to", &TEXT(shared));
 		conditions_add(
 			ret, FAULT_LEASE_DUPLICATE,
 			"%s (last %u min ago). A flannel that runs on this node under another "
 			"name does the same",
-			shared, (unsigned)((now_ms - r->claimed_ms) / 60000));
+			shared, (unsigned)((now_ms - r->written_ms) / 60000));
 	} else if (r->found_ms && now_ms - r->found_ms < FOUND_NEWS_MS) {
 		c = conditions_add(
 			ret, FAULT_LEASE_DUPLICATE,

@@ -16,7 +16,7 @@
 struct etcd_rival {
 	unsigned n_rounds;   /* in a row, in which the other machine wrote to our lease */
 	uint64_t round_ms;   /* time of the last of them */
-	uint64_t claimed_ms; /* when the other machine wrote last; 0 = never */
+	uint64_t written_ms; /* when the other machine wrote last; 0 = never */
 	/* When this node took over a lease that it had not known; 0 = the lease was known, or
 	 * new. */
 	uint64_t found_ms;

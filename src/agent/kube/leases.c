@@ -230,7 +230,7 @@ static void fetch(struct kube_leases *t, const struct kube_node *n);
  * podCIDR is not known. */
 static bool lacks_cidrs(const struct kube_known *k, const struct kube_node *n)
 {
-	if (k->refetch || k->whole || k->claimed)
+	if (k->refetch || k->whole || k->from_metadata)
 		return k->refetch;
 	return (!cidr_is_set(&k->subnet) && n->anns.present & KUBE_ANN_BIT(KUBE_ANN_PUBLIC_IP)) ||
 	       (!cidr_is_set(&k->subnet6) && n->anns.present & KUBE_ANN_BIT(KUBE_ANN_PUBLIC_IPV6));
@@ -282,7 +282,7 @@ static void take_derived(struct kube_leases *t, struct kube_known *k, const stru
 
 /* Lists whole Nodes again if the confirmed podCIDRs of `k` overlap unconfirmed ones of another
  * Node. The list shows which podCIDRs each Node really has. */
-static void doubt_claims(struct kube_leases *t, const struct kube_known *k)
+static void relist_on_overlap(struct kube_leases *t, const struct kube_known *k)
 {
 	const struct kube_known *other = kube_nodes_sharing(&t->nodes, k, t->listing);
 
@@ -292,25 +292,27 @@ static void doubt_claims(struct kube_leases *t, const struct kube_known *k)
 
 /* Uses the podCIDRs that the Node's metadata repeat. If they contradict what is known, the whole
  * Node is fetched instead: a kubelet may write its Node's metadata, so they prove nothing. */
-static void take_claim(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
+static void take_metadata_cidrs(struct kube_leases *t, struct kube_known *k,
+				const struct kube_node *n)
 {
-	struct kube_known claim = {.id = k->id, .derived = k->derived};
+	struct kube_known repeated = {.id = k->id, .derived = k->derived};
 	bool is_valid;
 
 	if (k->whole || k->refetch)
 		return;
-	is_valid = kube_lease_claimed(n, &claim.subnet, &claim.subnet6) == KUBE_LEASE_WHOLE;
-	if (!is_valid && !k->claimed)
+	is_valid = kube_lease_metadata_cidrs(n, &repeated.subnet, &repeated.subnet6) ==
+		   KUBE_LEASE_WHOLE;
+	if (!is_valid && !k->from_metadata)
 		return;
-	prefer_derived(&claim, n);
-	if (!is_valid || is_other(&k->subnet, &claim.subnet) ||
-	    is_other(&k->subnet6, &claim.subnet6)) {
-		k->claimed = false;
+	prefer_derived(&repeated, n);
+	if (!is_valid || is_other(&k->subnet, &repeated.subnet) ||
+	    is_other(&k->subnet6, &repeated.subnet6)) {
+		k->from_metadata = false;
 		fetch(t, n);
 	} else if (cidr_is_set(&k->subnet) || cidr_is_set(&k->subnet6) ||
-		   !kube_nodes_sharing(&t->nodes, &claim, t->listing)) {
-		k->claimed = true;
-		set_cidrs(t, k, &claim);
+		   !kube_nodes_sharing(&t->nodes, &repeated, t->listing)) {
+		k->from_metadata = true;
+		set_cidrs(t, k, &repeated);
 	}
 }
 
@@ -330,7 +332,7 @@ static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
 	k->whole = true;
 	k->refetch = false;
 	if (!t->listing)
-		doubt_claims(t, k);
+		relist_on_overlap(t, k);
 	return 0;
 }
 
@@ -479,7 +481,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	kube_remarks_put(&t->wrong, id, NULL);
 	if (n->metadata_only) {
 		take_derived(t, k, n);
-		take_claim(t, k, n);
+		take_metadata_cidrs(t, k, n);
 	}
 	if (!n->metadata_only) {
 		if (take_cidrs(t, k, n) != 0) {

@@ -7,7 +7,7 @@
  * only metadata are watched. They do not contain the podCIDRs. But podCIDRs never change, and are
  * remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). Whole Nodes
  * are listed only by an agent that knows none, and a Node that has joined is fetched unless its
- * metadata repeat its podCIDRs (kube_lease_claimed()).
+ * metadata repeat its podCIDRs (kube_lease_metadata_cidrs()).
  *
  * The end of a list is reported when the podCIDRs of all its Nodes are known. Earlier, core would
  * delete routes that are still needed.

@@ -18,7 +18,7 @@ struct kube_known {
 	uint64_t anns;		     /* kube_anns_hash() of what was reported last; 0 = nothing */
 	struct cidr subnet, subnet6; /* both unset = not known yet */
 	bool whole : 1;		     /* both are as the Node has them, though one may be unset */
-	bool claimed : 1;	     /* both are as the Node's metadata say */
+	bool from_metadata : 1;	     /* both are as the Node's metadata say */
 	bool derived : 1; /* except that `subnet6` is kube_lease_derived(), and no podCIDR */
 	bool refetch : 1; /* such a subnet has ended, and the IPv6 podCIDR is not known */
 	bool told : 1, told6 : 1; /* which of them were reported as part of a lease */

@@ -213,7 +213,7 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 {
 	char body[KUBE_PATCH_SIZE];
 	struct text t = TEXT(body);
-	const unsigned claim = KUBE_ANN_BIT(KUBE_ANN_POD_CIDRS);
+	const unsigned cidrs_bit = KUBE_ANN_BIT(KUBE_ANN_POD_CIDRS);
 	struct kube_anns want = {0};
 	char version[KUBE_ANN_SIZE];
 	unsigned bits;
@@ -226,7 +226,7 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 		loop_timer_at(o->timer, rival_yields_until_ms(&o->rival));
 		return true;
 	}
-	kube_lease_claim(&o->node, &want);
+	kube_lease_annotate_cidrs(&o->node, &want);
 	snprintf(version, sizeof(version), "%s, commit %s", LODEN_VERSION, commit_id);
 	kube_anns_set(&want, KUBE_ANN_VERSION, version);
 	bits = kube_anns_differ(&want, &o->node.anns);
@@ -234,13 +234,13 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 		bits &= ~KUBE_ANN_BIT(KUBE_ANN_IPV6_SUBNET);
 	/* Only the annotation with the podCIDRs is missing. Peers know the podCIDRs of such a node
 	 * already, so that is worth no patch. */
-	if (!(bits & ~claim) && !(o->node.anns.present & claim))
+	if (!(bits & ~cidrs_bit) && !(o->node.anns.present & cidrs_bit))
 		return false;
 	if (!bits)
 		return false;
 	/* Peers reach the node without Loden's own annotations. */
 	o->lease_differs =
-		bits & ~claim & ~KUBE_ANN_BIT(KUBE_ANN_VERSION) & ~KUBE_ANN_BIT(KUBE_ANN_ALSO);
+		bits & ~cidrs_bit & ~KUBE_ANN_BIT(KUBE_ANN_VERSION) & ~KUBE_ANN_BIT(KUBE_ANN_ALSO);
 	if (!o->lease_differs)
 		report_held(o, l);
 	kube_patch_annotations(o->conf.prefix, &want, bits, &t);

@@ -65,7 +65,7 @@ struct event {
 			const struct uplink *uplink; /* NULL: see problem */
 			/* Why there is none, or why it lacks a family; NULL = it lacks nothing. */
 			const char *problem;
-			uint32_t n_shortcuts;	     /* model/uplink.h */
+			uint32_t n_unfiltered_ports; /* model/uplink.h */
 			const struct ifaces *ifaces; /* NULL = as before */
 		} uplink;
 

@@ -88,8 +88,8 @@ struct learnt {
 	struct uplink next;	   /* another uplink, to be used if it is still the choice … */
 	uint64_t next_ms;	   /* … at that time; RESYNC_NEVER = none */
 	struct uplink_move move;
-	uint32_t n_shortcuts;	  /* model/uplink.h */
-	uint32_t n_blocked_ports; /* the same */
+	uint32_t n_unfiltered_ports; /* model/uplink.h */
+	uint32_t n_blocked_ports;    /* the same */
 	struct host host;
 	/* When to ask for UPDATE_UPLINK: after changes of the uplink, and of other links;
 	 * RESYNC_NEVER = no need. */

@@ -438,7 +438,7 @@ static void judge_family(struct judge *j, bool v6)
 	judge_identities(j);
 }
 
-static bool claims_relay(const struct judge *j, const struct peer *p)
+static bool publishes_relay_address(const struct judge *j, const struct peer *p)
 {
 	return (is_ok(j, p) || p == j->published) && wg_key_is_set(public_key(j, p)) &&
 	       ip_eq(&p->lease.half[IPV4].public_ip, &j->relay);
@@ -477,7 +477,7 @@ static void judge_relay(struct judge *j)
 
 	for (struct peer *p = j->t->peers; p < j->t->peers + j->t->n; p++) {
 		p->is_relay = false;
-		if (!claims_relay(j, p))
+		if (!publishes_relay_address(j, p))
 			continue;
 		if (!relay || is_better_relay(j, p, relay)) {
 			next = relay;

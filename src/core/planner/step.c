@@ -149,7 +149,7 @@ static void on_uplink(struct planner *pl, const struct event *ev)
 {
 	struct learnt *l = &pl->learnt;
 
-	l->n_shortcuts = ev->uplink.n_shortcuts;
+	l->n_unfiltered_ports = ev->uplink.n_unfiltered_ports;
 	l->n_blocked_ports = ev->uplink.ifaces ? ev->uplink.ifaces->n_blocked_ports : 0;
 	if (ev->uplink.ifaces)
 		on_host(pl, ev->uplink.ifaces);

@@ -91,7 +91,7 @@ void planner_facts(const struct planner *pl, uint64_t now_ms, struct text *facts
 			  ip_format(&l->unreached, (char[IP_STRLEN]){""}), l->unreached_port);
 	add_leases(pl, now_ms, facts);
 	facts_add(facts, "agent/bridge", "%s", pl->conf.bridge_name);
-	add_count(facts, "agent/bridge/shortcuts", l->n_shortcuts);
+	add_count(facts, "agent/bridge/shortcuts", l->n_unfiltered_ports);
 	facts_add(facts, "agent/refused", "%s", pl->tolerated.n ? pl->tolerated.last : "none");
 	add_guard(pl, now_ms, facts);
 	if (planner_has_leak_guard(pl))

@@ -304,13 +304,13 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 
 	if (planner_ptp_pods(pl) && !pl->learnt.bridge.ports.bridged.n)
 		support.bridge[0] = '\0'; /* ptp pods need no rules on the bridge */
-	if (pl->learnt.n_shortcuts)
+	if (pl->learnt.n_unfiltered_ports)
 		conditions_add(
 			ret, FAULT_BRIDGE_NETFILTER_OFF,
 			"pods cannot reach Services or DNS whose endpoint is on this node: "
 			"br_netfilter is absent or off. It is needed because %u port(s) of %s are "
 			"not isolated",
-			pl->learnt.n_shortcuts, pl->conf.bridge_name);
+			pl->learnt.n_unfiltered_ports, pl->conf.bridge_name);
 	if (pl->learnt.n_blocked_ports)
 		conditions_add(
 			ret, FAULT_BRIDGE_PORTS_ISOLATED,

@@ -183,7 +183,7 @@ void cleanup_begin(struct cleanup *o, const int places[2])
 	o->alive = ends[1];
 }
 
-void cleanup_claim(struct cleanup *o)
+void cleanup_lock(struct cleanup *o)
 {
 	assert(o->n_locks < (int)ARRAY_SIZE(o->locks));
 	o->locks[o->n_locks++] = lock(o->number);

@@ -257,7 +257,7 @@ bool kernel_ifaces_filtered(const struct os *os)
 	       (cidr_is_set(&os->names.networks[IPV6]) && is_filtered("ip6tables"));
 }
 
-static uint32_t count_shortcuts(const struct os *os, const struct found *f)
+static uint32_t count_unfiltered_ports(const struct os *os, const struct found *f)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
 	uint32_t n = 0;
@@ -322,7 +322,7 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 		collect_rules(os, &f);
 	if (ip_is_set(reach))
 		find_reach(os, reach, &ifaces);
-	ifaces.n_shortcuts = count_shortcuts(os, &f);
+	ifaces.n_unfiltered_ports = count_unfiltered_ports(os, &f);
 	ifaces.n_blocked_ports = count_blocked_ports(os, &f);
 	ifaces.tunnel[0] = os->link[DEV_OVERLAY].link.kind == LINK_IPIP
 				   ? os->link[DEV_OVERLAY].link.ipip.local

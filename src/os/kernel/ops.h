@@ -58,8 +58,8 @@ struct os_names {
 
 /* Records the link's pod and addresses (struct port). Returns the port, which is valid until the
  * next dump. Returns NULL if the link is no pod interface of ours, or that is not known yet. */
-const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t owner,
-				     const struct ip ip[IPV__COUNT]);
+const struct port *kernel_port_set_owner(struct os *os, const char *link, uint64_t owner,
+					 const struct ip ip[IPV__COUNT]);
 
 /* Called for each object that a dump finds. The object is borrowed for the call. */
 typedef void os_object_fn(void *arg, const struct object *o);

@@ -206,23 +206,23 @@ static int on_one(void *arg, const struct nl_msg *m)
 	return MIN(nl_port_decode(m, &l->os->map, &l->found), 0);
 }
 
-const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t owner,
-				     const struct ip ip[IPV__COUNT])
+const struct port *kernel_port_set_owner(struct os *os, const char *link, uint64_t owner,
+					 const struct ip ip[IPV__COUNT])
 {
-	struct port *claim = &os->ports.claim;
+	struct port *pending = &os->ports.pending;
 	struct looking l = {.os = os};
 	struct nl_buf b = kernel_tx(os);
 	struct nl_ack ack;
 
-	*claim = (struct port){.owner = owner};
-	text_copy(claim->name, sizeof(claim->name), link);
+	*pending = (struct port){.owner = owner};
+	text_copy(pending->name, sizeof(pending->name), link);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (cidr_contains(&os->names.pod_subnets[v6], &ip[v6]))
-			claim->ip[v6] = ip[v6];
+			pending->ip[v6] = ip[v6];
 	}
 	if (!os->roles_known || !os->ports.is_open)
 		return NULL;
-	nl_link_get(&b, 0, claim->name, nlsock_seq(&os->request));
+	nl_link_get(&b, 0, pending->name, nlsock_seq(&os->request));
 	if (nlsock_request(&os->request, &b, on_one, &l, &ack) < 0 || !l.found.port.pod)
 		return NULL;
 	if (ptp_has_gateway(&l.found.port, os->names.pod_subnets))

@@ -113,35 +113,35 @@ void kube_lease_take_managed(struct kube_node *node, const char *fields)
 		text_copy(node->managed_cidrs, sizeof(cidrs), cidrs);
 }
 
-int kube_lease_claimed(const struct kube_node *n, struct cidr *ret, struct cidr *ret6)
+int kube_lease_metadata_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *ret6)
 {
 	const char *text = kube_anns_get(&n->anns, KUBE_ANN_POD_CIDRS) ?: n->managed_cidrs;
-	struct kube_node claim = {0};
+	struct kube_node repeated = {0};
 
 	while (*text) {
 		const size_t len = strcspn(text, ",");
-		struct text t = {.buf = claim.pod_cidrs[claim.n_pod_cidrs],
-				 .size_bytes = sizeof(claim.pod_cidrs[0])};
+		struct text t = {.buf = repeated.pod_cidrs[repeated.n_pod_cidrs],
+				 .size_bytes = sizeof(repeated.pod_cidrs[0])};
 
-		if (claim.n_pod_cidrs++ == ARRAY_SIZE(claim.pod_cidrs))
+		if (repeated.n_pod_cidrs++ == ARRAY_SIZE(repeated.pod_cidrs))
 			return KUBE_LEASE_UNASSIGNED;
 		text_add(&t, "%.*s", (int)len, text);
 		text += len + (text[len] == ',');
 	}
-	return kube_lease_cidrs(&claim, ret, ret6, NULL) == KUBE_LEASE_WHOLE
+	return kube_lease_cidrs(&repeated, ret, ret6, NULL) == KUBE_LEASE_WHOLE
 		       ? KUBE_LEASE_WHOLE
 		       : KUBE_LEASE_UNASSIGNED;
 }
 
-void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret)
+void kube_lease_annotate_cidrs(const struct kube_node *n, struct kube_anns *ret)
 {
-	char claim[KUBE_ANN_SIZE] = "";
-	struct text t = TEXT(claim);
+	char repeated[KUBE_ANN_SIZE] = "";
+	struct text t = TEXT(repeated);
 
 	text_add(&t, "%s", n->n_pod_cidrs > 0 ? n->pod_cidrs[0] : n->pod_cidr);
 	if (n->n_pod_cidrs > 1)
 		text_add(&t, ",%s", n->pod_cidrs[1]);
-	kube_anns_set(ret, KUBE_ANN_POD_CIDRS, claim);
+	kube_anns_set(ret, KUBE_ANN_POD_CIDRS, repeated);
 }
 
 /* ---- annotations ---- */

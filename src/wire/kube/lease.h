@@ -43,9 +43,9 @@ void kube_lease_take_managed(struct kube_node *node, const char *fields);
  * from managedFields. Use it only if n->metadata_only: whoever may write these can claim any
  * network, so kube_lease_cidrs() of the complete Node wins. Returns WHOLE, or UNASSIGNED if the
  * claim is missing or wrong. */
-int kube_lease_claimed(const struct kube_node *n, struct cidr *ret, struct cidr *ret6);
+int kube_lease_metadata_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *ret6);
 /* Sets this annotation for the Node `n`, which must be complete. */
-void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret);
+void kube_lease_annotate_cidrs(const struct kube_node *n, struct kube_anns *ret);
 
 /* Returns the IPv6 subnet that the Node's agent has derived; unset = none. It replaces an IPv6
  * podCIDR, and lease_check() verifies it. */

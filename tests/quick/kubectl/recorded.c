@@ -71,7 +71,7 @@ static const char *path_of(const char *name, unsigned number)
 }
 
 /* Creates the first of NAME.1, NAME.2, … that does not exist, and returns its number. */
-static unsigned claim(const char *name)
+static unsigned take_number(const char *name)
 {
 	for (unsigned number = 1;; number++) {
 		const int fd = open(path_of(name, number), O_WRONLY | O_CREAT | O_EXCL, 0600);
@@ -87,7 +87,7 @@ static unsigned claim(const char *name)
 
 static unsigned log_call(char *const args[])
 {
-	const unsigned number = claim("call");
+	const unsigned number = take_number("call");
 	FILE *f = must(fopen(path_of("call", number), "wb"));
 
 	for (; *args; args++)
@@ -159,7 +159,7 @@ static bool find_rule(FILE *rules, const char *call)
 		const unsigned long times = strtoul(after(line, "first"), &glob, 10);
 
 		snprintf(counter, sizeof(counter), "line%u", number);
-		if (*glob && matches(glob + 1, call, 0) && claim(counter) <= times)
+		if (*glob && matches(glob + 1, call, 0) && take_number(counter) <= times)
 			return true;
 	}
 	return false;

@@ -70,7 +70,7 @@ const char *story_uplink(struct story *s, const struct words *w)
 		if (!read_segment(w, &u->segment))
 			return "near CIDR [but CIDR]";
 		u->segment.cut = words_has(w, "cut");
-		s->rig.n_shortcuts = words_number(w, "shortcuts", 0);
+		s->rig.n_unfiltered_ports = words_number(w, "shortcuts", 0);
 		wrong = uplink6(s, w, u);
 		sim_uplink(&s->kernel, u->name, u->mtu_bytes);
 	} else {

@@ -15,10 +15,10 @@
 	})
 
 /* Asserts that `claim` holds, but not while `field` has this value. */
-#define assert_unless(claim, field, value)               \
-	({                                               \
-		assert_true(claim);                      \
-		assert_false(WITH(field, value, claim)); \
+#define assert_unless(condition, field, value)               \
+	({                                                   \
+		assert_true(condition);                      \
+		assert_false(WITH(field, value, condition)); \
 	})
 
 static inline struct ip as_ip(const char *text)

@@ -123,7 +123,7 @@ void rig_uplink(struct rig *r)
 	rig_feed(r,
 		 (struct event){.type = EVENT_UPLINK,
 				.uplink = {have ? &r->uplink : NULL, have ? r->lacks : r->no_uplink,
-					   r->n_shortcuts, r->ifaces}});
+					   r->n_unfiltered_ports, r->ifaces}});
 }
 
 void rig_feed(struct rig *r, struct event ev)

@@ -34,7 +34,7 @@ struct rig {
 	struct uplink uplink; /* the answer to UPDATE_UPLINK; ifindex 0 = none */
 	const char *no_uplink;
 	const char *lacks;	     /* why it has only one family; NULL = it has both */
-	uint32_t n_shortcuts;	     /* model/uplink.h */
+	uint32_t n_unfiltered_ports; /* model/uplink.h */
 	const struct ifaces *ifaces; /* NULL = they are not told */
 	size_t n_outside;	     /* the answer to UPDATE_UNBIND */
 	bool hostports_ahead;	     /* of each dump */

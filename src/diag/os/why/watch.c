@@ -157,7 +157,7 @@ static void add_place(struct watch *w, const char *name, int fd)
 		.nft = NLSOCK_CLOSED,
 		.trace = NLSOCK_CLOSED,
 	};
-	cleanup_claim(&w->cleanup);
+	cleanup_lock(&w->cleanup);
 	nlsock_open(&p->route, NETLINK_ROUTE, w->rx, NULL);
 	p->links_fd = watch_open_links(filter_of(&w->ask.path, 0));
 	seen_us(p->links_fd);

@@ -12,7 +12,7 @@
 #include "kube_scene.h"
 
 struct node {
-	const char *name, *ip, *mac, *claim; /* claim NULL = flannel's Node */
+	const char *name, *ip, *mac, *pod_cidrs; /* claim NULL = flannel's Node */
 };
 
 /* Its metadata. */
@@ -27,8 +27,8 @@ static void put(const struct node *n, unsigned version)
 	put_annotation(PREFIX "backend-type", "vxlan");
 	put_annotation(PREFIX "backend-data", data);
 	put_annotation(PREFIX "public-ip", n->ip);
-	if (n->claim)
-		put_annotation(PREFIX "loden-pod-cidrs", n->claim);
+	if (n->pod_cidrs)
+		put_annotation(PREFIX "loden-pod-cidrs", n->pod_cidrs);
 	pb_end(&o, at);
 }
 
@@ -92,7 +92,7 @@ static void a_crowd_is_listed(void **state)
 }
 
 /* Whoever may write to a Node's annotations could claim the network of another. */
-static void a_claim_is_no_proof(void **state)
+static void metadata_are_no_proof(void **state)
 {
 	const struct node thief = {"t", "192.168.0.66", "02:00:00:00:00:66", "10.244.2.0/24"};
 	const struct node early = {"u", "192.168.0.67", "02:00:00:00:00:67", "10.244.3.0/24"};
@@ -308,7 +308,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(a_new_node_is_a_peer_at_once, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(a_crowd_is_listed, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(a_claim_is_no_proof, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(metadata_are_no_proof, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(who_shares_what_is_named, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(who_joins_finds_out, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(malformed_nodes_are_named, set_up, tear_down),

@@ -363,10 +363,10 @@ static void overwrites_as_people_write_them(void **state _unused_)
 }
 
 /* podCIDRs as the Node's own agent repeats them. */
-static void claims(void **state _unused_)
+static void cidrs_in_metadata(void **state _unused_)
 {
 	static const struct {
-		const char *claim, *want;
+		const char *annotation, *want;
 	} texts[] = {
 		{"10.244.1.0/24", "10.244.1.0/24 -"},
 		{"10.244.1.0/24,fd00:244:1::/64", "10.244.1.0/24 fd00:244:1::/64"},
@@ -385,8 +385,8 @@ static void claims(void **state _unused_)
 		struct text t = TEXT(got);
 		struct cidr c, c6;
 
-		kube_anns_set(&n.anns, KUBE_ANN_POD_CIDRS, texts[i].claim);
-		if (kube_lease_claimed(&n, &c, &c6) != KUBE_LEASE_WHOLE) {
+		kube_anns_set(&n.anns, KUBE_ANN_POD_CIDRS, texts[i].annotation);
+		if (kube_lease_metadata_cidrs(&n, &c, &c6) != KUBE_LEASE_WHOLE) {
 			assert_string_equal(texts[i].want, "none");
 			continue;
 		}
@@ -398,8 +398,9 @@ static void claims(void **state _unused_)
 			cidr_format(&c, whole.pod_cidrs[whole.n_pod_cidrs++]);
 		if (cidr_is_set(&c6))
 			cidr_format(&c6, whole.pod_cidrs[whole.n_pod_cidrs++]);
-		kube_lease_claim(&whole, &whole.anns);
-		assert_string_equal(kube_anns_get(&whole.anns, KUBE_ANN_POD_CIDRS), texts[i].claim);
+		kube_lease_annotate_cidrs(&whole, &whole.anns);
+		assert_string_equal(kube_anns_get(&whole.anns, KUBE_ANN_POD_CIDRS),
+				    texts[i].annotation);
 	}
 }
 
@@ -429,7 +430,7 @@ static void managed_fields_name_the_pod_cidrs(void **state _unused_)
 
 		kube_lease_take_managed(&n, cases[i].fields);
 		assert_string_equal(n.managed_cidrs, cases[i].want);
-		assert_int_equal(kube_lease_claimed(&n, &c, &c6),
+		assert_int_equal(kube_lease_metadata_cidrs(&n, &c, &c6),
 				 *cases[i].want ? KUBE_LEASE_WHOLE : KUBE_LEASE_UNASSIGNED);
 	}
 }
@@ -584,7 +585,7 @@ int main(void)
 		cmocka_unit_test(knows_overwrites),
 		cmocka_unit_test(only_others_confirm_an_address),
 		cmocka_unit_test(overwrites_as_people_write_them),
-		cmocka_unit_test(claims),
+		cmocka_unit_test(cidrs_in_metadata),
 		cmocka_unit_test(managed_fields_name_the_pod_cidrs),
 		cmocka_unit_test(versions),
 		cmocka_unit_test(reads_networks),
