@@ -37,10 +37,10 @@ static void on_packet(void *arg, const struct ping_echo *e)
 	for (size_t i = 0; i < t->n && !e->request && e->number == t->pass; i++) {
 		struct survey_node *n = &t->nodes[i];
 
-		if (!n->asked_bytes || !ip_eq(&n->to, &e->from))
+		if (!n->sent_bytes || !ip_eq(&n->to, &e->from))
 			continue;
 		n->answered = true;
-		if (n->asked_bytes == REACH_SMALL_BYTES)
+		if (n->sent_bytes == REACH_SMALL_BYTES)
 			n->took_us =
 				e->at_us > t->sent_us[i] ? (uint32_t)(e->at_us - t->sent_us[i]) : 1;
 		return;
@@ -71,7 +71,7 @@ static bool make_pass(struct tour *t)
 
 	t->pass++;
 	for (size_t i = 0; i < t->n; i++) {
-		const uint32_t size = survey_ask(&t->nodes[i]);
+		const uint32_t size = survey_next_size(&t->nodes[i]);
 
 		if (!size)
 			continue;
@@ -86,13 +86,13 @@ static bool make_pass(struct tour *t)
 		bool waits = false;
 
 		for (size_t i = 0; i < t->n; i++)
-			waits |= t->nodes[i].asked_bytes && !t->nodes[i].answered;
+			waits |= t->nodes[i].sent_bytes && !t->nodes[i].answered;
 		if (!waits)
 			break;
 		wait_ms(t, EVERY_MS);
 	}
 	for (size_t i = 0; i < t->n; i++)
-		survey_end(&t->nodes[i]);
+		survey_end_pass(&t->nodes[i]);
 	return asks;
 }
 

@@ -4,49 +4,50 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define HEARD_MS 30000 /* a node sends more often */
+#define REQUEST_RECENT_MS 30000 /* a node sends more often */
 
 const char *const reach_state_names[] = {"unknown", "yes", "small only", "NO"};
 static_assert(ARRAY_SIZE(reach_state_names) == REACH__COUNT, "a state without a name");
 
-bool reach_is_heard(const struct reach_peer *p, uint64_t now_ms)
+bool reach_requests_arrive(const struct reach_peer *p, uint64_t now_ms)
 {
-	return p->heard_ms > p->lost_ms && now_ms - p->heard_ms < HEARD_MS;
+	return p->request_ms > p->lost_ms && now_ms - p->request_ms < REQUEST_RECENT_MS;
 }
 
 enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms)
 {
-	const bool heard = reach_is_heard(p, now_ms);
+	const bool requests_arrive = reach_requests_arrive(p, now_ms);
 
 	if (p->not_linux)
 		return REACH_NOT_LINUX;
 	switch (p->state) {
 	case REACH_ANSWERS:
-		if (p->n_sums_lost >= REACH_SUMS_LOST)
-			return p->n_sums_lost < REACH_SUMS_STAY ? REACH_CHECKSUM : REACH_CARD;
-		if (p->n_unexpired == REACH_LOST)
+		if (p->n_offload_lost >= REACH_OFFLOAD_LOST)
+			return p->n_offload_lost < REACH_OFFLOAD_STILL_LOST ? REACH_CHECKSUM
+									    : REACH_NIC;
+		if (p->n_ttl_lost == REACH_LOST)
 			return REACH_PINGS;
 		return p->mtu_bytes ? REACH_NARROW : REACH_FINE;
 	case REACH_SMALL:
 		return REACH_LARGE;
 	case REACH_SILENT:
-		if (p->walled)
-			return REACH_WALLED;
-		if (heard)
+		if (p->is_blocked)
+			return REACH_BLOCKED;
+		if (requests_arrive)
 			return REACH_ONE_WAY;
 		return p->node_answers ? REACH_OVERLAY : REACH_NODE;
 	case REACH_UNKNOWN:
 	case REACH__COUNT:
 		break;
 	}
-	return heard ? REACH_ONE_WAY : REACH_NEVER;
+	return requests_arrive ? REACH_ONE_WAY : REACH_NEVER;
 }
 
 bool reach_is_lossy(const struct reach_peer *p, uint64_t now_ms)
 {
 	const enum reach_cause cause = reach_cause(p, now_ms);
 
-	return p->state >= REACH_SMALL || cause == REACH_CARD || cause == REACH_PINGS;
+	return p->state >= REACH_SMALL || cause == REACH_NIC || cause == REACH_PINGS;
 }
 
 void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
@@ -57,7 +58,7 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 			"large packets are lost. The path has a smaller MTU, or a firewall drops "
 			"them",
 		[REACH_CHECKSUM] = "packets are lost with checksum offload",
-		[REACH_CARD] = "the NIC corrupts checksums, so only pings arrive",
+		[REACH_NIC] = "the NIC corrupts checksums, so only pings arrive",
 		[REACH_PINGS] =
 			"pings arrive, but UDP no longer does. Something between the nodes drops "
 			"it, or that node does not forward",
@@ -65,7 +66,7 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 		[REACH_OVERLAY] =
 			"the node answers pings, its pod network does not. A firewall drops pod "
 			"traffic, or that node's setup is broken",
-		[REACH_WALLED] =
+		[REACH_BLOCKED] =
 			"the node answers pings, its pod network never has. A firewall or a "
 			"cloud's source/destination check drops pod traffic",
 		[REACH_NODE] =

@@ -8,10 +8,10 @@
 #include "model/link.h"
 #include "model/route_lookup.h"
 
-#define REACH_PEERS	10 /* paths that one node watches; each IP family has its own */
-#define REACH_LOST	3  /* answers that are missing before a node counts as silent */
-#define REACH_SUMS_LOST 4  /* rounds that prove that checksums get damaged */
-#define REACH_SUMS_STAY 6  /* they still do, although the overlay has stopped offloading */
+#define REACH_PEERS		 10 /* paths that one node watches; each IP family has its own */
+#define REACH_LOST		 3  /* answers that are missing before a node counts as silent */
+#define REACH_OFFLOAD_LOST	 4  /* rounds that prove that checksums get damaged */
+#define REACH_OFFLOAD_STILL_LOST 6  /* they still do, although the overlay has stopped offloading */
 
 #define REACH_PORT 33434 /* traceroute's first one: nobody listens there */
 
@@ -34,11 +34,11 @@ enum reach_cause {
 	REACH_NARROW,	 /* packets larger than mtu_bytes get lost; its route has that MTU */
 	REACH_LARGE,	 /* large packets get lost, and no size was found that arrives */
 	REACH_CHECKSUM,	 /* packets whose checksums are left to the NIC get lost */
-	REACH_CARD,	 /* the same, and no setting of our interfaces can help */
+	REACH_NIC,	 /* the same, and no setting of our interfaces can help */
 	REACH_PINGS,	 /* echo requests arrive, UDP for its pods no longer does */
 	REACH_ONE_WAY,	 /* its packets arrive here, ours do not arrive there */
 	REACH_OVERLAY,	 /* the node answers, but not the pods' network on it */
-	REACH_WALLED,	 /* the same from the start, and UDP for its pods is lost, too */
+	REACH_BLOCKED,	 /* the same from the start, and UDP for its pods is lost, too */
 	REACH_NODE,	 /* the node itself does not answer, either */
 	REACH_NEVER,	 /* no answer yet */
 	REACH_NOT_LINUX, /* it gets no probes */
@@ -79,7 +79,7 @@ struct reach_peer {
 	bool not_linux; /* it need not answer as Linux does: it is listed, but gets no probes */
 	enum reach_state state;
 	uint64_t since_ms;   /* of this state; 0 = since the start */
-	uint64_t heard_ms;   /* when its last request came; 0 = never */
+	uint64_t request_ms; /* when its last request came; 0 = never */
 	uint64_t lost_ms;    /* when the first answer was missing */
 	uint32_t took_us;    /* the last round trip of a small packet; 0 = unknown */
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
@@ -96,21 +96,21 @@ struct reach_peer {
 	uint32_t passed_bytes, lost_bytes;
 	/* Rounds without an answer, since the last one that had one. */
 	uint8_t n_lost, n_large_lost;
-	uint8_t n_sums_lost; /* only packets with checksums made in software were answered */
-	bool sums_pass;	     /* offloaded checksums were answered the last time */
-	bool node_answers;   /* at its own address; asked only while `to` is silent */
-	bool by_udp;	     /* it answers no echo requests, but UDP packets */
-	bool expires;	     /* it has answered REACH_EXPIRING */
-	uint8_t n_unexpired; /* rounds since then in which only other probes were answered */
-	bool walled;	     /* it has answered only at its own address, and no REACH_EXPIRING */
+	uint8_t n_offload_lost; /* only packets with checksums made in software were answered */
+	bool offload_passed;	/* offloaded checksums were answered the last time */
+	bool node_answers;	/* at its own address; asked only while `to` is silent */
+	bool answers_only_udp;	/* it answers no echo requests, but UDP packets */
+	bool answers_ttl;	/* it has answered REACH_UDP_TTL */
+	uint8_t n_ttl_lost;	/* rounds since then in which only other probes were answered */
+	bool is_blocked;	/* it has answered only at its own address, and no REACH_UDP_TTL */
 	/* In this round. */
-	bool asked_expiring, got_expiring;
+	bool sent_ttl, got_ttl;
 	uint32_t got_bytes; /* the largest packet with an answer; 0 = none */
-	bool got_node, got_echo, got_sums, got_software_sums;
+	bool got_node, got_echo, got_offloaded, got_software;
 };
 
 /* Returns whether the peer's requests arrive, also after the first of its answers was lost. */
-bool reach_is_heard(const struct reach_peer *p, uint64_t now_ms);
+bool reach_requests_arrive(const struct reach_peer *p, uint64_t now_ms);
 enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms);
 /* Returns whether pod packets to the peer are known to get lost. */
 bool reach_is_lossy(const struct reach_peer *p, uint64_t now_ms);
@@ -155,8 +155,8 @@ struct reach_syn {
 struct reach_seen {
 	enum {
 		REACH_SEEN_SYN,
-		REACH_SEEN_IPSEC,    /* it has no port */
-		REACH_SEEN_QUESTION, /* who has the address `to`? ARP, or neighbour discovery */
+		REACH_SEEN_IPSEC,	 /* it has no port */
+		REACH_SEEN_SOLICITATION, /* who has the address `to`? ARP, or neighbour discovery */
 	} kind;
 
 	struct reach_syn syn;

@@ -221,7 +221,7 @@ static void add_one_way(struct control *f, const struct ip *ip, struct text *fac
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		if (cidr_contains(&p->subnet, ip) && reach_cause(p, now_ms) == REACH_ONE_WAY)
 			facts_add(facts, FACT_NAME("agent/one-way/%s", ip_format(ip, buf)), "%u",
-				  (unsigned)((now_ms - p->heard_ms) / 1000));
+				  (unsigned)((now_ms - p->request_ms) / 1000));
 	}
 }
 

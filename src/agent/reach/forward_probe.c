@@ -14,7 +14,7 @@ static void look(struct forward_probe_agent *a)
 	struct reach_seen seen;
 
 	for (int i = 0; i < READ_MAX && probe_veth_read(a->probe_veth, &seen); i++)
-		forward_probe_saw(&a->path.of[!ip_is_v4(&seen.syn.to)], &seen);
+		forward_probe_take_seen(&a->path.of[!ip_is_v4(&seen.syn.to)], &seen);
 }
 
 static void avoid(void *family, const struct ip *ip)
@@ -27,7 +27,7 @@ static bool firewall_selects_pods(const struct forward_probe_agent *a,
 				  const struct forward_probe_family *f)
 {
 	const bool v6 = !ip_is_v4(&f->sent.to);
-	const struct cidr *sources = f->inward ? &f->route.peer : &f->route.own;
+	const struct cidr *sources = f->is_inbound ? &f->route.peer : &f->route.own;
 	struct fw_packet probe = {
 		.hook = FW_HOOK_FORWARD,
 		.v6 = v6,
@@ -43,12 +43,12 @@ static bool firewall_selects_pods(const struct forward_probe_agent *a,
 	_cleanup_(arena_fini) struct arena arena = {0};
 	struct fw_eval firewall = {&sock, &arena, .without_nat = true};
 
-	text_copy(f->inward ? probe.iif : probe.oif, LINK_NAME_SIZE, a->told.link[v6]);
-	text_copy(f->inward ? probe.oif : probe.iif, LINK_NAME_SIZE,
+	text_copy(f->is_inbound ? probe.iif : probe.oif, LINK_NAME_SIZE, a->told.link[v6]);
+	text_copy(f->is_inbound ? probe.oif : probe.iif, LINK_NAME_SIZE,
 		  planner_pods_bridge(a->planner, v6));
 	any = probe;
 	any.saddr_len = sources->len;
-	any.daddr_len = f->inward ? f->route.own.len : 0;
+	any.daddr_len = f->is_inbound ? f->route.own.len : 0;
 	return fw_eval_open(&firewall, rx, NULL) == 0 &&
 	       fw_eval_result(&firewall, &probe) == FW_DROPS &&
 	       fw_eval_result(&firewall, &any) != FW_DROPS;
@@ -63,9 +63,9 @@ static void send_all(struct forward_probe_agent *a, struct forward_probe_family 
 	if (kernel_port_list_addresses(a->probe_veth->bridge, &f->route.own, avoid, f) != 0)
 		forward_probe_give_up(f);
 	if (forward_probe_is_failing(f) && firewall_selects_pods(a, f))
-		forward_probe_doubt(f);
+		forward_probe_set_inconclusive(f);
 	while (forward_probe_next(f, &syn)) {
-		if (!probe_veth_send(a->probe_veth, &syn, f->inward))
+		if (!probe_veth_send(a->probe_veth, &syn, f->is_inbound))
 			forward_probe_not_sent(f);
 		look(a);
 	}
@@ -110,7 +110,7 @@ static bool can_send(struct forward_probe_agent *a)
 		return false;
 	if (probe_veth_attach(a->probe_veth, bridge, links) && probe_veth_watch(a->probe_veth))
 		return true;
-	forward_probe_no_link(&a->path);
+	forward_probe_wait_for_link(&a->path);
 	return false;
 }
 
@@ -155,7 +155,7 @@ void forward_probe_agent_round(struct forward_probe_agent *a, const struct reach
 		return;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct reach_peer *peer =
-			forward_probe_peer(r->peers, r->n, v6, r->apart, now_ms);
+			forward_probe_peer(r->peers, r->n, v6, r->has_overlay, now_ms);
 		struct forward_probe_route route = {.link = 0};
 
 		if (peer && planner_pods_bridge(a->planner, v6))

@@ -51,12 +51,12 @@ static void greet_returning(struct reach_agent *p, const struct ping_echo *e)
 	if (!peer || p->ends_early || (!e->request && e->number != p->reach.round))
 		return;
 	p->ends_early = true;
-	loop_timer_at(p->timer, now_ms + REACH_OPEN_MS);
+	loop_timer_at(p->timer, now_ms + REACH_MEASURING_MS);
 }
 
 static void on_packet(void *arg, const struct ping_echo *e)
 {
-	const struct reach_ask ask = {e->from, REACH_ECHO, e->size_bytes};
+	const struct reach_probe probe = {e->from, REACH_ECHO, e->size_bytes};
 	struct reach_agent *p = arg;
 
 	if (e->number < CHANGE_NUMBERS)
@@ -66,21 +66,21 @@ static void on_packet(void *arg, const struct ping_echo *e)
 					      .echo = &(struct change_echo){e->from, e->number,
 									    e->request}});
 	else if (e->request)
-		reach_heard(&p->reach, &e->from, loop_now_ms(p->loop));
+		reach_take_request(&p->reach, &e->from, loop_now_ms(p->loop));
 	else
-		reach_answered(&p->reach, &ask, e->number,
-			       e->at_us > p->sent_us ? (uint32_t)(e->at_us - p->sent_us) : 0);
+		reach_take_answer(&p->reach, &probe, e->number,
+				  e->at_us > p->sent_us ? (uint32_t)(e->at_us - p->sent_us) : 0);
 }
 
 static void on_refusal(void *arg, const struct udp_probe_packet *k)
 {
-	const enum reach_packet packet = k->expires    ? REACH_EXPIRING
+	const enum reach_packet packet = k->expires    ? REACH_UDP_TTL
 					 : k->software ? REACH_UDP_SOFTWARE
 						       : REACH_UDP;
-	const struct reach_ask ask = {k->to, packet, k->size_bytes};
+	const struct reach_probe probe = {k->to, packet, k->size_bytes};
 	struct reach_agent *p = arg;
 
-	reach_answered(&p->reach, &ask, k->number, 0);
+	reach_take_answer(&p->reach, &probe, k->number, 0);
 }
 
 static void choose(struct reach_agent *p)
@@ -98,32 +98,32 @@ static void choose(struct reach_agent *p)
 		mtu_bytes[v6] = backend_mtu(&net, uplink, v6);
 	if (memcmp(mtu_bytes, p->reach.mtu_bytes, sizeof(mtu_bytes)) != 0 ||
 	    uplink->ifindex != p->uplink)
-		reach_forget(&p->reach, mtu_bytes);
+		reach_reset_sizes(&p->reach, mtu_bytes);
 	p->uplink = uplink->ifindex;
 	if (version == p->peers_version)
 		return;
 	p->peers_version = version;
 	planner_snapshot(p->planner, &know);
-	reach_choose(&p->reach, &net, know.own, know.peers, know.n);
+	reach_choose_peers(&p->reach, &net, know.own, know.peers, know.n);
 }
 
 static void send_all(struct reach_agent *p)
 {
-	const uint16_t round = reach_begin(&p->reach);
-	struct reach_ask asks[REACH_ASKS];
+	const uint16_t round = reach_begin_round(&p->reach);
+	struct reach_probe probes[REACH_MAX_PROBES];
 
 	p->sent_us = ping_now_us();
 	for (size_t i = 0; i < p->reach.n; i++) {
-		const size_t n = reach_asks(&p->reach, i, asks);
+		const size_t n = reach_list_probes(&p->reach, i, probes);
 
 		for (size_t j = 0; j < n; j++) {
-			const struct reach_ask *a = &asks[j];
+			const struct reach_probe *a = &probes[j];
 			const struct udp_probe_packet udp = {
 				.to = a->to,
 				.number = round,
 				.size_bytes = a->size_bytes,
 				.software = a->packet != REACH_UDP,
-				.expires = a->packet == REACH_EXPIRING,
+				.expires = a->packet == REACH_UDP_TTL,
 				.from = p->reach.gateway[!ip_is_v4(&a->to)],
 			};
 
@@ -146,7 +146,7 @@ static void log_change(const struct reach_agent *p, const struct reach_peer *was
 		log_warn("node.narrow", "node=%s subnet=%s mtu=%u", node, subnet, peer->mtu_bytes);
 	else if (was->mtu_bytes && !peer->mtu_bytes)
 		log_info("node.wide", "node=%s subnet=%s", node, subnet);
-	if (peer->n_sums_lost == REACH_SUMS_LOST && was->n_sums_lost != REACH_SUMS_LOST)
+	if (peer->n_offload_lost == REACH_OFFLOAD_LOST && was->n_offload_lost != REACH_OFFLOAD_LOST)
 		log_warn("node.checksums",
 			 "node=%s subnet=%s why=\"packets are lost unless this "
 			 "node makes their checksums itself\"",
@@ -168,7 +168,7 @@ static void seek_duplicate(struct reach_agent *p, uint64_t now_ms)
 	struct duplicate *d = &p->duplicate;
 
 	if (p->awaits_arp)
-		duplicate_replied(d, replies, arp_probe_read(p->arp_fd, replies));
+		duplicate_take_replies(d, replies, arp_probe_read(p->arp_fd, replies));
 	p->awaits_arp = uplink &&
 			duplicate_is_due(d, &uplink->ip[IPV4], p->reach.peers, p->reach.n, now_ms);
 	if (!p->awaits_arp)
@@ -248,7 +248,7 @@ static void on_time(void *arg)
 	ping_read(&p->ping, on_packet, p);
 	udp_probe_read(&p->udp_probe, on_refusal, p);
 	memcpy(was, p->reach.peers, sizeof(was));
-	reach_end(&p->reach, now_ms);
+	reach_end_round(&p->reach, now_ms);
 	for (size_t i = 0; i < p->reach.n; i++)
 		log_change(p, &was[i], &p->reach.peers[i], now_ms);
 	find_routes(&p->reach);
@@ -258,7 +258,8 @@ static void on_time(void *arg)
 	p->ends_early = false;
 	watch_echoes(p);
 	p->n_hurried -= p->n_hurried > 0;
-	loop_timer_at(p->timer, now_ms + (p->n_hurried ? REACH_OPEN_MS : reach_wait_ms(&p->reach)));
+	loop_timer_at(p->timer,
+		      now_ms + (p->n_hurried ? REACH_MEASURING_MS : reach_wait_ms(&p->reach)));
 	tell(p);
 	forward_probe_agent_round(&p->forward_probe, &p->reach);
 }
@@ -291,7 +292,7 @@ struct reach_agent *reach_agent_new(struct loop *loop, const struct reach_agent_
 	forward_probe_agent_open(&p->forward_probe);
 	udp_probe_open(&p->udp_probe);
 	p->timer = loop_timer(loop, on_time, p);
-	loop_timer_at(p->timer, loop_now_ms(loop) + REACH_SOON_MS);
+	loop_timer_at(p->timer, loop_now_ms(loop) + REACH_RETRY_MS);
 	return p;
 }
 
@@ -302,7 +303,7 @@ void reach_agent_hurry(struct reach_agent *p)
 	if (!p)
 		return;
 	if (!p->n_hurried)
-		loop_timer_at(p->timer, loop_now_ms(p->loop) + REACH_OPEN_MS);
+		loop_timer_at(p->timer, loop_now_ms(p->loop) + REACH_MEASURING_MS);
 	p->n_hurried = HURRIED_ROUNDS;
 }
 

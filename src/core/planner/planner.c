@@ -53,8 +53,8 @@ void planner_free(struct planner *pl)
 	arena_fini(&pl->wg_health.arena);
 	conditions_clear(&pl->wanted.conditions);
 	conditions_clear(&pl->fw_takeover.conditions);
-	conditions_clear(&pl->input_doubt.conditions);
-	conditions_clear(&pl->forward_doubt.conditions);
+	conditions_clear(&pl->input_notes.conditions);
+	conditions_clear(&pl->forward_notes.conditions);
 	conditions_clear(&pl->table_conditions);
 	conditions_clear(&pl->chain_conditions);
 	conditions_clear(&pl->addr_conditions);
@@ -277,7 +277,7 @@ const char *planner_pods_bridge(const struct planner *pl, bool v6)
 
 uint64_t planner_firewall_notes(const struct planner *pl)
 {
-	return conditions_hash(&pl->forward_doubt.conditions,
+	return conditions_hash(&pl->forward_notes.conditions,
 			       conditions_hash(&pl->chain_conditions, HASH_SEED));
 }
 

@@ -10,7 +10,7 @@
 #include "core/planner/learned.h"
 #include "core/planner/step.h"
 #include "core/planner/wg_health.h"
-#include "core/reach/doubt.h"
+#include "core/reach/chain_notes.h"
 #include "core/reconcile/adopt.h"
 #include "core/reconcile/contest.h"
 #include "core/reconcile/converge.h"
@@ -98,7 +98,7 @@ struct planner {
 	uint64_t sealed_ms; /* since when, if that came with a change */
 	uint64_t n_held_back, leak_guard_counters[LEAK_GUARD__COUNT][IPV__COUNT];
 
-	struct doubt input_doubt, forward_doubt;
+	struct chain_notes input_notes, forward_notes;
 	/* What the last dump of each has shown. */
 	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
 

@@ -104,11 +104,12 @@ static void note_port(struct planner *pl, const struct port *have)
 
 static void note_chain(struct planner *pl, const struct fw_chain *have)
 {
-	struct doubt *doubt = have->hook == FW_HOOK_INPUT ? &pl->input_doubt : &pl->forward_doubt;
+	struct chain_notes *notes =
+		have->hook == FW_HOOK_INPUT ? &pl->input_notes : &pl->forward_notes;
 
 	change_see_chain(pl, have);
 	fw_chain_explain(have, &pl->learnt.net,
-			 have->drops_unprobed ? &pl->chain_conditions : &doubt->conditions);
+			 have->drops_unprobed ? &pl->chain_conditions : &notes->conditions);
 }
 
 /* Reports the rules of flannel's firewall that we leave alone although flanneld does not run. */

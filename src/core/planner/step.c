@@ -339,22 +339,22 @@ static void on_forward_probe(struct planner *pl, const struct reach_pods *pods)
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		passed &= !pl->learnt.net.enabled[v6] ||
 			  pods->forward_probe[v6] == REACH_FORWARD_PROBE_PASSES;
-	doubt_probed(&pl->forward_doubt, passed);
+	chain_notes_take_round(&pl->forward_notes, passed);
 }
 
 static void on_measured(struct planner *pl, const struct event *ev, struct update *ret)
 {
 	struct learnt *l = &pl->learnt;
 
-	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
+	if (cut_off_take_round(&l->cut_off, ev->measured.peers, ev->measured.n))
 		ret->flags |= UPDATE_REFERENCE_NODES;
 	status_losses(pl, ev->measured.peers, ev->measured.n, &l->losses);
 	l->losses.duplicate = ev->measured.duplicate;
 	local_cause_see_shortage(pl, &ev->measured.shortage);
 	uplink_follow_probes(pl, ret);
 	/* Answers by a plain route do not come to the overlay's port. */
-	doubt_probed(&pl->input_doubt,
-		     l->losses.all_answer && !backend_transport(&l->net).by_routes);
+	chain_notes_take_round(&pl->input_notes,
+			       l->losses.all_answer && !backend_transport(&l->net).by_routes);
 	if (reach_needs_eq(&l->needs, ev->measured.needs))
 		return;
 	l->needs = *ev->measured.needs;

@@ -29,19 +29,19 @@ static struct cut_off find_silent(const struct reach_peer *peers, size_t n)
 		any_answers |= p->state == REACH_ANSWERS || p->state == REACH_SMALL;
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		const size_t i = find(&c, p->id); /* a node has a path for each family */
-		const bool has_stopped = p->state == REACH_SILENT && !p->walled;
-		const bool runs_loden = p->heard_ms; /* flannel sends no requests */
+		const bool has_stopped = p->state == REACH_SILENT && !p->is_blocked;
+		const bool runs_loden = p->request_ms; /* flannel sends no requests */
 
 		if (!is_silent(p))
 			continue;
 		if (i == c.n)
 			c.nodes[c.n++] = p->id;
-		c.is_witness[i] |= has_stopped && runs_loden && !any_answers;
+		c.may_prove_cut_off[i] |= has_stopped && runs_loden && !any_answers;
 	}
 	return c;
 }
 
-bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t n)
+bool cut_off_take_round(struct cut_off *c, const struct reach_peer *peers, size_t n)
 {
 	const struct cut_off was = *c;
 
@@ -63,7 +63,7 @@ void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readines
 	if (i == c->n)
 		return;
 	/* Ready counts only if no node has answered since. */
-	if (readiness == REACH_READY && !c->is_witness[i])
+	if (readiness == REACH_READY && !c->may_prove_cut_off[i])
 		readiness = REACH_READINESS_UNKNOWN;
 	c->readiness[i] = readiness;
 	if (readiness == REACH_NOT_READY)

@@ -20,14 +20,15 @@
 struct cut_off {
 	uint64_t nodes[REACH_PEERS]; /* lease.node */
 	enum reach_readiness readiness[REACH_PEERS];
-	bool is_witness[REACH_PEERS];	    /* if it is Ready, it shows that this node is cut off */
+	bool may_prove_cut_off
+		[REACH_PEERS];		    /* if it is Ready, it shows that this node is cut off */
 	uint8_t n_down_rounds[REACH_PEERS]; /* until it no longer counts as down */
 	size_t n;
 };
 
 /* Takes a round of probes, and keeps the readiness of nodes that stay silent. Returns whether the
  * silent nodes have changed. */
-bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t n);
+bool cut_off_take_round(struct cut_off *c, const struct reach_peer *peers, size_t n);
 void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readiness readiness);
 bool cut_off_is_proven(const struct cut_off *c);
 bool cut_off_is_peer_down(const struct cut_off *c, const struct reach_peer *peer);

@@ -37,7 +37,7 @@ static bool has_answered(const struct reach_arp_reply *replies, size_t n, const 
 	return false;
 }
 
-void duplicate_replied(struct duplicate *d, const struct reach_arp_reply *replies, size_t n)
+void duplicate_take_replies(struct duplicate *d, const struct reach_arp_reply *replies, size_t n)
 {
 	d->found = (struct mac){0};
 	for (const struct reach_arp_reply *r = replies; r < replies + n; r++) {

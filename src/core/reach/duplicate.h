@@ -19,9 +19,9 @@ struct duplicate {
 };
 
 /* Returns whether to send ARP requests for both addresses now. Call it in each round, and pass the
- * replies to duplicate_replied() in the next one. */
+ * replies to duplicate_take_replies() in the next one. */
 bool duplicate_is_due(struct duplicate *d, const struct ip *own, const struct reach_peer *peers,
 		      size_t n, uint64_t now_ms);
-void duplicate_replied(struct duplicate *d, const struct reach_arp_reply *replies, size_t n);
+void duplicate_take_replies(struct duplicate *d, const struct reach_arp_reply *replies, size_t n);
 
 #endif

@@ -14,44 +14,46 @@ static const uint16_t ports[] = {REACH_PORT, 443, 80, 53};
 
 /* ---- when ---- */
 
-uint64_t forward_probe_wait_ms(const struct forward_probe *w)
+uint64_t forward_probe_wait_ms(const struct forward_probe *probe)
 {
-	return w->of[IPV4].route.link || w->of[IPV6].route.link ? FORWARD_PROBE_AGAIN_MS : 0;
+	return probe->of[IPV4].route.link || probe->of[IPV6].route.link ? FORWARD_PROBE_AGAIN_MS
+									: 0;
 }
 
-bool forward_probe_is_due(struct forward_probe *w, uint64_t firewall, uint64_t now_ms)
+bool forward_probe_is_due(struct forward_probe *probe, uint64_t firewall, uint64_t now_ms)
 {
-	bool due = firewall != w->firewall || now_ms - w->begun_ms >= FORWARD_PROBE_EVERY_MS,
+	bool due = firewall != probe->firewall ||
+		   now_ms - probe->begun_ms >= FORWARD_PROBE_EVERY_MS,
 	     known = false;
 
-	for (const struct forward_probe_family *f = w->of; f < w->of + IPV__COUNT; f++) {
+	for (const struct forward_probe_family *f = probe->of; f < probe->of + IPV__COUNT; f++) {
 		due |= reach_is_cut_off(f->state);
-		known |= f->state != REACH_FORWARD_PROBE_UNKNOWN || f->out.doubted;
+		known |= f->state != REACH_FORWARD_PROBE_UNKNOWN || f->out.is_inconclusive;
 	}
-	if (forward_probe_wait_ms(w) || (known && !due))
+	if (forward_probe_wait_ms(probe) || (known && !due))
 		return false;
-	w->begun_ms = now_ms;
-	w->firewall = firewall;
-	w->has_waited = false;
+	probe->begun_ms = now_ms;
+	probe->firewall = firewall;
+	probe->has_waited = false;
 	return true;
 }
 
 const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size_t n, bool v6,
-					    bool apart, uint64_t now_ms)
+					    bool has_overlay, uint64_t now_ms)
 {
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		/* By a plain route nothing is sent while the neighbour is silent. */
 		if (ip_is_v4(&p->to) != v6 && !reach_is_lossy(p, now_ms) &&
-		    (apart || (p->state == REACH_ANSWERS && !p->n_lost)))
+		    (has_overlay || (p->state == REACH_ANSWERS && !p->n_lost)))
 			return p;
 	}
 	return NULL;
 }
 
-static void turn(struct forward_probe_family *f, bool inward)
+static void set_direction(struct forward_probe_family *f, bool is_inbound)
 {
-	f->inward = inward;
-	f->entered = !inward;
+	f->is_inbound = is_inbound;
+	f->entered = !is_inbound;
 	f->passed = false;
 	f->n_lost = f->n_sent = 0;
 }
@@ -63,7 +65,7 @@ void forward_probe_begin(struct forward_probe_family *f, const struct forward_pr
 	f->route = *route;
 	f->turn++;
 	memset(f->is_taken, 0, sizeof(f->is_taken));
-	turn(f, false);
+	set_direction(f, false);
 }
 
 void forward_probe_give_up(struct forward_probe_family *f)
@@ -71,11 +73,11 @@ void forward_probe_give_up(struct forward_probe_family *f)
 	f->route.link = 0;
 }
 
-void forward_probe_no_link(struct forward_probe *w)
+void forward_probe_wait_for_link(struct forward_probe *probe)
 {
-	for (int v6 = 0; w->has_waited && v6 < IPV__COUNT; v6++)
-		forward_probe_give_up(&w->of[v6]);
-	w->has_waited = true;
+	for (int v6 = 0; probe->has_waited && v6 < IPV__COUNT; v6++)
+		forward_probe_give_up(&probe->of[v6]);
+	probe->has_waited = true;
 }
 
 /* ---- what to send ---- */
@@ -117,7 +119,7 @@ void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip)
 
 /* Finds the free address for the next packet, or returns false. An error about the outbound packet
  * makes the bridge ask for its source, so the inbound packet has another address. */
-static bool find_free(const struct forward_probe_family *f, struct ip *ret)
+static bool find_free_address(const struct forward_probe_family *f, struct ip *ret)
 {
 	size_t indexes[2 * TURNS], n = 0;
 
@@ -127,16 +129,16 @@ static bool find_free(const struct forward_probe_family *f, struct ip *ret)
 	}
 	if (n < 2)
 		return false;
-	*ret = address_at(&f->route.own, indexes[f->turn % (n / 2) * 2 + f->inward]);
+	*ret = address_at(&f->route.own, indexes[f->turn % (n / 2) * 2 + f->is_inbound]);
 	return true;
 }
 
 static struct forward_probe_direction *direction(struct forward_probe_family *f)
 {
-	return f->inward ? &f->in : &f->out;
+	return f->is_inbound ? &f->in : &f->out;
 }
 
-static bool end(struct forward_probe_family *f, enum reach_forward_probe state)
+static bool finish(struct forward_probe_family *f, enum reach_forward_probe state)
 {
 	f->state = state;
 	forward_probe_give_up(f);
@@ -145,16 +147,16 @@ static bool end(struct forward_probe_family *f, enum reach_forward_probe state)
 
 /* Returns the result of a probe that has found no fault. The outbound packet decides, because the
  * inbound one cannot be sent on every node. */
-static enum reach_forward_probe without_fault(const struct forward_probe_family *f)
+static enum reach_forward_probe result_without_fault(const struct forward_probe_family *f)
 {
-	const bool has_left = f->inward && !f->out.doubted;
+	const bool has_left = f->is_inbound && !f->out.is_inconclusive;
 
 	return has_left ? REACH_FORWARD_PROBE_PASSES : REACH_FORWARD_PROBE_UNKNOWN;
 }
 
 void forward_probe_not_sent(struct forward_probe_family *f)
 {
-	end(f, without_fault(f));
+	finish(f, result_without_fault(f));
 }
 
 static bool lose_try(struct forward_probe_family *f)
@@ -164,13 +166,13 @@ static bool lose_try(struct forward_probe_family *f)
 	f->n_sent = 0;
 	if (++f->n_lost < TRIES)
 		return false;
-	if (!d->doubted)
-		return end(f, f->inward ? REACH_FORWARD_PROBE_NO_PATH_IN
-					: REACH_FORWARD_PROBE_NO_PATH_OUT);
+	if (!d->is_inconclusive)
+		return finish(f, f->is_inbound ? REACH_FORWARD_PROBE_NO_PATH_IN
+					       : REACH_FORWARD_PROBE_NO_PATH_OUT);
 	/* An IPsec policy would drop the inbound packet, because it is not encrypted. */
-	if (f->inward || d->has_ipsec)
-		return end(f, without_fault(f));
-	turn(f, true);
+	if (f->is_inbound || d->has_ipsec)
+		return finish(f, result_without_fault(f));
+	set_direction(f, true);
 	return false;
 }
 
@@ -186,73 +188,73 @@ bool forward_probe_next(struct forward_probe_family *f, struct reach_syn *ret)
 	if (f->passed) {
 		*d = (struct forward_probe_direction){(d->port + MAX(f->n_sent, 1) - 1) %
 						      ARRAY_SIZE(ports)};
-		if (f->inward)
-			return end(f, without_fault(f));
-		turn(f, true);
+		if (f->is_inbound)
+			return finish(f, result_without_fault(f));
+		set_direction(f, true);
 		d = direction(f);
 	}
 	if (f->n_lost && !f->entered)
-		return end(f, without_fault(f));
+		return finish(f, result_without_fault(f));
 	if (f->n_sent == (f->n_lost == 1 ? ARRAY_SIZE(ports) : 1))
 		return lose_try(f);
-	if (!find_free(f, &local))
-		return end(f, without_fault(f));
+	if (!find_free_address(f, &local))
+		return finish(f, result_without_fault(f));
 	port = ports[(d->port + f->n_sent++) % ARRAY_SIZE(ports)];
-	*ret = f->sent = f->inward ? (struct reach_syn){remote, local, port}
-				   : (struct reach_syn){local, remote, port};
+	*ret = f->sent = f->is_inbound ? (struct reach_syn){remote, local, port}
+				       : (struct reach_syn){local, remote, port};
 	return true;
 }
 
 bool forward_probe_is_failing(const struct forward_probe_family *f)
 {
-	const bool is_doubted = f->inward ? f->in.doubted : f->out.doubted;
+	const bool is_inconclusive = f->is_inbound ? f->in.is_inconclusive : f->out.is_inconclusive;
 
-	return f->route.link && f->n_lost == TRIES - 1 && !is_doubted &&
+	return f->route.link && f->n_lost == TRIES - 1 && !is_inconclusive &&
 	       !reach_is_cut_off(f->state);
 }
 
-void forward_probe_doubt(struct forward_probe_family *f)
+void forward_probe_set_inconclusive(struct forward_probe_family *f)
 {
-	direction(f)->doubted = true;
+	direction(f)->is_inconclusive = true;
 }
 
 /* ---- what was seen ---- */
 
 /* Ours may have been masqueraded, and a packet of IPsec may hold it. */
-static void saw_out(struct forward_probe_family *f, const struct reach_seen *s)
+static void take_outbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const struct ip gateway = ip_add(&f->route.own.ip, 1);
 
 	if (s->kind == REACH_SEEN_SYN && ip_eq(&s->syn.to, &f->sent.to))
 		f->passed = true;
 	else if (s->kind == REACH_SEEN_IPSEC)
-		f->out.doubted = f->out.has_ipsec = true;
+		f->out.is_inconclusive = f->out.has_ipsec = true;
 	else if (s->kind == REACH_SEEN_SYN && cidr_contains(&f->route.own, &s->syn.from) &&
 		 ip_cmp(&s->syn.from, &gateway) > 0)
-		f->out.doubted = true;
+		f->out.is_inconclusive = true;
 }
 
-static void saw_in(struct forward_probe_family *f, const struct reach_seen *s)
+static void take_inbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const bool is_syn = s->kind == REACH_SEEN_SYN;
 
 	if (ip_eq(&s->syn.to, &f->sent.to) &&
-	    (is_syn ? s->syn.port == f->sent.port : s->kind == REACH_SEEN_QUESTION))
+	    (is_syn ? s->syn.port == f->sent.port : s->kind == REACH_SEEN_SOLICITATION))
 		f->passed |= f->entered;
 	else if (is_syn && cidr_contains(&f->route.network, &s->syn.from) &&
 		 !cidr_contains(&f->route.own, &s->syn.from))
-		f->in.doubted = true;
+		f->in.is_inconclusive = true;
 }
 
-void forward_probe_saw(struct forward_probe_family *f, const struct reach_seen *s)
+void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	if (!f->route.link)
 		return;
 	if (!s->leaves)
 		f->entered |= s->link == f->route.link && ip_eq(&s->syn.from, &f->sent.from) &&
 			      ip_eq(&s->syn.to, &f->sent.to);
-	else if (f->inward && s->on_bridge)
-		saw_in(f, s);
-	else if (!f->inward && s->link == f->route.link)
-		saw_out(f, s);
+	else if (f->is_inbound && s->on_bridge)
+		take_inbound(f, s);
+	else if (!f->is_inbound && s->link == f->route.link)
+		take_outbound(f, s);
 }

@@ -17,7 +17,7 @@
  * A firewall may accept only some ports. So after a loss, packets are sent to several ports. The
  * pods are cut off only if none of them passes, and no pod's own SYN does either.
  *
- * The caller sends what forward_probe_next() gives, and after each packet tells forward_probe_saw()
+ * The caller sends what forward_probe_next() gives, and after each packet tells forward_probe_take_seen()
  * what the links have carried. It does both again after forward_probe_wait_ms(): a queue may hold a
  * packet. */
 
@@ -40,12 +40,12 @@ struct forward_probe_family {
 	struct forward_probe_direction {
 		uint8_t port; /* the index of the port that has passed last */
 		/* Since then: */
-		bool doubted;	/* packets of pods pass, or may pass, although probes do not */
+		bool is_inconclusive; /* packets of pods pass, or may pass, although probes do not */
 		bool has_ipsec; /* an IPsec packet has passed, which may have held the probe */
 	} out, in;
 
 	struct forward_probe_route route; /* link 0 = no try is under way */
-	bool inward, entered, passed;
+	bool is_inbound, entered, passed;
 	uint8_t n_lost; /* tries in this direction */
 	uint8_t n_sent; /* in this try */
 	uint8_t turn;	/* counts the probes, which take turns among a few addresses */
@@ -63,16 +63,16 @@ struct forward_probe {
 
 /* Asked in each round of core/reach/reach.h. `firewall` changes with the notes on foreign chains.
  * True: the caller calls forward_probe_begin() for IPv4 and IPv6. */
-bool forward_probe_is_due(struct forward_probe *w, uint64_t firewall, uint64_t now_ms);
+bool forward_probe_is_due(struct forward_probe *probe, uint64_t firewall, uint64_t now_ms);
 /* A peer to which a route certainly leads; NULL = none. `apart`: see struct reach. */
 const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size_t n, bool v6,
-					    bool apart, uint64_t now_ms);
+					    bool has_overlay, uint64_t now_ms);
 /* Without a link, all is forgotten. */
 void forward_probe_begin(struct forward_probe_family *f, const struct forward_probe_route *route);
 /* Records that a local pod has this address. It holds until the next forward_probe_begin(). */
 void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip);
 /* The link that stands in for a pod does not work yet. It gets a moment, once. */
-void forward_probe_no_link(struct forward_probe *w);
+void forward_probe_wait_for_link(struct forward_probe *probe);
 /* What was sent proves nothing. What was known stays. */
 void forward_probe_give_up(struct forward_probe_family *f);
 
@@ -80,13 +80,13 @@ void forward_probe_give_up(struct forward_probe_family *f);
 bool forward_probe_next(struct forward_probe_family *f, struct reach_syn *ret);
 /* That packet could not be sent. */
 void forward_probe_not_sent(struct forward_probe_family *f);
-void forward_probe_saw(struct forward_probe_family *f, const struct reach_seen *seen);
+void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_seen *seen);
 /* Returns whether the next loss would newly report the pods as cut off. A firewall may accept only
- * the addresses that pods have. The caller checks that, and then calls forward_probe_doubt(). */
+ * the addresses that pods have. The caller checks that, and then calls forward_probe_set_inconclusive(). */
 bool forward_probe_is_failing(const struct forward_probe_family *f);
 /* Records that a loss in this direction proves nothing, until a probe passes again. */
-void forward_probe_doubt(struct forward_probe_family *f);
+void forward_probe_set_inconclusive(struct forward_probe_family *f);
 /* 0 = no try is under way. */
-uint64_t forward_probe_wait_ms(const struct forward_probe *w);
+uint64_t forward_probe_wait_ms(const struct forward_probe *probe);
 
 #endif

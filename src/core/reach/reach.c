@@ -6,7 +6,7 @@
 #include "backend/node_of.h"
 #include "base/hash.h"
 
-static uint64_t place(const struct ip *ip)
+static uint64_t ring_position(const struct ip *ip)
 {
 	return hash_bytes(HASH_SEED, ip, sizeof(*ip));
 }
@@ -38,8 +38,8 @@ static void insert(struct side *s, const struct peer *peer, uint64_t distance)
 	s->distance[i] = distance;
 }
 
-static void watch(struct reach *p, const struct reach *old, const struct peer *peer,
-		  const struct transport *t, bool v6)
+static void add_peer(struct reach *r, const struct reach *old, const struct peer *peer,
+		     const struct transport *t, bool v6)
 {
 	const struct lease_half *half = &peer->lease.half[v6];
 	struct reach_peer new = {
@@ -52,8 +52,8 @@ static void watch(struct reach *p, const struct reach *old, const struct peer *p
 
 	if (peer->state[v6] != PEER_OK)
 		return;
-	for (size_t i = 0; i < p->n; i++) {
-		if (ip_eq(&p->peers[i].to, &new.to))
+	for (size_t i = 0; i < r->n; i++) {
+		if (ip_eq(&r->peers[i].to, &new.to))
 			return; /* in a small cluster it is on both sides */
 	}
 	for (size_t i = 0; i < old->n; i++) {
@@ -63,171 +63,173 @@ static void watch(struct reach *p, const struct reach *old, const struct peer *p
 		    was->not_linux == new.not_linux)
 			new = *was;
 	}
-	p->peers[p->n++] = new;
+	r->peers[r->n++] = new;
 }
 
 /* Watches so many nodes of each side. */
-static void watch_sides(struct reach *p, const struct reach *old, const struct side sides[2],
-			size_t each, const struct transport *t, bool v6)
+static void add_sides(struct reach *r, const struct reach *old, const struct side sides[2],
+		      size_t each, const struct transport *t, bool v6)
 {
 	for (size_t i = 0; i < each; i++) {
 		for (size_t s = 0; s < 2; s++) {
 			if (i < sides[s].n)
-				watch(p, old, sides[s].of[i], t, v6);
+				add_peer(r, old, sides[s].of[i], t, v6);
 		}
 	}
 }
 
-void reach_choose(struct reach *p, const struct netconf *net, const struct lease *own,
-		  const struct peer *peers, size_t n)
+void reach_choose_peers(struct reach *r, const struct netconf *net, const struct lease *own,
+			const struct peer *peers, size_t n)
 {
 	const struct transport t = backend_transport(net);
 	const bool lead = netconf_leads6(net), both = net->enabled[IPV4] && net->enabled[IPV6];
-	const uint64_t ours = place(&own->half[lead].public_ip);
+	const uint64_t ours = ring_position(&own->half[lead].public_ip);
 	struct side sides[2] = {0}; /* those that follow, and those in front */
-	const struct reach old = *p;
+	const struct reach old = *r;
 
-	p->apart = t.link[lead][0] && !t.by_routes;
+	r->has_overlay = t.link[lead][0] && !t.by_routes;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		p->network[v6] = net->network[v6];
-		p->own[v6] = own->half[v6].subnet;
-		p->gateway[v6] = node_of_gateway(&p->own[v6], t.link[v6][0]);
+		r->network[v6] = net->network[v6];
+		r->own[v6] = own->half[v6].subnet;
+		r->gateway[v6] = node_of_gateway(&r->own[v6], t.link[v6][0]);
 	}
 	for (size_t i = 0; i < n; i++) {
 		uint64_t distance;
 
 		if (!peer_goes_by(&peers[i], lead, net))
 			continue;
-		distance = place(&peers[i].lease.half[lead].public_ip) - ours;
+		distance = ring_position(&peers[i].lease.half[lead].public_ip) - ours;
 		insert(&sides[0], &peers[i], distance);
 		insert(&sides[1], &peers[i], -distance);
 	}
-	p->n = 0;
-	watch_sides(p, &old, sides, both ? 3 : REACH_EACH_SIDE, &t, lead);
+	r->n = 0;
+	add_sides(r, &old, sides, both ? 3 : REACH_EACH_SIDE, &t, lead);
 	if (both)
-		watch_sides(p, &old, sides, 2, &t, !lead);
+		add_sides(r, &old, sides, 2, &t, !lead);
 }
 
-void reach_forget(struct reach *p, const uint32_t mtu_bytes[IPV__COUNT])
+void reach_reset_sizes(struct reach *r, const uint32_t mtu_bytes[IPV__COUNT])
 {
-	memcpy(p->mtu_bytes, mtu_bytes, sizeof(p->mtu_bytes));
-	if (p->sums == LINK_SUMS_SOFTWARE) {
-		p->sums = LINK_SUMS_CARD;
-		p->n_tried = 0;
+	memcpy(r->mtu_bytes, mtu_bytes, sizeof(r->mtu_bytes));
+	if (r->sums == LINK_SUMS_SOFTWARE) {
+		r->sums = LINK_SUMS_CARD;
+		r->n_retest_rounds = 0;
 	}
-	for (size_t i = 0; i < p->n; i++) {
-		struct reach_peer *peer = &p->peers[i];
+	for (size_t i = 0; i < r->n; i++) {
+		struct reach_peer *peer = &r->peers[i];
 
 		peer->mtu_bytes = peer->passed_bytes = peer->lost_bytes = peer->fits_bytes = 0;
-		peer->n_large_lost = peer->n_sums_lost = 0;
-		if (peer->expires) /* WireGuard with IPv6 reports no expired packets */
-			peer->n_unexpired = 0;
-		peer->expires = false;
+		peer->n_large_lost = peer->n_offload_lost = 0;
+		if (peer->answers_ttl) /* WireGuard with IPv6 reports no expired packets */
+			peer->n_ttl_lost = 0;
+		peer->answers_ttl = false;
 	}
 }
 
 /* ---- what to send ---- */
 
-#define FIRST_LARGE 2	/* the round */
-#define TRY_ROUNDS  2	/* the packets of the first may leave before the link has changed */
-#define TRY_MS	    250 /* a round of them */
-#define STEPS	    5	/* sizes in one round of a search */
-#define RAISE_BYTES 8
+#define FIRST_LARGE_ROUND 2   /* the round */
+#define RETEST_ROUNDS	  2   /* the packets of the first may leave before the link has changed */
+#define RETEST_MS	  250 /* a round of them */
+#define SEARCH_SIZES	  5   /* sizes in one round of a search */
+#define RAISE_BYTES	  8
 
-#define LEAST6_BYTES 1280
+#define MIN_MTU6_BYTES 1280
 
-static uint32_t least(const struct reach_peer *p)
+static uint32_t min_mtu(const struct reach_peer *p)
 {
-	return ip_is_v4(&p->to) ? REACH_LEAST_BYTES : LEAST6_BYTES;
+	return ip_is_v4(&p->to) ? REACH_MIN_MTU_BYTES : MIN_MTU6_BYTES;
 }
 
 /* One more round may change what is known of sizes and checksums. */
-static bool is_open(const struct reach_peer *p)
+static bool is_measuring(const struct reach_peer *p)
 {
 	return p->lost_bytes || (p->n_large_lost && p->n_large_lost < REACH_LOST) ||
-	       (p->n_sums_lost && p->n_sums_lost < REACH_SUMS_STAY);
+	       (p->n_offload_lost && p->n_offload_lost < REACH_OFFLOAD_STILL_LOST);
 }
 
 /* A peer that has missed the first large packets does not wait for the next ones. */
-static bool is_large(const struct reach *r, const struct reach_peer *p)
+static bool gets_large_probes(const struct reach *r, const struct reach_peer *p)
 {
-	const bool missed = r->round > FIRST_LARGE && p->state == REACH_ANSWERS && !p->fits_bytes;
-	const bool is_due = r->round % REACH_LARGE_EACH == FIRST_LARGE;
+	const bool missed =
+		r->round > FIRST_LARGE_ROUND && p->state == REACH_ANSWERS && !p->fits_bytes;
+	const bool is_due = r->round % REACH_LARGE_ROUNDS == FIRST_LARGE_ROUND;
 
-	if (p->n_lost || p->by_udp)
+	if (p->n_lost || p->answers_only_udp)
 		return false;
-	return is_due || missed || is_open(p) || r->sums == LINK_SUMS_CARD;
+	return is_due || missed || is_measuring(p) || r->sums == LINK_SUMS_CARD;
 }
 
 /* The size that the links promise. */
-static uint32_t promised(const struct reach *r, const struct reach_peer *p)
+static uint32_t interface_mtu(const struct reach *r, const struct reach_peer *p)
 {
 	return r->mtu_bytes[!ip_is_v4(&p->to)];
 }
 
 /* The size that should arrive. */
-static uint32_t limit(const struct reach *r, const struct reach_peer *p)
+static uint32_t expected_mtu(const struct reach *r, const struct reach_peer *p)
 {
-	return p->mtu_bytes ? p->mtu_bytes : promised(r, p);
+	return p->mtu_bytes ? p->mtu_bytes : interface_mtu(r, p);
 }
 
 static uint32_t nth_size(const struct reach_peer *p, uint32_t n)
 {
-	return p->passed_bytes + (p->lost_bytes - p->passed_bytes) * n / STEPS;
+	return p->passed_bytes + (p->lost_bytes - p->passed_bytes) * n / SEARCH_SIZES;
 }
 
-static size_t ask_sizes(const struct reach *r, const struct reach_peer *p, uint32_t ret[STEPS])
+static size_t list_sizes(const struct reach *r, const struct reach_peer *p,
+			 uint32_t ret[SEARCH_SIZES])
 {
 	size_t n = 0;
 
-	for (uint32_t i = 0; p->lost_bytes && i < STEPS; i++) {
+	for (uint32_t i = 0; p->lost_bytes && i < SEARCH_SIZES; i++) {
 		if (!i || nth_size(p, i) != ret[n - 1])
 			ret[n++] = nth_size(p, i);
 	}
 	if (p->lost_bytes)
 		return n;
-	ret[n++] = limit(r, p);
-	if (p->mtu_bytes && p->mtu_bytes + RAISE_BYTES < promised(r, p))
+	ret[n++] = expected_mtu(r, p);
+	if (p->mtu_bytes && p->mtu_bytes + RAISE_BYTES < interface_mtu(r, p))
 		ret[n++] = p->mtu_bytes + RAISE_BYTES;
 	if (p->mtu_bytes)
-		ret[n++] = promised(r, p); /* is it wide again? */
+		ret[n++] = interface_mtu(r, p); /* is it wide again? */
 	return n;
 }
 
 /* A kernel answers only one such packet in a second, after a burst of six. The rounds about sizes
  * and checksums need all of them. */
-static bool may_expire(const struct reach *r, const struct reach_peer *p)
+static bool may_get_ttl_probe(const struct reach *r, const struct reach_peer *p)
 {
-	return !p->n_lost && !p->by_udp && !is_open(p) && r->sums != LINK_SUMS_CARD;
+	return !p->n_lost && !p->answers_only_udp && !is_measuring(p) && r->sums != LINK_SUMS_CARD;
 }
 
 static bool never_answered(const struct reach_peer *p)
 {
-	return p->state == REACH_UNKNOWN || p->walled;
+	return p->state == REACH_UNKNOWN || p->is_blocked;
 }
 
-static bool may_be_walled(const struct reach_peer *p)
+static bool may_be_blocked(const struct reach_peer *p)
 {
 	return never_answered(p) && p->n_lost && p->node_answers;
 }
 
 /* In each round until that is known, then seldom. */
-static bool asks_wall(const struct reach *r, const struct reach_peer *p)
+static bool gets_block_check(const struct reach *r, const struct reach_peer *p)
 {
-	const bool known = p->n_unexpired ? p->walled : p->expires;
+	const bool known = p->n_ttl_lost ? p->is_blocked : p->answers_ttl;
 
-	return may_be_walled(p) && (!known || r->round % REACH_LARGE_EACH == 0);
+	return may_be_blocked(p) && (!known || r->round % REACH_LARGE_ROUNDS == 0);
 }
 
 /* Is the node there at all? One that has never answered may stay so, and is asked less often. */
-static bool asks_node(const struct reach *r, const struct reach_peer *p)
+static bool gets_node_echo(const struct reach *r, const struct reach_peer *p)
 {
 	return p->n_lost && (p->n_lost < REACH_LOST || !never_answered(p) || r->round % 2 == 0);
 }
 
-/* Who gets REACH_EXPIRING in a family: a peer that has stopped answering it, else one that answers
+/* Who gets REACH_UDP_TTL in a family: a peer that has stopped answering it, else one that answers
  * it, else each in turn. */
-static size_t choose_expiring(const struct reach *r, bool v6)
+static size_t choose_ttl_peer(const struct reach *r, bool v6)
 {
 	size_t chosen = r->round % r->n;
 
@@ -236,35 +238,35 @@ static size_t choose_expiring(const struct reach *r, bool v6)
 
 		if (ip_is_v4(&p->to) == v6)
 			continue;
-		if (p->n_unexpired && !p->n_lost)
+		if (p->n_ttl_lost && !p->n_lost)
 			return i;
-		if (p->expires && may_expire(r, p))
+		if (p->answers_ttl && may_get_ttl_probe(r, p))
 			chosen = i;
 	}
 	return chosen;
 }
 
-uint16_t reach_begin(struct reach *p)
+uint16_t reach_begin_round(struct reach *r)
 {
-	const bool all = p->round < FIRST_LARGE || p->expiring_news;
+	const bool all = r->round < FIRST_LARGE_ROUND || r->sends_ttl_to_all;
 
-	for (size_t i = 0; i < p->n; i++) {
-		struct reach_peer *peer = &p->peers[i];
+	for (size_t i = 0; i < r->n; i++) {
+		struct reach_peer *peer = &r->peers[i];
 
 		peer->got_bytes = 0;
-		peer->got_node = peer->got_echo = peer->got_expiring = false;
-		peer->got_sums = peer->got_software_sums = false;
-		peer->asked_expiring = asks_wall(p, peer) ||
-				       (may_expire(p, peer) &&
-					(all || choose_expiring(p, !ip_is_v4(&peer->to)) == i));
+		peer->got_node = peer->got_echo = peer->got_ttl = false;
+		peer->got_offloaded = peer->got_software = false;
+		peer->sent_ttl = gets_block_check(r, peer) ||
+				 (may_get_ttl_probe(r, peer) &&
+				  (all || choose_ttl_peer(r, !ip_is_v4(&peer->to)) == i));
 	}
-	if (++p->round == CHANGE_NUMBERS)
-		p->round = REACH_LARGE_EACH;
-	return p->round;
+	if (++r->round == CHANGE_NUMBERS)
+		r->round = REACH_LARGE_ROUNDS;
+	return r->round;
 }
 
 /* The last address but one: pods get it last, and it is no broadcast address. */
-static struct ip pod_of(const struct reach_peer *p)
+static struct ip last_pod_address(const struct reach_peer *p)
 {
 	struct ip ip = cidr_last(&p->subnet);
 
@@ -272,88 +274,92 @@ static struct ip pod_of(const struct reach_peer *p)
 	return ip;
 }
 
-size_t reach_asks(const struct reach *r, size_t peer, struct reach_ask ret[REACH_ASKS])
+size_t reach_list_probes(const struct reach *r, size_t peer,
+			 struct reach_probe ret[REACH_MAX_PROBES])
 {
 	const struct reach_peer *p = &r->peers[peer];
-	uint32_t sizes[STEPS];
+	uint32_t sizes[SEARCH_SIZES];
 	size_t n = 0, n_sizes;
 
 	if (p->not_linux)
 		return 0;
 	/* One that answers only UDP gets each second echo request. */
-	if ((!is_large(r, p) || is_open(p)) && (!p->by_udp || p->n_lost || r->round % 2 == 0))
-		ret[n++] = (struct reach_ask){p->to, REACH_ECHO, REACH_SMALL_BYTES};
-	if (asks_node(r, p))
-		ret[n++] = (struct reach_ask){p->node, REACH_ECHO, REACH_SMALL_BYTES};
-	if ((p->n_lost && p->n_lost < REACH_LOST) || p->by_udp)
-		ret[n++] = (struct reach_ask){p->to, REACH_UDP_SOFTWARE, REACH_SMALL_BYTES};
-	if (p->asked_expiring)
-		ret[n++] = (struct reach_ask){pod_of(p), REACH_EXPIRING, REACH_SMALL_BYTES};
-	if (!is_large(r, p))
+	if ((!gets_large_probes(r, p) || is_measuring(p)) &&
+	    (!p->answers_only_udp || p->n_lost || r->round % 2 == 0))
+		ret[n++] = (struct reach_probe){p->to, REACH_ECHO, REACH_SMALL_BYTES};
+	if (gets_node_echo(r, p))
+		ret[n++] = (struct reach_probe){p->node, REACH_ECHO, REACH_SMALL_BYTES};
+	if ((p->n_lost && p->n_lost < REACH_LOST) || p->answers_only_udp)
+		ret[n++] = (struct reach_probe){p->to, REACH_UDP_SOFTWARE, REACH_SMALL_BYTES};
+	if (p->sent_ttl)
+		ret[n++] =
+			(struct reach_probe){last_pod_address(p), REACH_UDP_TTL, REACH_SMALL_BYTES};
+	if (!gets_large_probes(r, p))
 		return n;
-	n_sizes = ask_sizes(r, p, sizes);
+	n_sizes = list_sizes(r, p, sizes);
 	for (size_t i = 0; i < n_sizes; i++)
-		ret[n++] = (struct reach_ask){p->to, REACH_ECHO, sizes[i]};
-	ret[n++] = (struct reach_ask){p->to, REACH_UDP, limit(r, p)};
+		ret[n++] = (struct reach_probe){p->to, REACH_ECHO, sizes[i]};
+	ret[n++] = (struct reach_probe){p->to, REACH_UDP, expected_mtu(r, p)};
 	/* The second one: the kernel there may limit how many it answers. */
-	if (!p->sums_pass || r->sums == LINK_SUMS_CARD)
-		ret[n++] = (struct reach_ask){p->to, REACH_UDP_SOFTWARE, limit(r, p)};
+	if (!p->offload_passed || r->sums == LINK_SUMS_CARD)
+		ret[n++] = (struct reach_probe){p->to, REACH_UDP_SOFTWARE, expected_mtu(r, p)};
 	return n;
 }
 
 /* ---- what comes back ---- */
 
-void reach_answered(struct reach *r, const struct reach_ask *ask, uint16_t round, uint32_t took_us)
+void reach_take_answer(struct reach *r, const struct reach_probe *probe, uint16_t round,
+		       uint32_t took_us)
 {
 	for (size_t i = 0; i < r->n && round == r->round; i++) {
 		struct reach_peer *p = &r->peers[i];
 
-		p->got_node |= ip_eq(&p->node, &ask->to);
-		p->got_expiring |=
-			ask->packet == REACH_EXPIRING && cidr_contains(&p->subnet, &ask->to);
-		if (!ip_eq(&p->to, &ask->to))
+		p->got_node |= ip_eq(&p->node, &probe->to);
+		p->got_ttl |=
+			probe->packet == REACH_UDP_TTL && cidr_contains(&p->subnet, &probe->to);
+		if (!ip_eq(&p->to, &probe->to))
 			continue;
-		p->got_bytes = MAX(p->got_bytes, ask->size_bytes);
-		p->got_echo |= ask->packet == REACH_ECHO;
-		p->got_sums |= ask->packet == REACH_UDP;
-		p->got_software_sums |= ask->packet == REACH_UDP_SOFTWARE;
-		if (ask->packet == REACH_ECHO && ask->size_bytes <= REACH_SMALL_BYTES)
+		p->got_bytes = MAX(p->got_bytes, probe->size_bytes);
+		p->got_echo |= probe->packet == REACH_ECHO;
+		p->got_offloaded |= probe->packet == REACH_UDP;
+		p->got_software |= probe->packet == REACH_UDP_SOFTWARE;
+		if (probe->packet == REACH_ECHO && probe->size_bytes <= REACH_SMALL_BYTES)
 			p->took_us = MAX(took_us, 1u);
 	}
 }
 
-void reach_not_sent(struct reach *r, const struct reach_ask *ask)
+void reach_not_sent(struct reach *r, const struct reach_probe *probe)
 {
 	for (struct reach_peer *p = r->peers; p < r->peers + r->n; p++) {
-		if (ask->packet != REACH_EXPIRING || !cidr_contains(&p->subnet, &ask->to))
+		if (probe->packet != REACH_UDP_TTL || !cidr_contains(&p->subnet, &probe->to))
 			continue;
-		p->expires = p->asked_expiring = false;
-		p->n_unexpired = 0;
+		p->answers_ttl = p->sent_ttl = false;
+		p->n_ttl_lost = 0;
 	}
 }
 
 /* Without an overlay, packets come from the node's own address. With one they say nothing about it:
  * a node that gets no answers also asks our own address. */
-static bool is_request_of(const struct reach *p, const struct reach_peer *peer,
+static bool is_request_of(const struct reach *r, const struct reach_peer *peer,
 			  const struct ip *from)
 {
-	return ip_eq(&peer->to, from) || (!p->apart && ip_eq(&peer->node, from));
+	return ip_eq(&peer->to, from) || (!r->has_overlay && ip_eq(&peer->node, from));
 }
 
-void reach_heard(struct reach *p, const struct ip *from, uint64_t now_ms)
+void reach_take_request(struct reach *r, const struct ip *from, uint64_t now_ms)
 {
-	for (size_t i = 0; i < p->n; i++) {
-		if (is_request_of(p, &p->peers[i], from))
-			p->peers[i].heard_ms = now_ms;
+	for (size_t i = 0; i < r->n; i++) {
+		if (is_request_of(r, &r->peers[i], from))
+			r->peers[i].request_ms = now_ms;
 	}
 }
 
-const struct reach_peer *reach_find_returning(const struct reach *p, const struct ip *from,
+const struct reach_peer *reach_find_returning(const struct reach *r, const struct ip *from,
 					      bool is_request, uint64_t now_ms)
 {
-	for (const struct reach_peer *peer = p->peers; peer < p->peers + p->n; peer++) {
+	for (const struct reach_peer *peer = r->peers; peer < r->peers + r->n; peer++) {
 		const bool is_first_request =
-			is_request_of(p, peer, from) && !reach_is_heard(peer, now_ms);
+			is_request_of(r, peer, from) && !reach_requests_arrive(peer, now_ms);
 		const bool is_first_answer = ip_eq(&peer->to, from) && !peer->got_bytes;
 
 		if (peer->state == REACH_SILENT &&
@@ -363,28 +369,28 @@ const struct reach_peer *reach_find_returning(const struct reach *p, const struc
 	return NULL;
 }
 
-bool reach_has_silent_peer(const struct reach *p)
+bool reach_has_silent_peer(const struct reach *r)
 {
-	for (size_t i = 0; i < p->n; i++) {
-		if (p->peers[i].state == REACH_SILENT)
+	for (size_t i = 0; i < r->n; i++) {
+		if (r->peers[i].state == REACH_SILENT)
 			return true;
 	}
 	return false;
 }
 
-static enum reach_state judge(struct reach_peer *p)
+static enum reach_state next_state(struct reach_peer *p)
 {
 	const bool never = never_answered(p);
 
-	p->walled = never && p->n_lost >= REACH_LOST && p->n_unexpired == REACH_LOST;
+	p->is_blocked = never && p->n_lost >= REACH_LOST && p->n_ttl_lost == REACH_LOST;
 	if (p->n_lost >= REACH_LOST)
-		return never && !p->walled ? REACH_UNKNOWN : REACH_SILENT;
-	if (p->n_lost || is_open(p))
+		return never && !p->is_blocked ? REACH_UNKNOWN : REACH_SILENT;
+	if (p->n_lost || is_measuring(p))
 		return p->state; /* wait for more */
 	return p->n_large_lost ? REACH_SMALL : REACH_ANSWERS;
 }
 
-static void search(struct reach_peer *p, uint32_t passed_bytes, uint32_t lost_bytes)
+static void narrow_search(struct reach_peer *p, uint32_t passed_bytes, uint32_t lost_bytes)
 {
 	p->passed_bytes = passed_bytes;
 	p->lost_bytes = passed_bytes < lost_bytes ? lost_bytes : 0;
@@ -396,7 +402,7 @@ static void end_search(struct reach_peer *p, uint32_t mtu_bytes)
 	p->passed_bytes = p->lost_bytes = 0;
 }
 
-static void go_on(struct reach *r, struct reach_peer *p)
+static void continue_search(struct reach *r, struct reach_peer *p)
 {
 	uint32_t lost_bytes = p->lost_bytes;
 
@@ -404,128 +410,129 @@ static void go_on(struct reach *r, struct reach_peer *p)
 		end_search(p, 0);
 		return;
 	}
-	for (uint32_t i = STEPS; i-- > 1;) {
+	for (uint32_t i = SEARCH_SIZES; i-- > 1;) {
 		if (nth_size(p, i) > p->got_bytes)
 			lost_bytes = nth_size(p, i);
 	}
-	search(p, p->got_bytes, lost_bytes);
+	narrow_search(p, p->got_bytes, lost_bytes);
 	if (p->lost_bytes > p->passed_bytes + 1)
 		return;
-	end_search(p, p->got_bytes < promised(r, p) ? p->got_bytes : 0);
+	end_search(p, p->got_bytes < interface_mtu(r, p) ? p->got_bytes : 0);
 	p->n_large_lost = 0;
 }
 
-static void weigh_size(struct reach *r, struct reach_peer *p)
+static void update_mtu(struct reach *r, struct reach_peer *p)
 {
-	if (p->got_bytes >= promised(r, p)) {
+	if (p->got_bytes >= interface_mtu(r, p)) {
 		end_search(p, 0);
 		p->n_large_lost = 0;
 	} else if (p->lost_bytes) {
-		go_on(r, p);
-	} else if (p->got_bytes > limit(r, p)) {
-		search(p, p->got_bytes, promised(r, p));
-	} else if (p->got_bytes == limit(r, p)) {
+		continue_search(r, p);
+	} else if (p->got_bytes > expected_mtu(r, p)) {
+		narrow_search(p, p->got_bytes, interface_mtu(r, p));
+	} else if (p->got_bytes == expected_mtu(r, p)) {
 		p->n_large_lost = 0;
 	} else if (p->n_large_lost < REACH_LOST && ++p->n_large_lost == REACH_LOST) {
-		search(p, least(p), limit(r, p));
+		narrow_search(p, min_mtu(p), expected_mtu(r, p));
 	}
 }
 
-static void weigh_sums(struct reach_peer *p)
+static void count_offload_losses(struct reach_peer *p)
 {
-	if (p->got_sums)
-		p->n_sums_lost = 0;
-	else if (p->got_software_sums)
-		p->n_sums_lost = MIN(p->n_sums_lost + 1, REACH_SUMS_STAY);
+	if (p->got_offloaded)
+		p->n_offload_lost = 0;
+	else if (p->got_software)
+		p->n_offload_lost = MIN(p->n_offload_lost + 1, REACH_OFFLOAD_STILL_LOST);
 	else
-		p->n_sums_lost = p->sums_pass; /* send both at once, then it may be a firewall */
-	p->sums_pass = p->got_sums;
+		p->n_offload_lost =
+			p->offload_passed; /* send both at once, then it may be a firewall */
+	p->offload_passed = p->got_offloaded;
 }
 
-static void weigh_card(struct reach *r)
+static void update_offload(struct reach *r)
 {
 	bool proven = false, damages = false, passes = false;
 
 	for (size_t i = 0; i < r->n; i++) {
 		const struct reach_peer *p = &r->peers[i];
 
-		proven |= p->n_sums_lost >= REACH_SUMS_LOST;
-		damages |= p->got_software_sums && !p->got_sums;
-		passes |= p->got_sums;
+		proven |= p->n_offload_lost >= REACH_OFFLOAD_LOST;
+		damages |= p->got_software && !p->got_offloaded;
+		passes |= p->got_offloaded;
 	}
 	if (r->sums == LINK_SUMS_ANY && proven)
 		r->sums = LINK_SUMS_SOFTWARE;
-	else if (r->sums == LINK_SUMS_CARD && ++r->n_tried == TRY_ROUNDS)
+	else if (r->sums == LINK_SUMS_CARD && ++r->n_retest_rounds == RETEST_ROUNDS)
 		r->sums = passes && !damages ? LINK_SUMS_ANY : LINK_SUMS_SOFTWARE;
 }
 
 /* Returns whether the others may have changed, too. */
-static bool weigh_expiring(struct reach_peer *p)
+static bool count_ttl_losses(struct reach_peer *p)
 {
-	const uint8_t before = p->n_unexpired;
+	const uint8_t before = p->n_ttl_lost;
 
-	p->expires |= p->got_expiring;
-	if (p->got_expiring || p->by_udp ||
-	    (never_answered(p) ? !may_be_walled(p) : !p->expires || p->n_lost))
-		p->n_unexpired = 0;
-	else if (p->asked_expiring && (p->got_bytes || p->n_lost))
-		p->n_unexpired = MIN(p->n_unexpired + 1, REACH_LOST);
-	return p->n_unexpired % REACH_LOST || (before == REACH_LOST && !p->n_unexpired);
+	p->answers_ttl |= p->got_ttl;
+	if (p->got_ttl || p->answers_only_udp ||
+	    (never_answered(p) ? !may_be_blocked(p) : !p->answers_ttl || p->n_lost))
+		p->n_ttl_lost = 0;
+	else if (p->sent_ttl && (p->got_bytes || p->n_lost))
+		p->n_ttl_lost = MIN(p->n_ttl_lost + 1, REACH_LOST);
+	return p->n_ttl_lost % REACH_LOST || (before == REACH_LOST && !p->n_ttl_lost);
 }
 
-static void end_peer(struct reach *r, struct reach_peer *p, uint64_t now_ms)
+static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 {
-	const bool large = is_large(r, p);
+	const bool large = gets_large_probes(r, p);
 
-	if (!p->n_lost || asks_node(r, p))
+	if (!p->n_lost || gets_node_echo(r, p))
 		p->node_answers = p->got_node;
 	if (p->got_bytes) {
 		p->n_lost = 0;
-		p->by_udp = !large && !p->got_echo;
+		p->answers_only_udp = !large && !p->got_echo;
 		if (large) {
-			weigh_size(r, p);
-			weigh_sums(p);
-			if (!is_open(p))
+			update_mtu(r, p);
+			count_offload_losses(p);
+			if (!is_measuring(p))
 				p->fits_bytes = p->n_large_lost ? 0 : p->got_bytes;
 		}
-	} else if (large && !is_open(p) && p->n_large_lost < REACH_LOST) {
+	} else if (large && !is_measuring(p) && p->n_large_lost < REACH_LOST) {
 		p->n_large_lost++; /* no small packet was sent */
-	} else if (!large || is_open(p)) {
+	} else if (!large || is_measuring(p)) {
 		p->lost_ms = p->n_lost ? p->lost_ms : now_ms;
 		p->n_lost = MIN(p->n_lost + 1, REACH_LOST);
-		p->n_large_lost = p->n_sums_lost = 0; /* it says nothing about a silent node */
+		p->n_large_lost = p->n_offload_lost = 0; /* it says nothing about a silent node */
 		p->passed_bytes = p->lost_bytes = 0;
 		if (p->n_lost == REACH_LOST)
 			p->took_us = p->fits_bytes = 0;
 	}
 }
 
-void reach_end(struct reach *r, uint64_t now_ms)
+void reach_end_round(struct reach *r, uint64_t now_ms)
 {
-	bool open = false;
+	bool any_measuring = false;
 
-	r->expiring_news = false;
+	r->sends_ttl_to_all = false;
 	for (size_t i = 0; i < r->n; i++) {
 		struct reach_peer *p = &r->peers[i];
 		enum reach_state state;
 
 		if (p->not_linux)
 			continue;
-		end_peer(r, p, now_ms);
-		r->expiring_news |= weigh_expiring(p);
-		state = judge(p);
+		count_losses(r, p, now_ms);
+		r->sends_ttl_to_all |= count_ttl_losses(p);
+		state = next_state(p);
 		if (state != p->state)
 			p->since_ms = now_ms;
 		p->state = state;
-		open |= is_open(p);
+		any_measuring |= is_measuring(p);
 	}
-	weigh_card(r);
-	r->measured |= r->n && r->round >= FIRST_LARGE && !open;
+	update_offload(r);
+	r->measured |= r->n && r->round >= FIRST_LARGE_ROUND && !any_measuring;
 }
 
 /* ---- what follows ---- */
 
-#define REST_LEAST 3 /* ways that say something about all others */
+#define MIN_NARROW_PATHS 3 /* ways that say something about all others */
 
 void reach_find_needs(const struct reach *r, struct reach_needs *ret)
 {
@@ -548,27 +555,27 @@ void reach_find_needs(const struct reach *r, struct reach_needs *ret)
 		n_wide[v6] += p->state == REACH_ANSWERS && !p->mtu_bytes;
 	}
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (n_wide[v6] || n_narrow[v6] < REST_LEAST)
+		if (n_wide[v6] || n_narrow[v6] < MIN_NARROW_PATHS)
 			ret->rest_mtu_bytes[v6] = 0;
 	}
 }
 
 uint64_t reach_wait_ms(const struct reach *r)
 {
-	uint64_t wait_ms =
-		r->round <= FIRST_LARGE || r->expiring_news ? REACH_SOON_MS : REACH_EVERY_MS;
+	uint64_t wait_ms = r->round <= FIRST_LARGE_ROUND || r->sends_ttl_to_all ? REACH_RETRY_MS
+										: REACH_EVERY_MS;
 
 	if (r->sums == LINK_SUMS_CARD)
-		return TRY_MS;
+		return RETEST_MS;
 	for (size_t i = 0; i < r->n; i++) {
 		const struct reach_peer *p = &r->peers[i];
 
 		if (p->not_linux)
 			continue;
-		if (is_open(p))
-			return REACH_OPEN_MS;
+		if (is_measuring(p))
+			return REACH_MEASURING_MS;
 		if (p->n_lost < REACH_LOST && (p->n_lost || p->state == REACH_UNKNOWN))
-			wait_ms = REACH_SOON_MS;
+			wait_ms = REACH_RETRY_MS;
 	}
 	return wait_ms;
 }

@@ -51,33 +51,33 @@ bool survey_read(const char *line, struct survey_node *ret)
 	return true;
 }
 
-uint32_t survey_ask(struct survey_node *n)
+uint32_t survey_next_size(struct survey_node *n)
 {
 	n->answered = false;
 	if (n->not_linux)
 		return 0;
 	if (!n->passed_bytes)
-		n->asked_bytes = n->lost_bytes ? 0 : REACH_SMALL_BYTES;
+		n->sent_bytes = n->lost_bytes ? 0 : REACH_SMALL_BYTES;
 	else if (!n->lost_bytes)
-		n->asked_bytes = n->passed_bytes < n->mtu_bytes ? n->mtu_bytes : 0;
+		n->sent_bytes = n->passed_bytes < n->mtu_bytes ? n->mtu_bytes : 0;
 	else if (n->passed_bytes == REACH_SMALL_BYTES)
-		n->asked_bytes = n->lost_bytes > REACH_LEAST_BYTES ? REACH_LEAST_BYTES : 0;
+		n->sent_bytes = n->lost_bytes > REACH_MIN_MTU_BYTES ? REACH_MIN_MTU_BYTES : 0;
 	else if (n->lost_bytes - n->passed_bytes > EXACT_BYTES)
-		n->asked_bytes = (n->passed_bytes + n->lost_bytes) / 2;
+		n->sent_bytes = (n->passed_bytes + n->lost_bytes) / 2;
 	else
-		n->asked_bytes = 0;
-	return n->asked_bytes;
+		n->sent_bytes = 0;
+	return n->sent_bytes;
 }
 
-void survey_end(struct survey_node *n)
+void survey_end_pass(struct survey_node *n)
 {
-	if (!n->asked_bytes || (!n->answered && ++n->n_tries < TRIES))
+	if (!n->sent_bytes || (!n->answered && ++n->n_tries < TRIES))
 		return;
 	n->n_tries = 0;
 	if (n->answered)
-		n->passed_bytes = n->asked_bytes;
+		n->passed_bytes = n->sent_bytes;
 	else
-		n->lost_bytes = n->asked_bytes;
+		n->lost_bytes = n->sent_bytes;
 }
 
 static enum reach_state judge(const struct survey_node *n)

@@ -19,7 +19,7 @@ struct survey_node {
 	uint32_t took_us;      /* the round trip of the small packet; 0 = no answer */
 	uint32_t passed_bytes; /* the largest packet that was answered */
 	uint32_t lost_bytes;   /* the smallest that was not; 0 = none */
-	uint32_t asked_bytes;  /* in this pass; 0 = nothing */
+	uint32_t sent_bytes;   /* in this pass; 0 = nothing */
 	uint8_t n_tries;       /* of this size */
 	bool not_linux;	       /* it gets no packets */
 	bool answered;	       /* in this pass */
@@ -36,9 +36,9 @@ bool survey_write(const struct netconf *net, const struct peer *peer, bool v6, u
 bool survey_read(const char *line, struct survey_node *ret);
 
 /* The size of the packet to send in this pass; 0 = all is known. */
-uint32_t survey_ask(struct survey_node *n);
+uint32_t survey_next_size(struct survey_node *n);
 /* The time for answers to this pass is over. */
-void survey_end(struct survey_node *n);
+void survey_end_pass(struct survey_node *n);
 
 /* What was found about each of the `n` nodes, those with a fault first. */
 void survey_results(const struct survey_node *nodes, size_t n, struct reach_peer *ret);

@@ -86,8 +86,8 @@ void converge_dump_begin(struct planner *pl, unsigned kinds)
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN)) {
 		pl->learnt.change.firewall[0] = '\0';
 		conditions_clear(&pl->chain_conditions);
-		conditions_clear(&pl->input_doubt.conditions);
-		conditions_clear(&pl->forward_doubt.conditions);
+		conditions_clear(&pl->input_notes.conditions);
+		conditions_clear(&pl->forward_notes.conditions);
 	}
 	if (p->kinds & OBJECT_BIT(OBJECT_NFT_TABLE))
 		conditions_clear(&pl->table_conditions);

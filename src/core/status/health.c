@@ -286,10 +286,10 @@ static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct
 			"outside this pod, or a program restores saved rules",
 			(now_ms - pl->fw_takeover.back_ms) / 1000);
 	conditions_append(ret, &pl->table_conditions);
-	if (!doubt_is_refuted(&pl->input_doubt, 2))
-		conditions_append(ret, &pl->input_doubt.conditions);
-	if (!doubt_is_refuted(&pl->forward_doubt, 1))
-		conditions_append(ret, &pl->forward_doubt.conditions);
+	if (!chain_notes_are_refuted(&pl->input_notes, 2))
+		conditions_append(ret, &pl->input_notes.conditions);
+	if (!chain_notes_are_refuted(&pl->forward_notes, 1))
+		conditions_append(ret, &pl->forward_notes.conditions);
 	conditions_append(ret, &pl->chain_conditions);
 	conditions_append(ret, &pl->fw_takeover.conditions);
 	conditions_append(ret, &pl->host_conditions);

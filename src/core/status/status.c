@@ -234,11 +234,11 @@ static void advise_lost(const struct planner *pl, const struct reach_peer *p, st
 	const enum reach_cause cause = reach_cause(p, pl->now_ms);
 	const struct transport transport = backend_transport(&pl->learnt.net);
 	const bool is_filtered =
-		cause == REACH_OVERLAY || cause == REACH_WALLED || cause == REACH_ONE_WAY;
+		cause == REACH_OVERLAY || cause == REACH_BLOCKED || cause == REACH_ONE_WAY;
 	const unsigned port = transport.port[!ip_is_v4(&p->node)];
 	char to[IP_STRLEN];
 
-	if (cause == REACH_CARD) {
+	if (cause == REACH_NIC) {
 		/* The NIC belongs to the node, so Loden leaves it alone. */
 		condition_advise(c, "Turn off checksum offload:");
 		condition_command(c, CONDITION_FIX_OFFLOAD("%s"),

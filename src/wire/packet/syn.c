@@ -32,7 +32,7 @@ bool syn_read(const uint8_t *packet, size_t n, struct reach_seen *ret)
 	size_t at;
 
 	if (neighbour_read(packet, n, &said) && !said.answer) {
-		*ret = (struct reach_seen){REACH_SEEN_QUESTION, .syn.to = said.about};
+		*ret = (struct reach_seen){REACH_SEEN_SOLICITATION, .syn.to = said.about};
 		return true;
 	}
 	if (!datagram_read(packet, n, &d, &at) || at < sizeof(struct ip4_header) ||

@@ -274,7 +274,7 @@ static bool is_same(const struct path *a, const struct path *b)
 
 static void add_name(struct text *t, const struct page *p, const struct reach_peer *peer)
 {
-	const bool linked = p->port && (peer->version[0] || peer->heard_ms),
+	const bool linked = p->port && (peer->version[0] || peer->request_ms),
 		   v6 = !ip_is_v4(&peer->node);
 	char node[IP_STRLEN], subnet[CIDR_STRLEN];
 

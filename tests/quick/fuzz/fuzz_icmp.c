@@ -39,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct reach_seen seen;
 
 	if (syn_read(data, size, &seen))
-		must(size >= (seen.kind == REACH_SEEN_QUESTION ? 28 : 34));
+		must(size >= (seen.kind == REACH_SEEN_SOLICITATION ? 28 : 34));
 	if (neighbour_read(data, size, &(struct neighbour){0}))
 		must(size >= 28);
 	if (dns_query_read_reply(data, size, ID) != SERVICE_REPLY_NONE)

@@ -182,9 +182,9 @@ const char *story_probes(struct story *s, const struct words *w)
 			.id = i + 1,
 			.node = ip_from_v4(0xc0a80101 + (uint32_t)i),
 			.state = card || strcmp(word, "yes") == 0 ? REACH_ANSWERS : REACH_SILENT,
-			.heard_ms = !flannel,
+			.request_ms = !flannel,
 			.lost_ms = 2,
-			.n_sums_lost = card ? REACH_SUMS_STAY : 0,
+			.n_offload_lost = card ? REACH_OFFLOAD_STILL_LOST : 0,
 		};
 	}
 	rig_feed(&s->rig, (struct event){.type = EVENT_MEASURED,

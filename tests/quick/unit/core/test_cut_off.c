@@ -28,7 +28,7 @@ static struct reach_peer peer(char c, uint64_t id)
 			 : c == 'm' ? REACH_SMALL
 			 : c == 'u' ? REACH_UNKNOWN
 				    : REACH_SILENT,
-		.heard_ms = c == 's' ? 0 : 1000,
+		.request_ms = c == 's' ? 0 : 1000,
 	};
 }
 
@@ -41,7 +41,7 @@ static void who_shows_it(void **state _unused_)
 
 		for (size_t j = 0; j < n; j++)
 			peers[j] = peer(cases[i].peers[j], j);
-		cut_off_measured(&c, peers, n);
+		cut_off_take_round(&c, peers, n);
 		for (size_t j = 0; j < n; j++) {
 			if (cases[i].peers[j] != 'S')
 				cut_off_set_readiness(&c, j, REACH_READY);
@@ -61,18 +61,18 @@ static void only_silent_and_not_ready_is_down(void **state _unused_)
 	struct cut_off c = {0};
 
 	peers[2].n_lost = REACH_LOST;
-	assert_true(cut_off_measured(&c, peers, ARRAY_SIZE(peers)));
+	assert_true(cut_off_take_round(&c, peers, ARRAY_SIZE(peers)));
 	assert_false(cut_off_is_peer_down(&c, &peers[0]));
 	for (uint64_t id = 1; id <= 3; id++)
 		cut_off_set_readiness(&c, id, REACH_NOT_READY);
-	assert_false(cut_off_measured(&c, peers, ARRAY_SIZE(peers)));
+	assert_false(cut_off_take_round(&c, peers, ARRAY_SIZE(peers)));
 	for (size_t i = 0; i < ARRAY_SIZE(peers); i++)
 		assert_int_equal(cut_off_is_peer_down(&c, &peers[i]),
 				 peers[i].state != REACH_ANSWERS);
 
 	/* It answers, and later falls silent again. */
-	cut_off_measured(&c, &peers[1], 1);
-	cut_off_measured(&c, &peers[0], 1);
+	cut_off_take_round(&c, &peers[1], 1);
+	cut_off_take_round(&c, &peers[0], 1);
 	assert_false(cut_off_is_peer_down(&c, &peers[0]));
 }
 

@@ -35,9 +35,9 @@ static void test_a_proxy_is_no_duplicate(void **state _unused_)
 	struct duplicate d = {0};
 
 	assert_true(is_due(&d, REACH_SILENT, REACH_LOST, 1000));
-	duplicate_replied(&d, replies, 3);
+	duplicate_take_replies(&d, replies, 3);
 	assert_false(mac_is_set(&d.found));
-	duplicate_replied(&d, replies, 2);
+	duplicate_take_replies(&d, replies, 2);
 	assert_true(mac_eq(&d.found, &host));
 	assert_false(is_due(&d, REACH_ANSWERS, 0, 2000));
 	assert_false(mac_is_set(&d.found));

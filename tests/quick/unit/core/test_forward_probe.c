@@ -47,21 +47,21 @@ static void carry(struct node *n, struct forward_probe_family *f, const struct r
 {
 	struct reach_seen s = {REACH_SEEN_SYN, *syn, LINK};
 
-	assert_int_equal(f->inward ? syn->from.b[15] : syn->to.b[15], 255);
+	assert_int_equal(f->is_inbound ? syn->from.b[15] : syn->to.b[15], 255);
 	n->n_sent++;
-	n->used[f->inward][f->inward ? syn->to.b[15] : syn->from.b[15]] = true;
-	if (f->inward && !n->no_entry)
-		forward_probe_saw(f, &s);
-	if (n->drops[f->inward] && syn->port != n->but_port)
+	n->used[f->is_inbound][f->is_inbound ? syn->to.b[15] : syn->from.b[15]] = true;
+	if (f->is_inbound && !n->no_entry)
+		forward_probe_take_seen(f, &s);
+	if (n->drops[f->is_inbound] && syn->port != n->but_port)
 		return;
 	s.leaves = true;
-	if (f->inward)
-		s = (struct reach_seen){n->has_pods ? REACH_SEEN_SYN : REACH_SEEN_QUESTION, *syn, 9,
-					true, true};
+	if (f->is_inbound)
+		s = (struct reach_seen){n->has_pods ? REACH_SEEN_SYN : REACH_SEEN_SOLICITATION,
+					*syn, 9, true, true};
 	if (n->queues)
 		n->held = s;
 	else
-		forward_probe_saw(f, &s);
+		forward_probe_take_seen(f, &s);
 }
 
 static enum reach_forward_probe probe(struct forward_probe *w, struct node *n)
@@ -82,15 +82,15 @@ static enum reach_forward_probe probe(struct forward_probe *w, struct node *n)
 	}
 	for (;; n->n_waits++) {
 		if (n->selects_pods && forward_probe_is_failing(f))
-			forward_probe_doubt(f);
+			forward_probe_set_inconclusive(f);
 		while (forward_probe_next(f, &syn)) {
-			if (n->refuses || (f->inward && n->no_filter))
+			if (n->refuses || (f->is_inbound && n->no_filter))
 				forward_probe_not_sent(f);
 			else
 				carry(n, f, &syn);
 		}
-		forward_probe_saw(f, &n->held);
-		forward_probe_saw(f, &n->other);
+		forward_probe_take_seen(f, &n->held);
+		forward_probe_take_seen(f, &n->other);
 		n->held = (struct reach_seen){0};
 		if (!forward_probe_wait_ms(w))
 			return f->state;
@@ -162,7 +162,7 @@ static void only_free_addresses_are_used(void **state _unused_)
 static void a_pod_that_gets_through_ends_the_alarm(void **state _unused_)
 {
 	static const struct {
-		bool inward;
+		bool is_inbound;
 		int kind;
 		const char *from, *to;
 		bool ends;
@@ -171,15 +171,15 @@ static void a_pod_that_gets_through_ends_the_alarm(void **state _unused_)
 		{false, REACH_SEEN_IPSEC, "192.168.0.1", "192.168.0.2", true},
 		{false, REACH_SEEN_SYN, "10.244.1.1", "10.244.2.7", false},
 		{false, REACH_SEEN_SYN, "192.168.0.1", "10.244.2.7", false},
-		{false, REACH_SEEN_QUESTION, "::", "10.244.2.255", false},
+		{false, REACH_SEEN_SOLICITATION, "::", "10.244.2.255", false},
 		{true, REACH_SEEN_SYN, "10.244.9.2", "10.244.1.7", true},
 		{true, REACH_SEEN_SYN, "10.244.1.1", "10.244.1.252", false},
 		{true, REACH_SEEN_SYN, "198.51.100.1", "10.244.1.7", false},
-		{true, REACH_SEEN_QUESTION, "::", "10.244.1.254", false},
+		{true, REACH_SEEN_SOLICITATION, "::", "10.244.1.254", false},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const bool in = rows[i].inward;
+		const bool in = rows[i].is_inbound;
 		struct node n = {.drops = {!in, in}};
 		struct forward_probe w = {0};
 
@@ -233,9 +233,9 @@ static void each_second_round_has_a_probe(void **state _unused_)
 	assert_true(forward_probe_is_due(&w, 1, 86000));
 	forward_probe_begin(&w.of[IPV4], &(struct forward_probe_route){.link = LINK});
 	assert_false(forward_probe_is_due(&w, 1, 186000));
-	forward_probe_no_link(&w);
+	forward_probe_wait_for_link(&w);
 	assert_int_equal(forward_probe_wait_ms(&w), FORWARD_PROBE_AGAIN_MS);
-	forward_probe_no_link(&w);
+	forward_probe_wait_for_link(&w);
 	assert_int_equal(forward_probe_wait_ms(&w), 0);
 	assert_int_equal(w.of[IPV4].state, REACH_FORWARD_PROBE_NO_PATH_OUT);
 	forward_probe_begin(&w.of[IPV4], &(struct forward_probe_route){.link = 0});

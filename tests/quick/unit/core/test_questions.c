@@ -290,7 +290,7 @@ static void test_a_new_host_address_in_the_pod_subnet_is_reported_at_once(void *
 	assert_non_null(conditions_find(&pl->host_conditions, FAULT_ADDRESS_CONFLICT));
 }
 
-static void test_only_answered_probes_refute_a_doubt_about_the_firewall(void **state _unused_)
+static void test_only_answered_probes_refute_a_note_about_the_firewall(void **state _unused_)
 {
 	_cleanup_(running_free) struct planner *pl = running_new();
 	struct reach_peer peer = {
@@ -299,10 +299,10 @@ static void test_only_answered_probes_refute_a_doubt_about_the_firewall(void **s
 				    .measured = {&peer, 1, &(struct reach_needs){0}}};
 
 	running_feed(pl, round);
-	assert_true(doubt_is_refuted(&pl->input_doubt, 1));
+	assert_true(chain_notes_are_refuted(&pl->input_notes, 1));
 	peer = (struct reach_peer){.to = peer.to, .state = REACH_SILENT, .n_lost = REACH_LOST};
 	running_feed(pl, round);
-	assert_false(doubt_is_refuted(&pl->input_doubt, 1));
+	assert_false(chain_notes_are_refuted(&pl->input_notes, 1));
 }
 
 static void test_a_new_pod_causes_no_address_dump_without_host_ports(void **state _unused_)
@@ -334,7 +334,7 @@ int main(void)
 		cmocka_unit_test(test_an_address_is_traced_to_its_lease),
 		cmocka_unit_test(test_the_port_is_known_with_a_configuration_and_an_uplink),
 		cmocka_unit_test(test_a_new_host_address_in_the_pod_subnet_is_reported_at_once),
-		cmocka_unit_test(test_only_answered_probes_refute_a_doubt_about_the_firewall),
+		cmocka_unit_test(test_only_answered_probes_refute_a_note_about_the_firewall),
 		cmocka_unit_test(test_a_new_pod_causes_no_address_dump_without_host_ports),
 	};
 

@@ -33,7 +33,7 @@ static void choose(struct reach *p, size_t self, size_t n)
 {
 	for (size_t i = 0; i < NODES; i++)
 		nodes[i].state[IPV4] = i == self ? PEER_OURS : PEER_OK;
-	reach_choose(p, &net, &nodes[self].lease, nodes, n);
+	reach_choose_peers(p, &net, &nodes[self].lease, nodes, n);
 }
 
 static bool watches(const struct reach *p, size_t node)
@@ -71,7 +71,7 @@ static void a_small_cluster_is_watched_whole(void **state _unused_)
 static void only_linux_gets_probes(void **state _unused_)
 {
 	const struct mac hyper_v = {{0x00, 0x15, 0x5d, 1, 2, 3}};
-	struct reach_ask asks[REACH_ASKS];
+	struct reach_probe probes[REACH_MAX_PROBES];
 	struct reach p = {.n = 0};
 	char text[400] = "";
 
@@ -84,9 +84,10 @@ static void only_linux_gets_probes(void **state _unused_)
 	choose(&p, 0, 3);
 	assert_int_equal(p.n, 2);
 	for (uint64_t now_ms = 1; now_ms < 10; now_ms++) {
-		reach_begin(&p);
-		assert_int_equal(reach_asks(&p, 0, asks) + reach_asks(&p, 1, asks), 0);
-		reach_end(&p, now_ms);
+		reach_begin_round(&p);
+		assert_int_equal(
+			reach_list_probes(&p, 0, probes) + reach_list_probes(&p, 1, probes), 0);
+		reach_end_round(&p, now_ms);
 	}
 	assert_int_equal(reach_wait_ms(&p), REACH_EVERY_MS);
 	assert_false(reach_is_lossy(&p.peers[0], 10));
@@ -119,17 +120,17 @@ struct path {
 	bool bad_sums;			    /* by the network card */
 };
 
-static bool passes(const struct path *w, const struct reach_ask *ask, const struct ip *node)
+static bool passes(const struct path *w, const struct reach_probe *probe, const struct ip *node)
 {
-	if (ip_eq(&ask->to, node))
+	if (ip_eq(&probe->to, node))
 		return !w->node_cut;
-	if (w->cut || (w->mtu_bytes && ask->size_bytes > w->mtu_bytes))
+	if (w->cut || (w->mtu_bytes && probe->size_bytes > w->mtu_bytes))
 		return false;
-	if (ask->packet == REACH_ECHO)
-		return !w->no_echo && !(w->echo_max_bytes && ask->size_bytes > w->echo_max_bytes);
-	if (w->only_pings || ask->packet == REACH_EXPIRING)
+	if (probe->packet == REACH_ECHO)
+		return !w->no_echo && !(w->echo_max_bytes && probe->size_bytes > w->echo_max_bytes);
+	if (w->only_pings || probe->packet == REACH_UDP_TTL)
 		return !w->only_pings;
-	return !w->no_udp && !(w->bad_sums && ask->packet == REACH_UDP);
+	return !w->no_udp && !(w->bad_sums && probe->packet == REACH_UDP);
 }
 
 #define MTU 1450
@@ -143,24 +144,24 @@ static size_t run(struct reach *p, const struct path *w, uint64_t *now_ms, uint6
 	size_t sent = 0;
 
 	while (*now_ms < end_ms) {
-		const uint16_t round = reach_begin(p);
+		const uint16_t round = reach_begin_round(p);
 
 		for (size_t i = 0; i < p->n; i++) {
 			const struct ip node = p->peers[i].node;
-			struct reach_ask asks[REACH_ASKS];
-			const size_t n = reach_asks(p, i, asks);
+			struct reach_probe probes[REACH_MAX_PROBES];
+			const size_t n = reach_list_probes(p, i, probes);
 
-			assert_in_range(n, 1, REACH_ASKS);
+			assert_in_range(n, 1, REACH_MAX_PROBES);
 			sent += n;
 			for (size_t k = 0; k < n; k++) {
 				/* Too late: it does not count. */
-				reach_answered(p, &asks[k], (uint16_t)(round - 1), 1);
-				if (passes(w, &asks[k], &node))
-					reach_answered(p, &asks[k], round, 300);
+				reach_take_answer(p, &probes[k], (uint16_t)(round - 1), 1);
+				if (passes(w, &probes[k], &node))
+					reach_take_answer(p, &probes[k], round, 300);
 			}
 		}
 		*now_ms += reach_wait_ms(p);
-		reach_end(p, *now_ms);
+		reach_end_round(p, *now_ms);
 	}
 	return sent;
 }
@@ -180,9 +181,9 @@ static void what_answers_say(void **state _unused_)
 		{{0}, {0}, REACH_ANSWERS, REACH_FINE, 0, false},
 		{{0}, {.cut = true}, REACH_SILENT, REACH_OVERLAY, 0, false},
 		{{0}, {.cut = true, .node_cut = true}, REACH_SILENT, REACH_NODE, 0, false},
-		{{.cut = true}, {.cut = true}, REACH_SILENT, REACH_WALLED, 0, false},
-		{{.cut = true, .node_cut = true}, {.cut = true}, REACH_SILENT, REACH_WALLED},
-		{{.no_echo = true, .no_udp = true}, {.cut = true}, REACH_SILENT, REACH_WALLED},
+		{{.cut = true}, {.cut = true}, REACH_SILENT, REACH_BLOCKED, 0, false},
+		{{.cut = true, .node_cut = true}, {.cut = true}, REACH_SILENT, REACH_BLOCKED},
+		{{.no_echo = true, .no_udp = true}, {.cut = true}, REACH_SILENT, REACH_BLOCKED},
 		/* It may ignore echo requests. */
 		{{.cut = true}, {.cut = true, .node_cut = true}, REACH_UNKNOWN, REACH_NEVER},
 		{{.cut = true}, {.no_echo = true, .no_udp = true}, REACH_UNKNOWN, REACH_NEVER},
@@ -216,8 +217,8 @@ static void what_answers_say(void **state _unused_)
 		{{0}, {.no_udp = true}, REACH_ANSWERS, REACH_FINE, 0, false},
 		{{0}, {.only_pings = true}, REACH_ANSWERS, REACH_PINGS, 0, false},
 		{{.only_pings = true}, {.only_pings = true}, REACH_ANSWERS, REACH_FINE, 0, false},
-		{{0}, {.bad_sums = true}, REACH_ANSWERS, REACH_CARD, 0, true},
-		{{.bad_sums = true}, {.bad_sums = true}, REACH_ANSWERS, REACH_CARD, 0, true},
+		{{0}, {.bad_sums = true}, REACH_ANSWERS, REACH_NIC, 0, true},
+		{{.bad_sums = true}, {.bad_sums = true}, REACH_ANSWERS, REACH_NIC, 0, true},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -226,13 +227,13 @@ static void what_answers_say(void **state _unused_)
 		uint64_t now_ms = 1000;
 
 		print_message("row %zu\n", i);
-		reach_forget(&p, mtu);
+		reach_reset_sizes(&p, mtu);
 		choose(&p, 0, 2);
 		run(&p, &rows[i].before, &now_ms, MINUTE);
 		run(&p, &rows[i].fault, &now_ms, 3 * MINUTE);
 		assert_int_equal(p.peers[0].state, rows[i].state);
 		assert_int_equal(reach_cause(&p.peers[0], now_ms), rows[i].cause);
-		if (p.peers[0].state == REACH_ANSWERS && !p.peers[0].by_udp)
+		if (p.peers[0].state == REACH_ANSWERS && !p.peers[0].answers_only_udp)
 			assert_int_equal(p.peers[0].fits_bytes,
 					 rows[i].mtu_bytes ? rows[i].mtu_bytes : MTU);
 		reach_find_needs(&p, &needs);
@@ -255,7 +256,7 @@ static void only_pings_are_noticed_within_a_minute(void **state _unused_)
 		struct reach p = {.n = 0};
 		uint64_t now_ms = 1000;
 
-		reach_forget(&p, mtu);
+		reach_reset_sizes(&p, mtu);
 		choose(&p, 0, NODES);
 		run(&p, &(struct path){0}, &now_ms, begin_ms);
 		/* A fault begins at most one round before a packet meets it. */
@@ -273,7 +274,7 @@ static void a_late_peer_gets_large_packets_at_once(void **state _unused_)
 	struct reach p = {.n = 0};
 	uint64_t now_ms = 1000;
 
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, 2);
 	run(&p, &(struct path){.cut = true}, &now_ms, 12000);
 	run(&p, &(struct path){.mtu_bytes = 1350}, &now_ms, MINUTE);
@@ -286,10 +287,10 @@ static void another_backend_need_not_report_expired_packets(void **state _unused
 	struct reach p = {.n = 0};
 	uint64_t now_ms = 1000;
 
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, 2);
 	run(&p, &(struct path){0}, &now_ms, MINUTE);
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	run(&p, &(struct path){.only_pings = true}, &now_ms, 3 * MINUTE);
 	assert_int_equal(reach_cause(&p.peers[0], now_ms), REACH_FINE);
 }
@@ -300,24 +301,24 @@ static void a_wall_is_noticed_within_a_minute_and_takes_no_readiness(void **stat
 	struct cut_off c = {.n = 0};
 	uint64_t now_ms = 1000;
 
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, NODES);
 	/* A new peer is chosen at most one round after its lease has come. */
 	run(&p, &(struct path){.cut = true}, &now_ms, 15000);
 	assert_int_equal(now_ms, 16000);
 	run(&p, &(struct path){.cut = true}, &now_ms, 1);
 	for (size_t i = 0; i < p.n; i++) {
-		assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_WALLED);
-		reach_heard(&p, &p.peers[i].to, now_ms);
+		assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_BLOCKED);
+		reach_take_request(&p, &p.peers[i].to, now_ms);
 		p.peers[i].id = i + 1;
 	}
-	cut_off_measured(&c, p.peers, p.n);
+	cut_off_take_round(&c, p.peers, p.n);
 	for (size_t i = 0; i < p.n; i++)
 		cut_off_set_readiness(&c, p.peers[i].id, REACH_READY);
 	assert_false(cut_off_is_proven(&c));
 	/* A packet that this node cannot send proves nothing. */
-	reach_not_sent(&p, &(struct reach_ask){p.peers[0].to, REACH_EXPIRING});
-	reach_end(&p, now_ms);
+	reach_not_sent(&p, &(struct reach_probe){p.peers[0].to, REACH_UDP_TTL});
+	reach_end_round(&p, now_ms);
 	assert_int_equal(p.peers[0].state, REACH_UNKNOWN);
 }
 
@@ -346,7 +347,7 @@ static void the_card_is_tried_again(void **state _unused_)
 	struct reach_needs needs;
 	uint64_t now_ms = 1000;
 
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, 5);
 	assert_in_range(run_bad_card(&p, &now_ms, 3 * MINUTE), 1000, 2 * MINUTE);
 	reach_find_needs(&p, &needs);
@@ -355,16 +356,16 @@ static void the_card_is_tried_again(void **state _unused_)
 	assert_int_equal(p.sums, LINK_SUMS_SOFTWARE);
 	assert_int_equal(reach_cause(&p.peers[0], now_ms), REACH_FINE);
 	/* Another card. */
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	run(&p, &(struct path){0}, &now_ms, MINUTE);
 	reach_find_needs(&p, &needs);
 	assert_int_equal(needs.sums, LINK_SUMS_ANY);
 	/* It is no better. */
 	run_bad_card(&p, &now_ms, 3 * MINUTE);
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	assert_in_range(run_bad_card(&p, &now_ms, DAY), 250, 500);
 	/* Nobody answers: that proves nothing. */
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	run(&p, &(struct path){.no_udp = true}, &now_ms, MINUTE);
 	assert_int_equal(p.sums, LINK_SUMS_SOFTWARE);
 }
@@ -392,7 +393,7 @@ static void the_cost_is_limited(void **state _unused_)
 		uint16_t before;
 		size_t sent;
 
-		reach_forget(&p, mtu);
+		reach_reset_sizes(&p, mtu);
 		choose(&p, 0, NODES);
 		run(&p, i % 2 ? path : &(struct path){0}, &now_ms, MINUTE);
 		run(&p, path, &now_ms, 3 * MINUTE);
@@ -414,7 +415,7 @@ static void the_rest_follows(void **state _unused_)
 	struct reach_needs needs;
 	uint64_t now_ms = 1000;
 
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, NODES);
 	reach_find_needs(&p, &needs);
 	assert_false(needs.measured);
@@ -429,7 +430,7 @@ static void the_rest_follows(void **state _unused_)
 	reach_find_needs(&p, &needs);
 	assert_int_equal(needs.rest_mtu_bytes[IPV4], 0);
 	/* Another uplink. */
-	reach_forget(&p, (uint32_t[]){MTU + 50, MTU + 30});
+	reach_reset_sizes(&p, (uint32_t[]){MTU + 50, MTU + 30});
 	reach_find_needs(&p, &needs);
 	assert_int_equal(needs.n, 0);
 }
@@ -454,7 +455,7 @@ static void both_families_are_measured(void **state _unused_)
 		half->public_ip.b[1] = 1;
 		nodes[i].state[IPV6] = i == 1 ? PEER_OTHER : PEER_OK;
 	}
-	reach_forget(&p, mtu);
+	reach_reset_sizes(&p, mtu);
 	choose(&p, 0, 3); /* node 1 has no IPv6 */
 	assert_int_equal(p.n, 3);
 	nodes[1].state[IPV6] = PEER_OK;
@@ -505,11 +506,11 @@ static void the_table(void **state _unused_)
 			    "192.168.0.2        10.244.1.0/24      yes         0.30 ms   -     "
 			    "0.2.0    5 min\n");
 	run(&p, &cut, &now_ms, MINUTE);
-	reach_heard(&p, &p.peers[0].node, now_ms); /* it asks our own address */
+	reach_take_request(&p, &p.peers[0].node, now_ms); /* it asks our own address */
 	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
 	assert_non_null(strstr(text, "the node answers pings, its pod network does not. A"));
 	assert_non_null(strstr(text, "; try: loden why 10.244.1.0\n"));
-	reach_heard(&p, &p.peers[0].to, now_ms); /* after the first loss */
+	reach_take_request(&p, &p.peers[0].to, now_ms); /* after the first loss */
 	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
 	assert_non_null(strstr(text, "its packets arrive here, but not the reverse"));
 }

@@ -18,17 +18,17 @@ static struct reach watching(void)
 					.to = as_ip("10.244.1.0"),
 					.state = REACH_ANSWERS,
 					.fits_bytes = 1450,
-					.sums_pass = true};
+					.offload_passed = true};
 
 	return (struct reach){{peer}, 1, .round = 5, .mtu_bytes = {1450}};
 }
 
 static bool sends(const struct reach *r, struct ip to, int packet, uint32_t size_bytes)
 {
-	struct reach_ask asks[REACH_ASKS];
-	const size_t n = reach_asks(r, 0, asks);
+	struct reach_probe probes[REACH_MAX_PROBES];
+	const size_t n = reach_list_probes(r, 0, probes);
 
-	for (const struct reach_ask *a = asks; a < asks + n; a++) {
+	for (const struct reach_probe *a = probes; a < probes + n; a++) {
 		if (ip_eq(&a->to, &to) && (int)a->packet == packet && a->size_bytes == size_bytes)
 			return true;
 	}
@@ -45,7 +45,7 @@ static void test_a_peer_that_ignores_pings_gets_fewer_until_it_falls_silent(void
 	struct reach r = watching();
 	struct reach_peer *p = r.peers;
 
-	p->by_udp = true;
+	p->answers_only_udp = true;
 	assert_unless(!pings(&r, p->to), r.round, 6);
 	assert_unless(!pings(&r, p->to), p->n_lost, 1);
 }
@@ -76,7 +76,7 @@ static void test_a_late_peer_gets_large_packets_at_once(void **state _unused_)
 	assert_false(sends(&r, p->to, REACH_ECHO, 1454));
 }
 
-static void test_any_doubt_brings_the_next_round_sooner(void **state _unused_)
+static void test_any_loss_brings_the_next_round_sooner(void **state _unused_)
 {
 	struct reach r = watching();
 	struct reach_peer *p = r.peers;
@@ -91,9 +91,11 @@ static void test_only_a_small_echo_measures_latency(void **state _unused_)
 	struct reach r = watching();
 	struct reach_peer *p = r.peers;
 
-	reach_answered(&r, &(struct reach_ask){p->to, REACH_ECHO, REACH_SMALL_BYTES}, r.round, 7);
-	reach_answered(&r, &(struct reach_ask){p->to, REACH_UDP, REACH_SMALL_BYTES}, r.round, 8);
-	reach_answered(&r, &(struct reach_ask){p->to, REACH_ECHO, 1450}, r.round, 9);
+	reach_take_answer(&r, &(struct reach_probe){p->to, REACH_ECHO, REACH_SMALL_BYTES}, r.round,
+			  7);
+	reach_take_answer(&r, &(struct reach_probe){p->to, REACH_UDP, REACH_SMALL_BYTES}, r.round,
+			  8);
+	reach_take_answer(&r, &(struct reach_probe){p->to, REACH_ECHO, 1450}, r.round, 9);
 	assert_int_equal(p->took_us, 7);
 }
 
@@ -101,16 +103,16 @@ static void test_an_expiring_probe_concerns_only_its_peer(void **state _unused_)
 {
 	struct reach r = watching();
 	struct reach_peer *p = r.peers;
-	const struct reach_ask other = {as_ip("10.244.2.9"), REACH_EXPIRING};
+	const struct reach_probe other = {as_ip("10.244.2.9"), REACH_UDP_TTL};
 
-	p->expires = true;
-	reach_answered(&r, &other, r.round, 1);
-	assert_false(p->got_expiring);
+	p->answers_ttl = true;
+	reach_take_answer(&r, &other, r.round, 1);
+	assert_false(p->got_ttl);
 	reach_not_sent(&r, &other);
-	reach_not_sent(&r, &(struct reach_ask){p->to, REACH_ECHO});
-	assert_true(p->expires);
-	reach_not_sent(&r, &(struct reach_ask){as_ip("10.244.1.9"), REACH_EXPIRING});
-	assert_false(p->expires);
+	reach_not_sent(&r, &(struct reach_probe){p->to, REACH_ECHO});
+	assert_true(p->answers_ttl);
+	reach_not_sent(&r, &(struct reach_probe){as_ip("10.244.1.9"), REACH_UDP_TTL});
+	assert_false(p->answers_ttl);
 }
 
 static void test_only_the_first_echo_of_a_silent_peer_is_a_return(void **state _unused_)
@@ -128,9 +130,10 @@ static void test_only_the_first_echo_of_a_silent_peer_is_a_return(void **state _
 		assert_ptr_equal(reach_find_returning(&r, &p->to, is_request, 1000), p);
 		assert_null(reach_find_returning(&r, &other, is_request, 1000));
 	}
-	reach_heard(&r, &p->to, 1000);
+	reach_take_request(&r, &p->to, 1000);
 	assert_null(reach_find_returning(&r, &p->to, true, 21000));
-	reach_answered(&r, &(struct reach_ask){p->to, REACH_ECHO, REACH_SMALL_BYTES}, r.round, 1);
+	reach_take_answer(&r, &(struct reach_probe){p->to, REACH_ECHO, REACH_SMALL_BYTES}, r.round,
+			  1);
 	assert_null(reach_find_returning(&r, &p->to, false, 21000));
 }
 
@@ -144,9 +147,9 @@ static bool is_heard(uint8_t backend, const char *from)
 
 	backend_choose(&net, backend);
 	peer.lease.backend = backend;
-	reach_choose(&r, &net, &own, &peer, 1);
-	reach_heard(&r, &ip, 1000);
-	return r.peers[0].heard_ms;
+	reach_choose_peers(&r, &net, &own, &peer, 1);
+	reach_take_request(&r, &ip, 1000);
+	return r.peers[0].request_ms;
 }
 
 static void test_a_node_address_proves_a_path_only_without_an_overlay(void **state _unused_)
@@ -161,7 +164,7 @@ static struct reach_needs needs_after(struct reach r)
 {
 	struct reach_needs needs;
 
-	reach_end(&r, 1000);
+	reach_end_round(&r, 1000);
 	reach_find_needs(&r, &needs);
 	return needs;
 }
@@ -186,7 +189,7 @@ int main(void)
 		cmocka_unit_test(test_a_peer_that_ignores_pings_gets_fewer_until_it_falls_silent),
 		cmocka_unit_test(test_a_node_that_never_answered_is_pinged_in_even_rounds),
 		cmocka_unit_test(test_a_late_peer_gets_large_packets_at_once),
-		cmocka_unit_test(test_any_doubt_brings_the_next_round_sooner),
+		cmocka_unit_test(test_any_loss_brings_the_next_round_sooner),
 		cmocka_unit_test(test_only_a_small_echo_measures_latency),
 		cmocka_unit_test(test_an_expiring_probe_concerns_only_its_peer),
 		cmocka_unit_test(test_only_the_first_echo_of_a_silent_peer_is_a_return),

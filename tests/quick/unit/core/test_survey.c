@@ -13,12 +13,12 @@ static unsigned measure(struct survey_node *n, uint32_t carries_bytes, unsigned 
 {
 	unsigned i = 0;
 
-	for (uint32_t size; (size = survey_ask(n)); i++) {
+	for (uint32_t size; (size = survey_next_size(n)); i++) {
 		assert_true(i < 30);
 		n->answered = size <= carries_bytes && !(lost & 1u << i);
 		if (n->answered && size == REACH_SMALL_BYTES)
 			n->took_us = 312;
-		survey_end(n);
+		survey_end_pass(n);
 	}
 	return i;
 }
@@ -85,7 +85,7 @@ static void lines(void **state _unused_)
 	peer.lease.windows = true;
 	assert_true(survey_write(&net, &peer, true, 1500, "", &TEXT(line)));
 	assert_true(survey_read(line, &n) && n.not_linux && !n.version[0]);
-	assert_int_equal(survey_ask(&n), 0);
+	assert_int_equal(survey_next_size(&n), 0);
 	assert_false(survey_read("", &n));
 	assert_false(survey_read("10.244.2.0/24 192.168.0.2 10.244.2.1\n", &n));
 	assert_false(survey_read("x 192.168.0.2 10.244.2.1 1500\n", &n));

@@ -24,7 +24,7 @@ static void test_the_line_of_a_peer_has_its_mtu_handshake_and_relay(void **state
 	assert_unless(shows(&p, "start"), p.since_ms, 1000);
 	assert_unless(!shows(&p, "1300 bytes"), p.mtu_bytes, 1300);
 	assert_unless(!shows(&p, "relay"), p.handshake.relayed, true);
-	assert_unless(!shows(&p, "loden why"), p.n_sums_lost, REACH_SUMS_STAY);
+	assert_unless(!shows(&p, "loden why"), p.n_offload_lost, REACH_OFFLOAD_STILL_LOST);
 	p.handshake.state = REACH_HANDSHAKE_NEVER;
 	assert_true(shows(&p, "never"));
 	assert_unless(!shows(&p, "no handshake"), p.state, REACH_SILENT);

@@ -45,7 +45,7 @@ static void asks_for(const uint8_t *packet, size_t n, const char *address)
 	struct reach_seen read;
 	char buf[IP_STRLEN];
 
-	assert_true(syn_read(packet, n, &read) && read.kind == REACH_SEEN_QUESTION);
+	assert_true(syn_read(packet, n, &read) && read.kind == REACH_SEEN_SOLICITATION);
 	assert_string_equal(ip_format(&read.syn.to, buf), address);
 	while (n--)
 		assert_false(syn_read(packet, n, &read));
