@@ -42,12 +42,12 @@ static const struct cidr *own_subnet(const struct prober *p, const struct ip *of
 static bool is_in_doubt(const struct prober *p)
 {
 	for (size_t i = 0; i < SERVICE__COUNT; i++) {
-		if (service_check_is_in_doubt(&p->services[i].check))
+		if (service_check_is_failing(&p->services[i].check))
 			return true;
 	}
-	return outside_names_is_in_doubt(&p->names, &p->files.worked) ||
-	       outside_hosts_is_in_doubt(&p->hosts, &p->files.worked) ||
-	       firewall_paths_is_in_doubt(&p->paths);
+	return outside_names_is_failing(&p->names, &p->files.worked) ||
+	       outside_hosts_is_failing(&p->hosts, &p->files.worked) ||
+	       firewall_paths_is_failing(&p->paths);
 }
 
 static void plan_next_round(struct prober *p)
@@ -123,7 +123,7 @@ static void take_service(struct prober *p, struct service_finder *finder)
 
 	if (o.by == OUTCOME_BY_NOBODY && p->has_new_service)
 		return;
-	if (service_check_replied(c, &o, has_proxy, loop_now_ms(p->loop)) || is_dns_pod_silent)
+	if (service_check_take_reply(c, &o, has_proxy, loop_now_ms(p->loop)) || is_dns_pod_silent)
 		service_finder_look_up(finder);
 }
 
@@ -349,7 +349,7 @@ static void plan_queries(struct prober *p, const char *outside_name)
 	if (pod)
 		round_set_query(&of[ROUND_DNS_POD], &(struct service_address){pod->ip, port},
 				outside_name, "");
-	text_copy(p->names.asked_pod, sizeof(p->names.asked_pod), pod ? pod->name : "");
+	text_copy(p->names.queried_pod, sizeof(p->names.queried_pod), pod ? pod->name : "");
 	send_from_gateway(p, &of[ROUND_INSIDE_NAME]);
 	send_from_gateway(p, &of[ROUND_OUTSIDE_NAME]);
 	send_from_gateway(p, &of[ROUND_DNS_POD]);

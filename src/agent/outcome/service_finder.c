@@ -12,7 +12,7 @@ static void on_found(void *arg, const struct probed_service *service)
 	const uint64_t now_ms = loop_now_ms(f->loop);
 	const bool was_known = f->check.service.state == SERVICE_FOUND;
 
-	service_check_found(&f->check, service, now_ms);
+	service_check_take_lookup(&f->check, service, now_ms);
 	if (f->check.id != SERVICE_SUSPECT)
 		f->due_ms = now_ms + service_check_lookup_delay_ms(&f->check);
 	f->fn(f->arg, !was_known && f->check.service.state == SERVICE_FOUND);
@@ -25,7 +25,7 @@ void service_finder_look_up(struct service_finder *f)
 		.id = c->id,
 		.suspect = f->suspect,
 		.is_routine = c->id == SERVICE_DNS && c->service.state != SERVICE_UNANSWERED &&
-			      !service_check_is_in_doubt(c),
+			      !service_check_is_failing(c),
 	};
 
 	f->source_ops->find_service(f->source, &query, on_found, f);
@@ -34,7 +34,7 @@ void service_finder_look_up(struct service_finder *f)
 static bool is_due(const struct service_finder *f)
 {
 	/* A check that is in doubt has a lookup after each probe. */
-	return f->check.service.state != SERVICE_FOUND && !service_check_is_in_doubt(&f->check) &&
+	return f->check.service.state != SERVICE_FOUND && !service_check_is_failing(&f->check) &&
 	       loop_now_ms(f->loop) >= f->due_ms;
 }
 

@@ -52,11 +52,11 @@ static void add_denial(const struct add_ons_round *r, struct conditions *ret)
 void add_ons_status(const struct add_ons *a, const char *run_dir, struct status *s)
 {
 	if (a->last.proxy == SERVICE_REPLY_BLOCKED)
-		observation_doubt(&s->outcomes[OUTCOME_SERVICES],
-				  "kube-proxy cannot be asked on 127.0.0.1");
+		observation_make_unknown(&s->outcomes[OUTCOME_SERVICES],
+					 "kube-proxy cannot be asked on 127.0.0.1");
 	if (a->n_proxy_failed)
-		observation_doubt(&s->outcomes[OUTCOME_SERVICES],
-				  "the last health check of kube-proxy failed");
+		observation_make_unknown(&s->outcomes[OUTCOME_SERVICES],
+					 "the last health check of kube-proxy failed");
 	if (a->n_proxy_failed >= OBSERVATION_FAILURES)
 		add_proxy(&a->last, run_dir, &s->conditions);
 	if (a->n_denied >= OBSERVATION_FAILURES)

@@ -49,13 +49,13 @@ void dns_denial_find(const struct store *s, const struct judge_pod *server,
 	const struct netpol_item *item;
 
 	for (size_t at = 0; (item = store_next(s, CLIENT_KINDS, &at));) {
-		const struct netpol_profile plain = {
+		const struct netpol_profile unlabelled = {
 			.namespace = item->profile->namespace, .labels = "", .ports = ""};
-		const struct netpol_item stand_in = {.profile = &plain, .kind = NETPOL_POD};
+		const struct netpol_item stand_in = {.profile = &unlabelled, .kind = NETPOL_POD};
 		const struct ip *ip = &item->ip[!ip_is_v4(&query->to)];
 		struct netpol_flow flow = *query;
 
-		if (strcmp(plain.namespace, server->item->profile->namespace) == 0)
+		if (strcmp(unlabelled.namespace, server->item->profile->namespace) == 0)
 			continue;
 		flow.from = ip_is_set(ip) ? *ip : query->to; /* any address of the pod network */
 		reason = judge_client(&tiers, server,

@@ -148,7 +148,7 @@ void firewall_paths_take(struct firewall_paths *f, const struct firewall_verdict
 	f->n_port_closed = port ? f->n_port_closed + 1 : 0;
 }
 
-bool firewall_paths_is_in_doubt(const struct firewall_paths *f)
+bool firewall_paths_is_failing(const struct firewall_paths *f)
 {
 	return f->n_internet_closed || f->n_port_closed;
 }
@@ -183,8 +183,8 @@ void firewall_paths_status(const struct firewall_paths *f, const struct worked *
 	struct condition *c;
 
 	if (f->n_internet_closed)
-		observation_doubt(&s->outcomes[OUTCOME_OUTSIDE],
-				  "a firewall drops connections to the internet");
+		observation_make_unknown(&s->outcomes[OUTCOME_OUTSIDE],
+					 "a firewall drops connections to the internet");
 	if (has_failed_probe(s))
 		return;
 	if (f->n_internet_closed >= OBSERVATION_FAILURES) {

@@ -89,7 +89,7 @@ void firewall_paths_format_ports(const struct published_ports *ports, struct tex
 void firewall_paths_take(struct firewall_paths *f, const struct firewall_verdicts *v,
 			 const struct worked *worked);
 /* Returns whether the next round should come early, to confirm a failure or to see its end. */
-bool firewall_paths_is_in_doubt(const struct firewall_paths *f);
+bool firewall_paths_is_failing(const struct firewall_paths *f);
 /* Adds the conditions. Call it after all probes have added theirs. */
 void firewall_paths_status(const struct firewall_paths *f, const struct worked *worked,
 			   const char *state_dir, struct status *s);

@@ -44,7 +44,7 @@ static size_t count_lost(const struct node_pods *p)
 
 /* Records since when an interface is missing. A pod that ends restarts the wait, because kubelet
  * reports its end only after its interface is deleted. */
-static void note_lost(struct node_pods *p, bool has_pod_ended, uint64_t now_ms)
+static void update_lost_since(struct node_pods *p, bool has_pod_ended, uint64_t now_ms)
 {
 	if (!count_lost(p))
 		p->lost_ms = 0;
@@ -56,7 +56,7 @@ void node_pods_clear(struct node_pods *p)
 {
 	map_fini(&p->all);
 	p->all = (struct map){0};
-	p->is_cut = false;
+	p->is_truncated = false;
 	p->n_need_port = 0;
 	p->watched_ms = p->started_ms = p->lost_ms = 0;
 }
@@ -77,7 +77,7 @@ void node_pods_put(struct node_pods *p, const struct node_pod *pod, uint64_t now
 		return;
 	}
 	if (p->all.n == LIMIT_NODE_PODS && !map_find(&p->all, &pod->id)) {
-		p->is_cut = true;
+		p->is_truncated = true;
 		return;
 	}
 	w = MAP_GET(&p->all, struct watched_pod, &pod->id);
@@ -91,7 +91,7 @@ void node_pods_put(struct node_pods *p, const struct node_pod *pod, uint64_t now
 	w->pod = *pod;
 	w->pod.is_canary = pod->is_canary && is_in_own_namespace(p, pod); /* not a tenant's */
 	p->n_need_port += needs_port(p, &w->pod);
-	note_lost(p, has_ended, now_ms);
+	update_lost_since(p, has_ended, now_ms);
 }
 
 void node_pods_remove(struct node_pods *p, uint64_t id, uint64_t now_ms)
@@ -104,7 +104,7 @@ void node_pods_remove(struct node_pods *p, uint64_t id, uint64_t now_ms)
 		p->first_attempt_ms = p->last_attempt_ms = 0; /* they may have been its own */
 	p->n_need_port -= needs_port(p, &w->pod);
 	map_remove(&p->all, w);
-	note_lost(p, true, now_ms);
+	update_lost_since(p, true, now_ms);
 }
 
 void node_pods_set_watched(struct node_pods *p, bool is_watched, uint64_t now_ms)
@@ -127,7 +127,7 @@ void node_pods_set_interfaces(struct node_pods *p, const struct port_summary *in
 		for (size_t i = 0; i < p->all.n; i++)
 			p->n_need_port += needs_port(p, &at(p, i)->pod);
 	}
-	note_lost(p, false, now_ms);
+	update_lost_since(p, false, now_ms);
 }
 
 void node_pods_netns_created(struct node_pods *p, uint64_t now_ms)
@@ -197,9 +197,9 @@ bool node_pods_list_host_ports(struct node_pods *p)
 
 /* Returns whether a state has lasted long enough to be reported. Time without the API server does
  * not count, because kubelet could not report either. */
-static bool has_lasted(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
+static bool is_past_grace(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
 {
-	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_PATIENCE_MS;
+	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_GRACE_MS;
 }
 
 /* Returns whether the runtime has tried in vain to set up a pod's network since `since_ms`. */
@@ -230,7 +230,7 @@ static void judge_overdue(const struct node_pods *p, const struct watched_pod *o
 	c = conditions_add(&s->conditions, FAULT_PODS_WITHOUT_NETWORK,
 			   "new pods do not start: %s%s had no sandbox for more than %d s, and %s",
 			   TEXT_ESCAPED(oldest->pod.name), n > 1 ? " and others have" : " has",
-			   NODE_PODS_PATIENCE_MS / 1000,
+			   NODE_PODS_GRACE_MS / 1000,
 			   plugin ? plugin->text
 				  : "the runtime's network namespaces get no interface");
 	text_add(&TEXT(c->diagnose), "loden doctor");
@@ -245,7 +245,7 @@ static struct outcome judge_new_pods(const struct node_pods *p, struct status *s
 		const struct watched_pod *w = at(p, i);
 
 		if (w->pod.state != NODE_POD_WAITING || w->since_ms < p->started_ms ||
-		    !has_lasted(p, w->since_ms, s->now_ms))
+		    !is_past_grace(p, w->since_ms, s->now_ms))
 			continue;
 		n_overdue++;
 		if (!oldest || w->since_ms < oldest->since_ms)
@@ -312,7 +312,7 @@ static struct outcome judge_addresses(const struct node_pods *p, struct status *
 
 			if (!share_address(&a->pod, &b->pod))
 				continue;
-			if (has_lasted(p, MAX(a->since_ms, b->since_ms), s->now_ms))
+			if (is_past_grace(p, MAX(a->since_ms, b->since_ms), s->now_ms))
 				add_shared(&a->pod, &b->pod, &s->conditions);
 			return (struct outcome){.reason = "the status of a Pod may be stale"};
 		}
@@ -329,7 +329,7 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 	/* Until the node moves, its Pods belong to the other pod network. */
 	if (!conditions_find(&s->conditions, FAULT_MIGRATION_PENDING))
 		s->has_pods |= count(p, NODE_POD_WAITING) + count(p, NODE_POD_STARTED) > 0;
-	if (s->source_up && has_lasted(p, p->unready_ms, s->now_ms)) {
+	if (s->source_up && is_past_grace(p, p->unready_ms, s->now_ms)) {
 		c = conditions_add(
 			&s->conditions, FAULT_RUNTIME_WITHOUT_NETWORK,
 			"no pod can start: the container runtime reports that its network is "
@@ -338,7 +338,7 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 	}
 	if (!p->watched_ms || !s->source_up) {
 		new_pods->reason = addresses->reason = "the agent cannot watch this node's Pods";
-	} else if (p->is_cut) {
+	} else if (p->is_truncated) {
 		new_pods->reason = addresses->reason = "this node has too many Pods";
 	} else {
 		*new_pods = judge_new_pods(p, s);

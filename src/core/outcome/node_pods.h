@@ -15,15 +15,15 @@
 #include "model/node_pod.h"
 #include "model/port.h"
 
-#define NODE_PODS_PATIENCE_MS 40000
-#define NODE_PODS_LOST_MS     20000 /* after the resync that shows it, which may take 36 s */
-#define LIMIT_NODE_PODS	      1024  /* kubelet's default is 110 */
+#define NODE_PODS_GRACE_MS 40000
+#define NODE_PODS_LOST_MS  20000 /* after the resync that shows it, which may take 36 s */
+#define LIMIT_NODE_PODS	   1024	 /* kubelet's default is 110 */
 
 /* Zero is ready to use. */
 struct node_pods {
 	const char *own_namespace; /* of the agents, and so of the canary; NULL = not known */
 	struct map all;
-	bool is_cut;	     /* by the limit, until the next list */
+	bool is_truncated;   /* by the limit, until the next list */
 	uint64_t watched_ms; /* since when `all` is current; 0 = it is not */
 	uint64_t started_ms; /* when a pod last got its sandbox */
 	uint64_t unready_ms; /* since when the container runtime has no network; 0 = it has one */

@@ -49,7 +49,7 @@ struct outcome_probe observation_probe(const struct observation *o)
 				      p->name[0] ? p->name : NULL};
 }
 
-void observation_doubt(struct outcome *o, const char *reason)
+void observation_make_unknown(struct outcome *o, const char *reason)
 {
 	if (o->state == OUTCOME_OK)
 		*o = (struct outcome){.reason = reason, .observer = o->observer};

@@ -6,12 +6,12 @@
 #include "model/health/outcome.h"
 #include "model/health/round.h"
 
-#define OBSERVATION_EVERY_MS  30000
-#define OBSERVATION_RETRY_MS  12000 /* while a probe fails */
-#define OBSERVATION_SELDOM_MS 300000
+#define OBSERVATION_EVERY_MS   30000
+#define OBSERVATION_RETRY_MS   12000 /* while a probe fails */
+#define OBSERVATION_BACKOFF_MS 300000
 /* So many failures in a row are a fault. With the canary's and the node's timeout, that is at most
  * 30 + 12 + 12 + 3 + 3 s after an outage began. */
-#define OBSERVATION_FAILURES  3
+#define OBSERVATION_FAILURES   3
 
 struct observation {
 	enum outcome_observer by;
@@ -32,6 +32,6 @@ bool observation_is_only_for_pods(enum round_probe_id id, const struct observati
 struct outcome_probe observation_probe(const struct observation *o);
 
 /* Makes an outcome unknown that is ok. `reason` is a literal. */
-void observation_doubt(struct outcome *o, const char *reason);
+void observation_make_unknown(struct outcome *o, const char *reason);
 
 #endif

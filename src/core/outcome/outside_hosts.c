@@ -36,7 +36,7 @@ struct service_address outside_hosts_target(const struct outside_hosts *h,
 
 /* Returns whether no route matches, or a rule rejects. A lookup for a forwarded packet also fails
  * for other reasons, such as rp_filter. */
-static bool is_missing(const struct outside_route *r)
+static bool is_route_missing(const struct outside_route *r)
 {
 	return r->lookup.none && (r->lookup.error == ENETUNREACH || r->lookup.has_rule);
 }
@@ -53,7 +53,7 @@ void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 			bool works[WORKED__COUNT])
 {
 	const bool has_failed = observation_has_failed(ROUND_OUTSIDE_ADDRESS, o);
-	const bool lacks_route = is_missing(route) || is_misrouted(route);
+	const bool lacks_route = is_route_missing(route) || is_misrouted(route);
 
 	/* Of a series of failures, the first one is at the host that has answered before. */
 	if (!has_failed || !h->n_failed || observation_is_only_for_pods(ROUND_OUTSIDE_ADDRESS, o))
@@ -76,7 +76,7 @@ static bool has_lost_route(const struct outside_hosts *h, const struct worked *w
 
 /* Returns whether the host may just have stopped answering, as a router does that gets a firewall:
  * it ignores the node, too, and yet the outside is reachable. */
-static bool is_only_silent(const struct outside_hosts *h)
+static bool may_ignore_probes(const struct outside_hosts *h)
 {
 	return h->has_other_evidence &&
 	       !observation_is_only_for_pods(ROUND_OUTSIDE_ADDRESS, &h->last);
@@ -84,10 +84,10 @@ static bool is_only_silent(const struct outside_hosts *h)
 
 static bool has_lost_host(const struct outside_hosts *h, const struct worked *worked)
 {
-	return h->n_failed && worked->has[WORKED_OUTSIDE_ADDRESS] && !is_only_silent(h);
+	return h->n_failed && worked->has[WORKED_OUTSIDE_ADDRESS] && !may_ignore_probes(h);
 }
 
-bool outside_hosts_is_in_doubt(const struct outside_hosts *h, const struct worked *worked)
+bool outside_hosts_is_failing(const struct outside_hosts *h, const struct worked *worked)
 {
 	return has_lost_route(h, worked) || has_lost_host(h, worked);
 }
@@ -100,7 +100,7 @@ static void add_lost_route(const struct outside_route *r, const char *run_dir,
 	const char *label = route_lookup_label(&r->lookup, prefix);
 	struct condition *c;
 
-	if (is_missing(r)) {
+	if (is_route_missing(r)) {
 		if (r->lookup.has_rule)
 			c = conditions_add(
 				ret, FAULT_NO_DEFAULT_ROUTE,
@@ -157,7 +157,7 @@ static struct outcome judge(const struct outside_hosts *h, const struct worked *
 	const bool has_answered = h->last.by != OUTCOME_BY_NOBODY &&
 				  round_is_expected(ROUND_OUTSIDE_ADDRESS, h->last.probe.reply);
 	struct outcome o = {.observed_ms = h->observed_ms,
-			    .is_pending = outside_hosts_is_in_doubt(h, worked),
+			    .is_pending = outside_hosts_is_failing(h, worked),
 			    .observer = h->last.by};
 
 	if (h->pause)

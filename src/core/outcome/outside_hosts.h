@@ -44,7 +44,7 @@ void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 			const struct outside_route *route, uint64_t now_ms,
 			bool works[WORKED__COUNT]);
 /* Returns whether the next round should come early, to confirm a failure or to see its end. */
-bool outside_hosts_is_in_doubt(const struct outside_hosts *h, const struct worked *worked);
+bool outside_hosts_is_failing(const struct outside_hosts *h, const struct worked *worked);
 /* Fills in the outcome, and adds its conditions. */
 void outside_hosts_status(const struct outside_hosts *h, const struct worked *worked,
 			  struct status *s);

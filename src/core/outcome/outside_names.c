@@ -13,7 +13,7 @@ const char *outside_names_choose(const struct outside_names *n, const char *sett
 }
 
 /* Returns whether outside names have never worked, and enough queries have confirmed that. */
-static bool is_left_out(const struct outside_names *n, const struct worked *worked)
+static bool is_never_resolved(const struct outside_names *n, const struct worked *worked)
 {
 	return n->n_failed >= OBSERVATION_FAILURES && !worked->has[WORKED_OUTSIDE_NAMES];
 }
@@ -21,12 +21,12 @@ static bool is_left_out(const struct outside_names *n, const struct worked *work
 bool outside_names_is_due(const struct outside_names *n, const struct worked *worked,
 			  uint64_t now_ms)
 {
-	return !is_left_out(n, worked) || now_ms >= n->asked_ms + OBSERVATION_SELDOM_MS;
+	return !is_never_resolved(n, worked) || now_ms >= n->queried_ms + OBSERVATION_BACKOFF_MS;
 }
 
-bool outside_names_is_in_doubt(const struct outside_names *n, const struct worked *worked)
+bool outside_names_is_failing(const struct outside_names *n, const struct worked *worked)
 {
-	return n->n_wildcard || (n->n_failed && !is_left_out(n, worked));
+	return n->n_wildcard || (n->n_failed && !is_never_resolved(n, worked));
 }
 
 static bool is_resolved(const struct observation *o)
@@ -41,7 +41,7 @@ static bool has_failed(const struct observation *o, const struct worked *worked)
 	return observation_has_failed(ROUND_OUTSIDE_NAME, o);
 }
 
-static void note_answer(const struct observation *o, bool works[WORKED__COUNT])
+static void mark_working(const struct observation *o, bool works[WORKED__COUNT])
 {
 	works[WORKED_OUTSIDE_NAMES] |= is_resolved(o);
 	works[WORKED_OUTSIDE_RECORD] |= o->probe.reply == SERVICE_REPLY_ARRIVED;
@@ -74,15 +74,15 @@ void outside_names_take(struct outside_names *n, const struct round *canary,
 	take_search(n, &search);
 	if (own.by == OUTCOME_BY_NOBODY && at_pod.by == OUTCOME_BY_NOBODY)
 		return;
-	n->asked_ms = now_ms;
+	n->queried_ms = now_ms;
 	n->pod_turn += !has_pod_failed;
 	n->n_failed = has_own_failed || has_pod_failed ? n->n_failed + 1 : 0;
 	n->failed = has_pod_failed && !has_own_failed ? at_pod : own;
-	text_copy(n->dns_pod, sizeof(n->dns_pod), has_pod_failed ? n->asked_pod : "");
+	text_copy(n->dns_pod, sizeof(n->dns_pod), has_pod_failed ? n->queried_pod : "");
 	n->is_second_names_turn ^= own.probe.reply == SERVICE_REPLY_NO_NAME ||
 				   at_pod.probe.reply == SERVICE_REPLY_NO_NAME;
-	note_answer(&own, works);
-	note_answer(&at_pod, works);
+	mark_working(&own, works);
+	mark_working(&at_pod, works);
 }
 
 static void add_failure(const struct outside_names *n, const struct worked *worked,
@@ -136,12 +136,12 @@ void outside_names_status(const struct outside_names *n, const struct worked *wo
 	if (conditions_find(&s->conditions, FAULT_DNS_UNANSWERED))
 		return;
 	if (n->n_failed && worked->has[WORKED_OUTSIDE_NAMES]) {
-		observation_doubt(dns, "the last query for an outside name failed");
+		observation_make_unknown(dns, "the last query for an outside name failed");
 		dns->observer = n->failed.by;
 		dns->probe = observation_probe(&n->failed);
 	}
 	if (n->n_wildcard)
-		observation_doubt(dns, "a search domain may have a wildcard record");
+		observation_make_unknown(dns, "a search domain may have a wildcard record");
 	if (n->n_failed >= OBSERVATION_FAILURES)
 		add_failure(n, worked, &s->conditions);
 	if (n->n_wildcard >= OBSERVATION_FAILURES)

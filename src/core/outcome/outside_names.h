@@ -17,12 +17,12 @@
 
 /* Zero is ready to use. */
 struct outside_names {
-	char asked_pod[NODE_POD_NAME_SIZE]; /* that ROUND_DNS_POD goes to; the caller sets it */
+	char queried_pod[NODE_POD_NAME_SIZE]; /* that ROUND_DNS_POD goes to; the caller sets it */
 	struct observation failed, wildcard;
 	char dns_pod
 		[NODE_POD_NAME_SIZE];  /* at which it has failed; "" = at the pods' name server */
 	unsigned n_failed, n_wildcard; /* rounds in a row */
-	uint64_t asked_ms;
+	uint64_t queried_ms;
 	/* These choose the next DNS pod and search domain. One that fails keeps its turn. */
 	unsigned pod_turn;
 	uint8_t search_turn;
@@ -40,7 +40,7 @@ void outside_names_take(struct outside_names *n, const struct round *canary,
 			const struct round *node, uint64_t now_ms, const struct worked *worked,
 			bool works[WORKED__COUNT]);
 /* Returns whether the next round should come early, to confirm a failure or to see its end. */
-bool outside_names_is_in_doubt(const struct outside_names *n, const struct worked *worked);
+bool outside_names_is_failing(const struct outside_names *n, const struct worked *worked);
 /* Adds the conditions. Call it after service_check_status(). */
 void outside_names_status(const struct outside_names *n, const struct worked *worked,
 			  struct status *s);

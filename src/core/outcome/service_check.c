@@ -49,7 +49,7 @@ struct round_probe service_check_probe(const struct service_check *c)
 
 /* ---- results ---- */
 
-static void skip(struct service_check *c, const char *reason)
+static void set_unknown(struct service_check *c, const char *reason)
 {
 	c->outcome = (struct outcome){.observed_ms = c->outcome.observed_ms, .reason = reason};
 	c->is_lost = false;
@@ -58,7 +58,7 @@ static void skip(struct service_check *c, const char *reason)
 		c->service.state = SERVICE_ABSENT;
 }
 
-static void note_endpoints(struct service_check *c, bool is_unready, uint64_t now_ms)
+static void update_unready(struct service_check *c, bool is_unready, uint64_t now_ms)
 {
 	c->unready_ms = is_unready ? c->unready_ms ?: now_ms : 0;
 	c->stays_unready = is_unready && now_ms >= c->unready_ms + SERVICE_CHECK_UNREADY_MS;
@@ -66,8 +66,8 @@ static void note_endpoints(struct service_check *c, bool is_unready, uint64_t no
 
 void service_check_pause(struct service_check *c, const char *reason)
 {
-	skip(c, reason);
-	note_endpoints(c, false, 0);
+	set_unknown(c, reason);
+	update_unready(c, false, 0);
 	c->last = (struct observation){0};
 	c->outcome.is_pending = c->id == SERVICE_DNS; /* it needs only pods */
 	c->has_stray_query = false;
@@ -81,7 +81,8 @@ static bool is_dns_deleted(const struct service_check *c, const struct probed_se
 }
 
 /* Returns why the Service need not answer; NULL = it should. */
-static const char *find_excuse(const struct service_check *c, const struct probed_service *s)
+static const char *why_no_answer_is_expected(const struct service_check *c,
+					     const struct probed_service *s)
 {
 	switch (s->state) {
 	case SERVICE_UNANSWERED:
@@ -99,13 +100,13 @@ static const char *find_excuse(const struct service_check *c, const struct probe
 }
 
 /* Returns why a probe that has not arrived proves nothing; NULL = it counts as lost. */
-static const char *find_obstacle(const struct service_check *c, bool has_proxy)
+static const char *why_inconclusive(const struct service_check *c, bool has_proxy)
 {
 	const enum service_reply reply = c->last.probe.reply;
 	const bool may_have_other_domain = !c->has_worked && !c->worked->has[WORKED_CLUSTER_LOCAL];
 
 	if (c->service.state != SERVICE_FOUND && !is_dns_deleted(c, &c->service))
-		return find_excuse(c, &c->service);
+		return why_no_answer_is_expected(c, &c->service);
 	if (reply == SERVICE_REPLY_UNKNOWN)
 		return "the probe could not be sent";
 	if (reply == SERVICE_REPLY_DENIED)
@@ -118,23 +119,23 @@ static const char *find_obstacle(const struct service_check *c, bool has_proxy)
 	return has_proxy || c->has_worked ? NULL : "no kube-proxy is known on this node";
 }
 
-static bool has_missed_rule(const struct observation *o)
+static bool lacks_dnat_rule(const struct observation *o)
 {
 	return o->probe.reply == SERVICE_REPLY_NO_DNAT || o->of_node == SERVICE_REPLY_NO_DNAT;
 }
 
-bool service_check_replied(struct service_check *c, const struct observation *o, bool has_proxy,
-			   uint64_t now_ms)
+bool service_check_take_reply(struct service_check *c, const struct observation *o, bool has_proxy,
+			      uint64_t now_ms)
 {
 	const enum service_reply of_node = o->by == OUTCOME_BY_NODE ? o->probe.reply : o->of_node;
-	const char *obstacle;
+	const char *reason;
 
 	c->last = *o;
 	if (!round_is_expected(ROUND_INSIDE_NAME, of_node))
 		c->is_reverse = !c->is_reverse;
-	if (c->id == SERVICE_SUSPECT && !has_missed_rule(o)) {
+	if (c->id == SERVICE_SUSPECT && !lacks_dnat_rule(o)) {
 		/* Whether it answers depends on its pods and their policies. */
-		skip(c, "its rules exist");
+		set_unknown(c, "its rules exist");
 		return false;
 	}
 	if (o->probe.reply == SERVICE_REPLY_ARRIVED) {
@@ -142,14 +143,14 @@ bool service_check_replied(struct service_check *c, const struct observation *o,
 		c->has_worked = true;
 		c->is_lost = false;
 		c->n_lost = 0;
-		note_endpoints(c, false, now_ms);
+		update_unready(c, false, now_ms);
 		/* The last lookup may be older than the endpoints, and then lacks their port. */
 		return c->service.knows_endpoints && !c->service.target_port &&
 		       c->id == SERVICE_DNS;
 	}
-	obstacle = find_obstacle(c, has_proxy);
-	if (obstacle) {
-		skip(c, obstacle);
+	reason = why_inconclusive(c, has_proxy);
+	if (reason) {
+		set_unknown(c, reason);
 		/* Its endpoints still show an outage of DNS. */
 		return c->id == SERVICE_DNS && c->service.state == SERVICE_FOUND;
 	}
@@ -160,7 +161,7 @@ bool service_check_replied(struct service_check *c, const struct observation *o,
 	return true;
 }
 
-bool service_check_is_in_doubt(const struct service_check *c)
+bool service_check_is_failing(const struct service_check *c)
 {
 	return c->is_lost || c->unready_ms;
 }
@@ -172,24 +173,24 @@ uint64_t service_check_lookup_delay_ms(const struct service_check *c)
 
 	if (c->service.state == SERVICE_UNANSWERED)
 		return 0;
-	return may_appear ? OBSERVATION_RETRY_MS : OBSERVATION_SELDOM_MS;
+	return may_appear ? OBSERVATION_RETRY_MS : OBSERVATION_BACKOFF_MS;
 }
 
-void service_check_found(struct service_check *c, const struct probed_service *service,
-			 uint64_t now_ms)
+void service_check_take_lookup(struct service_check *c, const struct probed_service *service,
+			       uint64_t now_ms)
 {
-	const char *excuse = find_excuse(c, service);
+	const char *reason = why_no_answer_is_expected(c, service);
 	const bool is_unready = service->knows_endpoints && !service->n_ready;
 
 	if (service->state != SERVICE_UNANSWERED)
 		c->service = *service;
 	if (c->last.probe.reply == SERVICE_REPLY_ARRIVED && c->id != SERVICE_SUSPECT)
 		return;
-	if (excuse)
-		skip(c, excuse);
+	if (reason)
+		set_unknown(c, reason);
 	else if (c->is_lost)
 		c->n_lost++;
-	note_endpoints(c, is_unready && c->id == SERVICE_DNS, now_ms);
+	update_unready(c, is_unready && c->id == SERVICE_DNS, now_ms);
 	c->outcome.is_pending |= c->unready_ms > 0;
 }
 
@@ -205,7 +206,7 @@ static void add_unreachable(const struct service_check *check, struct conditions
 		check->service.name, ip_format(&check->service.cluster_ip, ip));
 	struct text cause = TEXT_MORE(c->text);
 
-	if (has_missed_rule(&check->last)) {
+	if (lacks_dnat_rule(&check->last)) {
 		text_add(&cause, ": no rule of kube-proxy translates it");
 		text_add(&TEXT(c->remedy), FIX_RESTART_PROXY "\n");
 		return;
@@ -282,7 +283,7 @@ static void add_unanswered(const struct service_check *check, struct conditions 
 
 /* Returns whether the DNS Service is silent for pods and node, although it has endpoints. Unlike
  * the API server, these are pods, as behind most Services. */
-static bool hides_lost_services(const struct service_check *c)
+static bool may_show_service_outage(const struct service_check *c)
 {
 	return c->id == SERVICE_DNS && c->n_lost && c->service.n_ready &&
 	       c->last.probe.reply == SERVICE_REPLY_NONE &&
@@ -298,15 +299,16 @@ void service_check_status(const struct service_check *c, struct status *s)
 		*o = c->outcome;
 	if (c->id != SERVICE_SUSPECT || is_fault) {
 		o->observer = c->last.by;
-		if (service_check_is_in_doubt(c))
+		if (service_check_is_failing(c))
 			o->probe = observation_probe(&c->last);
 	}
 	if (c->has_stray_query)
-		observation_doubt(&s->outcomes[OUTCOME_DNS],
-				  "a pod queries another name server, which does not answer");
-	if (hides_lost_services(c))
-		observation_doubt(&s->outcomes[OUTCOME_SERVICES],
-				  "the API server's Service answers, but not that of DNS");
+		observation_make_unknown(
+			&s->outcomes[OUTCOME_DNS],
+			"a pod queries another name server, which does not answer");
+	if (may_show_service_outage(c))
+		observation_make_unknown(&s->outcomes[OUTCOME_SERVICES],
+					 "the API server's Service answers, but not that of DNS");
 	if (is_fault && c->id == SERVICE_DNS)
 		add_unanswered(c, &s->conditions);
 	else if (is_fault)

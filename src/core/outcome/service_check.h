@@ -37,12 +37,12 @@ struct round_probe service_check_probe(const struct service_check *c);
 /* Makes the outcome unknown, and forgets all failures. `reason` is a literal. */
 void service_check_pause(struct service_check *c, const char *reason);
 /* Records the result of a probe, and returns whether the caller must look up the Service. */
-bool service_check_replied(struct service_check *c, const struct observation *o, bool has_proxy,
-			   uint64_t now_ms);
-void service_check_found(struct service_check *c, const struct probed_service *service,
-			 uint64_t now_ms);
+bool service_check_take_reply(struct service_check *c, const struct observation *o, bool has_proxy,
+			      uint64_t now_ms);
+void service_check_take_lookup(struct service_check *c, const struct probed_service *service,
+			       uint64_t now_ms);
 /* Returns whether a probe was lost, or the Service has no ready endpoint. */
-bool service_check_is_in_doubt(const struct service_check *c);
+bool service_check_is_failing(const struct service_check *c);
 /* Returns when to look again for a Service that was not found. */
 uint64_t service_check_lookup_delay_ms(const struct service_check *c);
 /* Fills in its outcome, and adds its conditions. Call it for the checks in the order of their

@@ -143,9 +143,9 @@ static void test_the_internet_is_a_fault_only_if_it_was_open(void **state _unuse
 	struct firewall_paths f = {0};
 
 	assert_string_equal(after(&f, 5, closed, false, FAULT_NONE), "ok -");
-	assert_false(firewall_paths_is_in_doubt(&f));
+	assert_false(firewall_paths_is_failing(&f));
 	assert_string_equal(after(&f, 2, closed, true, FAULT_NONE), "unknown -");
-	assert_true(firewall_paths_is_in_doubt(&f));
+	assert_true(firewall_paths_is_failing(&f));
 	assert_string_equal(after(&f, 1, closed, true, FAULT_NONE), "failing internet-blocked");
 	assert_true(text_begins(last.text, drop.place));
 	assert_non_null(strstr(last.remedy, "\nnft list\n"));
@@ -170,7 +170,7 @@ static void test_a_port_is_a_fault_only_if_it_has_worked_and_still_exists(void *
 	assert_string_equal(after(&f, 5, v, true, FAULT_NONE), "ok -");
 	v.ports.v[2].drop = (struct firewall_drop){"the policy"};
 	assert_string_equal(after(&f, 2, v, true, FAULT_NONE), "ok -");
-	assert_true(firewall_paths_is_in_doubt(&f));
+	assert_true(firewall_paths_is_failing(&f));
 	assert_string_equal(after(&f, 1, v, true, FAULT_NONE), "ok published-port-blocked");
 	assert_true(text_ends(last.text, "clients to port 3/TCP"));
 	assert_non_null(strstr(last.remedy, "/var/worked-ports"));

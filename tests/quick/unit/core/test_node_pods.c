@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#define LATE_MS (2000 + NODE_PODS_PATIENCE_MS)
+#define LATE_MS (2000 + NODE_PODS_GRACE_MS)
 
 static void put(struct node_pods *p, uint64_t id, enum node_pod_state state, uint32_t address,
 		uint64_t now_ms)

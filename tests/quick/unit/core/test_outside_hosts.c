@@ -67,12 +67,12 @@ static void test_only_a_host_that_has_answered_is_a_fault(void **state _unused_)
 	worked = (struct worked){.run_dir = "/run"};
 	assert_string_equal(after(&h, 3, r, SERVICE_REPLY_NONE, 0),
 			    "omitted outside-never-reached");
-	assert_false(outside_hosts_is_in_doubt(&h, &worked));
+	assert_false(outside_hosts_is_failing(&h, &worked));
 	assert_string_equal(after(&h, 1, r, SERVICE_REPLY_NO_LISTENER, 0), "ok -");
 	assert_string_equal(after(&h, 3, r, SERVICE_REPLY_DENIED, 0), "unknown -");
 	assert_string_equal(after(&h, 3, r, SERVICE_REPLY_UNKNOWN, 0), "unknown -");
 	assert_string_equal(after(&h, 2, r, SERVICE_REPLY_NONE, 0), "unknown -");
-	assert_true(outside_hosts_is_in_doubt(&h, &worked));
+	assert_true(outside_hosts_is_failing(&h, &worked));
 	assert_string_equal(after(&h, 1, r, SERVICE_REPLY_NONE, SERVICE_REPLY_NONE),
 			    "failing outside-unreachable");
 	assert_non_null(strstr(text, "nor can the node"));
@@ -156,7 +156,7 @@ static void test_a_silent_router_is_no_outage_while_names_resolve(void **state _
 	worked = (struct worked){.run_dir = "/run"};
 	assert_string_equal(after(&h, 1, r, SERVICE_REPLY_ARRIVED, 0), "ok -");
 	assert_string_equal(after(&h, 9, r, SERVICE_REPLY_NONE, SERVICE_REPLY_NONE), "unknown -");
-	assert_false(outside_hosts_is_in_doubt(&h, &worked));
+	assert_false(outside_hosts_is_failing(&h, &worked));
 	h.has_other_evidence = false;
 	assert_string_equal(after(&h, 1, r, SERVICE_REPLY_NONE, SERVICE_REPLY_NONE),
 			    "failing outside-unreachable");

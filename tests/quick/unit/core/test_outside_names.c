@@ -27,7 +27,7 @@ static const char *after(struct outside_names *names, int n, struct round canary
 	const struct round node = {.of[ROUND_DNS_POD].reply = at_pod};
 	static char line[100];
 
-	text_copy(names->asked_pod, sizeof(names->asked_pod), "kube-system/dns");
+	text_copy(names->queried_pod, sizeof(names->queried_pod), "kube-system/dns");
 	while (n--)
 		outside_names_take(names, &canary, &node, 1000, &worked, worked.has);
 	outside_names_status(names, &worked, &s);
@@ -45,11 +45,11 @@ static void test_only_what_has_worked_is_a_fault(void **state _unused_)
 
 	assert_string_equal(after(&n, 2, failing, 0), "ok -");
 	assert_true(outside_names_is_due(&n, &worked, 1000) &&
-		    outside_names_is_in_doubt(&n, &worked));
+		    outside_names_is_failing(&n, &worked));
 	assert_string_equal(after(&n, 1, failing, 0), "ok dns-inside-only");
-	assert_false(outside_names_is_in_doubt(&n, &worked));
-	assert_false(outside_names_is_due(&n, &worked, 999 + OBSERVATION_SELDOM_MS));
-	assert_true(outside_names_is_due(&n, &worked, 1000 + OBSERVATION_SELDOM_MS));
+	assert_false(outside_names_is_failing(&n, &worked));
+	assert_false(outside_names_is_due(&n, &worked, 999 + OBSERVATION_BACKOFF_MS));
+	assert_true(outside_names_is_due(&n, &worked, 1000 + OBSERVATION_BACKOFF_MS));
 	assert_string_equal(after(&n, 9, of_canary(0, 0), 0), "ok dns-inside-only");
 	assert_string_equal(after(&n, 1, of_canary(SERVICE_REPLY_NO_NAME, 0), 0), "ok -");
 	assert_string_equal(after(&n, 2, failing, 0), "unknown -");

@@ -51,8 +51,8 @@ static void take(struct service_check *c, int n, struct observation o,
 		 struct probed_service service)
 {
 	while (n--) {
-		if (service_check_replied(c, &o, true, 1000))
-			service_check_found(c, &service, 1000);
+		if (service_check_take_reply(c, &o, true, 1000))
+			service_check_take_lookup(c, &service, 1000);
 	}
 }
 
@@ -119,9 +119,9 @@ static void test_without_kube_proxy(void **state _unused_)
 				 arrived = by_node(SERVICE_REPLY_ARRIVED);
 	struct service_check c = found(SERVICE_API);
 
-	assert_false(service_check_replied(&c, &lost, false, 1000));
-	service_check_replied(&c, &arrived, false, 1000);
-	assert_true(service_check_replied(&c, &lost, false, 1000));
+	assert_false(service_check_take_reply(&c, &lost, false, 1000));
+	service_check_take_reply(&c, &arrived, false, 1000);
+	assert_true(service_check_take_reply(&c, &lost, false, 1000));
 }
 
 static void test_a_wrong_setting_of_kubelet_is_named(void **state _unused_)
@@ -190,7 +190,7 @@ static void test_a_deleted_dns_service_is_a_fault_if_it_has_worked(void **state 
 	assert_string_equal(judge(&c), "failing dns-unanswered");
 	assert_non_null(strstr(text, "/run/worked-cluster-local"));
 	worked.has[WORKED_CLUSTER_LOCAL] = false;
-	assert_false(service_check_replied(&c, &lost, true, 1000));
+	assert_false(service_check_take_reply(&c, &lost, true, 1000));
 	assert_string_equal(judge(&c), "unknown -");
 }
 
@@ -208,7 +208,7 @@ static void test_a_suspect(void **state _unused_)
 	assert_string_equal(judge(&c), "unknown -");
 	assert_int_equal(service_check_probe(&c).to.port, 0);
 
-	service_check_found(
+	service_check_take_lookup(
 		&c, &(struct probed_service){.state = SERVICE_FOUND, .knows_endpoints = true},
 		1000);
 	assert_int_equal(c.service.state, SERVICE_ABSENT);
@@ -225,10 +225,10 @@ static void test_dns_stays_without_endpoints(void **state _unused_)
 		const struct observation arrived = by_node(SERVICE_REPLY_ARRIVED);
 
 		take(&c, 1, by_node(replies[i]), none);
-		service_check_found(&c, &none, 999 + SERVICE_CHECK_UNREADY_MS);
+		service_check_take_lookup(&c, &none, 999 + SERVICE_CHECK_UNREADY_MS);
 		assert_string_equal(judge(&c), "unknown -");
-		assert_true(c.outcome.is_pending && service_check_is_in_doubt(&c));
-		service_check_found(&c, &none, 1000 + SERVICE_CHECK_UNREADY_MS);
+		assert_true(c.outcome.is_pending && service_check_is_failing(&c));
+		service_check_take_lookup(&c, &none, 1000 + SERVICE_CHECK_UNREADY_MS);
 		assert_string_equal(judge(&c), "failing dns-unanswered");
 		other = c;
 		take(&other, 1, by_node(replies[i]), ready());
@@ -237,8 +237,8 @@ static void test_dns_stays_without_endpoints(void **state _unused_)
 		other = c;
 		service_check_pause(&other, "no pods");
 		assert_string_equal(judge(&other), "unknown -");
-		assert_true(service_check_replied(&c, &arrived, true, 90000)); /* for the port */
-		service_check_found(&c, &none, 90000);
+		assert_true(service_check_take_reply(&c, &arrived, true, 90000)); /* for the port */
+		service_check_take_lookup(&c, &none, 90000);
 		assert_string_equal(judge(&c), "ok -");
 	}
 }
@@ -296,7 +296,7 @@ static void test_a_dns_service_that_appears_is_found_soon(void **state _unused_)
 	c.service.state = SERVICE_ABSENT;
 	assert_true(service_check_lookup_delay_ms(&c) < OBSERVATION_EVERY_MS);
 	c.service.state = SERVICE_FORBIDDEN;
-	assert_int_equal(service_check_lookup_delay_ms(&c), OBSERVATION_SELDOM_MS);
+	assert_int_equal(service_check_lookup_delay_ms(&c), OBSERVATION_BACKOFF_MS);
 }
 
 static void test_each_dns_fault_says_what_was_seen(void **state _unused_)
