@@ -101,7 +101,7 @@ static void work(void *arg)
 
 void kube_events_ready(struct kube_events *e, const struct status *s)
 {
-	announce_learn(&e->announce, s, loop_now_ms(e->conf.source->loop));
+	announce_update(&e->announce, s, loop_now_ms(e->conf.source->loop));
 	work(e);
 }
 

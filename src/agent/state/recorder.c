@@ -134,7 +134,7 @@ static void write_slot(struct recorder *r, struct slot *s)
 static bool is_ripe(const struct slot *s, uint64_t now_ms)
 {
 	if (s->place == PLACE_NONE)
-		return now_ms - s->begun_ms >= s->kind->patience_ms;
+		return now_ms - s->begun_ms >= s->kind->min_duration_ms;
 	return s->entry.times <= AT_ONCE || now_ms - s->written_ms >= RECORDER_PAUSE_MS;
 }
 
@@ -154,7 +154,7 @@ static void end(struct recorder *r, const struct history_kind *kind, const char 
 		struct slot *s = &r->slots[i];
 
 		if (s->kind != kind || !s->entry.open ||
-		    !(kind->patience_ms || history_same(kind, s->text, text)))
+		    !(kind->min_duration_ms || history_is_same_subject(kind, s->text, text)))
 			continue;
 		s->entry.open = false;
 		if (s->place == PLACE_NONE && !is_ripe(s, now_ms))
@@ -183,9 +183,9 @@ static struct slot *find_slot(struct recorder *r, const struct history_kind *kin
 	for (size_t i = 0; i < SLOTS; i++) {
 		struct slot *s = &r->slots[i];
 
-		if (s->kind == kind && history_same(kind, s->text, text) &&
+		if (s->kind == kind && history_is_same_subject(kind, s->text, text) &&
 		    (s->entry.open ||
-		     (!kind->patience_ms && now_ms - s->last_ms < HISTORY_GAP_S * 1000)))
+		     (!kind->min_duration_ms && now_ms - s->last_ms < HISTORY_GAP_S * 1000)))
 			return s;
 		if (is_needed_less(s, least))
 			least = s;
@@ -216,7 +216,7 @@ static void begin(struct recorder *r, const struct history_kind *kind, const cha
 	const uint64_t now_ms = clock_ms();
 	struct slot *s;
 
-	if (kind->patience_ms && change_cause(r, kind, text))
+	if (kind->min_duration_ms && change_cause(r, kind, text))
 		return;
 	s = find_slot(r, kind, text, now_ms);
 	if (s->kind && s->entry.open)

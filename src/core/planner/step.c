@@ -350,7 +350,7 @@ static void on_measured(struct planner *pl, const struct event *ev, struct updat
 		ret->flags |= UPDATE_REFERENCE_NODES;
 	status_losses(pl, ev->measured.peers, ev->measured.n, &l->losses);
 	l->losses.duplicate = ev->measured.duplicate;
-	local_cause_see_shortage(pl, &ev->measured.shortage);
+	local_cause_record_shortage(pl, &ev->measured.shortage);
 	uplink_follow_probes(pl, ret);
 	/* Answers by a plain route do not come to the overlay's port. */
 	chain_notes_take_round(&pl->input_notes,

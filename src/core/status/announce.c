@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/status/announce.h"
 
-static bool is_open(const struct announce *a)
+static bool has_open_event(const struct announce *a)
 {
 	return a->written.count && !a->written.is_over;
 }
 
 static bool is_repeat(const struct announce *a)
 {
-	const bool is_same_fault = a->now.id == a->written.id && a->now.cause == a->written.cause;
+	const bool is_same_fault =
+		a->current.id == a->written.id && a->current.cause == a->written.cause;
 
-	return is_open(a) && is_same_fault && a->now.unready == a->written.unready;
+	return has_open_event(a) && is_same_fault && a->current.unready == a->written.unready;
 }
 
 /* Returns when the present problem is worth an Event. */
@@ -18,28 +19,28 @@ static uint64_t due_ms(const struct announce *a)
 {
 	if (is_repeat(a))
 		return a->written.last_ms + ANNOUNCE_EVERY_MS;
-	if (a->now.id == FAULT_PODS_CUT_OFF && a->written.id != FAULT_PODS_CUT_OFF)
+	if (a->current.id == FAULT_PODS_CUT_OFF && a->written.id != FAULT_PODS_CUT_OFF)
 		return 0;
-	if (a->now.id == FAULT_PODS_CUT_OFF)
+	if (a->current.id == FAULT_PODS_CUT_OFF)
 		return a->written.last_ms + ANNOUNCE_AFTER_MS;
-	return MAX(a->now.first_ms, a->written.last_ms) + ANNOUNCE_AFTER_MS;
+	return MAX(a->current.first_ms, a->written.last_ms) + ANNOUNCE_AFTER_MS;
 }
 
-void announce_learn(struct announce *a, const struct status *s, uint64_t now_ms)
+void announce_update(struct announce *a, const struct status *s, uint64_t now_ms)
 {
-	struct announce_event *now = &a->now;
+	struct announce_event *current = &a->current;
 
-	if (!now->problem[0] || now->unready != !s->ready)
-		now->first_ms = now_ms;
-	now->unready = !s->ready;
-	now->id = s->problem_id;
-	now->cause = s->cause;
-	text_add(&TEXT(now->problem), "%s", s->problem);
+	if (!current->problem[0] || current->unready != !s->ready)
+		current->first_ms = now_ms;
+	current->unready = !s->ready;
+	current->id = s->problem_id;
+	current->cause = s->cause;
+	text_add(&TEXT(current->problem), "%s", s->problem);
 }
 
 void announce_begin(struct announce *a, uint64_t now_ms)
 {
-	a->now.first_ms = now_ms;
+	a->current.first_ms = now_ms;
 }
 
 void announce_adopt(struct announce *a)
@@ -56,8 +57,8 @@ const struct announce_event *announce_next(struct announce *a, uint64_t now_ms,
 					   uint64_t *ret_wake_ms)
 {
 	*ret_wake_ms = 0;
-	if (!a->now.problem[0]) {
-		if (!is_open(a))
+	if (!a->current.problem[0]) {
+		if (!has_open_event(a))
 			return NULL;
 		a->written.is_over = true;
 		return &a->written;
@@ -66,8 +67,8 @@ const struct announce_event *announce_next(struct announce *a, uint64_t now_ms,
 		*ret_wake_ms = due_ms(a);
 		return NULL;
 	}
-	a->now.count = is_repeat(a) ? a->written.count + 1 : 1;
-	a->now.last_ms = now_ms;
-	a->written = a->now;
+	a->current.count = is_repeat(a) ? a->written.count + 1 : 1;
+	a->current.last_ms = now_ms;
+	a->written = a->current;
 	return &a->written;
 }

@@ -25,10 +25,10 @@ struct announce_event {
 
 /* Zero is ready to use. */
 struct announce {
-	struct announce_event now, written;
+	struct announce_event current, written;
 };
 
-void announce_learn(struct announce *a, const struct status *s, uint64_t now_ms);
+void announce_update(struct announce *a, const struct status *s, uint64_t now_ms);
 /* The cluster can be told from now on. A problem counts from now: without the API server all nodes
  * have one, which ends with this. */
 void announce_begin(struct announce *a, uint64_t now_ms);

@@ -6,7 +6,7 @@
 #include "backend/backend.h"
 #include "core/change/derived.h"
 
-#define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
+#define DROPS_REPORTED_MS (10 * 60 * 1000) /* how long dropped packets are reported */
 
 /* ---- the port guard ---- */
 
@@ -15,7 +15,7 @@ struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], ui
 	uint64_t n = 0, more_ms = 0;
 
 	for (const struct guard_count *c = counts; c < counts + IPV__COUNT; c++) {
-		if (c->more_ms && now_ms - c->more_ms <= DROPPED_NEWS_MS) {
+		if (c->more_ms && now_ms - c->more_ms <= DROPS_REPORTED_MS) {
 			n += c->n_dropped;
 			more_ms = MAX(more_ms, c->more_ms);
 		}
@@ -52,7 +52,7 @@ void health_why_unguarded(const struct planner *pl, struct text *sources, struct
 
 static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	const struct health_drops strangers = health_drops(pl->guard[GUARD_INPUT], now_ms);
+	const struct health_drops unknown_senders = health_drops(pl->guard[GUARD_INPUT], now_ms);
 	const struct health_drops pods = health_drops(pl->guard[GUARD_PODS], now_ms);
 	char source[300] = "", unknown[300] = "";
 
@@ -69,13 +69,13 @@ static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditio
 			"The overlay port accepts any sender: %s. Their source addresses are "
 			"unknown",
 			unknown);
-	if (strangers.n)
+	if (unknown_senders.n)
 		conditions_add(
 			ret, FAULT_UNKNOWN_TUNNEL_SOURCE,
 			"%" PRIu64
 			" overlay packets from unknown source addresses were dropped, the last "
 			"ones %" PRIu64 " s ago",
-			strangers.n, strangers.age_s);
+			unknown_senders.n, unknown_senders.age_s);
 	if (pods.n)
 		conditions_add(
 			ret, FAULT_VXLAN_OF_PODS_DROPPED,

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #define SET_BACK_S   120 /* less is no news */
-#define LOOKED_AT    100 /* entries that may be the same; they are few, unless a file is forged */
+#define MERGE_WINDOW 100 /* entries that may be the same; they are few, unless a file is forged */
 #define STARTED	     "agent.start"
 #define STOPPED	     "agent.stop"
 #define LASTED_MAX_S 9999999
@@ -49,13 +49,13 @@ static struct value value(const char *text, const char *key)
 	return (struct value){0};
 }
 
-static bool agree(struct value a, struct value b)
+static bool values_eq(struct value a, struct value b)
 {
 	return a.n == b.n && (!a.n || !memcmp(a.s, b.s, a.n));
 }
 
 /* "" = there is no such key. */
-static const char *get(const char *text, const char *key, struct arena *a)
+static const char *copy_value(const char *text, const char *key, struct arena *a)
 {
 	const struct value v = value(text, key);
 
@@ -64,108 +64,113 @@ static const char *get(const char *text, const char *key, struct arena *a)
 
 /* ---- what events mean ---- */
 
-static const char *say_repair(const char *text, struct arena *a)
+static const char *describe_repair(const char *text, struct arena *a)
 {
-	const char *who = get(text, "comm", a), *unit = get(text, "unit", a),
-		   *n = get(text, "ops", a);
+	const char *who = copy_value(text, "comm", a), *unit = copy_value(text, "unit", a),
+		   *n = copy_value(text, "ops", a);
 	const bool more = *n && strcmp(n, "1") != 0;
 
-	return arena_printf(a, "repaired: %s%s%s%s%s%s%s", get(text, "first", a),
+	return arena_printf(a, "repaired: %s%s%s%s%s%s%s", copy_value(text, "first", a),
 			    more ? " and more" : "", *who ? "; changed by " : "", who,
 			    *unit ? " (" : "", unit, *unit ? ")" : "");
 }
 
-static const char *say_hostports(const char *text, struct arena *a)
+static const char *describe_hostports(const char *text, struct arena *a)
 {
-	const char *by = get(text, "by", a);
+	const char *by = copy_value(text, "by", a);
 
 	by += strspn(by, "0123456789 "); /* its process id */
 	return arena_printf(a, "repaired: host ports of pods%s%s", *by ? "; changed by " : "", by);
 }
 
-static const char *say_removed(const char *text, struct arena *a)
+static const char *describe_removed(const char *text, struct arena *a)
 {
-	return arena_printf(a, "removed host port %s%s: its pod is gone", get(text, "first", a),
-			    strcmp(get(text, "n", a), "1") != 0 ? " and more" : "");
+	return arena_printf(a, "removed host port %s%s: its pod is gone",
+			    copy_value(text, "first", a),
+			    strcmp(copy_value(text, "n", a), "1") != 0 ? " and more" : "");
 }
 
-static const char *say_silent(const char *text, struct arena *a)
+static const char *describe_silent(const char *text, struct arena *a)
 {
-	const bool small = strcmp(get(text, "small", a), "answered") == 0;
-	const char *name = get(text, "name", a);
+	const bool small = strcmp(copy_value(text, "small", a), "answered") == 0;
+	const char *name = copy_value(text, "name", a);
 
-	return arena_printf(a, "node %s (%s) did not answer%s", *name ? name : get(text, "node", a),
-			    get(text, "subnet", a), small ? " large packets" : "");
+	return arena_printf(a, "node %s (%s) did not answer%s",
+			    *name ? name : copy_value(text, "node", a),
+			    copy_value(text, "subnet", a), small ? " large packets" : "");
 }
 
 /* The log has ClusterNetworkPolicies as TIER/NAME, and NetworkPolicies without their namespace. */
-static const char *say_denied(const char *text, const char *verb, struct arena *a)
+static const char *describe_denied(const char *text, const char *verb, struct arena *a)
 {
-	const char *policies = get(text, "policies", a);
+	const char *policies = copy_value(text, "policies", a);
 	const bool has_tier = policies[strcspn(policies, ",/")] == '/';
 	const char *kind = has_tier ? "ClusterNetworkPolicy" : "NetworkPolicy";
 	const char *who = strcmp(policies, "-") ? arena_printf(a, "%s %s", kind, policies)
 						: "the NetworkPolicy rules";
 
-	return arena_printf(a, "%s %s %s to %s %s: %s", who, verb, get(text, "from", a),
-			    get(text, "to", a), get(text, "port", a), get(text, "why", a));
+	return arena_printf(a, "%s %s %s to %s %s: %s", who, verb, copy_value(text, "from", a),
+			    copy_value(text, "to", a), copy_value(text, "port", a),
+			    copy_value(text, "why", a));
 }
 
-static const char *say_dropped(const char *text, struct arena *a)
+static const char *describe_dropped(const char *text, struct arena *a)
 {
-	return say_denied(text, "dropped", a);
+	return describe_denied(text, "dropped", a);
 }
 
-static const char *say_would_drop(const char *text, struct arena *a)
+static const char *describe_would_drop(const char *text, struct arena *a)
 {
-	return say_denied(text, "would drop", a);
+	return describe_denied(text, "would drop", a);
 }
 
-static const char *say_start(const char *text, struct arena *a)
+static const char *describe_start(const char *text, struct arena *a)
 {
-	const char *instead = get(text, "instead", a);
+	const char *instead = copy_value(text, "instead", a);
 
-	return arena_printf(a, "agent started%s, version %s%s%s", get(text, "after", a),
-			    get(text, "version", a), *instead ? " instead of " : "", instead);
+	return arena_printf(a, "agent started%s, version %s%s%s", copy_value(text, "after", a),
+			    copy_value(text, "version", a), *instead ? " instead of " : "",
+			    instead);
 }
 
-static const char *describe(const struct history_kind *kind, const char *text, struct arena *a)
+static const char *format_message(const struct history_kind *kind, const char *text,
+				  struct arena *a)
 {
-	const char *said = "", *rest = kind->words;
+	const char *message = "", *rest = kind->words;
 
-	if (kind->say)
-		return kind->say(text, a);
+	if (kind->describe)
+		return kind->describe(text, a);
 	for (const char *open; (open = strchr(rest, '{')); rest = open + strcspn(open, "}") + 1) {
 		const char *key = arena_printf(a, "%.*s", (int)strcspn(open + 1, "}"), open + 1);
 
-		said = arena_printf(a, "%s%.*s%s", said, (int)(open - rest), rest,
-				    get(text, key, a));
+		message = arena_printf(a, "%s%.*s%s", message, (int)(open - rest), rest,
+				       copy_value(text, key, a));
 	}
-	return arena_printf(a, "%s%s", said, rest);
+	return arena_printf(a, "%s%s", message, rest);
 }
 
 static const struct history_kind kinds[] = {
-	{"plan.repair", .keys = {"comm", "unit"}, .say = say_repair},
-	{"hostports.removed", .keys = {"first"}, .say = say_removed},
-	{"hostports.restored", .say = say_hostports},
+	{"plan.repair", .keys = {"comm", "unit"}, .describe = describe_repair},
+	{"hostports.removed", .keys = {"first"}, .describe = describe_removed},
+	{"hostports.restored", .describe = describe_hostports},
 	{"cni.installed", .keys = {"file"}, .words = "installed {file}: {why}"},
-	{"node.silent", .end = "node.answers", .keys = {"node"}, .say = say_silent},
+	{"node.silent", .end = "node.answers", .keys = {"node"}, .describe = describe_silent},
 	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"},
 	 .words = "this node did not forward its pods' connections ({family})"},
 	{"policy.dropped", .keys = {"policies", "direction"}, .is_per_namespace = true,
-	 .say = say_dropped},
+	 .describe = describe_dropped},
 	{"policy.would_drop", .keys = {"policies", "direction"}, .is_per_namespace = true,
-	 .say = say_would_drop},
+	 .describe = describe_would_drop},
 	{"policy.ended",
 	 .words = "a change of NetworkPolicies or labels ended connections: {connections}"},
 	{"policy.given_up", .words = "the NetworkPolicy rules were removed: {why}"},
 	{"kube.down", .end = "kube.up", .words = "the API server did not answer: {problem}"},
 	{"etcd.down", .end = "etcd.up", .words = "etcd did not answer: {problem}"},
 	/* A node is not ready for some milliseconds while something is repaired. */
-	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .patience_ms = 5000,
+	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .min_duration_ms = 5000,
 	 .words = "NOT READY: {problem}"},
 	{STOPPED, .words = "agent stopped by {sender_comm} ({signal})"},
-	{STARTED, .keys = {"after", "number"}, .say = say_start},
+	{STARTED, .keys = {"after", "number"}, .describe = describe_start},
 	{"agent.cannot_start", .keys = {"why"}, .words = "agent could not start: {why}"},
 };
 
@@ -180,7 +185,7 @@ const struct history_kind *history_find(const char *event)
 }
 
 /* "route.add 10.244.1.0/24 …": repairs of many routes are the same, those of a link are not. */
-static struct value what(const char *text)
+static struct value first_operation(const char *text)
 {
 	struct value v = value(text, "first");
 
@@ -194,7 +199,7 @@ static struct value what(const char *text)
 static struct value denying_namespace(const char *text)
 {
 	const bool is_egress =
-		agree(value(text, "direction"), (struct value){"egress", strlen("egress")});
+		values_eq(value(text, "direction"), (struct value){"egress", strlen("egress")});
 	struct value pod = value(text, is_egress ? "from" : "to");
 	const char *slash = pod.s ? memchr(pod.s, '/', pod.n) : NULL;
 
@@ -202,15 +207,15 @@ static struct value denying_namespace(const char *text)
 	return pod;
 }
 
-bool history_same(const struct history_kind *kind, const char *a, const char *b)
+bool history_is_same_subject(const struct history_kind *kind, const char *a, const char *b)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(kind->keys) && kind->keys[i]; i++) {
-		if (!agree(value(a, kind->keys[i]), value(b, kind->keys[i])))
+		if (!values_eq(value(a, kind->keys[i]), value(b, kind->keys[i])))
 			return false;
 	}
-	if (kind->is_per_namespace && !agree(denying_namespace(a), denying_namespace(b)))
+	if (kind->is_per_namespace && !values_eq(denying_namespace(a), denying_namespace(b)))
 		return false;
-	return agree(what(a), what(b));
+	return values_eq(first_operation(a), first_operation(b));
 }
 
 /* ---- files ---- */
@@ -259,7 +264,7 @@ static bool parse(char *line, struct history_entry *ret)
 /* An entry that had to wait was written later than others that began after it. */
 static void add(struct history *h, const struct history_entry *e, struct arena *a)
 {
-	const bool waited = history_find(e->event)->patience_ms > 0;
+	const bool waited = history_find(e->event)->min_duration_ms > 0;
 	size_t i = h->n;
 
 	h->v = arena_room(a, h->v, i, &h->room, sizeof(*h->v));
@@ -312,7 +317,7 @@ static const char *why_started(const char *text, const char *before, bool stoppe
 {
 	if (!before)
 		return "";
-	if (!agree(value(text, "boot"), value(before, "boot")))
+	if (!values_eq(value(text, "boot"), value(before, "boot")))
 		return stopped ? " after a reboot"
 			       : " after this machine lost power, was reset or crashed";
 	return stopped ? "" : " after it was killed or had crashed";
@@ -332,8 +337,8 @@ static void explain_starts(struct history *h, struct arena *a)
 			continue;
 		}
 		text = e->text;
-		instead = before && !agree(value(text, "version"), value(before, "version"))
-				  ? get(before, "version", a)
+		instead = before && !values_eq(value(text, "version"), value(before, "version"))
+				  ? copy_value(before, "version", a)
 				  : "";
 		/* Crashes are one entry. Any other start is one of its own. */
 		e->text = arena_printf(a, "after=\"%s\" instead=\"%s\" number=%zu %s",
@@ -365,7 +370,7 @@ static void cut_by_restarts(struct history *h)
 static struct history_entry *find_same(struct history *h, size_t n, const struct history_entry *e)
 {
 	const struct history_kind *kind = history_find(e->event);
-	const size_t stop = n - MIN(n, (size_t)LOOKED_AT);
+	const size_t stop = n - MIN(n, (size_t)MERGE_WINDOW);
 
 	if (!strcmp(e->event, STOPPED))
 		return NULL;
@@ -373,7 +378,7 @@ static struct history_entry *find_same(struct history *h, size_t n, const struct
 		struct history_entry *o = &h->v[i];
 		const int64_t gap_s = e->at_s - (o->at_s + o->lasted_s);
 
-		if (!strcmp(o->event, e->event) && history_same(kind, o->text, e->text))
+		if (!strcmp(o->event, e->event) && history_is_same_subject(kind, o->text, e->text))
 			return gap_s < HISTORY_GAP_S && e->at_s >= o->at_s ? o : NULL;
 	}
 	return NULL;
@@ -396,7 +401,7 @@ void history_explain(struct history *h, struct arena *a)
 			same->cut = e.cut;
 			continue;
 		}
-		e.words = describe(history_find(e.event), e.text, a);
+		e.words = format_message(history_find(e.event), e.text, a);
 		h->v[n++] = e;
 	}
 	h->n = n;

@@ -27,19 +27,19 @@
 #define HISTORY_GAP_S	   900
 
 struct history_kind {
-	const char *begin;     /* the event in the log */
-	const char *end;       /* the event that ends it; NULL = it has no duration */
-	const char *keys[2];   /* entries are the same if these values are */
-	bool is_per_namespace; /* and if the same namespace's pod has dropped the packet */
-	uint32_t patience_ms;  /* what ends earlier is not worth telling */
-	const char *(*say)(const char *text, struct arena *a);
+	const char *begin;	  /* the event in the log */
+	const char *end;	  /* the event that ends it; NULL = it has no duration */
+	const char *keys[2];	  /* entries are the same if these values are */
+	bool is_per_namespace;	  /* and if the same namespace's pod has dropped the packet */
+	uint32_t min_duration_ms; /* what ends earlier is not worth telling */
+	const char *(*describe)(const char *text, struct arena *a);
 	const char *words; /* instead of `say`: the message, with {key} for each value */
 };
 
 /* NULL = this event is not kept. */
 const struct history_kind *history_find(const char *event);
 /* Are these two texts of one kind about the same thing, such as the same node? */
-bool history_same(const struct history_kind *kind, const char *a, const char *b);
+bool history_is_same_subject(const struct history_kind *kind, const char *a, const char *b);
 
 /* Writes the line of an entry. */
 void history_format(const struct history_entry *e, struct text *t);

@@ -35,7 +35,7 @@ static bool loses_probes(const struct learnt *l)
 	       reach_is_cut_off(l->pods.forward_probe[IPV6]);
 }
 
-void local_cause_see_shortage(struct planner *pl, const struct shortage *shortage)
+void local_cause_record_shortage(struct planner *pl, const struct shortage *shortage)
 {
 	struct learnt *l = &pl->learnt;
 	const bool has_loss = loses_probes(l) || l->losses.n_unanswering;

@@ -11,7 +11,7 @@
 void local_cause_find_misrouted(const struct planner *pl, const struct reach_peer *p,
 				struct routed_packet *ret);
 /* Records the table that was nearly full at the end of a round of probes, or that none was. */
-void local_cause_see_shortage(struct planner *pl, const struct shortage *shortage);
+void local_cause_record_shortage(struct planner *pl, const struct shortage *shortage);
 /* Adds the nearest cause, and returns it; NULL = none is known. */
 struct condition *local_cause_add(const struct planner *pl, struct conditions *ret);
 /* Adds the cause of a runtime that has had no network since `unready_ms`, if that followed the

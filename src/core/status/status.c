@@ -9,21 +9,21 @@
 #include "core/status/local_cause.h"
 
 /* With a single peer, nothing says which of the two nodes is wrong. */
-#define LEFT_OUT_MIN 2
+#define MIN_REFUSED_PEERS 2
 
 /* Writes why this node does not hold its lease, and why the source cannot change that. */
-static void say_own(const struct learnt *l, struct text *t)
+static void describe_lease_problem(const struct learnt *l, struct text *t)
 {
 	text_add(t, "%s%s%s", l->own_problem, l->source_problem[0] ? "; " : "", l->source_problem);
 }
 
-static void say_no_uplink4(const struct learnt *l, struct text *t)
+static void describe_no_uplink4(const struct learnt *l, struct text *t)
 {
 	text_add(t, "nodes are identified by their IPv4 address, but IPv4 has no uplink: %s",
 		 l->uplink_lacks);
 }
 
-static void say_no_room6(const struct learnt *l, struct text *t)
+static void describe_no_room6(const struct learnt *l, struct text *t)
 {
 	text_add(t,
 		 "the uplink's MTU %u leaves less than the 1280 bytes that IPv6 needs; raise the "
@@ -32,7 +32,7 @@ static void say_no_room6(const struct learnt *l, struct text *t)
 }
 
 /* Writes what a phase before PHASE_RUN waits for. */
-static void say_waiting(const struct planner *pl, struct text *t)
+static void describe_waiting(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
 
@@ -47,9 +47,9 @@ static void say_waiting(const struct planner *pl, struct text *t)
 		break;
 	case PHASE_WAIT_UPLINK:
 		if (l->have_uplink && netconf_leads6(&l->net))
-			say_no_room6(l, t);
+			describe_no_room6(l, t);
 		else if (l->have_uplink)
-			say_no_uplink4(l, t);
+			describe_no_uplink4(l, t);
 		else
 			text_add(t, "%s",
 				 l->uplink_problem[0] ? l->uplink_problem
@@ -63,9 +63,9 @@ static void say_waiting(const struct planner *pl, struct text *t)
 		if (pl->commands && !commands_may_publish(pl->commands))
 			commands_say_start(pl->commands, t);
 		else if (l->own_problem[0])
-			say_own(l, t);
+			describe_lease_problem(l, t);
 		else if (l->net.enabled[IPV4] && !ip_is_set(&l->uplink.public_ip[IPV4]))
-			say_no_uplink4(l, t);
+			describe_no_uplink4(l, t);
 		else if (pl->retry.n)
 			text_add(t, "%s", pl->retry.last);
 		else
@@ -80,7 +80,7 @@ static void say_waiting(const struct planner *pl, struct text *t)
 
 /* Writes why the leading family does not work, or nothing if it does. A wrong configuration is no
  * reason, because the earlier one is in use. */
-static void say_fault(const struct planner *pl, struct text *t)
+static void describe_fault(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
 	bool leads6 = netconf_leads6(&l->net);
@@ -89,7 +89,7 @@ static void say_fault(const struct planner *pl, struct text *t)
 	char twin[IP_STRLEN];
 
 	if (l->own_problem[0])
-		say_own(l, t);
+		describe_lease_problem(l, t);
 	else if (!l->uplink.up)
 		text_add(t, "the uplink %s is down", TEXT_ESCAPED(l->uplink.name));
 	else if (l->net.enabled[IPV4] && l->lacks[FAMILY_V4] && l->uplink_lacks[0])
@@ -101,7 +101,7 @@ static void say_fault(const struct planner *pl, struct text *t)
 			 "the node at %s already uses this node's WireGuard key, so other nodes "
 			 "ignore this one. Give it a new key: loden rotate-key",
 			 ip_format(&pl->wanted.verdict.key_twin, twin));
-	else if (pl->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
+	else if (pl->wanted.verdict.n_all_refused >= MIN_REFUSED_PEERS)
 		text_add(t, "all %zu other nodes get no route. For example, %s",
 			 pl->wanted.verdict.n_all_refused, left_out ? left_out->text : "");
 	else if (pl->dump_problem[0])
@@ -122,7 +122,7 @@ static void say_fault(const struct planner *pl, struct text *t)
 }
 
 /* Does the same for IPv6 on a dual-stack node. */
-static void say_fault6(const struct planner *pl, struct text *t)
+static void describe_fault6(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
 
@@ -133,7 +133,7 @@ static void say_fault6(const struct planner *pl, struct text *t)
 	if (l->uplink_lacks[0] && (l->lacks[FAMILY_V6] || !l->lacks[FAMILY_V4]))
 		text_add(t, "%s", l->uplink_lacks);
 	else if (!planner_has_room6(pl))
-		say_no_room6(l, t);
+		describe_no_room6(l, t);
 	else if (l->own_problem6[0])
 		text_add(t, "%s", l->own_problem6);
 	else if (l->have_own && !cidr_is_set(&l->own.half[IPV6].subnet))
@@ -159,7 +159,7 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 		commands_say_peers(pl->commands, &TEXT(command));
 	if (command[0])
 		conditions_add(ret, FAULT_EXTENSION_FAILED, "%s", command);
-	say_fault6(pl, &TEXT(ipv6));
+	describe_fault6(pl, &TEXT(ipv6));
 	if (ipv6[0])
 		conditions_add(ret, FAULT_IPV6_DOWN, "IPv6 does not work: %s", ipv6);
 	if (l->saved.leases)
@@ -347,7 +347,7 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 			       pl->learnt.flow_problem,
 			       planner_has_flow_history(pl) ? "on" : "off");
 	if (planner_phase(pl) != PHASE_RUN) {
-		say_waiting(pl, &TEXT(why));
+		describe_waiting(pl, &TEXT(why));
 		conditions_add(ret, FAULT_AGENT_WAITING, "%s", why);
 		return;
 	}
@@ -355,7 +355,7 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 		conditions_add(ret, FAULT_CONFIGURATION_REFUSED,
 			       "configuration: %s. The previous configuration stays in use",
 			       pl->learnt.config_problem);
-	say_fault(pl, &TEXT(why));
+	describe_fault(pl, &TEXT(why));
 	if (why[0]) {
 		conditions_add(ret, FAULT_SETUP_INCOMPLETE, "%s", why);
 		return;
@@ -364,7 +364,7 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 	add_degraded(pl, ret);
 }
 
-static void say_families(const struct planner *pl, struct status *s)
+static void fill_families(const struct planner *pl, struct status *s)
 {
 	bool leads6 = netconf_leads6(&pl->learnt.net);
 	struct status_family *leading = &s->families[leads6 ? FAMILY_V6 : FAMILY_V4];
@@ -375,20 +375,20 @@ static void say_families(const struct planner *pl, struct status *s)
 	s->families[FAMILY_V4].enabled = pl->learnt.net.enabled[IPV4];
 	s->families[FAMILY_V6].enabled = pl->learnt.net.enabled[IPV6];
 	if (!runs) {
-		say_waiting(pl, &t);
+		describe_waiting(pl, &t);
 		memcpy(other->problem, leading->problem,
 		       other->enabled ? sizeof(other->problem) : 1);
 		return;
 	}
-	say_fault(pl, &t);
-	say_fault6(pl, &t_other);
+	describe_fault(pl, &t);
+	describe_fault6(pl, &t_other);
 	leading->works = leading->enabled && !t.len;
 	other->works = other->enabled && !t_other.len;
 }
 
 /* Returns a lower bound for the number of peers that lacked an object in the last dumps: the count
  * for the kind that was missing most often. */
-static size_t count_bad(const struct planner *pl)
+static size_t count_incomplete_peers(const struct planner *pl)
 {
 	size_t n = 0;
 
@@ -495,7 +495,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 		ret->pod_mtu_bytes[IPV6] =
 			l->net.enabled[IPV6] ? backend_mtu(&l->net, &l->uplink, true) : 0;
 	}
-	say_families(pl, ret);
+	fill_families(pl, ret);
 	change_status(pl, &ret->change);
 	memcpy(ret->heals, pl->repairs.of, sizeof(ret->heals));
 	contest_count(&pl->contest, now_ms, ret->n_contested);
@@ -506,7 +506,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 	ret->n_peers = pl->wanted.verdict.n_ok;
 	ret->n_refused = pl->wanted.verdict.n_refused;
 	if (pl->verified_generation)
-		ret->n_verified = ret->n_peers - MIN(count_bad(pl), ret->n_peers);
+		ret->n_verified = ret->n_peers - MIN(count_incomplete_peers(pl), ret->n_peers);
 	if (l->have_config && backend_find(l->net.backend)->commands)
 		ret->n_verified =
 			pl->commands ? MIN(ret->n_verified, commands_count_added(pl->commands)) : 0;

@@ -46,7 +46,7 @@ static void learn(struct announce *a, const char *problem, uint64_t now_ms)
 
 	s.problem_id = strcmp(problem, "cut") ? FAULT_NONE : FAULT_PODS_CUT_OFF;
 	text_copy(s.problem, sizeof(s.problem), problem);
-	announce_learn(a, &s, now_ms);
+	announce_update(a, &s, now_ms);
 }
 
 static void events_of_problems(void **state _unused_)
@@ -111,10 +111,10 @@ static void a_cause_that_is_found_later_replaces_the_event(void **state _unused_
 	uint64_t wake_ms;
 
 	s.problem_id = s.cause = FAULT_ALL_NODES_LOST;
-	announce_learn(&a, &s, 0);
+	announce_update(&a, &s, 0);
 	assert_non_null(announce_next(&a, ANNOUNCE_AFTER_MS, &wake_ms));
 	s.cause = FAULT_VXLAN_PORT_CLOSED;
-	announce_learn(&a, &s, ANNOUNCE_AFTER_MS);
+	announce_update(&a, &s, ANNOUNCE_AFTER_MS);
 	assert_null(announce_next(&a, ANNOUNCE_AFTER_MS, &wake_ms));
 	assert_int_equal(wake_ms, 2 * ANNOUNCE_AFTER_MS);
 }

@@ -114,7 +114,7 @@ static void drops_of_different_namespaces_stay_apart(void **state _unused_)
 						       "1797766201 0000000 000001 - %s %s\n",
 						  event, first, event, second));
 
-		assert_int_equal(history_same(history_find(event), first, second),
+		assert_int_equal(history_is_same_subject(history_find(event), first, second),
 				 rows[i / 2].is_same);
 		assert_int_equal(h.n, rows[i / 2].is_same ? 1 : 2);
 	}

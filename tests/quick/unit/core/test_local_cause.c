@@ -162,22 +162,22 @@ static void test_a_full_table_explains_losses_until_they_are_measured_again(void
 	struct learnt *l = &pl->learnt;
 	const struct shortage none = {0};
 
-	local_cause_see_shortage(pl, &(struct shortage){FAULT_CONNTRACK_FULL, 96, 100});
+	local_cause_record_shortage(pl, &(struct shortage){FAULT_CONNTRACK_FULL, 96, 100});
 	assert_true(blames(pl, FAULT_CONNTRACK_FULL, "nf_conntrack_max is 100"));
 	assert_unless(severity_of_cause(pl) == SEVERITY_RISK, l->losses.n, 1);
 	assert_unless(severity_of_cause(pl) == SEVERITY_RISK, l->shortage.n_entries, 100);
 	assert_unless(severity_of_cause(pl) == SEVERITY_RISK, l->pods.forward_probe[IPV6],
 		      REACH_FORWARD_PROBE_NO_PATH_OUT);
-	local_cause_see_shortage(pl, &none);
+	local_cause_record_shortage(pl, &none);
 	assert_false(blames(pl, FAULT_CONNTRACK_FULL, ""));
 
 	l->losses.n = 1;
-	local_cause_see_shortage(pl, &(struct shortage){FAULT_NEIGHBOURS_FULL, 1024, 1024, 1});
+	local_cause_record_shortage(pl, &(struct shortage){FAULT_NEIGHBOURS_FULL, 1024, 1024, 1});
 	pl->now_ms += 20000;
-	local_cause_see_shortage(pl, &none);
+	local_cause_record_shortage(pl, &none);
 	assert_true(blames(pl, FAULT_NEIGHBOURS_FULL, "gc_thresh3 is 1024"));
 	pl->now_ms += 40000;
-	local_cause_see_shortage(pl, &none);
+	local_cause_record_shortage(pl, &none);
 	assert_false(blames(pl, FAULT_NEIGHBOURS_FULL, ""));
 }
 
