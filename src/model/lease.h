@@ -76,7 +76,7 @@ static inline uint8_t lease_vni_of(const struct lease *l)
 	return l->half[IPV4].vni_mark ? l->half[IPV4].vni_mark : l->half[IPV6].vni_mark;
 }
 
-/* All that this node publishes. */
+/* A claim is all that this node publishes about itself: its lease and its offer. */
 struct claim {
 	struct lease lease; /* the source chooses the subnets, except one of LEASE_KEY_USED */
 	struct offer offer;

@@ -44,7 +44,7 @@ void ports_begin(struct ports *p);
 struct port *ports_link(struct ports *p, const struct port *seen, const char *alias);
 void ports_end(struct ports *p, const char *dir);
 
-/* Takes the claim without a dump, for a link on the bridge or of ptp, and writes the file. */
+/* Applies `pending` without a dump, for a link on the bridge or of ptp, and writes the file. */
 const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir);
 
 /* Does a notification about one link differ from the table? */

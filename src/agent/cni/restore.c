@@ -44,7 +44,7 @@ bool cni_restore_plugins(const char *dir, cni_restore_fn *fn)
 	return ok;
 }
 
-/* Removes the record first. If it outlived the backup, it would claim the restored file as ours. */
+/* Removes the record first. If it outlived the backup, it would mark the restored file as ours. */
 bool cni_restore_conflist(const char *dir, cni_restore_fn *fn)
 {
 	char path[FILE_PATH_SIZE], record[FILE_PATH_SIZE];

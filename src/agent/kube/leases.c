@@ -264,8 +264,8 @@ static void prefer_derived(struct kube_known *k, const struct kube_node *n)
 }
 
 /* Updates the Node's derived IPv6 subnet, which unlike a podCIDR can change or end. The whole Node
- * is then fetched, because its IPv6 podCIDR is forgotten, and no claim could be checked against
- * it. */
+ * is then fetched, because its IPv6 podCIDR is forgotten, and its metadata could not be checked
+ * against it. */
 static void take_derived(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	const struct cidr derived = kube_lease_derived(&n->anns);

@@ -66,7 +66,7 @@ size_t store_cluster_bytes(const struct netpol_item *item);
  * since. Its creation time never decreases. */
 bool store_put(struct store *s, const struct netpol_item *item);
 bool store_delete(struct store *s, uint64_t id);
-/* Returns whether a mirror Pod claims the id of another object. Its id comes from an annotation, in
+/* Returns whether a mirror Pod has the id of another object. Its id comes from an annotation, in
  * which its author can name any object of the namespace. Such a Pod is not stored, and must not
  * delete anything. */
 bool store_is_impostor(const struct store *s, const struct netpol_item *item);

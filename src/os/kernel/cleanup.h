@@ -25,7 +25,7 @@ struct cleanup {
 
 /* `places`: the network namespaces other than this one; -1 = none. */
 void cleanup_begin(struct cleanup *o, const int places[2]);
-/* Before anything is made in the namespace in which this process is now. */
+/* Takes the lock in the current network namespace. Call it before anything is created there. */
 void cleanup_lock(struct cleanup *o);
 /* Returns when all is gone. */
 void cleanup_end(struct cleanup *o);

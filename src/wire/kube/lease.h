@@ -39,10 +39,10 @@ void kube_lease_take_annotation(struct kube_node *n, const char *suffix, const c
  * "." marks the manager that created the set, which cannot change later. Any other form is ignored.
  * Each heartbeat has this text, so it is not parsed as JSON. */
 void kube_lease_take_managed(struct kube_node *node, const char *fields);
-/* Reads the networks from the annotation in which the Node's agent repeats them, or without one
- * from managedFields. Use it only if n->metadata_only: whoever may write these can claim any
+/* Reads the podCIDRs from the annotation in which the Node's agent repeats them, or without one
+ * from managedFields. Use it only if n->metadata_only: whoever may write the metadata can name any
  * network, so kube_lease_cidrs() of the complete Node wins. Returns WHOLE, or UNASSIGNED if the
- * claim is missing or wrong. */
+ * metadata have no valid podCIDRs. */
 int kube_lease_metadata_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *ret6);
 /* Sets this annotation for the Node `n`, which must be complete. */
 void kube_lease_annotate_cidrs(const struct kube_node *n, struct kube_anns *ret);

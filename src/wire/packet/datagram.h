@@ -10,7 +10,7 @@ struct datagram {
 	uint8_t protocol, hops; /* `hops` is only written */
 };
 
-/* Returns false if this is no IP packet. `*ret_payload_at` is what the header claims, unchecked. */
+/* Returns false if this is no IP packet. `*ret_payload_at` comes from the header, unchecked. */
 bool datagram_read(const uint8_t *packet, size_t n, struct datagram *ret, size_t *ret_payload_at);
 /* Writes the header for the `n` bytes that follow it in `buf`. */
 void datagram_write_header(const struct datagram *d, size_t n, uint8_t *buf);

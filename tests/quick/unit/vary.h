@@ -14,7 +14,7 @@
 		result_;                                                   \
 	})
 
-/* Asserts that `claim` holds, but not while `field` has this value. */
+/* Asserts that `condition` holds, but not while `field` has this value. */
 #define assert_unless(condition, field, value)               \
 	({                                                   \
 		assert_true(condition);                      \

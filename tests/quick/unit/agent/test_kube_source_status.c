@@ -12,7 +12,7 @@
 #include "kube_scene.h"
 
 struct node {
-	const char *name, *ip, *mac, *pod_cidrs; /* claim NULL = flannel's Node */
+	const char *name, *ip, *mac, *pod_cidrs; /* NULL = flannel's Node */
 };
 
 /* Its metadata. */
