@@ -8,21 +8,22 @@
 #include "model/link.h"
 #include "model/route_lookup.h"
 
-#define REACH_PEERS		 10 /* paths that one node watches; each IP family has its own */
-#define REACH_LOST		 3  /* answers that are missing before a node counts as silent */
-#define REACH_OFFLOAD_LOST	 4  /* rounds that prove that checksums get damaged */
-#define REACH_OFFLOAD_STILL_LOST 6  /* they still do, although the overlay has stopped offloading */
+#define REACH_PEERS		 10 /* paths that one node probes; each IP family has its own */
+#define REACH_LOST		 3  /* rounds without an answer that make a peer silent */
+#define REACH_OFFLOAD_LOST	 4  /* rounds that prove that offload corrupts checksums */
+#define REACH_OFFLOAD_STILL_LOST 6  /* the same, although the overlay's offload is off by then */
 
 #define REACH_PORT 33434 /* traceroute's first one: nobody listens there */
 
 #define REACH_VERSION_SIZE 16 /* of Loden, "0.2.0" */
 #define REACH_NAME_SIZE	   64 /* as a host's name; a longer one is cut */
 
+/* core/reach/reach.h describes these states. */
 enum reach_state {
 	REACH_UNKNOWN, /* it has never answered; it may ignore echo requests */
 	REACH_ANSWERS,
 	REACH_SMALL,  /* only small packets get there and back */
-	REACH_SILENT, /* it has answered before, or is `walled` */
+	REACH_SILENT, /* it has answered before, or `is_blocked` */
 	REACH__COUNT,
 };
 
@@ -76,10 +77,10 @@ struct reach_peer {
 	struct ip node; /* its public address */
 	uint64_t id;	/* its lease.node */
 	struct ip to;	/* the address that answers through the overlay */
-	bool not_linux; /* it need not answer as Linux does: it is listed, but gets no probes */
+	bool not_linux; /* it is listed, but gets no probes */
 	enum reach_state state;
 	uint64_t since_ms;   /* of this state; 0 = since the start */
-	uint64_t request_ms; /* when its last request came; 0 = never */
+	uint64_t request_ms; /* when its last echo request arrived; 0 = never */
 	uint64_t lost_ms;    /* when the first answer was missing */
 	uint32_t took_us;    /* the last round trip of a small packet; 0 = unknown */
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
@@ -88,21 +89,20 @@ struct reach_peer {
 	char name[REACH_NAME_SIZE]; /* of its Node, to be escaped; "" = unknown, as with etcd */
 	struct reach_handshake handshake;
 	struct route_lookup node_route, pod_route; /* to `node` and `to`, while probes get lost */
-	/* The largest packet that arrives, if links between the nodes carry less than their
-	 * interfaces say; else 0. */
+	/* The path MTU, if it is lower than the interface MTU; else 0. */
 	uint32_t mtu_bytes;
-	/* The search for it: the largest packet that has arrived, and the smallest that was lost.
-	 * 0 = there is no search. */
+	/* The range of an MTU search: the largest packet that has arrived, and the smallest that
+	 * was lost. 0 = there is no search. */
 	uint32_t passed_bytes, lost_bytes;
-	/* Rounds without an answer, since the last one that had one. */
+	/* Rounds in a row without any answer, and without an answer to large probes. */
 	uint8_t n_lost, n_large_lost;
-	uint8_t n_offload_lost; /* only packets with checksums made in software were answered */
-	bool offload_passed;	/* offloaded checksums were answered the last time */
-	bool node_answers;	/* at its own address; asked only while `to` is silent */
-	bool answers_only_udp;	/* it answers no echo requests, but UDP packets */
-	bool answers_ttl;	/* it has answered REACH_UDP_TTL */
-	uint8_t n_ttl_lost;	/* rounds since then in which only other probes were answered */
-	bool is_blocked;	/* it has answered only at its own address, and no REACH_UDP_TTL */
+	uint8_t n_offload_lost; /* rounds in a row in which only software checksums passed */
+	bool offload_passed;	/* the last probe with an offloaded checksum was answered */
+	bool node_answers;	/* at `node`, which is probed only while `to` does not answer */
+	bool answers_only_udp;	/* and no echo requests */
+	bool answers_ttl;	/* it has answered a TTL probe */
+	uint8_t n_ttl_lost;	/* TTL probes lost in a row, although other probes pass */
+	bool is_blocked;	/* it has only ever answered at `node`, not even a TTL probe */
 	/* In this round. */
 	bool sent_ttl, got_ttl;
 	uint32_t got_bytes; /* the largest packet with an answer; 0 = none */
@@ -156,7 +156,7 @@ struct reach_seen {
 	enum {
 		REACH_SEEN_SYN,
 		REACH_SEEN_IPSEC,	 /* it has no port */
-		REACH_SEEN_SOLICITATION, /* who has the address `to`? ARP, or neighbour discovery */
+		REACH_SEEN_SOLICITATION, /* an ARP request or neighbour solicitation for `to` */
 	} kind;
 
 	struct reach_syn syn;

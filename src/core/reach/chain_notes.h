@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_CHAIN_NOTES_H
 #define CORE_REACH_CHAIN_NOTES_H
-/* Conditions on foreign chains of one hook that may drop packets. They are not shown once probes
- * have passed that hook. A probe counts only if it was sent after they last changed. */
+/* Hides the notes that a foreign firewall chain may drop packets, once probes have passed that
+ * chain's netfilter hook. A probe counts only if it was sent after the notes last changed. */
 
 #include "base/hash.h"
 #include "model/health/condition.h"
 
 struct chain_notes {
 	struct conditions conditions;
-	uint64_t hash;	  /* of these, when the last probes were judged */
-	uint8_t n_passed; /* rounds in a row since */
+	uint64_t hash;	  /* of `conditions`, at the end of the last round */
+	uint8_t n_passed; /* rounds in a row whose probes have passed, with this hash */
 };
 
+/* Records whether this round's probes have passed the hook. */
 static inline void chain_notes_take_round(struct chain_notes *notes, bool passed)
 {
 	const uint64_t hash = conditions_hash(&notes->conditions, HASH_SEED);
@@ -23,7 +24,9 @@ static inline void chain_notes_take_round(struct chain_notes *notes, bool passed
 	notes->hash = hash;
 }
 
-/* `n_rounds`: 1 if a probe is judged when it is sent; 2 if that is in the next round. */
+/* Returns whether probes have passed the hook since the notes last changed. `n_rounds` is 1 for
+ * probes that are evaluated at once. It is 2 for those that are evaluated a round later, because
+ * the first of them may be older than the change. */
 static inline bool chain_notes_are_refuted(const struct chain_notes *notes, unsigned n_rounds)
 {
 	return notes->n_passed >= n_rounds &&

@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_CUT_OFF_H
 #define CORE_REACH_CUT_OFF_H
-/* Decides by the Ready condition of silent nodes whether they are down, or this node is cut off.
+/* Decides whether silent nodes are down, or this node is cut off from them. The Ready condition of
+ * each silent node's Node object tells these cases apart (enum reach_readiness):
  *
- * A silent node that is NotReady is down. That is no fault of the nodes that probe it. After a
- * reboot it is Ready before its agent runs, so it still counts as down for one round of probes.
+ * REACH_NOT_READY           The node is down, which is no fault of the nodes that probe it. After a
+ *                           reboot it is Ready before its agent runs, so it counts as down for one
+ *                           more round of probes.
  *
- * This node is cut off, so that no pod should come here, if no node answers that has answered
- * before, and CUT_OFF_NODES of them run Loden and are Ready. So one bad node, or one closed port
- * between two, never makes others unready. Without Kubernetes, neither is ever proven, and the
- * status only says that packets get lost.
+ * REACH_READY               The node is up. This counts only if it runs Loden and has answered
+ *                           before, and no other peer answers now.
+ *
+ * REACH_READINESS_UNKNOWN   Nothing follows. The status reports only that packets are lost. Without
+ *                           Kubernetes, all silent nodes are in this state.
+ *
+ * This node is cut off if CUT_OFF_NODES nodes are REACH_READY. It then becomes unready, so that it
+ * gets no new pods. One bad node, or one closed port between two nodes, never makes others unready.
  */
 
 #include "model/reach.h"
@@ -20,16 +26,17 @@
 struct cut_off {
 	uint64_t nodes[REACH_PEERS]; /* lease.node */
 	enum reach_readiness readiness[REACH_PEERS];
-	bool may_prove_cut_off
-		[REACH_PEERS];		    /* if it is Ready, it shows that this node is cut off */
-	uint8_t n_down_rounds[REACH_PEERS]; /* until it no longer counts as down */
+	bool may_prove_cut_off[REACH_PEERS]; /* if its Node is Ready */
+	uint8_t n_down_rounds[REACH_PEERS];  /* until it no longer counts as down */
 	size_t n;
 };
 
-/* Takes a round of probes, and keeps the readiness of nodes that stay silent. Returns whether the
- * silent nodes have changed. */
+/* Updates the list of silent nodes after a round of probes, and returns whether it has changed.
+ * Nodes that stay silent keep their readiness. */
 bool cut_off_take_round(struct cut_off *c, const struct reach_peer *peers, size_t n);
+/* Records the Ready condition of a silent node. Other nodes are ignored. */
 void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readiness readiness);
+/* Returns whether this node is cut off. */
 bool cut_off_is_proven(const struct cut_off *c);
 bool cut_off_is_peer_down(const struct cut_off *c, const struct reach_peer *peer);
 

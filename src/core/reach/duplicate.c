@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/reach/duplicate.h"
 
-/* Returns a silent IPv4 node, one round before it is reported, so that the cause is known by
- * then. */
+/* Returns an IPv4 peer that is silent, or will be after one more lost round. The check begins that
+ * early so that the cause is known when the loss is reported. */
 static const struct reach_peer *find_silent(const struct reach_peer *peers, size_t n)
 {
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {

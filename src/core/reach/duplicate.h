@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_DUPLICATE_H
 #define CORE_REACH_DUPLICATE_H
-/* Finds out whether another host has this node's IPv4 address. It asks by ARP only while probes to
- * a node get lost, and again after each DUPLICATE_EVERY_MS.
+/* Finds out whether another host has this node's IPv4 address. The agent sends ARP requests only
+ * while probes to a peer are lost, and repeats them every DUPLICATE_EVERY_MS.
  *
- * A proxy, as in many clouds, answers for all addresses. So the silent node's address is asked for,
- * too, and a host that answers for both proves nothing. */
+ * Many clouds have an ARP proxy, which answers for every address. To recognize one, the agent also
+ * requests the silent peer's address, and ignores a host that answers for both.
+ */
 
 #include "model/reach.h"
 
@@ -13,9 +14,9 @@
 
 /* Zero is ready to use. */
 struct duplicate {
-	struct ip own, peer; /* what to ask for */
+	struct ip own, peer; /* the addresses in the two ARP requests */
 	uint64_t next_ms;
-	struct mac found; /* of that host; unset = none is known */
+	struct mac found; /* the other host with our address; unset = none is known */
 };
 
 /* Returns whether to send ARP requests for both addresses now. Call it in each round, and pass the

@@ -5,14 +5,14 @@
 
 #include "base/byte_order.h"
 
-#define TRIES 3 /* the second one has all ports */
-/* The free addresses that each direction uses in turn. A probe then has a new conntrack entry, and
- * only a new one gets its label. */
+#define TRIES 3 /* in each phase; the second try sends to all ports */
+/* How many free addresses each direction uses in turn. Each probe thus creates a new conntrack
+ * entry, which it needs because only new entries get the probes' conntrack label. */
 #define TURNS 4
 
 static const uint16_t ports[] = {REACH_PORT, 443, 80, 53};
 
-/* ---- when ---- */
+/* ---- scheduling ---- */
 
 uint64_t forward_probe_wait_ms(const struct forward_probe *probe)
 {
@@ -42,7 +42,7 @@ const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size
 					    bool has_overlay, uint64_t now_ms)
 {
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
-		/* By a plain route nothing is sent while the neighbour is silent. */
+		/* Without an overlay, the kernel sends nothing to a next hop that is silent. */
 		if (ip_is_v4(&p->to) != v6 && !reach_is_lossy(p, now_ms) &&
 		    (has_overlay || (p->state == REACH_ANSWERS && !p->n_lost)))
 			return p;
@@ -80,7 +80,7 @@ void forward_probe_wait_for_link(struct forward_probe *probe)
 	probe->has_waited = true;
 }
 
-/* ---- what to send ---- */
+/* ---- probes ---- */
 
 /* Returns how many addresses probes can choose from. The subnet's first two are the node's, and its
  * last one is the broadcast address. */
@@ -117,8 +117,9 @@ void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip)
 	f->is_taken[index] |= ip_eq(&there, ip);
 }
 
-/* Finds the free address for the next packet, or returns false. An error about the outbound packet
- * makes the bridge ask for its source, so the inbound packet has another address. */
+/* Finds the free address for the next packet, or returns false. The two directions use different
+ * addresses. An ICMP error about the outbound packet makes the bridge solicit its source address,
+ * and that would look as if the inbound packet had passed. */
 static bool find_free_address(const struct forward_probe_family *f, struct ip *ret)
 {
 	size_t indexes[2 * TURNS], n = 0;
@@ -156,9 +157,11 @@ static enum reach_forward_probe result_without_fault(const struct forward_probe_
 
 void forward_probe_not_sent(struct forward_probe_family *f)
 {
+	/* Ends the test with this result. Returns false, which forward_probe_next() passes on. */
 	finish(f, result_without_fault(f));
 }
 
+/* Counts a try as lost, and after the last one ends the phase. Returns false like finish(). */
 static bool lose_try(struct forward_probe_family *f)
 {
 	struct forward_probe_direction *d = direction(f);
@@ -218,9 +221,11 @@ void forward_probe_set_inconclusive(struct forward_probe_family *f)
 	direction(f)->is_inconclusive = true;
 }
 
-/* ---- what was seen ---- */
+/* ---- observed packets ---- */
 
-/* Ours may have been masqueraded, and a packet of IPsec may hold it. */
+/* Evaluates a packet that leaves toward the peer. The probe is recognized by its destination,
+ * because it may have been masqueraded. A loss becomes inconclusive if a pod's own SYN passes, or
+ * an IPsec packet, which may contain the probe. */
 static void take_outbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const struct ip gateway = ip_add(&f->route.own.ip, 1);
@@ -254,6 +259,8 @@ void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_
 		f->entered |= s->link == f->route.link && ip_eq(&s->syn.from, &f->sent.from) &&
 			      ip_eq(&s->syn.to, &f->sent.to);
 	else if (f->is_inbound && s->on_bridge)
+		/* Evaluates a packet that leaves through the bridge. A loss becomes inconclusive if
+		 * a SYN from a pod of another node passes. */
 		take_inbound(f, s);
 	else if (!f->is_inbound && s->link == f->route.link)
 		take_outbound(f, s);

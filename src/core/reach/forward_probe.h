@@ -1,30 +1,60 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_FORWARD_PROBE_H
 #define CORE_REACH_FORWARD_PROBE_H
-/* Does this node forward new connections between its pods and other nodes?
+/* Tests whether this node forwards new connections between its pods and other nodes.
  *
- * The node's own packets (core/reach/reach.h) are not forwarded, so they miss most rules that cut
- * pods off. So two TCP SYNs take a pod's way. Nobody has to answer them.
+ * The probes of core/reach/reach.h come from the node itself, so they miss most firewall rules that
+ * cut pods off. This module sends TCP SYNs along a pod's path instead, and watches for them on the
+ * node's own interfaces. Nobody has to answer them.
  *
- * - Out: it enters the bridge by a port, and is looked for on the link to the other nodes.
- * - In, if the first or a pod's own SYN has passed: it appears on that link, as if it came from
- *   there. It has passed if the bridge asks who has its address. firewalld needs this second step:
- *   it lets connections to Services out, and no connection in.
+ * Neither address belongs to a pod. The local one is a free address of this node's subnet. The
+ * remote one is the last address of a peer's subnet, by which core/want/own_rules.h recognizes the
+ * probes.
  *
- * Neither end is a pod. One is a free address of this node's subnet. The other is the last address
- * of a peer's subnet, by which core/want/own_rules.h recognizes the probes.
  *
- * A firewall may accept only some ports. So after a loss, packets are sent to several ports. The
- * pods are cut off only if none of them passes, and no pod's own SYN does either.
+ * Phases, in each IP family
+ * =========================
  *
- * The caller sends what forward_probe_next() gives, and after each packet tells forward_probe_take_seen()
- * what the links have carried. It does both again after forward_probe_wait_ms(): a queue may hold a
- * packet. */
+ * idle       route.link is 0. Nothing is sent, and observed packets are ignored.
+ *
+ * outbound   A SYN enters the bridge through a port. It has passed if it leaves through the
+ *            interface to the peer. The inbound phase follows if this SYN or a pod's own has
+ *            passed.
+ *
+ * inbound    A SYN appears on the interface to the peer, as if it came from there. It has passed if
+ *            the bridge sends it on, or sends an ARP request or neighbour solicitation for its
+ *            destination. firewalld needs this phase: it lets connections to Services out, but no
+ *            connection in.
+ *
+ * Each phase has up to three tries. A firewall may accept only some ports, so the second try sends
+ * to several.
+ *
+ *
+ * Results (enum reach_forward_probe)
+ * ==================================
+ *
+ * UNKNOWN       Nothing could be sent, or the loss of the outbound SYN is inconclusive. This is no
+ *               fault, but the outcome pod_to_pod cannot be ok.
+ *
+ * PASSES        The outbound SYN has passed. The inbound one has passed, too, could not be sent, or
+ *               its loss is inconclusive.
+ *
+ * NO_PATH_OUT   All outbound tries were lost, and no pod's own SYN has passed either. The pods are
+ *               cut off, and the test is repeated in each round.
+ *
+ * NO_PATH_IN    The same for the inbound phase.
+ *
+ *
+ * The caller sends each packet that forward_probe_next() returns, and then passes what the
+ * interfaces have carried to forward_probe_take_seen(). It repeats both after
+ * forward_probe_wait_ms(), because a queue may delay a packet.
+ */
 
 #include "model/reach.h"
 
-#define FORWARD_PROBE_ADDRESSES 256 /* probes choose among so many, at the end of the subnet */
-/* Each second round. To watch the links costs two wake-ups, and a minute has room for three. */
+#define FORWARD_PROBE_ADDRESSES 256 /* the last ones of the subnet, from which probes choose */
+/* This is every second round of core/reach/reach.h. A test costs two wake-ups, and an idle agent
+ * can spare three a minute. */
 #define FORWARD_PROBE_EVERY_MS	21000
 #define FORWARD_PROBE_AGAIN_MS	1000
 
@@ -39,54 +69,62 @@ struct forward_probe_family {
 	/* Private. */
 	struct forward_probe_direction {
 		uint8_t port; /* the index of the port that has passed last */
-		/* Since then: */
+		/* Observed since a probe last passed: */
 		bool is_inconclusive; /* packets of pods pass, or may pass, although probes do not */
 		bool has_ipsec; /* an IPsec packet has passed, which may have held the probe */
 	} out, in;
 
-	struct forward_probe_route route; /* link 0 = no try is under way */
-	bool is_inbound, entered, passed;
-	uint8_t n_lost; /* tries in this direction */
+	struct forward_probe_route route; /* link 0 = idle */
+	bool is_inbound;
+	bool entered; /* the SYN has entered the node, so that its loss counts */
+	bool passed;
+	uint8_t n_lost; /* tries in this phase */
 	uint8_t n_sent; /* in this try */
-	uint8_t turn;	/* counts the probes, which take turns among a few addresses */
+	uint8_t turn;	/* counts the tests, which take turns among a few addresses */
 	struct reach_syn sent;
 	bool is_taken
-		[FORWARD_PROBE_ADDRESSES]; /* by a pod; 0 is the subnet's last address but one */
+		/* The addresses that pods have. Index 0 is the subnet's last address but one. */
+		[FORWARD_PROBE_ADDRESSES];
 };
 
 /* Zero is ready to use. */
 struct forward_probe {
 	struct forward_probe_family of[IPV__COUNT];
 	uint64_t begun_ms, firewall;
-	bool has_waited;
+	bool has_waited; /* for the veth pair, in this test */
 };
 
-/* Asked in each round of core/reach/reach.h. `firewall` changes with the notes on foreign chains.
- * True: the caller calls forward_probe_begin() for IPv4 and IPv6. */
+/* Returns whether to begin a test now, with forward_probe_begin() for IPv4 and IPv6. Call it in
+ * each round of core/reach/reach.h. `firewall` is a hash of the notes on foreign chains: if it
+ * changes, a test is due at once. */
 bool forward_probe_is_due(struct forward_probe *probe, uint64_t firewall, uint64_t now_ms);
-/* A peer to which a route certainly leads; NULL = none. `apart`: see struct reach. */
+/* Returns a peer whose route is known to work; NULL = none. `has_overlay`: see struct reach. */
 const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size_t n, bool v6,
 					    bool has_overlay, uint64_t now_ms);
-/* Without a link, all is forgotten. */
+/* Begins the outbound phase. A route without a link resets the result to UNKNOWN instead. */
 void forward_probe_begin(struct forward_probe_family *f, const struct forward_probe_route *route);
 /* Records that a local pod has this address. It holds until the next forward_probe_begin(). */
 void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip);
-/* The link that stands in for a pod does not work yet. It gets a moment, once. */
+/* Records that the veth pair for the probes does not work yet. The first call waits for the next
+ * try, and the second gives up. */
 void forward_probe_wait_for_link(struct forward_probe *probe);
-/* What was sent proves nothing. What was known stays. */
+/* Ends the test, and keeps the previous result. */
 void forward_probe_give_up(struct forward_probe_family *f);
 
-/* False: there is nothing to send now. f->inward says which way it goes. */
+/* Writes the next SYN, or returns false if there is none to send now. f->is_inbound is its
+ * direction. */
 bool forward_probe_next(struct forward_probe_family *f, struct reach_syn *ret);
-/* That packet could not be sent. */
+/* Ends the test without a fault, because the last SYN could not be sent. */
 void forward_probe_not_sent(struct forward_probe_family *f);
+/* Records a packet that was seen on the bridge or on the interface to the peer. */
 void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_seen *seen);
-/* Returns whether the next loss would newly report the pods as cut off. A firewall may accept only
- * the addresses that pods have. The caller checks that, and then calls forward_probe_set_inconclusive(). */
+/* Returns whether the next loss would newly report the pods as cut off. The caller then checks
+ * whether a firewall accepts only the addresses of real pods. If so, it calls
+ * forward_probe_set_inconclusive(). */
 bool forward_probe_is_failing(const struct forward_probe_family *f);
 /* Records that a loss in this direction proves nothing, until a probe passes again. */
 void forward_probe_set_inconclusive(struct forward_probe_family *f);
-/* 0 = no try is under way. */
+/* Returns the time until the next try; 0 = both families are idle. */
 uint64_t forward_probe_wait_ms(const struct forward_probe *probe);
 
 #endif

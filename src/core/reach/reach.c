@@ -11,8 +11,7 @@ static uint64_t ring_position(const struct ip *ip)
 	return hash_bytes(HASH_SEED, ip, sizeof(*ip));
 }
 
-/* The nodes that follow ours on the ring, or with `before` those in front of it: the nearest come
- * first. */
+/* The nearest nodes on one side of this node on the ring, sorted by distance. */
 struct side {
 	const struct peer *of[REACH_EACH_SIDE];
 	uint64_t distance[REACH_EACH_SIDE];
@@ -23,7 +22,7 @@ static void insert(struct side *s, const struct peer *peer, uint64_t distance)
 {
 	size_t i = s->n;
 
-	/* Nodes that get no probes take only the places that the others leave. */
+	/* Nodes that get no probes sort last, so that they displace no Linux node. */
 	distance = lease_is_of_linux(&peer->lease) ? distance / 2 : UINT64_MAX;
 	while (i && s->distance[i - 1] > distance)
 		i--;
@@ -66,13 +65,15 @@ static void add_peer(struct reach *r, const struct reach *old, const struct peer
 	r->peers[r->n++] = new;
 }
 
-/* Watches so many nodes of each side. */
+/* Adds the nearest `each` nodes of both sides. */
 static void add_sides(struct reach *r, const struct reach *old, const struct side sides[2],
 		      size_t each, const struct transport *t, bool v6)
 {
 	for (size_t i = 0; i < each; i++) {
 		for (size_t s = 0; s < 2; s++) {
 			if (i < sides[s].n)
+				/* Adds one IP family of a node to the probed peers, with its
+				 * results from `old`. */
 				add_peer(r, old, sides[s].of[i], t, v6);
 		}
 	}
@@ -84,7 +85,7 @@ void reach_choose_peers(struct reach *r, const struct netconf *net, const struct
 	const struct transport t = backend_transport(net);
 	const bool lead = netconf_leads6(net), both = net->enabled[IPV4] && net->enabled[IPV6];
 	const uint64_t ours = ring_position(&own->half[lead].public_ip);
-	struct side sides[2] = {0}; /* those that follow, and those in front */
+	struct side sides[2] = {0}; /* after and before this node on the ring */
 	const struct reach old = *r;
 
 	r->has_overlay = t.link[lead][0] && !t.by_routes;
@@ -120,19 +121,20 @@ void reach_reset_sizes(struct reach *r, const uint32_t mtu_bytes[IPV__COUNT])
 
 		peer->mtu_bytes = peer->passed_bytes = peer->lost_bytes = peer->fits_bytes = 0;
 		peer->n_large_lost = peer->n_offload_lost = 0;
-		if (peer->answers_ttl) /* WireGuard with IPv6 reports no expired packets */
+		/* The new path may never answer TTL probes, as with WireGuard over IPv6. */
+		if (peer->answers_ttl)
 			peer->n_ttl_lost = 0;
 		peer->answers_ttl = false;
 	}
 }
 
-/* ---- what to send ---- */
+/* ---- probes ---- */
 
-#define FIRST_LARGE_ROUND 2   /* the round */
-#define RETEST_ROUNDS	  2   /* the packets of the first may leave before the link has changed */
-#define RETEST_MS	  250 /* a round of them */
-#define SEARCH_SIZES	  5   /* sizes in one round of a search */
-#define RAISE_BYTES	  8
+#define FIRST_LARGE_ROUND 2   /* the first round with large probes */
+#define RETEST_ROUNDS	  2   /* the first one's probes may leave before offload is on */
+#define RETEST_MS	  250 /* the length of such a round */
+#define SEARCH_SIZES	  5   /* probe sizes in one round of an MTU search */
+#define RAISE_BYTES	  8   /* added to a low path MTU, to notice that it has grown */
 
 #define MIN_MTU6_BYTES 1280
 
@@ -141,14 +143,16 @@ static uint32_t min_mtu(const struct reach_peer *p)
 	return ip_is_v4(&p->to) ? REACH_MIN_MTU_BYTES : MIN_MTU6_BYTES;
 }
 
-/* One more round may change what is known of sizes and checksums. */
+/* Returns whether the peer's MTU or checksums are undecided, so that more large probes are
+ * needed. */
 static bool is_measuring(const struct reach_peer *p)
 {
 	return p->lost_bytes || (p->n_large_lost && p->n_large_lost < REACH_LOST) ||
 	       (p->n_offload_lost && p->n_offload_lost < REACH_OFFLOAD_STILL_LOST);
 }
 
-/* A peer that has missed the first large packets does not wait for the next ones. */
+/* Returns whether the peer gets large probes in this round. A peer that answers, but has missed the
+ * first ones, gets them at once. */
 static bool gets_large_probes(const struct reach *r, const struct reach_peer *p)
 {
 	const bool missed =
@@ -160,23 +164,27 @@ static bool gets_large_probes(const struct reach *r, const struct reach_peer *p)
 	return is_due || missed || is_measuring(p) || r->sums == LINK_SUMS_CARD;
 }
 
-/* The size that the links promise. */
+/* Returns the MTU of pods according to this node's interfaces. */
 static uint32_t interface_mtu(const struct reach *r, const struct reach_peer *p)
 {
 	return r->mtu_bytes[!ip_is_v4(&p->to)];
 }
 
-/* The size that should arrive. */
+/* Returns the measured path MTU if there is one, or else the interface MTU. */
 static uint32_t expected_mtu(const struct reach *r, const struct reach_peer *p)
 {
 	return p->mtu_bytes ? p->mtu_bytes : interface_mtu(r, p);
 }
 
+/* Returns one of SEARCH_SIZES evenly spaced sizes in the range that remains to be searched. */
 static uint32_t nth_size(const struct reach_peer *p, uint32_t n)
 {
 	return p->passed_bytes + (p->lost_bytes - p->passed_bytes) * n / SEARCH_SIZES;
 }
 
+/* Lists the sizes of this round's large echo requests, and returns their number. During an MTU
+ * search, they divide the remaining range. Otherwise they confirm the expected MTU, and check
+ * whether a low path MTU has grown. */
 static size_t list_sizes(const struct reach *r, const struct reach_peer *p,
 			 uint32_t ret[SEARCH_SIZES])
 {
@@ -192,12 +200,12 @@ static size_t list_sizes(const struct reach *r, const struct reach_peer *p,
 	if (p->mtu_bytes && p->mtu_bytes + RAISE_BYTES < interface_mtu(r, p))
 		ret[n++] = p->mtu_bytes + RAISE_BYTES;
 	if (p->mtu_bytes)
-		ret[n++] = interface_mtu(r, p); /* is it wide again? */
+		ret[n++] = interface_mtu(r, p);
 	return n;
 }
 
-/* A kernel answers only one such packet in a second, after a burst of six. The rounds about sizes
- * and checksums need all of them. */
+/* Returns whether the peer's ICMP rate limit has room for a TTL probe. Linux sends one ICMP error a
+ * second, after a burst of six. The UDP probes for losses, sizes and checksums need all of them. */
 static bool may_get_ttl_probe(const struct reach *r, const struct reach_peer *p)
 {
 	return !p->n_lost && !p->answers_only_udp && !is_measuring(p) && r->sums != LINK_SUMS_CARD;
@@ -208,12 +216,14 @@ static bool never_answered(const struct reach_peer *p)
 	return p->state == REACH_UNKNOWN || p->is_blocked;
 }
 
+/* Returns whether the peer answers at its node address, but never has through the pod network. */
 static bool may_be_blocked(const struct reach_peer *p)
 {
 	return never_answered(p) && p->n_lost && p->node_answers;
 }
 
-/* In each round until that is known, then seldom. */
+/* Returns whether the peer gets a TTL probe to find out if it is blocked. It gets one in each round
+ * until that is known, and then every REACH_LARGE_ROUNDS rounds. */
 static bool gets_block_check(const struct reach *r, const struct reach_peer *p)
 {
 	const bool known = p->n_ttl_lost ? p->is_blocked : p->answers_ttl;
@@ -221,14 +231,16 @@ static bool gets_block_check(const struct reach *r, const struct reach_peer *p)
 	return may_be_blocked(p) && (!known || r->round % REACH_LARGE_ROUNDS == 0);
 }
 
-/* Is the node there at all? One that has never answered may stay so, and is asked less often. */
+/* Returns whether the peer gets an echo request at its node address. After a loss, that shows
+ * whether the node is up at all. A peer that has never answered may stay so forever, so after
+ * REACH_LOST rounds it gets one only in every second round. */
 static bool gets_node_echo(const struct reach *r, const struct reach_peer *p)
 {
 	return p->n_lost && (p->n_lost < REACH_LOST || !never_answered(p) || r->round % 2 == 0);
 }
 
-/* Who gets REACH_UDP_TTL in a family: a peer that has stopped answering it, else one that answers
- * it, else each in turn. */
+/* Returns the index of the peer that gets this family's TTL probe. It prefers a peer that has
+ * stopped answering TTL probes, and then one that answers them. Otherwise the peers take turns. */
 static size_t choose_ttl_peer(const struct reach *r, bool v6)
 {
 	size_t chosen = r->round % r->n;
@@ -265,7 +277,8 @@ uint16_t reach_begin_round(struct reach *r)
 	return r->round;
 }
 
-/* The last address but one: pods get it last, and it is no broadcast address. */
+/* Returns the destination of TTL probes: the last address but one of the peer's subnet. It is no
+ * broadcast address, and the last that a pod gets. */
 static struct ip last_pod_address(const struct reach_peer *p)
 {
 	struct ip ip = cidr_last(&p->subnet);
@@ -283,7 +296,7 @@ size_t reach_list_probes(const struct reach *r, size_t peer,
 
 	if (p->not_linux)
 		return 0;
-	/* One that answers only UDP gets each second echo request. */
+	/* A peer that answers only UDP gets an echo request in every second round. */
 	if ((!gets_large_probes(r, p) || is_measuring(p)) &&
 	    (!p->answers_only_udp || p->n_lost || r->round % 2 == 0))
 		ret[n++] = (struct reach_probe){p->to, REACH_ECHO, REACH_SMALL_BYTES};
@@ -300,13 +313,13 @@ size_t reach_list_probes(const struct reach *r, size_t peer,
 	for (size_t i = 0; i < n_sizes; i++)
 		ret[n++] = (struct reach_probe){p->to, REACH_ECHO, sizes[i]};
 	ret[n++] = (struct reach_probe){p->to, REACH_UDP, expected_mtu(r, p)};
-	/* The second one: the kernel there may limit how many it answers. */
+	/* This probe comes last, so that an ICMP rate limit cannot fake a checksum fault. */
 	if (!p->offload_passed || r->sums == LINK_SUMS_CARD)
 		ret[n++] = (struct reach_probe){p->to, REACH_UDP_SOFTWARE, expected_mtu(r, p)};
 	return n;
 }
 
-/* ---- what comes back ---- */
+/* ---- answers ---- */
 
 void reach_take_answer(struct reach *r, const struct reach_probe *probe, uint16_t round,
 		       uint32_t took_us)
@@ -338,8 +351,9 @@ void reach_not_sent(struct reach *r, const struct reach_probe *probe)
 	}
 }
 
-/* Without an overlay, packets come from the node's own address. With one they say nothing about it:
- * a node that gets no answers also asks our own address. */
+/* Returns whether an echo request from this address shows that the peer's pod traffic arrives. With
+ * an overlay, a request from its node address does not: an agent that gets no answers also probes
+ * our node address, outside the overlay. */
 static bool is_request_of(const struct reach *r, const struct reach_peer *peer,
 			  const struct ip *from)
 {
@@ -378,6 +392,7 @@ bool reach_has_silent_peer(const struct reach *r)
 	return false;
 }
 
+/* Returns the peer's state after this round, and updates p->is_blocked. */
 static enum reach_state next_state(struct reach_peer *p)
 {
 	const bool never = never_answered(p);
@@ -386,7 +401,7 @@ static enum reach_state next_state(struct reach_peer *p)
 	if (p->n_lost >= REACH_LOST)
 		return never && !p->is_blocked ? REACH_UNKNOWN : REACH_SILENT;
 	if (p->n_lost || is_measuring(p))
-		return p->state; /* wait for more */
+		return p->state; /* undecided */
 	return p->n_large_lost ? REACH_SMALL : REACH_ANSWERS;
 }
 
@@ -406,7 +421,8 @@ static void continue_search(struct reach *r, struct reach_peer *p)
 {
 	uint32_t lost_bytes = p->lost_bytes;
 
-	if (p->got_bytes < p->passed_bytes) { /* no link is like that: a firewall is */
+	/* Even the smallest size was lost, so the cause is a firewall and not a link. */
+	if (p->got_bytes < p->passed_bytes) {
 		end_search(p, 0);
 		return;
 	}
@@ -427,6 +443,8 @@ static void update_mtu(struct reach *r, struct reach_peer *p)
 		end_search(p, 0);
 		p->n_large_lost = 0;
 	} else if (p->lost_bytes) {
+		/* Narrows the range by this round's answers, and ends the search once one size
+		 * remains. */
 		continue_search(r, p);
 	} else if (p->got_bytes > expected_mtu(r, p)) {
 		narrow_search(p, p->got_bytes, interface_mtu(r, p));
@@ -444,8 +462,7 @@ static void count_offload_losses(struct reach_peer *p)
 	else if (p->got_software)
 		p->n_offload_lost = MIN(p->n_offload_lost + 1, REACH_OFFLOAD_STILL_LOST);
 	else
-		p->n_offload_lost =
-			p->offload_passed; /* send both at once, then it may be a firewall */
+		p->n_offload_lost = p->offload_passed;
 	p->offload_passed = p->got_offloaded;
 }
 
@@ -466,7 +483,8 @@ static void update_offload(struct reach *r)
 		r->sums = passes && !damages ? LINK_SUMS_ANY : LINK_SUMS_SOFTWARE;
 }
 
-/* Returns whether the others may have changed, too. */
+/* Counts the TTL probes that were lost in a row. Returns whether all peers should get one in the
+ * next round: that is while this peer's losses are unconfirmed, and when it has just recovered. */
 static bool count_ttl_losses(struct reach_peer *p)
 {
 	const uint8_t before = p->n_ttl_lost;
@@ -490,7 +508,14 @@ static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 		p->n_lost = 0;
 		p->answers_only_udp = !large && !p->got_echo;
 		if (large) {
+			/* Evaluates the largest answer of a round with large probes. It begins an
+			 * MTU search after REACH_LOST rounds of losses, or if more than the known
+			 * path MTU has arrived. */
 			update_mtu(r, p);
+			/* Counts the rounds in which only the probe with a software checksum was
+			 * answered. If no UDP probe was answered right after a good round, the
+			 * count becomes 1, so that the next round sends both probes. If both are
+			 * lost then, a firewall may drop UDP, and the count returns to 0. */
 			count_offload_losses(p);
 			if (!is_measuring(p))
 				p->fits_bytes = p->n_large_lost ? 0 : p->got_bytes;
@@ -500,7 +525,8 @@ static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 	} else if (!large || is_measuring(p)) {
 		p->lost_ms = p->n_lost ? p->lost_ms : now_ms;
 		p->n_lost = MIN(p->n_lost + 1, REACH_LOST);
-		p->n_large_lost = p->n_offload_lost = 0; /* it says nothing about a silent node */
+		/* A peer that answers nothing gives no evidence about sizes or checksums. */
+		p->n_large_lost = p->n_offload_lost = 0;
 		p->passed_bytes = p->lost_bytes = 0;
 		if (p->n_lost == REACH_LOST)
 			p->took_us = p->fits_bytes = 0;
@@ -518,6 +544,7 @@ void reach_end_round(struct reach *r, uint64_t now_ms)
 
 		if (p->not_linux)
 			continue;
+		/* Updates the peer's counters for small and large probes at the end of a round. */
 		count_losses(r, p, now_ms);
 		r->sends_ttl_to_all |= count_ttl_losses(p);
 		state = next_state(p);
@@ -526,13 +553,16 @@ void reach_end_round(struct reach *r, uint64_t now_ms)
 		p->state = state;
 		any_measuring |= is_measuring(p);
 	}
+	/* Moves r->sums to its next state (core/reach/reach.h). */
 	update_offload(r);
 	r->measured |= r->n && r->round >= FIRST_LARGE_ROUND && !any_measuring;
 }
 
-/* ---- what follows ---- */
+/* ---- results ---- */
 
-#define MIN_NARROW_PATHS 3 /* ways that say something about all others */
+/* If at least so many probed paths have a low MTU, and none has the full one, the routes to all
+ * other nodes get a low MTU, too. */
+#define MIN_NARROW_PATHS 3
 
 void reach_find_needs(const struct reach *r, struct reach_needs *ret)
 {

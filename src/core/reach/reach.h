@@ -1,76 +1,131 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_REACH_H
 #define CORE_REACH_REACH_H
-/* Do packets really get to the other nodes, and back?
+/* Measures whether packets reach other nodes and come back. This module chooses the probes and
+ * interprets the answers. agent/reach sends them.
  *
- * Each node sends an echo request to a few others every REACH_EVERY_MS, and reads the answers when
- * it sends the next ones. While one answer may change what is known, that is after REACH_RETRY_MS,
- * or REACH_MEASURING_MS if only the size or the checksums are in question.
- * The others are its neighbours on a ring of all nodes, so both sides choose each other, and the
- * cost does not grow with the cluster. With two families, the nearest are measured by both.
  *
- * Packets need nothing at the other side but the kernel, so nodes with flannel are measured, too. A
- * node that has never answered may just ignore them: that is "unknown", and no fault. The request
- * of another Loden agent also says that the way from there to here works. Windows nodes are not
- * measured: what follows from a missing answer holds only for Linux.
+ * Terms
+ * =====
  *
- * Every REACH_LARGE_ROUNDS rounds the echo request has the full size of a pod's packet, and so has a
- * UDP packet to a closed port, which the kernel there answers by ICMP. This finds two faults:
+ * peer         One IP family of another node that this node probes. All nodes form a ring, ordered
+ *              by a hash of their addresses, and each probes its nearest neighbours. So two nodes
+ *              choose each other, and the cost does not grow with the cluster.
  *
- * - Small packets are answered, large ones are not. Then a few rounds find the largest size that
- *   arrives, for the MTU of the route. A firewall that drops large echo requests only is no such
- *   fault: it lets UDP through, or the size that it allows is less than any real link carries.
- *   Where nothing answers UDP, the firewall may win: packets are smaller then, but arrive.
- * - The UDP packet is answered if its checksum is made in software, and lost if that is left to the
- *   network card. Both packets are equal but for that, so no firewall can tell them apart. Then
- *   the overlay makes the checksums. Another uplink is tried again: if it is bad, too, packets get
- *   lost for half a second. Only this run of the agent does so: later nobody knows who has turned
- *   it off.
+ * round        The agent sends all probes at once, and evaluates the answers when it begins the
+ *              next round. That is after REACH_EVERY_MS, or sooner while a result is undecided.
  *
- * Pings may pass where all else is dropped. So in each round one peer of each family also gets a
- * UDP packet for one of its pods, whose TTL ends there. Its kernel answers before a firewall for
- * the node or for the pods sees the packet. If that answer stays away, all peers get one.
+ * small, large A small probe has REACH_SMALL_BYTES. A large one has the size of a pod's largest
+ *              packet, and is sent every REACH_LARGE_ROUNDS rounds.
  *
- * That packet comes from this node's address among the pods, so a network that refuses such
- * addresses drops it. A peer that has only ever answered at its own address gets it, too. Without
- * an answer it is "walled": it does not just ignore echo requests.
+ * request      An echo request from the peer's agent. It shows that packets from there arrive here.
+ *
+ * The peer's kernel answers all probes, so nodes that run flannel are measured, too. Windows nodes
+ * get no probes, because the conclusions from a missing answer hold only for Linux.
+ *
+ *
+ * States of a peer (enum reach_state)
+ * ===================================
+ *
+ * REACH_UNKNOWN   The peer has never answered through the pod network. This is no fault, because it
+ *                 may ignore echo requests.
+ *
+ * REACH_ANSWERS   The peer answers. The path may still have a low MTU, corrupt checksums or carry
+ *                 only pings: see reach_cause().
+ *
+ * REACH_SMALL     Small probes are answered, large ones are not, and no usable MTU was found. This
+ *                 is a fault.
+ *
+ * REACH_SILENT    REACH_LOST rounds in a row had no answer, and the peer has answered before or is
+ *                 blocked (see below). This is a fault. Only a peer in this state can show that
+ *                 this node is cut off (core/reach/cut_off.h), or end a round early by coming back.
+ *
+ * A peer keeps its state after one or two lost rounds, and while its MTU or checksums are being
+ * measured.
+ *
+ *
+ * Path MTU
+ * ========
+ *
+ * If large probes are lost in REACH_LOST rounds while small ones are answered, a few more rounds
+ * search for the largest size that arrives. That size becomes the MTU of the route.
+ *
+ * A firewall that drops only large echo requests looks similar. It is recognized in two ways: a
+ * large UDP probe passes it, or its limit is below REACH_MIN_MTU_BYTES. If neither applies, its
+ * limit is taken for the path MTU. Pods then send smaller packets than necessary, but these arrive.
+ *
+ *
+ * Checksum offload (`sums` in struct reach)
+ * =========================================
+ *
+ * Some NICs corrupt the checksums of encapsulated packets. Two UDP probes reveal that: they differ
+ * only in who computes the checksum, so no firewall can tell them apart.
+ *
+ * LINK_SUMS_ANY        No problem is known, and the overlay interface keeps its setting. If only
+ *                      the software probe is answered in REACH_OFFLOAD_LOST rounds, the next state
+ *                      follows.
+ *
+ * LINK_SUMS_SOFTWARE   Offload is turned off on the overlay interface. A new uplink or MTU leads to
+ *                      the next state.
+ *
+ * LINK_SUMS_CARD       Offload is turned on for a retest of half a second, which ends in one of the
+ *                      two other states. If the NIC is still faulty, pods lose packets during the
+ *                      retest.
+ *
+ * Only the process that has turned offload off retests it. After a restart, the agent cannot tell
+ * whether it or an administrator has changed the setting.
+ *
+ *
+ * The TTL probe
+ * =============
+ *
+ * A network may pass pings and drop everything else. So in each round, one peer of each family also
+ * gets a UDP packet for one of its pod addresses, with a TTL of 1. The peer's kernel answers "time
+ * exceeded" before its input and forward chains see the packet. If that answer is missing, all
+ * peers get a TTL probe in the next round.
+ *
+ * The probe's source is this node's address in the pod network, so a network that refuses pod
+ * addresses drops it. That also decides the case of a peer that has only ever answered at its node
+ * address. If it answers no TTL probe either, it does not merely ignore echo requests: it is
+ * "blocked", and becomes REACH_SILENT.
  */
 
 #include "backend/backend.h"
 #include "model/reach.h"
 
-#define REACH_EACH_SIDE	   4 /* of the ring; 3 with two families, and 2 by the other one */
+#define REACH_EACH_SIDE	   4 /* peers on each side of the ring; dual-stack has 3, and 2 more paths */
 #define REACH_EVERY_MS	   20000
-#define REACH_RETRY_MS	   3000
-#define REACH_MEASURING_MS 1000
-#define REACH_LARGE_ROUNDS 6 /* every two minutes */
+#define REACH_RETRY_MS	   3000 /* at the start, and until a loss is confirmed */
+#define REACH_MEASURING_MS 1000 /* while an MTU or checksums are being measured */
+#define REACH_LARGE_ROUNDS 6	/* every two minutes */
 
 #define REACH_SMALL_BYTES   64
-/* No link between nodes carries less than 1280 bytes, the least for IPv6 and what VPNs choose. An
- * overlay takes 50 of them. */
+/* The smallest path MTU that is plausible. No link between nodes carries less than 1280 bytes,
+ * which is the minimum for IPv6 and what VPNs choose. An overlay takes 50 of them. */
 #define REACH_MIN_MTU_BYTES 1230
 
 struct reach {
 	struct reach_peer peers[REACH_PEERS];
 	size_t n;
 	uint16_t round;
-	struct ip gateway[IPV__COUNT];			  /* as `to` of a peer */
-	struct cidr network[IPV__COUNT], own[IPV__COUNT]; /* of all pods; of those here */
-	uint32_t mtu_bytes[IPV__COUNT];			  /* of pods, as the links say */
-	bool has_overlay; /* what comes from a node's own address is not of the pods' network */
-	bool measured;	  /* all peers, once */
-	bool sends_ttl_to_all; /* all peers get REACH_UDP_TTL in the next round */
-	/* Who makes the checksums: LINK_SUMS_SOFTWARE after they got damaged, LINK_SUMS_CARD while
-	 * the card is tried again. */
+	struct ip gateway[IPV__COUNT]; /* this node's address in the pod network */
+	struct cidr network[IPV__COUNT], own[IPV__COUNT]; /* the pod network; this node's subnet */
+	uint32_t mtu_bytes[IPV__COUNT];			  /* of pods, according to the interfaces */
+	/* Pod traffic always uses an overlay, so a packet from a node address says nothing about
+	 * it. */
+	bool has_overlay;
+	bool measured;	       /* the first measurement of sizes and checksums has ended */
+	bool sends_ttl_to_all; /* all peers get a TTL probe in the next round */
+	/* See "Checksum offload" above. */
 	enum link_sums sums;
-	uint8_t n_retest_rounds; /* rounds of this try */
+	uint8_t n_retest_rounds; /* so far, in the state LINK_SUMS_CARD */
 };
 
 enum reach_packet {
 	REACH_ECHO,
-	REACH_UDP,
-	REACH_UDP_SOFTWARE, /* with a checksum made in software */
-	REACH_UDP_TTL,	    /* the same with a TTL of 1, from `gateway` to an address of its pods */
+	REACH_UDP, /* to a closed port, with an offloaded checksum; the answer is an ICMP error */
+	REACH_UDP_SOFTWARE, /* the same with a checksum computed in software */
+	REACH_UDP_TTL,	    /* the TTL probe; its checksum is computed in software, too */
 };
 
 struct reach_probe {
@@ -79,33 +134,37 @@ struct reach_probe {
 	uint32_t size_bytes; /* with the IP header */
 };
 
-#define REACH_MAX_PROBES 9
+#define REACH_MAX_PROBES 9 /* for one peer in one round */
 
-/* Chooses the peers to watch. What is known of those that stay is kept. O(n). */
+/* Chooses the peers to probe, in O(n). Peers that were chosen before keep their results. */
 void reach_choose_peers(struct reach *r, const struct netconf *net, const struct lease *own,
 			const struct peer *peers, size_t n);
-/* Another uplink, or another MTU: forgets what was measured about sizes and checksums. */
+/* Forgets the measured sizes and checksum results. Call it when the uplink or its MTU changes. */
 void reach_reset_sizes(struct reach *r, const uint32_t mtu_bytes[IPV__COUNT]);
-/* Begins a round, and returns its number. The caller sends these packets to each peer. */
+/* Begins a round, and returns its number, which the probes must carry. */
 uint16_t reach_begin_round(struct reach *r);
+/* Lists this round's probes for the peer with this index, and returns their number. */
 size_t reach_list_probes(const struct reach *r, size_t peer,
 			 struct reach_probe ret[REACH_MAX_PROBES]);
-/* An answer to this packet of this round (`to` has answered), or a request from there. */
+/* Records the answer to a probe. It is ignored unless `round` is the current round. */
 void reach_take_answer(struct reach *r, const struct reach_probe *probe, uint16_t round,
 		       uint32_t took_us);
-/* This node itself has refused the packet, so it says nothing about the way. */
+/* Records that this node's kernel has refused to send a probe. A TTL probe then does not count as
+ * lost. */
 void reach_not_sent(struct reach *r, const struct reach_probe *probe);
+/* Records an echo request from another node. */
 void reach_take_request(struct reach *r, const struct ip *from, uint64_t now_ms);
-/* Returns the silent peer of which this echo is the first sign of life, as after its reboot; NULL =
- * none. Call it before the echo is recorded. */
+/* Returns the silent peer for which this echo is the first sign of life, as after its reboot; NULL
+ * = none. Call it before the echo is recorded. */
 const struct reach_peer *reach_find_returning(const struct reach *r, const struct ip *from,
 					      bool is_request, uint64_t now_ms);
 bool reach_has_silent_peer(const struct reach *r);
-/* The time for answers is over. */
+/* Ends the round: counts unanswered probes as lost, and updates the state of each peer. */
 void reach_end_round(struct reach *r, uint64_t now_ms);
-/* Nothing is known of the first peers before a few rounds have ended. */
+/* Computes the route MTUs and the offload setting that the results require. It lists no MTUs until
+ * the first measurement has ended. */
 void reach_find_needs(const struct reach *r, struct reach_needs *ret);
-/* How long to wait until the next round. */
+/* Returns the time until the next round. */
 uint64_t reach_wait_ms(const struct reach *r);
 
 #endif

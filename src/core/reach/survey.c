@@ -7,7 +7,7 @@
 #include "backend/node_of.h"
 
 #define TRIES	    2
-#define EXACT_BYTES 4
+#define EXACT_BYTES 4		/* the precision at which the search ends */
 #define NOT_LINUX   "not-linux" /* in place of a version */
 
 bool survey_write(const struct netconf *net, const struct peer *peer, bool v6, uint32_t mtu_bytes,
