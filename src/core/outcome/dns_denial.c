@@ -8,8 +8,9 @@
 #define CLIENT_KINDS \
 	(NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) | NETPOL_BIT(NETPOL_POD))
 
-/* Returns the ClusterNetworkPolicies for judging egress. It returns none if one of them depends on
- * the labels of clients, because those of other nodes may not be known. */
+/* Returns the ClusterNetworkPolicies by which a client's egress is evaluated. It returns none if
+ * one of them selects clients by label, because the labels of pods on other nodes may be
+ * unknown. */
 static struct judge_policies egress_tiers(const struct store *s, struct arena *a)
 {
 	struct judge_policies all = {.store = s};
@@ -26,6 +27,8 @@ static struct judge_policies egress_tiers(const struct store *s, struct arena *a
 	return all;
 }
 
+/* Returns the verdict for one client's query: that of its egress if it is final, or else that of
+ * the server's ingress. */
 static struct judge_reason judge_client(const struct judge_policies *tiers,
 					const struct judge_pod *server,
 					const struct netpol_item *client,

@@ -114,7 +114,8 @@ void firewall_paths_format_ports(const struct published_ports *ports, struct tex
 	for (size_t i = 0; i < ports->n; i++)
 		n_wanted += ports->v[i].has_worked || is_open(&ports->v[i]);
 	for (const struct published_port *p = ports->v; p < ports->v + ports->n; p++) {
-		/* A port has no rule after a reboot either, so it stays while there is room. */
+		/* A port without a DNAT rule is forgotten only if the file is full, because the
+		 * rules are also missing right after a reboot. */
 		const bool makes_room =
 			p->has_worked && !p->has_rule && n_wanted > FIREWALL_PATHS_PORTS;
 
@@ -125,7 +126,7 @@ void firewall_paths_format_ports(const struct published_ports *ports, struct tex
 	}
 }
 
-/* ---- the judgment ---- */
+/* ---- the result ---- */
 
 static const struct published_port *find_closed_port(const struct published_ports *ports)
 {
@@ -153,8 +154,8 @@ bool firewall_paths_is_failing(const struct firewall_paths *f)
 	return f->n_internet_closed || f->n_port_closed;
 }
 
-/* Returns whether a probe has failed, too. A rule that drops that much is better named by a trace
- * of that probe. */
+/* Returns whether a probe has found a fault, too. This module then reports nothing, because a trace
+ * of that probe identifies the rule better. */
 static bool has_failed_probe(const struct status *s)
 {
 	const unsigned probed = OUTCOME_BIT(OUTCOME_POD_TO_POD) | OUTCOME_BIT(OUTCOME_SERVICES) |

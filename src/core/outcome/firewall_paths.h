@@ -1,24 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_FIREWALL_PATHS_H
 #define CORE_OUTCOME_FIREWALL_PATHS_H
-/* Judges whether the node's firewall has closed a path into or out of the cluster. No probe can
- * take these paths, so the rules are evaluated, and nothing is sent.
+/* Checks whether the node's firewall has closed a path into or out of the cluster. No probe can
+ * take these paths, so the agent evaluates the rules, and sends nothing.
  *
- * A firewall may block either path on purpose. So only what has worked counts: the path to the
- * internet if the rules have passed it, and a NodePort or host port if it has also served a client
- * outside the cluster. A path is closed only if the rules drop the packets of all senders. */
+ * A firewall may block either path on purpose, so only a path that has worked can be a fault:
+ *
+ *   - The path from pods to the internet has worked if the rules have ever passed it.
+ *
+ *   - A NodePort or host port has worked if the rules have passed it, and conntrack has shown an
+ *     outside client that got a reply from it.
+ *
+ * A path is closed only if the rules drop the packets of all senders.
+ */
 
 #include "core/outcome/observation.h"
 #include "core/outcome/outside_hosts.h"
 #include "model/firewall/fw_verdict.h"
 
-#define FIREWALL_PATHS_PORTS	  8 /* a firewall seldom closes only some of them */
+#define FIREWALL_PATHS_PORTS	  8 /* ports to remember; a firewall seldom closes only a few */
 #define FIREWALL_PATHS_LINE_SIZE  sizeof("65535/tcp\n")
 #define FIREWALL_PATHS_FILE_SIZE  (FIREWALL_PATHS_PORTS * FIREWALL_PATHS_LINE_SIZE)
 /* In the state directory: the ports that have worked, such as "30080/tcp", one in each line. */
 #define FIREWALL_PATHS_PORTS_FILE "worked-ports"
 
-/* The ends of the paths, in the leading IP family. */
+/* The addresses and interfaces of both paths, in the leading IP family. */
 struct firewall_ends {
 	struct cidr network, subnet; /* of all pods, and of this node's */
 	struct ip address;	     /* of the uplink */
@@ -30,7 +36,7 @@ struct firewall_ends {
 /* The rule or chain policy that drops a packet. */
 struct firewall_drop {
 	char place[200];   /* such as "rule 3 of the chain FORWARD"; "" = nothing drops it */
-	char command[200]; /* lists that chain; "" = its name cannot be quoted */
+	char command[200]; /* that lists the chain; "" = the chain's name cannot be quoted */
 };
 
 /* A port of the node that DNAT forwards to pods. */
@@ -44,7 +50,7 @@ struct published_port {
 };
 
 struct published_ports {
-	/* Those that have worked come first. The others have been seen in conntrack. */
+	/* The ports that have worked come first. The others are new, and were seen in conntrack. */
 	struct published_port v[2 * FIREWALL_PATHS_PORTS];
 	size_t n;
 };
@@ -77,18 +83,19 @@ struct fw_packet firewall_paths_to_pods(const struct firewall_ends *e,
 
 /* Adds the ports of FIREWALL_PATHS_PORTS_FILE. It skips other lines. */
 void firewall_paths_parse_ports(const char *text, struct published_ports *ret);
-/* Adds the destination port of a connection that has DNAT and an answer, if that has come from
- * outside the cluster to the node's address. */
+/* Adds the destination port of a connection from outside the cluster to the node's address. Other
+ * connections are ignored. The caller passes only those that have DNAT and a reply. */
 void firewall_paths_add_connection(const struct firewall_ends *e, const struct service_attempt *a,
 				   struct published_ports *ret);
-/* Writes the file's next content, after the evaluation of all ports. */
+/* Writes the new content of FIREWALL_PATHS_PORTS_FILE. Call it after all ports are evaluated. */
 void firewall_paths_format_ports(const struct published_ports *ports, struct text *t);
 
-/* ---- the judgment ---- */
+/* ---- the result ---- */
 
+/* Records one evaluation of the rules. */
 void firewall_paths_take(struct firewall_paths *f, const struct firewall_verdicts *v,
 			 const struct worked *worked);
-/* Returns whether the next round should come early, to confirm a failure or to see its end. */
+/* Returns whether the last evaluation found a path closed that has worked before. */
 bool firewall_paths_is_failing(const struct firewall_paths *f);
 /* Adds the conditions. Call it after all probes have added theirs. */
 void firewall_paths_status(const struct firewall_paths *f, const struct worked *worked,

@@ -71,6 +71,7 @@ struct fw_packet host_ports_packet(const struct host_port *p)
 	};
 }
 
+/* Returns whether a rule of portmap sends the port to another address than the pod's. */
 static bool is_stale(const struct host_port *p, const struct host_port_rule *rule)
 {
 	return ip_is_set(&p->pod_ip) && ip_is_set(&rule->portmap_to) &&

@@ -1,14 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_HOST_PORTS_H
 #define CORE_OUTCOME_HOST_PORTS_H
-/* Finds the host ports of running pods that have lost their DNAT rule, whichever program wrote it,
- * or whose connections go to an earlier sandbox, because portmap has left that one's rule.
+/* Finds the host ports of running pods that no longer work, whichever program wrote their DNAT
+ * rules. Each port is in one of these states:
  *
- * Only a port that has had a rule can lose it. So nothing is reported about a port that the CNI
- * configuration does not implement, or whose hostIP makes no sense, and no Pod can raise the alarm.
+ * no rule yet   The port has never had a rule. This is no fault: the CNI configuration may not
+ *               implement host ports, or the hostIP may be wrong. So no Pod can cause an alarm by
+ *               its own spec.
  *
- * A check is host_ports_begin(), host_ports_add() for each pod, host_ports_end(), and then
- * host_ports_judge() with the firewall's answers for host_ports_packet(). */
+ * working       The port has its rule (`had_rule`).
+ *
+ * missing       The pod runs, and the port's rule is gone (`missing_ms`). Or portmap has left a
+ *               stale rule, which leads to an earlier sandbox. Nothing is reported yet.
+ *
+ * lost          The rule has been missing or stale for HOST_PORTS_AGAIN_MS (`is_lost`). This is a
+ *               fault.
+ *
+ * One check calls host_ports_begin(), host_ports_add() for each pod, and host_ports_end(). The
+ * caller then finds the rule for each port's host_ports_packet(), and passes these rules to
+ * host_ports_judge().
+ */
 
 #include "base/map.h"
 #include "model/firewall/fw_verdict.h"
@@ -16,7 +27,8 @@
 #include "model/node_pod.h"
 
 #define HOST_PORTS_EVERY_MS 30000
-/* A loss must last so long: kubelet reports the end of a sandbox after its rules are gone. */
+/* A rule must be missing for so long, because kubelet reports the end of a sandbox only after its
+ * rules are gone. */
 #define HOST_PORTS_AGAIN_MS 15000
 
 /* A host port in one IP family. */
@@ -60,9 +72,11 @@ static inline struct host_port *host_ports_at(const struct host_ports *h, size_t
 
 /* Returns the first packet of a connection to the port from outside the node. */
 struct fw_packet host_ports_packet(const struct host_port *p);
-/* Takes for each port the rule for that packet. Returns how long to wait for the next check. */
+/* Updates the state of each port, and returns the time until the next check. rules[i] is the rule
+ * for the packet of host_ports_at(h, i). */
 uint64_t host_ports_judge(struct host_ports *h, const struct host_port_rule *rules,
 			  uint64_t now_ms);
+/* Adds a condition about the first lost port, if there is one. */
 void host_ports_conditions(const struct host_ports *h, struct conditions *ret);
 
 #endif

@@ -34,7 +34,8 @@ static bool needs_port(const struct node_pods *p, const struct node_pod *pod)
 	return p->bridge[0] && pod->state == NODE_POD_STARTED && strcmp(pod->link, p->bridge) == 0;
 }
 
-/* Counts the started pods that the node routes to the bridge, beyond its working ports. */
+/* Returns how many pods lack an interface: those that need a bridge port, less the ports that are
+ * up. */
 static size_t count_lost(const struct node_pods *p)
 {
 	const size_t n_up = p->interfaces.n_bridged - p->interfaces.n_down;
@@ -101,7 +102,7 @@ void node_pods_remove(struct node_pods *p, uint64_t id, uint64_t now_ms)
 	if (!w)
 		return;
 	if (w->pod.state == NODE_POD_WAITING && w->pod.has_network_annotation)
-		p->first_attempt_ms = p->last_attempt_ms = 0; /* they may have been its own */
+		p->first_attempt_ms = p->last_attempt_ms = 0; /* they may have been for this pod */
 	p->n_need_port -= needs_port(p, &w->pod);
 	map_remove(&p->all, w);
 	update_lost_since(p, true, now_ms);
@@ -202,15 +203,17 @@ static bool is_past_grace(const struct node_pods *p, uint64_t since_ms, uint64_t
 	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_GRACE_MS;
 }
 
-/* Returns whether the runtime has tried in vain to set up a pod's network since `since_ms`. */
+/* Returns whether the runtime has tried and failed to set up a pod's network since `since_ms`. */
 static bool has_failed_attempt(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
 {
 	const size_t n_interfaces = (size_t)p->interfaces.n_bridged + p->interfaces.n_ptp;
 
-	/* A delegate such as ipvlan leaves no interface on the node. */
+	/* With a delegate such as ipvlan, even running pods have no interface on the node. */
 	if (!p->first_attempt_ms || n_interfaces < count(p, NODE_POD_STARTED))
 		return false;
 	for (size_t i = 0; i < p->all.n; i++) {
+		/* The runtime or Multus may refuse a tenant's annotation, which is no fault of the
+		 * node. */
 		if (at(p, i)->pod.state == NODE_POD_WAITING && at(p, i)->pod.has_network_annotation)
 			return false;
 	}
@@ -304,6 +307,7 @@ static void add_shared(const struct node_pod *a, const struct node_pod *b, struc
 	condition_set_fix(c, TEMPLATE_OF("address", ip));
 }
 
+/* Returns the outcome unique_addresses, and reports the first two pods that share an address. */
 static struct outcome judge_addresses(const struct node_pods *p, struct status *s)
 {
 	for (size_t i = 0; i < p->all.n; i++) {
@@ -326,7 +330,7 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 	struct outcome *addresses = &s->outcomes[OUTCOME_UNIQUE_ADDRESSES];
 	struct condition *c;
 
-	/* Until the node moves, its Pods belong to the other pod network. */
+	/* Until the node is migrated, its Pods belong to the previous pod network. */
 	if (!conditions_find(&s->conditions, FAULT_MIGRATION_PENDING))
 		s->has_pods |= count(p, NODE_POD_WAITING) + count(p, NODE_POD_STARTED) > 0;
 	if (s->source_up && is_past_grace(p, p->unready_ms, s->now_ms)) {
@@ -342,6 +346,7 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 		new_pods->reason = addresses->reason = "this node has too many Pods";
 	} else {
 		*new_pods = judge_new_pods(p, s);
+		/* Reports running pods whose interface is missing or down. */
 		judge_interfaces(p, s);
 		judge_host_ports(p, s);
 		*addresses = judge_addresses(p, s);

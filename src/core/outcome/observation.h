@@ -1,14 +1,52 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_OBSERVATION_H
 #define CORE_OUTCOME_OBSERVATION_H
-/* Chooses whose result counts for a probe: that of the canary, or else that of the node. */
+/* Chooses whose result counts for a probe. This header also introduces the terms and states that
+ * all of core/outcome shares. docs/design/outcomes.md gives the reasons for the design.
+ *
+ *
+ * Terms
+ * =====
+ *
+ * outcome       Something that users need from the pod network, such as "pods reach Services".
+ *
+ * canary        A small pod on each node, which sends the probes as any pod would.
+ *
+ * round         One probe of each kind (model/health/round.h). If a probe of the canary fails, the
+ *               agent sends the same one from the node's network namespace.
+ *
+ * observation   The result that counts for one probe of a round. It is the canary's. The node's
+ *               result replaces it if there is no canary, or if a policy may deny the canary.
+ *
+ * worked        The record of what has ever succeeded on this node (model/health/worked.h). What
+ *               has never worked may be absent on purpose, such as internet access, so its failure
+ *               is no fault.
+ *
+ *
+ * States of a check
+ * =================
+ *
+ * ok            The last probe has succeeded. The next round follows after OBSERVATION_EVERY_MS.
+ *
+ * inconclusive  No probe was sent, or its failure proves nothing. The outcome is unknown, and has a
+ *               reason.
+ *
+ * failing       The last probe has failed. The outcome is unknown, and the next round follows after
+ *               OBSERVATION_RETRY_MS.
+ *
+ * fault         OBSERVATION_FAILURES probes in a row have failed, so the check adds a condition.
+ *               Rounds stay as frequent as before, to notice the recovery, and the *_is_failing()
+ *               functions still return true.
+ *
+ * No check sets OUTCOME_FAILING itself. status_conclude() derives that from the conditions.
+ */
 
 #include "model/health/outcome.h"
 #include "model/health/round.h"
 
 #define OBSERVATION_EVERY_MS   30000
-#define OBSERVATION_RETRY_MS   12000 /* while a probe fails */
-#define OBSERVATION_BACKOFF_MS 300000
+#define OBSERVATION_RETRY_MS   12000  /* while a probe fails */
+#define OBSERVATION_BACKOFF_MS 300000 /* between tries of what is absent or has never worked */
 /* So many failures in a row are a fault. With the canary's and the node's timeout, that is at most
  * 30 + 12 + 12 + 3 + 3 s after an outage began. */
 #define OBSERVATION_FAILURES   3
@@ -16,13 +54,14 @@
 struct observation {
 	enum outcome_observer by;
 	struct round_probe probe;
-	enum service_reply of_node; /* for comparison, if it is by the canary */
+	enum service_reply of_node; /* the node's result, if `probe` is the canary's */
 };
 
-/* `canary` is all zero if there is none. The node stands in if a policy may deny the canary. */
+/* Returns the result that counts for this probe. `canary` is all zero if there is no canary. */
 struct observation observation_choose(enum round_probe_id id, const struct round *canary,
 				      const struct round *node);
-/* Returns whether the node's result is needed, to stand in or for comparison. */
+/* Returns whether the node must send the probes, too: to replace the canary's results, or to
+ * compare a failure with. */
 bool observation_needs_node(const struct round *canary);
 /* Returns whether the probe was sent, and has failed although no policy denies it. */
 bool observation_has_failed(enum round_probe_id id, const struct observation *o);
@@ -31,7 +70,7 @@ bool observation_is_only_for_pods(enum round_probe_id id, const struct observati
 /* Returns the probe for the status, which borrows its name from `o`. */
 struct outcome_probe observation_probe(const struct observation *o);
 
-/* Makes an outcome unknown that is ok. `reason` is a literal. */
+/* Changes an outcome from ok to unknown, and leaves any other alone. `reason` is a literal. */
 void observation_make_unknown(struct outcome *o, const char *reason);
 
 #endif

@@ -27,7 +27,7 @@ struct service_address outside_hosts_target(const struct outside_hosts *h,
 
 	if (!settings->has_address || ip_is_set(&settings->address.ip))
 		return settings->address;
-	/* The gateway of a cloud answers nothing. */
+	/* The name server is the fallback, because the gateways of clouds answer nothing. */
 	if (is_usable(name_server, route) && (h->is_name_servers_turn || !has_gateway))
 		return (struct service_address){*name_server, SERVICE_DNS_PORT};
 	return has_gateway ? (struct service_address){*gateway, SERVICE_DNS_PORT}
@@ -55,7 +55,8 @@ void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 	const bool has_failed = observation_has_failed(ROUND_OUTSIDE_ADDRESS, o);
 	const bool lacks_route = is_route_missing(route) || is_misrouted(route);
 
-	/* Of a series of failures, the first one is at the host that has answered before. */
+	/* Keep the first failure of a series, because it names the host that has answered before. A
+	 * failure that only pods have replaces it. */
 	if (!has_failed || !h->n_failed || observation_is_only_for_pods(ROUND_OUTSIDE_ADDRESS, o))
 		h->last = *o;
 	h->route = *route;
@@ -74,8 +75,8 @@ static bool has_lost_route(const struct outside_hosts *h, const struct worked *w
 	return h->n_misrouted && (is_misrouted(&h->route) || worked->has[WORKED_DEFAULT_ROUTE]);
 }
 
-/* Returns whether the host may just have stopped answering, as a router does that gets a firewall:
- * it ignores the node, too, and yet the outside is reachable. */
+/* Returns whether the host may merely ignore probes now, as a router does that gets a firewall.
+ * That is likely if it ignores the node, too, while outside names still resolve. */
 static bool may_ignore_probes(const struct outside_hosts *h)
 {
 	return h->has_other_evidence &&
@@ -150,8 +151,8 @@ static void add_unreached(const struct observation *o, const struct worked *work
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
-/* Returns the outcome without its probe. For an outside that has never answered, it is one that
- * reports omit. */
+/* Returns the outcome without its probe. If no outside host has ever answered, the outcome usually
+ * has no reason, so that reports omit it (outcome_is_omitted()). */
 static struct outcome judge(const struct outside_hosts *h, const struct worked *worked)
 {
 	const bool has_answered = h->last.by != OUTCOME_BY_NOBODY &&

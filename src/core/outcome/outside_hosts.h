@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_OUTSIDE_HOSTS_H
 #define CORE_OUTCOME_OUTSIDE_HOSTS_H
-/* Judges whether pods reach hosts outside the cluster.
+/* Checks whether pods reach hosts outside the cluster, in two ways:
  *
- * A connection goes to a host that the node already uses. No packet goes to the internet: only
- * the route that a pod's packet would take there is evaluated. What has never worked may be left
- * out on purpose, and gets a note. */
+ *   - A probe connects to a host that the node already uses: its gateway or its name server.
+ *     --probe-address chooses another host.
+ *
+ *   - The agent looks up the route that a pod's packet would take to the internet, and sends
+ *     nothing.
+ *
+ * A host or route that has never worked may be absent on purpose, so it gets only a note.
+ */
 
 #include "core/outcome/observation.h"
 #include "model/health/status.h"
 #include "model/health/worked.h"
 #include "model/route_lookup.h"
 
-/* What the node's routes say about a pod's packet to the internet. */
+/* The result of the route lookup for a pod's packet to the internet. */
 struct outside_route {
 	struct ip from, to;
 	struct route_lookup lookup;
@@ -24,8 +29,8 @@ struct outside_hosts {
 	struct observation last;
 	struct outside_route route;
 	unsigned n_failed, n_misrouted; /* rounds in a row */
-	bool is_name_servers_turn;	/* changes with each failure */
-	/* The host is not the user's choice, and outside names resolve. The caller sets it. */
+	bool is_name_servers_turn;	/* and not the gateway's; flips after each failure */
+	/* Set by the caller: outside names resolve, and --probe-address names no host. */
 	bool has_other_evidence;
 	const char *pause; /* why nothing is sent; NULL = something is */
 	uint64_t observed_ms;
@@ -39,11 +44,11 @@ struct service_address outside_hosts_target(const struct outside_hosts *h,
 					    const struct round_outside *settings,
 					    const struct outside_route *route,
 					    const struct ip *name_server);
-/* Takes the results of a round, and marks in `works` what has worked. */
+/* Records the results of a round, and marks in `works` what has worked. */
 void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 			const struct outside_route *route, uint64_t now_ms,
 			bool works[WORKED__COUNT]);
-/* Returns whether the next round should come early, to confirm a failure or to see its end. */
+/* Returns whether the last round has lost a host or route that should work. */
 bool outside_hosts_is_failing(const struct outside_hosts *h, const struct worked *worked);
 /* Fills in the outcome, and adds its conditions. */
 void outside_hosts_status(const struct outside_hosts *h, const struct worked *worked,

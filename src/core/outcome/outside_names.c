@@ -34,6 +34,8 @@ static bool is_resolved(const struct observation *o)
 	return o->by != OUTCOME_BY_NOBODY && round_is_expected(ROUND_OUTSIDE_NAME, o->probe.reply);
 }
 
+/* Returns whether a query has failed. NXDOMAIN counts only if an outside name has had a record
+ * before. */
 static bool has_failed(const struct observation *o, const struct worked *worked)
 {
 	if (o->probe.reply == SERVICE_REPLY_NO_NAME)
@@ -66,11 +68,13 @@ void outside_names_take(struct outside_names *n, const struct round *canary,
 	const struct observation own = observation_choose(ROUND_OUTSIDE_NAME, canary, node);
 	const struct observation at_pod = observation_choose(ROUND_DNS_POD, canary, node);
 	const struct observation search = observation_choose(ROUND_SEARCH_DOMAIN, canary, node);
-	/* A name server that answers nothing is the subject of core/outcome/service_check.h. */
+	/* If cluster names fail, too, core/outcome/service_check.h reports that instead. */
 	const bool has_own_failed =
 		inside.probe.reply == SERVICE_REPLY_ARRIVED && has_failed(&own, worked);
 	const bool has_pod_failed = has_failed(&at_pod, worked);
 
+	/* Counts the wildcard answers in a row. Without one, the next search domain takes its
+	 * turn. */
 	take_search(n, &search);
 	if (own.by == OUTCOME_BY_NOBODY && at_pod.by == OUTCOME_BY_NOBODY)
 		return;

@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_OUTSIDE_NAMES_H
 #define CORE_OUTCOME_OUTSIDE_NAMES_H
-/* Judges whether pods resolve names outside the cluster, and get the right addresses for them.
+/* Checks whether pods resolve names outside the cluster, and get the right addresses for them. A
+ * round has three queries for this:
  *
- * Two queries ask for the outside name: a pod's own, and one to a DNS pod of this node, because
- * the Service hides a single replica that fails. A third asks for that name below a search domain,
- * as a pod does first.
+ * ROUND_OUTSIDE_NAME    The outside name, at the name server that pods use.
  *
- * An upstream server may filter the default name. So after NXDOMAIN a second name takes its turn,
- * and only a server that has lost both is a fault. */
+ * ROUND_DNS_POD         The same name, directly at a DNS pod of this node. The Service would hide a
+ *                       single replica that fails.
+ *
+ * ROUND_SEARCH_DOMAIN   The same name below a search domain, which is what a pod's resolver tries
+ *                       first. Only a wildcard record answers it, and gives pods wrong addresses.
+ *
+ * An upstream server may filter the default name. So after NXDOMAIN the next round uses a second
+ * name, and NXDOMAIN is a fault only if both names get it.
+ */
 
 #include "core/outcome/observation.h"
 #include "model/health/status.h"
@@ -17,29 +23,32 @@
 
 /* Zero is ready to use. */
 struct outside_names {
-	char queried_pod[NODE_POD_NAME_SIZE]; /* that ROUND_DNS_POD goes to; the caller sets it */
+	char queried_pod[NODE_POD_NAME_SIZE]; /* the target of ROUND_DNS_POD; the caller sets it */
 	struct observation failed, wildcard;
 	char dns_pod
-		[NODE_POD_NAME_SIZE];  /* at which it has failed; "" = at the pods' name server */
+		/* The DNS pod at which the query has failed; "" = it has failed at the pods' name
+		 * server. */
+		[NODE_POD_NAME_SIZE];
 	unsigned n_failed, n_wildcard; /* rounds in a row */
 	uint64_t queried_ms;
-	/* These choose the next DNS pod and search domain. One that fails keeps its turn. */
+	/* These choose the next DNS pod and search domain. One that fails is queried again. */
 	unsigned pod_turn;
 	uint8_t search_turn;
-	bool is_second_names_turn; /* changes with each NXDOMAIN */
+	bool is_second_names_turn; /* flips after each NXDOMAIN */
 };
 
 /* Returns the name for the next round. `setting` is that of --probe-name. */
 const char *outside_names_choose(const struct outside_names *n, const char *setting);
-/* Returns whether this round asks for the outside name. Where that has never worked, it is seldom
- * repeated, because CoreDNS logs each failure. */
+/* Returns whether this round queries the outside name. If that has never worked, it is repeated
+ * only every OBSERVATION_BACKOFF_MS, because CoreDNS logs each failure. */
 bool outside_names_is_due(const struct outside_names *n, const struct worked *worked,
 			  uint64_t now_ms);
-/* Takes the results of a round, and marks in `works` what has worked. */
+/* Records the results of a round, and marks in `works` what has worked. */
 void outside_names_take(struct outside_names *n, const struct round *canary,
 			const struct round *node, uint64_t now_ms, const struct worked *worked,
 			bool works[WORKED__COUNT]);
-/* Returns whether the next round should come early, to confirm a failure or to see its end. */
+/* Returns whether the last round had a failure or a wildcard answer. Failures no longer count once
+ * they have confirmed that this cluster has never resolved outside names. */
 bool outside_names_is_failing(const struct outside_names *n, const struct worked *worked);
 /* Adds the conditions. Call it after service_check_status(). */
 void outside_names_status(const struct outside_names *n, const struct worked *worked,

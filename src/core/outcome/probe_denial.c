@@ -21,6 +21,7 @@ static bool may_select_dns(const char *selector)
 	return true;
 }
 
+/* Returns whether a NetworkPolicy may isolate the DNS pods for ingress. */
 static bool may_isolate_dns(const struct judge_policies *all)
 {
 	for (size_t i = 0; i < all->n; i++) {

@@ -41,6 +41,7 @@ struct round_probe service_check_probe(const struct service_check *c)
 	if (c->id != SERVICE_DNS)
 		p.to = to;
 	else if (c->is_reverse && !c->worked->has[WORKED_CLUSTER_LOCAL])
+		/* Makes the probe a reverse lookup of the DNS server's own address. */
 		set_reverse_query(&p, &to); /* the node does not know the cluster's domain */
 	else
 		round_set_query(&p, &to, SERVICE_API_NAME, SERVICE_DNS_DOMAIN);
@@ -69,18 +70,19 @@ void service_check_pause(struct service_check *c, const char *reason)
 	set_unknown(c, reason);
 	update_unready(c, false, 0);
 	c->last = (struct observation){0};
-	c->outcome.is_pending = c->id == SERVICE_DNS; /* it needs only pods */
+	c->outcome.is_pending = c->id == SERVICE_DNS; /* DNS is probed once there are pods */
 	c->has_stray_query = false;
 }
 
-/* Returns whether the canary has lost a cluster DNS that has worked, and whose Service is gone. */
+/* Returns whether the DNS Service was deleted: cluster DNS has worked before, the canary probes it,
+ * and the API server has no such Service. */
 static bool is_dns_deleted(const struct service_check *c, const struct probed_service *s)
 {
 	return c->id == SERVICE_DNS && s->state == SERVICE_ABSENT &&
 	       c->last.by == OUTCOME_BY_CANARY && c->worked->has[WORKED_CLUSTER_LOCAL];
 }
 
-/* Returns why the Service need not answer; NULL = it should. */
+/* Returns why no answer can be expected from the Service; NULL = it should answer. */
 static const char *why_no_answer_is_expected(const struct service_check *c,
 					     const struct probed_service *s)
 {
@@ -99,7 +101,7 @@ static const char *why_no_answer_is_expected(const struct service_check *c,
 	return s->n_ready ? NULL : "the Service has no ready endpoint";
 }
 
-/* Returns why a probe that has not arrived proves nothing; NULL = it counts as lost. */
+/* Returns why a failed probe proves nothing; NULL = it counts as lost. */
 static const char *why_inconclusive(const struct service_check *c, bool has_proxy)
 {
 	const enum service_reply reply = c->last.probe.reply;
@@ -134,7 +136,7 @@ bool service_check_take_reply(struct service_check *c, const struct observation 
 	if (!round_is_expected(ROUND_INSIDE_NAME, of_node))
 		c->is_reverse = !c->is_reverse;
 	if (c->id == SERVICE_SUSPECT && !lacks_dnat_rule(o)) {
-		/* Whether it answers depends on its pods and their policies. */
+		/* Only missing rules count. A reply also depends on its pods and their policies. */
 		set_unknown(c, "its rules exist");
 		return false;
 	}
@@ -144,14 +146,14 @@ bool service_check_take_reply(struct service_check *c, const struct observation 
 		c->is_lost = false;
 		c->n_lost = 0;
 		update_unready(c, false, now_ms);
-		/* The last lookup may be older than the endpoints, and then lacks their port. */
+		/* Look up the DNS Service again if it had no endpoints yet, to learn their port. */
 		return c->service.knows_endpoints && !c->service.target_port &&
 		       c->id == SERVICE_DNS;
 	}
 	reason = why_inconclusive(c, has_proxy);
 	if (reason) {
 		set_unknown(c, reason);
-		/* Its endpoints still show an outage of DNS. */
+		/* A DNS Service without ready endpoints is a fault even without a probe. */
 		return c->id == SERVICE_DNS && c->service.state == SERVICE_FOUND;
 	}
 	c->is_lost = true;
@@ -216,8 +218,8 @@ static void add_unreachable(const struct service_check *check, struct conditions
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
-/* Adds the setting of kubelet that is wrong, if the canary fails, and the Service answers the
- * node. */
+/* Adds the cause of a DNS failure that only the canary has: a wrong setting of kubelet, or a
+ * node-local DNS cache that does not answer. */
 static void add_wrong_setting(const struct service_check *check, struct conditions *ret)
 {
 	const struct round_probe *p = &check->last.probe;
@@ -281,8 +283,9 @@ static void add_unanswered(const struct service_check *check, struct conditions 
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
-/* Returns whether the DNS Service is silent for pods and node, although it has endpoints. Unlike
- * the API server, these are pods, as behind most Services. */
+/* Returns whether the DNS Service answers neither pods nor the node, although it has ready
+ * endpoints. Other Services may then fail, too, even if the Service kubernetes works: like most
+ * Services, and unlike that one, DNS has pods as its endpoints. */
 static bool may_show_service_outage(const struct service_check *c)
 {
 	return c->id == SERVICE_DNS && c->n_lost && c->service.n_ready &&

@@ -7,7 +7,8 @@
 #define SHORTEST_PREFIX_V4 12
 #define SHORTEST_PREFIX_V6 64
 
-/* Returns the largest network whose first address is `api`. It covers the Service network. */
+/* Returns the largest network whose first host address is `api`. The agent does not know the
+ * Service network, but this one covers it. */
 static struct cidr widest_network(const struct ip *api)
 {
 	struct cidr network = {.ip = *api,

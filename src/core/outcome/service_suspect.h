@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_SERVICE_SUSPECT_H
 #define CORE_OUTCOME_SERVICE_SUSPECT_H
-/* Chooses a Service whose rules may be missing although the Service kubernetes works, as when
- * kube-proxy no longer syncs.
+/* Searches conntrack for a suspect: a Service whose rules may be missing although the Service
+ * kubernetes works, as when kube-proxy no longer syncs.
  *
  * A connection to such a Service leaves the node without DNAT, and gets no answer. Any pod can make
- * one, so it is only a hint: the API server and a probe must confirm it. Several addresses take
- * turns, so that the clients of a deleted Service hide no other one.
+ * such a connection, so it is only a hint, which the API server and a probe must confirm. Several
+ * suspects take turns, so that the clients of a deleted Service cannot hide another one.
  *
- * The same search notices unanswered queries to another name server than the DNS Service, as with a
- * wrong clusterDNS. The agent's own queries then say nothing about pods. */
+ * The same search notices stray queries: unanswered DNS queries of pods to another name server than
+ * the DNS Service, as with a wrong clusterDNS. The agent's own queries then say nothing about pods.
+ */
 
 #include "core/outcome/node_pods.h"
 #include "model/service.h"
@@ -17,8 +18,8 @@
 struct service_suspects {
 	struct cidr services, pods;
 	struct service_address previous;
-	struct service_address lowest,
-		next;			 /* the lowest of all, and the lowest above `previous` */
+	/* The lowest suspect of all, and the lowest above `previous`. */
+	struct service_address lowest, next;
 	const struct node_pods *clients; /* the caller sets it */
 	bool has_stray_query;
 };
@@ -26,6 +27,7 @@ struct service_suspects {
 /* Begins a search. `api`: the ClusterIP of the Service kubernetes. `pods`: the pod network. */
 struct service_suspects service_suspects_begin(const struct ip *api, const struct cidr *pods,
 					       const struct service_address *previous);
+/* Adds a connection from conntrack that has neither DNAT nor a reply. */
 void service_suspects_add(struct service_suspects *s, const struct service_attempt *a);
 /* Returns the address to check now; unset = none. */
 struct service_address service_suspects_choose(const struct service_suspects *s);
