@@ -6,6 +6,7 @@ static bool has_open_event(const struct announce *a)
 	return a->written.count && !a->written.is_over;
 }
 
+/* Returns whether the open Event already reports the current problem. */
 static bool is_repeat(const struct announce *a)
 {
 	const bool is_same_fault =
@@ -14,7 +15,7 @@ static bool is_repeat(const struct announce *a)
 	return has_open_event(a) && is_same_fault && a->current.unready == a->written.unready;
 }
 
-/* Returns when the present problem is worth an Event. */
+/* Returns when the current problem must be written. */
 static uint64_t due_ms(const struct announce *a)
 {
 	if (is_repeat(a))

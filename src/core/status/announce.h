@@ -1,13 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_STATUS_ANNOUNCE_H
 #define CORE_STATUS_ANNOUNCE_H
-/* Which problems the cluster learns by an Event of this node, and when.
+/* Decides when this node's problem is written as a Kubernetes Event. Each node has one such Event,
+ * and is in one of these states:
  *
- * A problem is worth an Event after ANNOUNCE_AFTER_MS: a restart of the agent takes less. Another
- * kind of problem replaces it after the same time, and its end is told at once. While it lasts, its
- * Event is counted up every ANNOUNCE_EVERY_MS.
+ * quiet     The node has no problem, and nothing is written.
  *
- * That pods are cut off is told at once: probes take most of a minute to prove it.
+ * pending   The node has a problem that is not written yet. It is written after ANNOUNCE_AFTER_MS,
+ *           which is longer than a restart of the agent takes. A problem that ends earlier is never
+ *           written.
+ *
+ * open      The problem is written. While it lasts, the Event's count grows every
+ *           ANNOUNCE_EVERY_MS. Another kind of problem replaces it, but at the earliest
+ *           ANNOUNCE_AFTER_MS after the last write.
+ *
+ * over      The problem of an open Event has ended. That is written at once, and the node is quiet
+ *           again.
+ *
+ * FAULT_PODS_CUT_OFF does not wait in the pending state, because the probes have already taken most
+ * of a minute to prove it.
  */
 
 #include "model/health/status.h"
@@ -28,16 +39,18 @@ struct announce {
 	struct announce_event current, written;
 };
 
+/* Records the node's current problem, or that it has none. */
 void announce_update(struct announce *a, const struct status *s, uint64_t now_ms);
-/* The cluster can be told from now on. A problem counts from now: without the API server all nodes
- * have one, which ends with this. */
+/* Restarts the wait of a pending problem. Call it when Events can be written again. While the API
+ * server is down, every node has a problem, and it ends a moment after the server's return. */
 void announce_begin(struct announce *a, uint64_t now_ms);
-/* Assumes that an earlier agent has left an Event, whose end must be told. It may be repeated. */
+/* Assumes that an earlier agent has left an open Event, whose end must be written. Further calls
+ * have no effect. */
 void announce_adopt(struct announce *a);
-/* The last Event was not written. */
+/* Records that the last write has failed, so that it is repeated. */
 void announce_retry(struct announce *a);
-/* The Event to write now. NULL = none; ask again at *ret_wake_ms, or if that is 0 when something
- * new was learnt. */
+/* Returns the Event to write now, or NULL. After NULL, call it again at *ret_wake_ms, or if that is
+ * 0, after the next announce_update(). */
 const struct announce_event *announce_next(struct announce *a, uint64_t now_ms,
 					   uint64_t *ret_wake_ms);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the planner knows, as facts (model/health/facts.h). Doctor shows them as proof. */
+/* Writes the planner's state as facts (model/health/facts.h), which doctor shows as proof. */
 
 #include <inttypes.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "core/status/health.h"
 #include "model/health/facts.h"
 
-/* "none", or the number. */
+/* Adds a fact whose value is the number, or "none" for 0. */
 static void add_count(struct text *facts, const char *name, size_t n)
 {
 	if (n)
@@ -125,7 +125,7 @@ static void add_no_masq(const struct planner_conf *c, const struct ip *ip, struc
 		facts_add(facts, FACT_NAME("agent/no-masq/%s", ip_format(ip, buf)), "%s", flag);
 }
 
-/* The conditions name only the first few. */
+/* Adds why this peer gets no route. The status has that only for the first few such peers. */
 static void add_left_out(struct planner *pl, const struct peer *p, const struct ip *ip,
 			 struct text *facts)
 {
@@ -152,6 +152,7 @@ void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts
 			add_peers(l, facts);
 		return;
 	}
+	/* Adds the flag that exempts this destination from masquerading, if there is one. */
 	add_no_masq(&pl->conf, ip, facts);
 	if (l->have_own && node_of_has(&l->own, ip)) {
 		node_of_fact(ip, &l->own, PEER_OURS, facts);

@@ -110,8 +110,8 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 			"This kernel has no nf_tables, so no rule drops unencrypted pod traffic");
 }
 
-/* Returns whether all peers answer probes or are down. These may be newer than the last dump of
- * handshakes. */
+/* Returns whether all peers answer probes or are down. The probes may be newer than the last dump
+ * of WireGuard's handshakes. */
 static bool all_peers_answer(const struct planner *pl)
 {
 	const struct losses *probes = &pl->learnt.losses;
@@ -138,7 +138,8 @@ static void add_handshakes(const struct planner *pl, struct conditions *ret)
 			   count.n_unanswered > 1 ? " and others" : "",
 			   p->relay ? ", directly or through the relay" : "");
 	c->peer = p->endpoint;
-	/* During a change the other backend may carry the traffic. */
+	/* This is only a risk if traffic may still pass, as through the other backend during a
+	 * change. */
 	if (change_is_on(&pl->learnt.change) || all_peers_answer(pl))
 		c->severity = SEVERITY_RISK;
 	if (!ip_is_set(&relay) && p->keepalive_s)
@@ -190,8 +191,8 @@ static void add_backend(const struct planner *pl, struct conditions *ret)
 	change_conditions(pl, ret);
 }
 
-/* Reports a VXLAN link with too few source ports. One with more than wanted, such as flannel's,
- * works as it did, and is not reported. */
+/* Reports a VXLAN interface with fewer source ports than --vxlan-source-ports requests. One with
+ * more ports, such as flannel's, works as before, and is not reported. */
 static void add_source_ports(const struct planner *pl, struct conditions *ret)
 {
 	const struct transport t = backend_transport(&pl->learnt.net);
@@ -404,11 +405,14 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 
 void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
+	/* Reports what other programs do to the node's firewall, addresses and routes. */
 	add_other_programs(pl, now_ms, ret);
 	add_kernel(pl, ret);
 	add_stranded_pods(pl, ret);
 	add_mixed_mtus(pl, ret);
+	/* Reports that pod traffic uses another interface than the routes now prefer. */
 	add_kept_uplink(&pl->learnt, ret);
+	/* Reports flags that have no effect, or that may not suit this node. */
 	add_flags(pl, ret);
 	add_leases(pl, now_ms, ret);
 	netpol_lag_condition(&pl->learnt.netpol, now_ms, ret);
@@ -419,6 +423,8 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 	derived_conditions(pl, ret);
 	add_backend(pl, ret);
 	add_source_ports(pl, ret);
+	/* Reports the route MTUs and the offload setting that the agent has changed because of
+	 * probes. */
 	add_workarounds(pl, ret);
 	add_guard(pl, now_ms, ret);
 	add_leak_guard(pl, now_ms, ret);

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#define SET_BACK_S   120 /* less is no news */
-#define MERGE_WINDOW 100 /* entries that may be the same; they are few, unless a file is forged */
+#define SET_BACK_S   120 /* a smaller step back of the clock is not reported */
+#define MERGE_WINDOW 100 /* earlier entries to search for a repeat; it bounds the time */
 #define STARTED	     "agent.start"
 #define STOPPED	     "agent.stop"
 #define LASTED_MAX_S 9999999
@@ -24,7 +24,8 @@ static bool is_key(const char *s)
 	return n && s[n] == '=';
 }
 
-/* The value may contain quotes. It ends with one before the next key, or at the end of the text. */
+/* Returns the length of a quoted value. It may itself contain quotes, so it ends only at a quote
+ * before the next key, or at the end of the text. */
 static size_t quoted_len(const char *s)
 {
 	size_t n = 0;
@@ -34,6 +35,7 @@ static size_t quoted_len(const char *s)
 	return n;
 }
 
+/* Finds the value of a key in the text, without its quotes. */
 static struct value value(const char *text, const char *key)
 {
 	const size_t n = strlen(key);
@@ -54,7 +56,7 @@ static bool values_eq(struct value a, struct value b)
 	return a.n == b.n && (!a.n || !memcmp(a.s, b.s, a.n));
 }
 
-/* "" = there is no such key. */
+/* Returns a copy of the key's value, or "" if there is no such key. */
 static const char *copy_value(const char *text, const char *key, struct arena *a)
 {
 	const struct value v = value(text, key);
@@ -62,7 +64,7 @@ static const char *copy_value(const char *text, const char *key, struct arena *a
 	return v.s ? arena_printf(a, "%.*s", (int)v.n, v.s) : "";
 }
 
-/* ---- what events mean ---- */
+/* ---- messages ---- */
 
 static const char *describe_repair(const char *text, struct arena *a)
 {
@@ -79,7 +81,7 @@ static const char *describe_hostports(const char *text, struct arena *a)
 {
 	const char *by = copy_value(text, "by", a);
 
-	by += strspn(by, "0123456789 "); /* its process id */
+	by += strspn(by, "0123456789 "); /* skips the process id */
 	return arena_printf(a, "repaired: host ports of pods%s%s", *by ? "; changed by " : "", by);
 }
 
@@ -100,7 +102,8 @@ static const char *describe_silent(const char *text, struct arena *a)
 			    copy_value(text, "subnet", a), small ? " large packets" : "");
 }
 
-/* The log has ClusterNetworkPolicies as TIER/NAME, and NetworkPolicies without their namespace. */
+/* Describes a denied packet. The log has a ClusterNetworkPolicy as TIER/NAME, and a NetworkPolicy
+ * without its namespace, so a slash shows the kind. */
 static const char *describe_denied(const char *text, const char *verb, struct arena *a)
 {
 	const char *policies = copy_value(text, "policies", a);
@@ -133,6 +136,7 @@ static const char *describe_start(const char *text, struct arena *a)
 			    instead);
 }
 
+/* Returns the message for an entry, from the function or the template of its kind. */
 static const char *format_message(const struct history_kind *kind, const char *text,
 				  struct arena *a)
 {
@@ -166,7 +170,7 @@ static const struct history_kind kinds[] = {
 	{"policy.given_up", .words = "the NetworkPolicy rules were removed: {why}"},
 	{"kube.down", .end = "kube.up", .words = "the API server did not answer: {problem}"},
 	{"etcd.down", .end = "etcd.up", .words = "etcd did not answer: {problem}"},
-	/* A node is not ready for some milliseconds while something is repaired. */
+	/* A repair makes a node unready for some milliseconds, which is not worth an entry. */
 	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .min_duration_ms = 5000,
 	 .words = "NOT READY: {problem}"},
 	{STOPPED, .words = "agent stopped by {sender_comm} ({signal})"},
@@ -184,7 +188,8 @@ const struct history_kind *history_find(const char *event)
 	return NULL;
 }
 
-/* "route.add 10.244.1.0/24 …": repairs of many routes are the same, those of a link are not. */
+/* Returns the first word of the key "first", such as "route.add". So the repairs of different
+ * routes share an entry, but that of a link gets its own. */
 static struct value first_operation(const char *text)
 {
 	struct value v = value(text, "first");
@@ -227,7 +232,7 @@ void history_format(const struct history_entry *e, struct text *t)
 		 e->open ? '+' : '-', e->event, e->text);
 }
 
-/* Reads `digits` digits and the blank behind them. */
+/* Reads a number of exactly `digits` digits, and the space after it. */
 static bool take_number(const char **s, size_t digits, int64_t *ret)
 {
 	*ret = 0;
@@ -261,7 +266,8 @@ static bool parse(char *line, struct history_entry *ret)
 	return true;
 }
 
-/* An entry that had to wait was written later than others that began after it. */
+/* Appends an entry. One with a minimum duration was written late, so it is moved back to the place
+ * of its start time. */
 static void add(struct history *h, const struct history_entry *e, struct arena *a)
 {
 	const bool waited = history_find(e->event)->min_duration_ms > 0;
@@ -274,7 +280,7 @@ static void add(struct history *h, const struct history_entry *e, struct arena *
 	h->v[i] = *e;
 }
 
-/* -1 = it is not the first line of a file. */
+/* Returns the format version in a file's first line; -1 = this is no such line. */
 static int version(const char *line)
 {
 	static const char name[] = "loden history ";
@@ -310,9 +316,11 @@ void history_read(char *file, size_t n, struct history *h, struct arena *a)
 	}
 }
 
-/* ---- meaning ---- */
+/* ---- restarts and repeats ---- */
 
-/* What ended the agent before this start? It has told so itself, unless it had no time to. */
+/* Returns why the agent had to start, as a phrase for the message. `before` is the text of the
+ * previous start. `stopped` says whether that agent logged its own end, which it cannot do in a
+ * crash or a power failure. */
 static const char *why_started(const char *text, const char *before, bool stopped)
 {
 	if (!before)
@@ -340,7 +348,7 @@ static void explain_starts(struct history *h, struct arena *a)
 		instead = before && !values_eq(value(text, "version"), value(before, "version"))
 				  ? copy_value(before, "version", a)
 				  : "";
-		/* Crashes are one entry. Any other start is one of its own. */
+		/* Starts after a crash share the number 0, so they merge into one entry. */
 		e->text = arena_printf(a, "after=\"%s\" instead=\"%s\" number=%zu %s",
 				       why_started(text, before, stopped), instead,
 				       before && !stopped && !*instead ? 0 : i + 1, text);
@@ -349,7 +357,8 @@ static void explain_starts(struct history *h, struct arena *a)
 	}
 }
 
-/* An agent that ends sees no more ends of what it has begun. */
+/* Ends each open entry at the next stop or start of the agent, and marks it as cut. The agent that
+ * opened the entry was gone by then, so it could not record the real end. */
 static void cut_by_restarts(struct history *h)
 {
 	int64_t next_s = 0;
@@ -367,6 +376,7 @@ static void cut_by_restarts(struct history *h)
 	}
 }
 
+/* Returns the entry among the first `n` that `e` repeats; NULL = none. */
 static struct history_entry *find_same(struct history *h, size_t n, const struct history_entry *e)
 {
 	const struct history_kind *kind = history_find(e->event);
@@ -388,6 +398,8 @@ void history_explain(struct history *h, struct arena *a)
 {
 	size_t n = 0;
 
+	/* Adds three keys to each start: why it happened, the previous version if that differs, and
+	 * a number. */
 	explain_starts(h, a);
 	cut_by_restarts(h);
 	for (size_t i = 0; i < h->n; i++) {
@@ -417,7 +429,8 @@ size_t history_since(struct history *h, int64_t since_s, int64_t now_s)
 		const bool is_past = h->v[i].at_s <= now_s;
 		const bool lasts = is_past && h->v[i].at_s + h->v[i].lasted_s >= since_s;
 
-		/* All that follows is newer, also if a clock was wrong for a while. */
+		/* All later entries are kept, too, even if a wrong clock has made them look
+		 * older. */
 		reached |= is_past && h->v[i].at_s >= since_s;
 		if (reached || lasts || h->v[i].open)
 			h->v[h->n++] = h->v[i];
@@ -425,7 +438,7 @@ size_t history_since(struct history *h, int64_t since_s, int64_t now_s)
 	return n_all - h->n;
 }
 
-/* ---- for people ---- */
+/* ---- the report ---- */
 
 void history_report(const struct history *h, void (*local)(int64_t at_s, struct history_time *ret),
 		    struct text *t)

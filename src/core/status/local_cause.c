@@ -8,7 +8,8 @@
 #include "core/planner/questions.h"
 
 #define KUBELET_DELAY_MS 60000 /* by default it reports the runtime's state within 15 s */
-/* A round reports the probes of the round before, so a loss outlasts its cause. */
+/* A full table is remembered for so long while probes are lost. Each round reports the probes of
+ * the round before, so a loss is still reported after its cause has ended. */
 #define SHORTAGE_MS	 45000
 
 static bool is_on_link(const struct uplink *u, const struct ip *ip)
@@ -66,6 +67,7 @@ static struct condition *add_shortage(const struct learnt *l, struct conditions 
 	return c;
 }
 
+/* Returns whether this is one of Loden's interfaces. The uplink is not. */
 static bool is_own_link(const struct planner *pl, const char *link)
 {
 	char names[DEV__COUNT][LINK_NAME_SIZE];

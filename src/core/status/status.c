@@ -1,6 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides whether this node is ready, and fills in its status. core/status/health.c has the
- * conditions that do not affect readiness. */
+/* Decides whether this node is ready, and fills in its status. The node is in one of these states:
+ *
+ * waiting      The planner lacks its configuration, uplink or leases. The node is not ready
+ *              (FAULT_AGENT_WAITING).
+ *
+ * incomplete   The leading IP family is not set up, or has broken. The node is not ready
+ *              (FAULT_SETUP_INCOMPLETE). Lost probes are not reported, because they would only
+ *              repeat that.
+ *
+ * set up       The leading family is set up. Lost probes, a broken IPv6 on a dual-stack node and an
+ *              unavailable lease source are reported, but leave the node ready.
+ *
+ * cut off      The node is set up, but probes prove that it reaches no other node
+ *              (core/reach/cut_off.h). It is not ready.
+ *
+ * Policy enforcement adds its own conditions in every state. core/status/health.c has the
+ * conditions that do not affect readiness.
+ */
 #include <string.h>
 
 #include "backend/backend.h"
@@ -8,10 +24,11 @@
 #include "core/status/health.h"
 #include "core/status/local_cause.h"
 
-/* With a single peer, nothing says which of the two nodes is wrong. */
+/* A node that refuses the leases of all its peers is not ready, if it has at least so many. With a
+ * single peer, nothing shows which of the two nodes is wrong. */
 #define MIN_REFUSED_PEERS 2
 
-/* Writes why this node does not hold its lease, and why the source cannot change that. */
+/* Writes why this node does not hold its lease, and any problem with the lease source. */
 static void describe_lease_problem(const struct learnt *l, struct text *t)
 {
 	text_add(t, "%s%s%s", l->own_problem, l->source_problem[0] ? "; " : "", l->source_problem);
@@ -78,8 +95,8 @@ static void describe_waiting(const struct planner *pl, struct text *t)
 	}
 }
 
-/* Writes why the leading family does not work, or nothing if it does. A wrong configuration is no
- * reason, because the earlier one is in use. */
+/* Writes why the leading family does not work, or nothing if it does. An invalid new configuration
+ * is no such reason, because the previous one stays in use. */
 static void describe_fault(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
@@ -121,7 +138,7 @@ static void describe_fault(const struct planner *pl, struct text *t)
 			 l->source_problem[0] ? ": " : "", l->source_problem);
 }
 
-/* Does the same for IPv6 on a dual-stack node. */
+/* Writes why IPv6 does not work on a dual-stack node, or nothing if it does. */
 static void describe_fault6(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
@@ -176,8 +193,8 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 	change_problem(pl, ret);
 }
 
-/* Sums up a round of probes. A node has a path in each family, so the text counts only one
- * family. */
+/* Sums up a round of probes. A dual-stack peer has a path in each family, so the message counts the
+ * paths of only one family, to get a number of nodes. */
 void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
 		   struct losses *ret)
 {
@@ -256,6 +273,8 @@ static void advise_lost(const struct planner *pl, const struct reach_peer *p, st
 		text_add(&TEXT(c->diagnose), "loden why %s", ip_format(&p->to, to));
 }
 
+/* Adds and returns the condition that probes to other nodes are lost. If `is_explained`, another
+ * condition has the cause, so this one has neither cause nor advice. */
 static struct condition *add_lost(const struct planner *pl, bool is_explained,
 				  struct conditions *ret)
 {
@@ -265,7 +284,7 @@ static struct condition *add_lost(const struct planner *pl, bool is_explained,
 	char cause[CONDITION_TEXT_SIZE] = "probes get no answer";
 	struct condition *c;
 
-	/* Probes show a loss first. A missing handshake shows only in a later dump. */
+	/* WireGuard's state comes from a dump, which may be newer than the round of probes. */
 	if (wg_health_has_no_path(&pl->wg_health, &pl->wanted.state, &first.subnet))
 		first.handshake.state = REACH_HANDSHAKE_NEVER;
 	if (!is_explained)
@@ -274,6 +293,7 @@ static struct condition *add_lost(const struct planner *pl, bool is_explained,
 			   losses->how_many, cause);
 	c->peer = first.node;
 	if (!is_explained)
+		/* Adds the fix for lost probes, or the command that finds out more. */
 		advise_lost(pl, &first, c);
 	return c;
 }
@@ -334,8 +354,7 @@ static void add_probed(const struct planner *pl, struct conditions *ret)
 	}
 }
 
-/* The leading family decides whether the node is ready. If IPv6 does not work on a dual-stack node,
- * that is a fault, and the node is ready all the same. */
+/* Adds the conditions that follow from the node's state (see the top of this file). */
 void status_judge(const struct planner *pl, struct conditions *ret)
 {
 	char why[CONDITION_TEXT_SIZE] = "";
@@ -495,6 +514,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 		ret->pod_mtu_bytes[IPV6] =
 			l->net.enabled[IPV6] ? backend_mtu(&l->net, &l->uplink, true) : 0;
 	}
+	/* Records for each IP family whether it works, and why not. */
 	fill_families(pl, ret);
 	change_status(pl, &ret->change);
 	memcpy(ret->heals, pl->repairs.of, sizeof(ret->heals));
