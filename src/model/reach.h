@@ -102,14 +102,14 @@ struct reach_peer {
 	bool answers_only_udp;	/* and no echo requests */
 	bool answers_ttl;	/* it has answered a TTL probe */
 	uint8_t n_ttl_lost;	/* TTL probes lost in a row, although other probes pass */
-	bool is_blocked;	/* it has only ever answered at `node`, not even a TTL probe */
+	bool is_blocked;	/* it has only ever answered at `node`, and loses TTL probes */
 	/* In this round. */
 	bool sent_ttl, got_ttl;
 	uint32_t got_bytes; /* the largest packet with an answer; 0 = none */
 	bool got_node, got_echo, got_offloaded, got_software;
 };
 
-/* Returns whether the peer's requests arrive, also after the first of its answers was lost. */
+/* Returns whether a recent echo request of the peer has arrived after its answers stopped. */
 bool reach_requests_arrive(const struct reach_peer *p, uint64_t now_ms);
 enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms);
 /* Returns whether pod packets to the peer are known to get lost. */

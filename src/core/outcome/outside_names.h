@@ -25,10 +25,8 @@
 struct outside_names {
 	char queried_pod[NODE_POD_NAME_SIZE]; /* the target of ROUND_DNS_POD; the caller sets it */
 	struct observation failed, wildcard;
-	char dns_pod
-		/* The DNS pod at which the query has failed; "" = it has failed at the pods' name
-		 * server. */
-		[NODE_POD_NAME_SIZE];
+	/* The DNS pod at which the query has failed; "" = it failed at the pods' name server. */
+	char dns_pod[NODE_POD_NAME_SIZE];
 	unsigned n_failed, n_wildcard; /* rounds in a row */
 	uint64_t queried_ms;
 	/* These choose the next DNS pod and search domain. One that fails is queried again. */

@@ -50,6 +50,7 @@ struct round_probe service_check_probe(const struct service_check *c)
 
 /* ---- results ---- */
 
+/* Makes the outcome unknown, and forgets the losses. A suspect Service is no longer checked. */
 static void set_unknown(struct service_check *c, const char *reason)
 {
 	c->outcome = (struct outcome){.observed_ms = c->outcome.observed_ms, .reason = reason};
@@ -59,6 +60,7 @@ static void set_unknown(struct service_check *c, const char *reason)
 		c->service.state = SERVICE_ABSENT;
 }
 
+/* Records since when the Service has had no ready endpoint. */
 static void update_unready(struct service_check *c, bool is_unready, uint64_t now_ms)
 {
 	c->unready_ms = is_unready ? c->unready_ms ?: now_ms : 0;

@@ -70,7 +70,7 @@ struct forward_probe_family {
 	struct forward_probe_direction {
 		uint8_t port; /* the index of the port that has passed last */
 		/* Observed since a probe last passed: */
-		bool is_inconclusive; /* packets of pods pass, or may pass, although probes do not */
+		bool is_inconclusive; /* packets of pods may pass, although probes do not */
 		bool has_ipsec; /* an IPsec packet has passed, which may have held the probe */
 	} out, in;
 
@@ -82,9 +82,8 @@ struct forward_probe_family {
 	uint8_t n_sent; /* in this try */
 	uint8_t turn;	/* counts the tests, which take turns among a few addresses */
 	struct reach_syn sent;
-	bool is_taken
-		/* The addresses that pods have. Index 0 is the subnet's last address but one. */
-		[FORWARD_PROBE_ADDRESSES];
+	/* The addresses that pods have. Index 0 is the subnet's last address but one. */
+	bool is_taken[FORWARD_PROBE_ADDRESSES];
 };
 
 /* Zero is ready to use. */

@@ -18,6 +18,7 @@ struct side {
 	size_t n;
 };
 
+/* Adds the peer to the side, if it is among the nearest. */
 static void insert(struct side *s, const struct peer *peer, uint64_t distance)
 {
 	size_t i = s->n;
@@ -405,12 +406,14 @@ static enum reach_state next_state(struct reach_peer *p)
 	return p->n_large_lost ? REACH_SMALL : REACH_ANSWERS;
 }
 
+/* Sets the range in which the path MTU lies. An empty range ends the search. */
 static void narrow_search(struct reach_peer *p, uint32_t passed_bytes, uint32_t lost_bytes)
 {
 	p->passed_bytes = passed_bytes;
 	p->lost_bytes = passed_bytes < lost_bytes ? lost_bytes : 0;
 }
 
+/* Ends the MTU search with this result; 0 = the route needs no MTU of its own. */
 static void end_search(struct reach_peer *p, uint32_t mtu_bytes)
 {
 	p->mtu_bytes = mtu_bytes;

@@ -93,7 +93,9 @@
 #include "backend/backend.h"
 #include "model/reach.h"
 
-#define REACH_EACH_SIDE	   4 /* peers on each side of the ring; dual-stack has 3, and 2 more paths */
+/* Peers on each side of the ring. A dual-stack node has 3 in its leading family, and 2 in the
+ * other. */
+#define REACH_EACH_SIDE	   4
 #define REACH_EVERY_MS	   20000
 #define REACH_RETRY_MS	   3000 /* at the start, and until a loss is confirmed */
 #define REACH_MEASURING_MS 1000 /* while an MTU or checksums are being measured */

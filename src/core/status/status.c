@@ -5,8 +5,7 @@
  *              (FAULT_AGENT_WAITING).
  *
  * incomplete   The leading IP family is not set up, or has broken. The node is not ready
- *              (FAULT_SETUP_INCOMPLETE). Lost probes are not reported, because they would only
- *              repeat that.
+ *              (FAULT_SETUP_INCOMPLETE), and lost probes are not reported.
  *
  * set up       The leading family is set up. Lost probes, a broken IPv6 on a dual-stack node and an
  *              unavailable lease source are reported, but leave the node ready.
@@ -14,8 +13,8 @@
  * cut off      The node is set up, but probes prove that it reaches no other node
  *              (core/reach/cut_off.h). It is not ready.
  *
- * Policy enforcement adds its own conditions in every state. core/status/health.c has the
- * conditions that do not affect readiness.
+ * A refused configuration and policy enforcement add their own conditions, which can also make the
+ * node unready. core/status/health.c has the conditions that do not affect readiness.
  */
 #include <string.h>
 
