@@ -84,8 +84,8 @@ uint64_t host_ports_judge(struct host_ports *h, const struct host_port_rule *rul
 
 	for (size_t i = 0; i < h->all.n; i++) {
 		struct host_port *p = host_ports_at(h, i);
-		const bool is_missing = p->is_started && (is_stale(p, &rules[i]) ||
-							  (p->had_rule && !rules[i].exists));
+		const bool is_rule_gone = p->had_rule && !rules[i].exists;
+		const bool is_missing = p->is_started && (is_stale(p, &rules[i]) || is_rule_gone);
 
 		p->stale_ip = is_stale(p, &rules[i]) ? rules[i].portmap_to : (struct ip){0};
 		p->had_rule |= rules[i].exists;

@@ -239,6 +239,14 @@ static void judge_overdue(const struct node_pods *p, const struct watched_pod *o
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
+/* Returns whether the pod has waited too long for its sandbox. It does not count if another pod has
+ * started meanwhile, because that shows that the network works. */
+static bool is_overdue(const struct node_pods *p, const struct watched_pod *w, uint64_t now_ms)
+{
+	return w->pod.state == NODE_POD_WAITING && w->since_ms >= p->started_ms &&
+	       is_past_grace(p, w->since_ms, now_ms);
+}
+
 static struct outcome judge_new_pods(const struct node_pods *p, struct status *s)
 {
 	const struct watched_pod *oldest = NULL;
@@ -247,8 +255,7 @@ static struct outcome judge_new_pods(const struct node_pods *p, struct status *s
 	for (size_t i = 0; i < p->all.n; i++) {
 		const struct watched_pod *w = at(p, i);
 
-		if (w->pod.state != NODE_POD_WAITING || w->since_ms < p->started_ms ||
-		    !is_past_grace(p, w->since_ms, s->now_ms))
+		if (!is_overdue(p, w, s->now_ms))
 			continue;
 		n_overdue++;
 		if (!oldest || w->since_ms < oldest->since_ms)

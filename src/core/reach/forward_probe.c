@@ -22,9 +22,9 @@ uint64_t forward_probe_wait_ms(const struct forward_probe *probe)
 
 bool forward_probe_is_due(struct forward_probe *probe, uint64_t firewall, uint64_t now_ms)
 {
-	bool due = firewall != probe->firewall ||
-		   now_ms - probe->begun_ms >= FORWARD_PROBE_EVERY_MS,
-	     known = false;
+	const bool has_firewall_changed = firewall != probe->firewall;
+	bool due = has_firewall_changed || now_ms - probe->begun_ms >= FORWARD_PROBE_EVERY_MS;
+	bool known = false;
 
 	for (const struct forward_probe_family *f = probe->of; f < probe->of + IPV__COUNT; f++) {
 		due |= reach_is_cut_off(f->state);
@@ -43,8 +43,9 @@ const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size
 {
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		/* Without an overlay, the kernel sends nothing to a next hop that is silent. */
-		if (ip_is_v4(&p->to) != v6 && !reach_is_lossy(p, now_ms) &&
-		    (has_overlay || (p->state == REACH_ANSWERS && !p->n_lost)))
+		const bool has_next_hop = has_overlay || (p->state == REACH_ANSWERS && !p->n_lost);
+
+		if (ip_is_v4(&p->to) != v6 && !reach_is_lossy(p, now_ms) && has_next_hop)
 			return p;
 	}
 	return NULL;
@@ -229,25 +230,28 @@ void forward_probe_set_inconclusive(struct forward_probe_family *f)
 static void take_outbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const struct ip gateway = ip_add(&f->route.own.ip, 1);
+	const bool is_from_local_pod =
+		cidr_contains(&f->route.own, &s->syn.from) && ip_cmp(&s->syn.from, &gateway) > 0;
 
 	if (s->kind == REACH_SEEN_SYN && ip_eq(&s->syn.to, &f->sent.to))
 		f->passed = true;
 	else if (s->kind == REACH_SEEN_IPSEC)
 		f->out.is_inconclusive = f->out.has_ipsec = true;
-	else if (s->kind == REACH_SEEN_SYN && cidr_contains(&f->route.own, &s->syn.from) &&
-		 ip_cmp(&s->syn.from, &gateway) > 0)
+	else if (s->kind == REACH_SEEN_SYN && is_from_local_pod)
 		f->out.is_inconclusive = true;
 }
 
 static void take_inbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const bool is_syn = s->kind == REACH_SEEN_SYN;
+	const bool is_probe_or_solicitation =
+		is_syn ? s->syn.port == f->sent.port : s->kind == REACH_SEEN_SOLICITATION;
+	const bool is_from_remote_pod = cidr_contains(&f->route.network, &s->syn.from) &&
+					!cidr_contains(&f->route.own, &s->syn.from);
 
-	if (ip_eq(&s->syn.to, &f->sent.to) &&
-	    (is_syn ? s->syn.port == f->sent.port : s->kind == REACH_SEEN_SOLICITATION))
+	if (ip_eq(&s->syn.to, &f->sent.to) && is_probe_or_solicitation)
 		f->passed |= f->entered;
-	else if (is_syn && cidr_contains(&f->route.network, &s->syn.from) &&
-		 !cidr_contains(&f->route.own, &s->syn.from))
+	else if (is_syn && is_from_remote_pod)
 		f->in.is_inconclusive = true;
 }
 

@@ -148,8 +148,12 @@ static uint32_t min_mtu(const struct reach_peer *p)
  * needed. */
 static bool is_measuring(const struct reach_peer *p)
 {
-	return p->lost_bytes || (p->n_large_lost && p->n_large_lost < REACH_LOST) ||
-	       (p->n_offload_lost && p->n_offload_lost < REACH_OFFLOAD_STILL_LOST);
+	const bool is_searching = p->lost_bytes;
+	const bool is_size_undecided = p->n_large_lost && p->n_large_lost < REACH_LOST;
+	const bool is_offload_undecided =
+		p->n_offload_lost && p->n_offload_lost < REACH_OFFLOAD_STILL_LOST;
+
+	return is_searching || is_size_undecided || is_offload_undecided;
 }
 
 /* Returns whether the peer gets large probes in this round. A peer that answers, but has missed the
@@ -259,19 +263,28 @@ static size_t choose_ttl_peer(const struct reach *r, bool v6)
 	return chosen;
 }
 
+/* Returns whether the peer with this index gets a TTL probe in the round that begins. */
+static bool gets_ttl_probe(const struct reach *r, size_t i)
+{
+	const struct reach_peer *p = &r->peers[i];
+	const bool goes_to_all = r->round < FIRST_LARGE_ROUND || r->sends_ttl_to_all;
+
+	if (gets_block_check(r, p))
+		return true;
+	if (!may_get_ttl_probe(r, p))
+		return false;
+	return goes_to_all || choose_ttl_peer(r, !ip_is_v4(&p->to)) == i;
+}
+
 uint16_t reach_begin_round(struct reach *r)
 {
-	const bool all = r->round < FIRST_LARGE_ROUND || r->sends_ttl_to_all;
-
 	for (size_t i = 0; i < r->n; i++) {
 		struct reach_peer *peer = &r->peers[i];
 
 		peer->got_bytes = 0;
 		peer->got_node = peer->got_echo = peer->got_ttl = false;
 		peer->got_offloaded = peer->got_software = false;
-		peer->sent_ttl = gets_block_check(r, peer) ||
-				 (may_get_ttl_probe(r, peer) &&
-				  (all || choose_ttl_peer(r, !ip_is_v4(&peer->to)) == i));
+		peer->sent_ttl = gets_ttl_probe(r, i);
 	}
 	if (++r->round == CHANGE_NUMBERS)
 		r->round = REACH_LARGE_ROUNDS;
@@ -288,6 +301,24 @@ static struct ip last_pod_address(const struct reach_peer *p)
 	return ip;
 }
 
+/* Returns whether the peer gets a small echo request. Large probes replace it, except during a
+ * measurement. A peer that answers only UDP gets one in every second round. */
+static bool gets_small_echo(const struct reach *r, const struct reach_peer *p)
+{
+	if (gets_large_probes(r, p) && !is_measuring(p))
+		return false;
+	return !p->answers_only_udp || p->n_lost || r->round % 2 == 0;
+}
+
+/* Returns whether the peer gets a small UDP probe. That keeps a peer that only ignores echo
+ * requests from becoming silent. */
+static bool gets_small_udp(const struct reach_peer *p)
+{
+	const bool is_loss_unconfirmed = p->n_lost && p->n_lost < REACH_LOST;
+
+	return is_loss_unconfirmed || p->answers_only_udp;
+}
+
 size_t reach_list_probes(const struct reach *r, size_t peer,
 			 struct reach_probe ret[REACH_MAX_PROBES])
 {
@@ -297,13 +328,11 @@ size_t reach_list_probes(const struct reach *r, size_t peer,
 
 	if (p->not_linux)
 		return 0;
-	/* A peer that answers only UDP gets an echo request in every second round. */
-	if ((!gets_large_probes(r, p) || is_measuring(p)) &&
-	    (!p->answers_only_udp || p->n_lost || r->round % 2 == 0))
+	if (gets_small_echo(r, p))
 		ret[n++] = (struct reach_probe){p->to, REACH_ECHO, REACH_SMALL_BYTES};
 	if (gets_node_echo(r, p))
 		ret[n++] = (struct reach_probe){p->node, REACH_ECHO, REACH_SMALL_BYTES};
-	if ((p->n_lost && p->n_lost < REACH_LOST) || p->answers_only_udp)
+	if (gets_small_udp(p))
 		ret[n++] = (struct reach_probe){p->to, REACH_UDP_SOFTWARE, REACH_SMALL_BYTES};
 	if (p->sent_ttl)
 		ret[n++] =
@@ -486,19 +515,27 @@ static void update_offload(struct reach *r)
 		r->sums = passes && !damages ? LINK_SUMS_ANY : LINK_SUMS_SOFTWARE;
 }
 
+/* Returns whether the loss of a TTL probe shows something about this peer. That is so if the peer
+ * may be blocked, or if it has answered TTL probes before and still answers the other probes. */
+static bool is_ttl_loss_meaningful(const struct reach_peer *p)
+{
+	if (p->answers_only_udp)
+		return false;
+	return never_answered(p) ? may_be_blocked(p) : p->answers_ttl && !p->n_lost;
+}
+
 /* Counts the TTL probes that were lost in a row. Returns whether all peers should get one in the
  * next round: that is while this peer's losses are unconfirmed, and when it has just recovered. */
 static bool count_ttl_losses(struct reach_peer *p)
 {
-	const uint8_t before = p->n_ttl_lost;
+	const bool was_confirmed = p->n_ttl_lost == REACH_LOST;
 
 	p->answers_ttl |= p->got_ttl;
-	if (p->got_ttl || p->answers_only_udp ||
-	    (never_answered(p) ? !may_be_blocked(p) : !p->answers_ttl || p->n_lost))
+	if (p->got_ttl || !is_ttl_loss_meaningful(p))
 		p->n_ttl_lost = 0;
 	else if (p->sent_ttl && (p->got_bytes || p->n_lost))
 		p->n_ttl_lost = MIN(p->n_ttl_lost + 1, REACH_LOST);
-	return p->n_ttl_lost % REACH_LOST || (before == REACH_LOST && !p->n_ttl_lost);
+	return p->n_ttl_lost ? p->n_ttl_lost < REACH_LOST : was_confirmed;
 }
 
 static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)

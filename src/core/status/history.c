@@ -24,13 +24,18 @@ static bool is_key(const char *s)
 	return n && s[n] == '=';
 }
 
-/* Returns the length of a quoted value. It may itself contain quotes, so it ends only at a quote
- * before the next key, or at the end of the text. */
+/* Returns whether a quoted value ends here. It may itself contain quotes, so only a quote before
+ * the next key or at the end of the text closes it. */
+static bool is_closing_quote(const char *s)
+{
+	return s[0] == '"' && (!s[1] || (s[1] == ' ' && is_key(s + 2)));
+}
+
 static size_t quoted_len(const char *s)
 {
 	size_t n = 0;
 
-	while (s[n] && !(s[n] == '"' && (!s[n + 1] || (s[n + 1] == ' ' && is_key(s + n + 2)))))
+	while (s[n] && !is_closing_quote(s + n))
 		n++;
 	return n;
 }
