@@ -272,6 +272,7 @@ static struct outcome judge_new_pods(const struct node_pods *p, struct status *s
 	return (struct outcome){.state = OUTCOME_OK, .observed_ms = s->now_ms};
 }
 
+/* Reports running pods whose interface is missing or down. */
 static void judge_interfaces(const struct node_pods *p, struct status *s)
 {
 	const size_t n = count_lost(p);
@@ -353,7 +354,6 @@ void node_pods_status(const struct node_pods *p, struct status *s)
 		new_pods->reason = addresses->reason = "this node has too many Pods";
 	} else {
 		*new_pods = judge_new_pods(p, s);
-		/* Reports running pods whose interface is missing or down. */
 		judge_interfaces(p, s);
 		judge_host_ports(p, s);
 		*addresses = judge_addresses(p, s);

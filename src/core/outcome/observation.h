@@ -31,12 +31,13 @@
  * inconclusive  No probe was sent, or its failure proves nothing. The outcome is unknown, and has a
  *               reason.
  *
- * failing       The last probe has failed. The outcome is unknown, and the next round follows after
+ * retrying      The last probe has failed. The outcome is unknown, and the next round follows after
  *               OBSERVATION_RETRY_MS.
  *
  * fault         OBSERVATION_FAILURES probes in a row have failed, so the check adds a condition.
- *               Rounds stay as frequent as before, to notice the recovery, and the *_is_failing()
- *               functions still return true.
+ *               The rounds still follow after OBSERVATION_RETRY_MS, to notice the recovery.
+ *
+ * The functions *_is_failing() return true while a check is retrying or has a fault.
  *
  * No check sets OUTCOME_FAILING itself. status_conclude() derives that from the conditions.
  */

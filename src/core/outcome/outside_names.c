@@ -49,6 +49,7 @@ static void mark_working(const struct observation *o, bool works[WORKED__COUNT])
 	works[WORKED_OUTSIDE_RECORD] |= o->probe.reply == SERVICE_REPLY_ARRIVED;
 }
 
+/* Counts the wildcard answers in a row. Without one, the next search domain takes its turn. */
 static void take_search(struct outside_names *n, const struct observation *search)
 {
 	if (observation_has_failed(ROUND_SEARCH_DOMAIN, search)) {
@@ -73,8 +74,6 @@ void outside_names_take(struct outside_names *n, const struct round *canary,
 		inside.probe.reply == SERVICE_REPLY_ARRIVED && has_failed(&own, worked);
 	const bool has_pod_failed = has_failed(&at_pod, worked);
 
-	/* Counts the wildcard answers in a row. Without one, the next search domain takes its
-	 * turn. */
 	take_search(n, &search);
 	if (own.by == OUTCOME_BY_NOBODY && at_pod.by == OUTCOME_BY_NOBODY)
 		return;

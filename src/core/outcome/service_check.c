@@ -14,6 +14,7 @@ enum round_probe_id service_check_probe_id(const struct service_check *c)
 	return ids[c->id];
 }
 
+/* Makes the probe a reverse lookup of the DNS server's own address. */
 static void set_reverse_query(struct round_probe *p, const struct service_address *server)
 {
 	char labels[ROUND_NAME_SIZE];
@@ -41,7 +42,6 @@ struct round_probe service_check_probe(const struct service_check *c)
 	if (c->id != SERVICE_DNS)
 		p.to = to;
 	else if (c->is_reverse && !c->worked->has[WORKED_CLUSTER_LOCAL])
-		/* Makes the probe a reverse lookup of the DNS server's own address. */
 		set_reverse_query(&p, &to); /* the node does not know the cluster's domain */
 	else
 		round_set_query(&p, &to, SERVICE_API_NAME, SERVICE_DNS_DOMAIN);

@@ -140,6 +140,7 @@ static struct forward_probe_direction *direction(struct forward_probe_family *f)
 	return f->is_inbound ? &f->in : &f->out;
 }
 
+/* Ends the test with this result. Returns false, which forward_probe_next() passes on. */
 static bool finish(struct forward_probe_family *f, enum reach_forward_probe state)
 {
 	f->state = state;
@@ -158,7 +159,6 @@ static enum reach_forward_probe result_without_fault(const struct forward_probe_
 
 void forward_probe_not_sent(struct forward_probe_family *f)
 {
-	/* Ends the test with this result. Returns false, which forward_probe_next() passes on. */
 	finish(f, result_without_fault(f));
 }
 
@@ -241,6 +241,8 @@ static void take_outbound(struct forward_probe_family *f, const struct reach_see
 		f->out.is_inconclusive = true;
 }
 
+/* Evaluates a packet that leaves through the bridge. A loss becomes inconclusive if a SYN from a
+ * pod of another node passes. */
 static void take_inbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const bool is_syn = s->kind == REACH_SEEN_SYN;
@@ -263,8 +265,6 @@ void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_
 		f->entered |= s->link == f->route.link && ip_eq(&s->syn.from, &f->sent.from) &&
 			      ip_eq(&s->syn.to, &f->sent.to);
 	else if (f->is_inbound && s->on_bridge)
-		/* Evaluates a packet that leaves through the bridge. A loss becomes inconclusive if
-		 * a SYN from a pod of another node passes. */
 		take_inbound(f, s);
 	else if (!f->is_inbound && s->link == f->route.link)
 		take_outbound(f, s);

@@ -38,6 +38,7 @@ static void insert(struct side *s, const struct peer *peer, uint64_t distance)
 	s->distance[i] = distance;
 }
 
+/* Adds one IP family of a node to the probed peers, with its results from `old`. */
 static void add_peer(struct reach *r, const struct reach *old, const struct peer *peer,
 		     const struct transport *t, bool v6)
 {
@@ -73,8 +74,6 @@ static void add_sides(struct reach *r, const struct reach *old, const struct sid
 	for (size_t i = 0; i < each; i++) {
 		for (size_t s = 0; s < 2; s++) {
 			if (i < sides[s].n)
-				/* Adds one IP family of a node to the probed peers, with its
-				 * results from `old`. */
 				add_peer(r, old, sides[s].of[i], t, v6);
 		}
 	}
@@ -449,6 +448,7 @@ static void end_search(struct reach_peer *p, uint32_t mtu_bytes)
 	p->passed_bytes = p->lost_bytes = 0;
 }
 
+/* Narrows the range by this round's answers, and ends the search once one size remains. */
 static void continue_search(struct reach *r, struct reach_peer *p)
 {
 	uint32_t lost_bytes = p->lost_bytes;
@@ -469,14 +469,14 @@ static void continue_search(struct reach *r, struct reach_peer *p)
 	p->n_large_lost = 0;
 }
 
+/* Evaluates the largest answer of a round with large probes. It begins an MTU search after
+ * REACH_LOST rounds of losses, or if more than the known path MTU has arrived. */
 static void update_mtu(struct reach *r, struct reach_peer *p)
 {
 	if (p->got_bytes >= interface_mtu(r, p)) {
 		end_search(p, 0);
 		p->n_large_lost = 0;
 	} else if (p->lost_bytes) {
-		/* Narrows the range by this round's answers, and ends the search once one size
-		 * remains. */
 		continue_search(r, p);
 	} else if (p->got_bytes > expected_mtu(r, p)) {
 		narrow_search(p, p->got_bytes, interface_mtu(r, p));
@@ -487,6 +487,9 @@ static void update_mtu(struct reach *r, struct reach_peer *p)
 	}
 }
 
+/* Counts the rounds in which only the probe with a software checksum was answered. If no UDP probe
+ * was answered right after a good round, the count becomes 1, so that the next round sends both
+ * probes. If both are lost then, a firewall may drop UDP, and the count returns to 0. */
 static void count_offload_losses(struct reach_peer *p)
 {
 	if (p->got_offloaded)
@@ -498,6 +501,7 @@ static void count_offload_losses(struct reach_peer *p)
 	p->offload_passed = p->got_offloaded;
 }
 
+/* Moves r->sums to its next state (core/reach/reach.h). */
 static void update_offload(struct reach *r)
 {
 	bool proven = false, damages = false, passes = false;
@@ -538,6 +542,7 @@ static bool count_ttl_losses(struct reach_peer *p)
 	return p->n_ttl_lost ? p->n_ttl_lost < REACH_LOST : was_confirmed;
 }
 
+/* Updates the peer's counters for small and large probes at the end of a round. */
 static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 {
 	const bool large = gets_large_probes(r, p);
@@ -548,14 +553,7 @@ static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 		p->n_lost = 0;
 		p->answers_only_udp = !large && !p->got_echo;
 		if (large) {
-			/* Evaluates the largest answer of a round with large probes. It begins an
-			 * MTU search after REACH_LOST rounds of losses, or if more than the known
-			 * path MTU has arrived. */
 			update_mtu(r, p);
-			/* Counts the rounds in which only the probe with a software checksum was
-			 * answered. If no UDP probe was answered right after a good round, the
-			 * count becomes 1, so that the next round sends both probes. If both are
-			 * lost then, a firewall may drop UDP, and the count returns to 0. */
 			count_offload_losses(p);
 			if (!is_measuring(p))
 				p->fits_bytes = p->n_large_lost ? 0 : p->got_bytes;
@@ -584,7 +582,6 @@ void reach_end_round(struct reach *r, uint64_t now_ms)
 
 		if (p->not_linux)
 			continue;
-		/* Updates the peer's counters for small and large probes at the end of a round. */
 		count_losses(r, p, now_ms);
 		r->sends_ttl_to_all |= count_ttl_losses(p);
 		state = next_state(p);
@@ -593,7 +590,6 @@ void reach_end_round(struct reach *r, uint64_t now_ms)
 		p->state = state;
 		any_measuring |= is_measuring(p);
 	}
-	/* Moves r->sums to its next state (core/reach/reach.h). */
 	update_offload(r);
 	r->measured |= r->n && r->round >= FIRST_LARGE_ROUND && !any_measuring;
 }

@@ -110,6 +110,7 @@ static void add_peers(const struct learnt *l, struct text *facts)
 	}
 }
 
+/* Adds the flag that exempts this destination from masquerading, if there is one. */
 static void add_no_masq(const struct planner_conf *c, const struct ip *ip, struct text *facts)
 {
 	const bool v6 = !ip_is_v4(ip);
@@ -152,7 +153,6 @@ void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts
 			add_peers(l, facts);
 		return;
 	}
-	/* Adds the flag that exempts this destination from masquerading, if there is one. */
 	add_no_masq(&pl->conf, ip, facts);
 	if (l->have_own && node_of_has(&l->own, ip)) {
 		node_of_fact(ip, &l->own, PEER_OURS, facts);

@@ -214,6 +214,7 @@ static void add_source_ports(const struct planner *pl, struct conditions *ret)
 	}
 }
 
+/* Reports the route MTUs and the offload setting that the agent has changed because of probes. */
 static void add_workarounds(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
@@ -269,6 +270,7 @@ static void add_leases(const struct planner *pl, uint64_t now_ms, struct conditi
 
 /* ---- this host ---- */
 
+/* Reports what other programs do to the node's firewall, addresses and routes. */
 static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
 	const struct culprit *flanneld = &pl->learnt.flanneld;
@@ -354,6 +356,7 @@ static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 		ports->bridged.bytes, ports->max_mtu_bytes);
 }
 
+/* Reports that pod traffic uses another interface than the routes now prefer. */
 static void add_kept_uplink(const struct learnt *l, struct conditions *ret)
 {
 	const char *kept = TEXT_VALUE(l->uplink.name), *routed = TEXT_VALUE(l->uplink.routed);
@@ -374,6 +377,7 @@ static void add_kept_uplink(const struct learnt *l, struct conditions *ret)
 			 routed, TEXT_SHELL(l->uplink.name));
 }
 
+/* Reports flags that have no effect, or that may not suit this node. */
 static void add_flags(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
@@ -405,14 +409,11 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 
 void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	/* Reports what other programs do to the node's firewall, addresses and routes. */
 	add_other_programs(pl, now_ms, ret);
 	add_kernel(pl, ret);
 	add_stranded_pods(pl, ret);
 	add_mixed_mtus(pl, ret);
-	/* Reports that pod traffic uses another interface than the routes now prefer. */
 	add_kept_uplink(&pl->learnt, ret);
-	/* Reports flags that have no effect, or that may not suit this node. */
 	add_flags(pl, ret);
 	add_leases(pl, now_ms, ret);
 	netpol_lag_condition(&pl->learnt.netpol, now_ms, ret);
@@ -423,8 +424,6 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 	derived_conditions(pl, ret);
 	add_backend(pl, ret);
 	add_source_ports(pl, ret);
-	/* Reports the route MTUs and the offload setting that the agent has changed because of
-	 * probes. */
 	add_workarounds(pl, ret);
 	add_guard(pl, now_ms, ret);
 	add_leak_guard(pl, now_ms, ret);

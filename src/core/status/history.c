@@ -336,6 +336,8 @@ static const char *why_started(const char *text, const char *before, bool stoppe
 	return stopped ? "" : " after it was killed or had crashed";
 }
 
+/* Adds three keys to each start: why it happened, the previous version if that differs, and a
+ * number. */
 static void explain_starts(struct history *h, struct arena *a)
 {
 	const char *before = NULL, *text, *instead;
@@ -403,8 +405,6 @@ void history_explain(struct history *h, struct arena *a)
 {
 	size_t n = 0;
 
-	/* Adds three keys to each start: why it happened, the previous version if that differs, and
-	 * a number. */
 	explain_starts(h, a);
 	cut_by_restarts(h);
 	for (size_t i = 0; i < h->n; i++) {

@@ -245,6 +245,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	ret->first = *first;
 }
 
+/* Adds the fix for lost probes, or the command that finds out more. */
 static void advise_lost(const struct planner *pl, const struct reach_peer *p, struct condition *c)
 {
 	const enum reach_cause cause = reach_cause(p, pl->now_ms);
@@ -292,7 +293,6 @@ static struct condition *add_lost(const struct planner *pl, bool is_explained,
 			   losses->how_many, cause);
 	c->peer = first.node;
 	if (!is_explained)
-		/* Adds the fix for lost probes, or the command that finds out more. */
 		advise_lost(pl, &first, c);
 	return c;
 }
@@ -382,6 +382,7 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 	add_degraded(pl, ret);
 }
 
+/* Records for each IP family whether it works, and why not. */
 static void fill_families(const struct planner *pl, struct status *s)
 {
 	bool leads6 = netconf_leads6(&pl->learnt.net);
@@ -513,7 +514,6 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 		ret->pod_mtu_bytes[IPV6] =
 			l->net.enabled[IPV6] ? backend_mtu(&l->net, &l->uplink, true) : 0;
 	}
-	/* Records for each IP family whether it works, and why not. */
 	fill_families(pl, ret);
 	change_status(pl, &ret->change);
 	memcpy(ret->heals, pl->repairs.of, sizeof(ret->heals));
