@@ -64,7 +64,6 @@ static void give_status(void *arg, struct status *ret)
 	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
 	ret->n_unheard = a->n_unheard;
 	fast_agent_status(a->fast, &ret->fast);
-	ret->fast.n_ptp_pods = planner_ptp_pods(a->planner);
 	conditions_add_lines(all, FAULT_STATE_FILE_FAILED, saved_problem(a->saved));
 	conditions_add_lines(all, FAULT_STATE_FILE_FAILED, a->key.problem);
 	conditions_add_lines(all, FAULT_SETTING_IGNORED, a->opts->notes);

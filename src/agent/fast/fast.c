@@ -121,7 +121,7 @@ static void look(void *arg)
 	struct arena arena = {0};
 	struct err err = {0};
 	const size_t n_before = f->inventory.n_links;
-	const int r = inventory_read(&f->programs, &f->node.devs, &arena, &f->inventory, &err);
+	const int r = inventory_read(&f->programs, &f->node, &arena, &f->inventory, &err);
 
 	changes_schedule_poll(f, r == -EAGAIN);
 	arena_fini(r == 0 ? &f->arena : &arena);

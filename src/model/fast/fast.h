@@ -92,7 +92,7 @@ enum fast_level {
 /* ---- interfaces ---- */
 
 enum fast_role {
-	FAST_PORT, /* of the pods' bridge */
+	FAST_PORT, /* the node's end of a pod's veth */
 	FAST_UPLINK,
 	FAST_OVERLAY,
 	FAST_BRIDGE, /* cached flows skip it */
@@ -130,6 +130,7 @@ struct fast_link {
 	char name[LINK_NAME_SIZE];
 	enum fast_role role;
 	bool ethernet;
+	bool is_ptp;		 /* a port that the node routes to; the others are on the bridge */
 	bool filters;		 /* it has a qdisc ingress or clsact */
 	bool queue;		 /* it has another qdisc than noqueue */
 	bool programs;		 /* of others, by XDP or tcx */
@@ -189,7 +190,6 @@ struct fast_status {
 
 	/* Both levels: */
 	size_t n_links, n_alone[FAST_ALONE__COUNT];
-	size_t n_ptp_pods; /* it serves none of them */
 	size_t n_shown;
 
 	struct {

@@ -10,28 +10,44 @@
 
 #include "model/firewall/own_traffic.h"
 #include "os/kernel/offload.h"
+#include "os/kernel/ptp.h"
 #include "os/proc.h"
 #include "wire/nl/between.h"
 #include "wire/nl/link.h"
 
 struct reading {
-	const struct devmap *devs;
+	const struct fast_node *node;
 	struct arena *a;
+	const struct inventory *before;
 	struct inventory s;
 	size_t room;
 };
 
-/* Finds the link's role. Returns false if it has none, as with our own ports for probes. */
-static bool role_of(const struct devmap *devs, const struct nl_link *l, enum fast_role *ret)
+/* Returns whether the link leads to a pod: on our bridge, or with ptp. Our own ports for probes do
+ * not. */
+static bool is_pod_port(const struct reading *r, const struct nl_link *l)
 {
-	const enum dev dev = devmap_find(devs, l->ifindex);
+	const struct fast_link *known = inventory_find(r->before, l->ifindex);
+
+	if (own_traffic_is_link(l->name))
+		return false;
+	if (l->master)
+		return l->master == r->node->devs.dev[DEV_BRIDGE].ifindex;
+	if (l->kind != NL_LINK_VETH || !l->peer_elsewhere)
+		return false;
+	return (known && known->is_ptp) || ptp_link_has_gateway(l->ifindex, r->node->subnet);
+}
+
+/* Finds the link's role. Returns false if it has none. */
+static bool role_of(const struct reading *r, const struct nl_link *l, enum fast_role *ret)
+{
+	const enum dev dev = devmap_find(&r->node->devs, l->ifindex);
 
 	*ret = dev == DEV_UPLINK     ? FAST_UPLINK
 	       : dev == DEV_BRIDGE   ? FAST_BRIDGE
 	       : dev_is_overlay(dev) ? FAST_OVERLAY
 				     : FAST_PORT;
-	return *ret != FAST_PORT || (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
-				     !own_traffic_is_link(l->name));
+	return *ret != FAST_PORT || is_pod_port(r, l);
 }
 
 static int on_link(void *arg, const struct nl_msg *m)
@@ -42,7 +58,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct nl_link link;
 	enum fast_role role;
 
-	if (nl_link_decode(m, &link) != 0 || !role_of(r->devs, &link, &role) ||
+	if (nl_link_decode(m, &link) != 0 || !role_of(r, &link, &role) ||
 	    !between_decode_link(m, &more))
 		return 0;
 	r->s.links = arena_room(r->a, r->s.links, r->s.n_links, &r->room, sizeof(*l));
@@ -50,6 +66,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	*l = (struct fast_link){
 		.ifindex = link.ifindex,
 		.role = role,
+		.is_ptp = role == FAST_PORT && !link.master,
 		.ethernet = link.type == ARPHRD_ETHER,
 		.programs = more.xdp,
 		.mac = link.mac,
@@ -103,10 +120,10 @@ static int dump(int protocol, bool (*request)(struct nl_buf *b, uint32_t seq), n
 	return r == NLSOCK_INTERRUPTED ? err_set(err, -EAGAIN, "links keep changing") : r;
 }
 
-int inventory_read(const struct programs *p, const struct devmap *devs, struct arena *a,
+int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err)
 {
-	struct reading reading = {devs, a};
+	struct reading reading = {node, a, ret};
 	int r = dump(NETLINK_ROUTE, nl_link_dump, on_link, &reading, err);
 
 	if (r == 0)

@@ -7,14 +7,14 @@
 #include "os/kernel/nlsock.h"
 
 struct inventory {
-	struct fast_link *links; /* the bridge, its ports, the overlay and the uplink */
+	struct fast_link *links; /* the bridge, the pods' veths, the overlay and the uplink */
 	size_t n_links;
 	bool ipsec; /* an IPsec policy exists */
 };
 
 /* Reads the inventory from the kernel. Allocates from `a`. A link that *ret has already keeps
  * its `traffic`. */
-int inventory_read(const struct programs *p, const struct devmap *devs, struct arena *a,
+int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err);
 
 /* Returns the link with this index, or NULL. */

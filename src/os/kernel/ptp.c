@@ -24,23 +24,27 @@ static int on_address(void *arg, const struct nl_msg *m)
 }
 
 /* It needs a socket of its own, because the links are being listed. */
-bool ptp_has_gateway(const struct port *link, const struct cidr subnets[IPV__COUNT])
+bool ptp_link_has_gateway(uint32_t ifindex, const struct cidr subnets[IPV__COUNT])
 {
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
-	struct search s = {subnets, link->ifindex};
+	struct search s = {subnets, ifindex};
 	uint8_t rx[NLSOCK_RX_BYTES];
 
-	if (!link->pod || link->place != PORT_OFF ||
-	    nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0)
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0)
 		return false;
 	for (int v6 = 0; v6 < IPV__COUNT && !s.found; v6++) {
 		struct nl_buf b = NL_REQUEST;
 
 		if (cidr_is_set(&subnets[v6]) &&
-		    nl_pod_dump_addrs(&b, v6, link->ifindex, nlsock_seq(&sock)))
+		    nl_pod_dump_addrs(&b, v6, ifindex, nlsock_seq(&sock)))
 			nlsock_dump(&sock, &b, on_address, &s, NULL);
 	}
 	return s.found;
+}
+
+bool ptp_has_gateway(const struct port *link, const struct cidr subnets[IPV__COUNT])
+{
+	return link->pod && link->place == PORT_OFF && ptp_link_has_gateway(link->ifindex, subnets);
 }
 
 struct port *ptp_add_link(struct ports *ports, const struct nl_port *link,

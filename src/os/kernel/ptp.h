@@ -9,6 +9,8 @@
 /* To ask a firewall about ptp pods in general. The plugin names a link "veth" and eight digits. */
 #define PTP_ANY_LINK "veth00000000"
 
+/* Returns whether the link has the address that the ptp plugin gives the node's end of a veth. */
+bool ptp_link_has_gateway(uint32_t ifindex, const struct cidr subnets[IPV__COUNT]);
 /* Is it a pod's veth without a master, and has it the gateway address? */
 bool ptp_has_gateway(const struct port *link, const struct cidr subnets[IPV__COUNT]);
 /* As ports_link(), and it also takes the link of a ptp pod that is not in the table yet. */

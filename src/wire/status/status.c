@@ -244,12 +244,13 @@ static json_t *fast_json(const struct fast_status *f)
 		json_array_append_new(alone, json_pack("{s:o, s:s}", "link",
 						       foreign_json(f->shown[i].name), "reason",
 						       fast_alone_names[f->shown[i].why]));
-	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:I, s:o}", "on", f->on,
+	/* ptp_pods_left_alone stays for programs that read it. */
+	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:i, s:o}", "on", f->on,
 			 "problem", f->problem, "flows", (json_int_t)f->n_flows, "tended",
 			 (json_int_t)f->n_tended, "packets", (json_int_t)f->n_packets, "bytes",
 			 (json_int_t)f->n_bytes, "busy_flows", answers, "links",
-			 (json_int_t)f->n_links, "left_alone", alone, "ptp_pods_left_alone",
-			 (json_int_t)f->n_ptp_pods, "external", external);
+			 (json_int_t)f->n_links, "left_alone", alone, "ptp_pods_left_alone", 0,
+			 "external", external);
 }
 
 static json_t *shortcut_json(const struct fast_status *f)

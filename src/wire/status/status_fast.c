@@ -35,10 +35,6 @@ void status_format_flow_cache(const struct fast_status *f, struct text *t)
 		text_add(t, "slower between nodes: %s\n", f->problem);
 	if (f->paused)
 		text_add(t, PAUSED);
-	if (f->n_ptp_pods)
-		text_add(t,
-			 "%zu ptp pod(s) are not accelerated: it serves only pods on the bridge\n",
-			 f->n_ptp_pods);
 	format_interfaces(f, t);
 }
 

@@ -2,7 +2,8 @@
 # shellcheck shell=sh
 # The cluster that tests/root/fast/lab.py sends packets through.
 
-# fast_cluster BACKEND [FLAG]: the nodes a and b in both families, with the pods a1, a2, b1 and b2
+# fast_cluster BACKEND [FLAG]: the nodes a and b in both families, with the pods a1, a2, b1 and b2.
+# With BR_NETFILTER=0 they run as without that module.
 fast_cluster() {
 	[ -z "${LODEN_IN_MACHINE:-}" ] || modprobe br_netfilter
 	[ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
@@ -11,6 +12,8 @@ fast_cluster() {
 	for fast_ in a:1 b:2; do
 		node_add "${fast_%:*}"
 		dual_stack "${fast_%:*}" "${fast_#*:}"
+		on "${fast_%:*}" sysctl -qw "net.bridge.bridge-nf-call-iptables=${BR_NETFILTER:-1}" \
+			"net.bridge.bridge-nf-call-ip6tables=${BR_NETFILTER:-1}"
 		agent_start "${fast_%:*}" --ip-masq "${2:---fast-path}" --fast-path-packets=4
 	done
 	for fast_ in a b; do

@@ -2,8 +2,8 @@
 """Which flows become fast, and which do not."""
 import itertools
 
-from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, forwarded, on,
-                 plugin, serve, status, through_overlay, until)
+from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, chain, change_backend, changed, forwarded,
+                 heard, on, plugin, serve, status, through_overlay, until)
 
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
@@ -63,6 +63,27 @@ def one_node():
     list(all_kinds(pod='a2'))
     list(all_kinds(to=MASQUERADED, pod='a2', client='a2'))
     serve('b1')
+
+
+@case
+def rule_for_veths():
+    """a limit for the veths of ptp pods keeps their flows on the normal path"""
+    flow = Flow(UDP).fast()
+    for rule in 'iifname "veth*" oifname "flannel*"', 'iifname "flannel*" oifname "veth*"':
+        with chain('a', 'forward', rule + ' limit rate over 1000000/second drop'):
+            flow.becomes(nodes='a')
+            assert 'must see every packet' in status('a')['problem']
+        flow.fast()
+
+
+@case
+def foreign_veth():
+    """the veth of another network does not count as a pod's"""
+    before = status('a')['links']
+    with changed('a', 'ip netns add other; ip link add veth12345678 up type veth peer eth0 netns other; '
+                 'ip address add 172.30.0.1/32 dev veth12345678', 'ip link del veth12345678; ip netns del other'):
+        heard('a', .5)
+        assert status('a')['links'] == before
 
 
 @case

@@ -52,8 +52,8 @@ for node in a b; do
 	want_match 'the bridge keeps the subnet, so that packets to unused addresses end there' '/24' \
 		"$(on $node ip -4 address show dev cni0)"
 done
-says_in_status a 'flow cache +OFF' || wait_for 5 'status says that the fast path skips them' \
-	says_in_status a '2 ptp pod\(s\) are not accelerated'
+says_in_status a 'flow cache +OFF' || wait_for 5 'the flow cache serves their veths, the overlay and the uplink' \
+	says_in_status a 'flow cache +on; .* 5 interfaces'
 for family in '' 6; do
 	for to in a2 b1; do
 		for how in why in_agent; do

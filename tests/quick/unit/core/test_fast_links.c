@@ -245,6 +245,32 @@ static void external(void **state)
 	want(&node, LINKS_EXTERNAL, false, "-- -- -- io on");
 }
 
+static void rules_are_followed_for_each_path_of_a_ptp_pod(void **state _unused_)
+{
+	struct fast_node node = node_with(BACKEND_VXLAN, false);
+	struct arena a = {0};
+	struct links_packet *v;
+	char was[400];
+	struct text t = TEXT(was);
+	size_t n;
+
+	links[POD].is_ptp = node.external = true;
+	n = links_packets(&node, links, LINKS, (struct ip[2][IPV__COUNT]){0}, &a, &v);
+	for (const struct links_packet *p = v; p < v + n; p++) {
+		const bool is_of_pod =
+			!strcmp(p->packet.iif, "veth1") || !strcmp(p->packet.oif, "veth1");
+
+		if (p->packet.protocol == 6 && is_of_pod)
+			text_add(&t, "%s>%s%s ", p->packet.iif, p->packet.oif,
+				 p->obstacle == LINKS_EXTERNAL ? "*" : "");
+		assert_string_equal(p->packet.in_port, "");
+	}
+	assert_string_equal(was,
+			    "veth1>veth1 veth1>eth0 eth0>veth1 veth1>flannel.1 flannel.1>veth1 "
+			    "veth1>cni0 cni0>veth1 veth1>eth0* eth0>veth1* eth0>veth1* ");
+	arena_fini(&a);
+}
+
 static void nodes_differ_by_each_field(void **state _unused_)
 {
 	struct fast_node a = {0}, b = a;
@@ -285,6 +311,7 @@ int main(void)
 		cmocka_unit_test(shortcut),
 		cmocka_unit_test(packets),
 		cmocka_unit_test(external),
+		cmocka_unit_test(rules_are_followed_for_each_path_of_a_ptp_pod),
 		cmocka_unit_test(nodes_differ_by_each_field),
 		cmocka_unit_test(an_accelerated_interface_has_both_programs),
 	};
