@@ -21,7 +21,7 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 struct fast_link *inventory_find(const struct inventory *s, uint32_t ifindex);
 
 typedef void inventory_counter_fn(void *arg, uint32_t ifindex, uint64_t n_packets);
-/* Calls `fn` with the packets that each link has received and sent. Returns 0 or -errno. */
+/* Calls `fn` with the packets that each link has received. Returns 0 or -errno. */
 int inventory_read_counters(inventory_counter_fn *fn, void *arg);
 
 enum inventory_news {

@@ -87,17 +87,17 @@ bool nl_link_dump_counters(struct nl_buf *b, uint32_t seq)
 
 bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint64_t *ret_packets)
 {
-	uint64_t packets[2]; /* received and sent: the beginning of struct rtnl_link_stats64 */
+	uint64_t rx_packets; /* the first field of struct rtnl_link_stats64 */
 	struct if_stats_msg h;
 	struct nl_bytes attrs;
 	struct nl_attr a;
 
 	if (m->type != RTM_NEWSTATS || !nl_header(m, &h, sizeof(h), &attrs) ||
-	    !nl_attr_find(attrs, IFLA_STATS_LINK_64, &a) || a.value.n < sizeof(packets))
+	    !nl_attr_find(attrs, IFLA_STATS_LINK_64, &a) || a.value.n < sizeof(rx_packets))
 		return false;
-	memcpy(packets, a.value.p, sizeof(packets));
+	memcpy(&rx_packets, a.value.p, sizeof(rx_packets));
 	*ret_ifindex = h.ifindex;
-	*ret_packets = packets[0] + packets[1];
+	*ret_packets = rx_packets;
 	return true;
 }
 

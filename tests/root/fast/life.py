@@ -34,7 +34,7 @@ def poured(v6=False):
 
 @case
 def idle_pods():
-    """a pod's veth gets the programs only when it is busy"""
+    """a pod's veth gets the programs only when it is busy, and not for the broadcasts of other pods"""
     def attached():
         return {int(n) for n in on('a', f'grep -h ^ifindex /proc/{read("agent-a.pid")}/fdinfo/* || :').split()[1::2]}
 
@@ -43,6 +43,11 @@ def idle_pods():
     stop_agent('a')
     start_agent('a', flags=['--fast-path'])
     Flow(TCP).fast().ends_well()
+    shouter = sock('a1', False, UDP)
+    shouter.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+    for _ in range(350):
+        shouter.sendto(b'x', ('255.255.255.255', 9))
+        time.sleep(.01)
     assert index_of('a1') in attached() and index_of('a2') not in attached()
     Flow(TCP, client='a2').fast().ends_well()
     assert index_of('a2') in attached()
