@@ -209,7 +209,9 @@ data:
   network-policy: "on"
   # The same for ClusterNetworkPolicies (docs/cluster-policies.md). Without the key they are audited.
   cluster-network-policy: "on"
-  # Pod traffic skips the kernel's VXLAN code (docs/fast-path.md). A change needs no restart.
+  # eBPF acceleration of pod traffic: off, shortcut or flow-cache (docs/fast-path.md).
+  acceleration: flow-cache
+  # For a rollback to Loden 0.6.0 or earlier, which has only this key. "off" also overrides the key above.
   shortcut: "on"
   # builtinPlugins: pods use Loden's bridge and host-local, which need no br_netfilter.
   cni-conf.json: |

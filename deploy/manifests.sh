@@ -164,13 +164,7 @@ kustomize_folders() {
 	mv "$work/loden/manifest/admission.yml" "$work/loden"
 	sed -i 's|\.\./\.\./helm/manifest|../manifest|' "$work/loden/base/kustomization.yaml"
 	# Overlays rely on both: the base of deploy/kustomize has the shortcut, and that of the archive does not.
-	cat >>"$work/loden/base/kustomization.yaml" <<-'END'
-		patches:
-		# A newer base turns nothing on. The component new-cluster does.
-		- target: {kind: ConfigMap}
-		  patch: |
-		    - {op: remove, path: /data/shortcut}
-	END
+	echo '    - {op: remove, path: /data/shortcut}' >>"$work/loden/base/kustomization.yaml"
 	for file in "$work"/loden/*/*.yml; do
 		net=$(key_of net-conf.json "$file")
 		[ -z "$chosen" ] || net=$(printf '%s\n' "$net" | with_network "$chosen")

@@ -8,7 +8,7 @@ podCidr: "10.244.0.0/16"
 podCidrv6: ""
 
 loden:
-  ## Selects the defaults. "new" turns on both policy modes, the shortcut and the built-in plugins. "from-flannel" only audits policies.
+  ## Selects the defaults. "new" turns on both policy modes, the flow cache and the built-in plugins. "from-flannel" only audits policies.
   ## Empty: Helm keeps the cluster's settings, so the objects depend on the cluster.
   cluster: ""
   ## The agent's image. Empty: the image that the chart was built with. flannel.image and flannel.flannel_cni are ignored.
@@ -29,9 +29,11 @@ loden:
   networkPolicyRouters: []
   ## How long flow history keeps connections, such as "7d", or "off".
   flowHistory: ""
-  ## "on" lets pod traffic skip the kernel's VXLAN code, with eBPF. Tested from Linux 6.12.
+  ## The level of eBPF acceleration: "off", "shortcut" or "flow-cache". Tested from Linux 6.12.
+  acceleration: ""
+  ## "off" turns acceleration off, whatever loden.acceleration says. "on" turns the shortcut on, if no level is set.
   shortcut: ""
-  ## Turns on the flow cache, which speeds up busy connections between pods. Tested from Linux 6.12.
+  ## Turns on the flow cache with the flag --fast-path, whatever loden.acceleration says.
   fastPath: false
   ## Also uses the flow cache for NodePort, LoadBalancer, host port and egress traffic. It implies loden.fastPath.
   fastPathExternal: false

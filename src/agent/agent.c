@@ -44,6 +44,12 @@ static void on_status_wanted(void *arg)
 	control_changed(a->control);
 }
 
+static enum fast_level first_level(const struct opts *o)
+{
+	return o->kube_subnet_mgr ? kube_policy_settings_level(o, &(struct err){0})
+				  : FAST_LEVEL_UNSET;
+}
+
 static void on_level(void *arg, enum fast_level level, const char *problem)
 {
 	const struct agent *a = arg;
@@ -399,7 +405,7 @@ int agent_run(const struct opts *o, struct err *err)
 	}
 	sweep_why();
 	open_ping(&a); /* before the sandbox, which drops the capability for it */
-	a.fast = fast_agent_new(o, a.probe_veth.fd);
+	a.fast = fast_agent_new(o, first_level(o), a.probe_veth.fd);
 	confine_agent(o, fast_agent_is_loaded(a.fast));
 	proc_unmap_cold_pages(); /* loading the eBPF programs has mapped some */
 	arena_init(&a.arena, 0);

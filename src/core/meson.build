@@ -26,6 +26,7 @@ core_sources = files(
 	'cni/plan_ptp.c',
 	'cni/sbr.c',
 	'fast/grants.c',
+	'fast/levels.c',
 	'fast/links.c',
 	'fast/ports.c',
 	'fast/proofs.c',

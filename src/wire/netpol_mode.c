@@ -34,29 +34,46 @@ static int refuse(const char *key, const char *what, const char *text, size_t n,
 	return err_set(err, -EINVAL, "%s: %s: \"%s\"", key, what, shown);
 }
 
+struct choice {
+	const char *word; /* NULL ends a list */
+	int value;
+};
+
+/* Finds the choice that the text's only word names, in any case. Returns false if there is none. An
+ * empty text leaves *ret unchanged. */
+static bool find_choice(const struct choice *choices, const char *text, size_t n, int *ret)
+{
+	struct pb_bytes rest = {(const uint8_t *)text, n}, word, more;
+
+	if (!next_word(&rest, &word))
+		return true;
+	if (next_word(&rest, &more))
+		return false;
+	for (const struct choice *c = choices; c->word; c++) {
+		if (word.n == strlen(c->word) &&
+		    strncasecmp((const char *)word.p, c->word, word.n) == 0) {
+			*ret = c->value;
+			return true;
+		}
+	}
+	return false;
+}
+
 static int decode(const char *key, const char *text, size_t n, enum netpol_mode *ret,
 		  struct err *err)
 {
-	static const char *const others[NETPOL_MODE__COUNT] = {"false", "audit", "true"};
-	struct pb_bytes rest, word, more;
+	static const struct choice modes[] = {
+		{"off", NETPOL_OFF}, {"false", NETPOL_OFF}, {"audit", NETPOL_AUDIT},
+		{"on", NETPOL_ON},   {"true", NETPOL_ON},   {0},
+	};
+	int mode = (int)*ret;
 
 	if (encoding_utf8(&text, &n, err) < 0)
 		return err_wrap(err, -EINVAL, "%s", key);
-	rest = (struct pb_bytes){(const uint8_t *)text, n};
-	if (!next_word(&rest, &word))
-		return 0;
-	for (size_t i = 0;
-	     i < 2 * NETPOL_MODE__COUNT && !next_word(&(struct pb_bytes){rest.p, rest.n}, &more);
-	     i++) {
-		const char *name = (i % 2 ? others : netpol_mode_names)[i / 2];
-
-		if (word.n == strlen(name) &&
-		    strncasecmp((const char *)word.p, name, word.n) == 0) {
-			*ret = (enum netpol_mode)(i / 2);
-			return 0;
-		}
-	}
-	return refuse(key, "it must be off, audit or on", text, n, err);
+	if (!find_choice(modes, text, n, &mode))
+		return refuse(key, "it must be off, audit or on", text, n, err);
+	*ret = (enum netpol_mode)mode;
+	return 0;
 }
 
 int netpol_mode_decode(const char *text, size_t n, enum netpol_mode *ret, struct err *err)
@@ -76,6 +93,26 @@ int netpol_mode_switch(const char *key, const char *text, size_t n, bool *ret, s
 	if (decode(key, text, n, &mode, NULL) < 0 || mode == NETPOL_AUDIT)
 		return refuse(key, "it must be off or on", text, n, err);
 	*ret = mode == NETPOL_ON;
+	return 0;
+}
+
+int netpol_mode_acceleration(const char *text, size_t n, enum fast_level *ret, struct err *err)
+{
+	static const struct choice levels[] = {
+		{"off", FAST_LEVEL_OFF},
+		{"false", FAST_LEVEL_OFF},
+		{"shortcut", FAST_LEVEL_SHORTCUT},
+		{"flow-cache", FAST_LEVEL_FLOW_CACHE},
+		{0},
+	};
+	int level = (int)*ret;
+
+	if (encoding_utf8(&text, &n, err) < 0)
+		return err_wrap(err, -EINVAL, ACCELERATION_KEY);
+	if (!find_choice(levels, text, n, &level))
+		return refuse(ACCELERATION_KEY, "it must be off, shortcut or flow-cache", text, n,
+			      err);
+	*ret = (enum fast_level)level;
 	return 0;
 }
 

@@ -21,6 +21,7 @@ network-policy: networkPolicy
 cluster-network-policy: clusterNetworkPolicy
 flow-history: flowHistory
 shortcut: shortcut
+acceleration: acceleration
 {{- end }}
 
 {{- /* What the data of a ConfigMap sets besides net-conf.json, by the names of the values. */}}
@@ -29,6 +30,8 @@ shortcut: shortcut
 {{- range $key, $name := include "loden.settings" "" | fromYaml }}
 {{- $_ := set $is (print "loden." $name) (get $ $key | default (hasSuffix "-policy" $key | ternary "audit" "off")) }}
 {{- end }}
+{{- /* Without this key, loden.shortcut alone decides between that level and none. */}}
+{{- $_ := set $is "loden.acceleration" (get . "acceleration" | default "shortcut") }}
 {{- toJson $is }}
 {{- end }}
 

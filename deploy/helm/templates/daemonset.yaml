@@ -29,6 +29,10 @@
 {{- $_ := set $agent "args" (append $agent.args "--fast-path") }}
 {{- if $external }}{{ $_ := set $agent "args" (append $agent.args "--fast-path-external") }}{{ end }}
 {{- end }}
+{{- /* Agents load the flow cache only at their start, so this annotation restarts them. */}}
+{{- if eq (toString (.Values.loden).acceleration) "flow-cache" }}
+{{- $_ := merge $object.spec.template.metadata (dict "annotations" (dict "loden-acceleration" "flow-cache")) }}
+{{- end }}
 {{- /* What only one backend needs. */}}
 {{- $backend := $flannel.backend | default "" | toString | lower }}
 {{- if eq $backend "udp" }}

@@ -3,3 +3,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - ../../helm/manifest
+patches:
+# A newer base turns nothing on. The component new-cluster does.
+- target: {kind: ConfigMap}
+  patch: |
+    - {op: remove, path: /data/acceleration}

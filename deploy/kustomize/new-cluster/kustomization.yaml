@@ -1,4 +1,4 @@
-# Adds the defaults of a new cluster that the base of loden-kustomize.tgz leaves out. In your kustomization:
+# Adds the defaults of a new cluster that the base leaves out. In your kustomization:
 #	resources: [loden/base]
 #	components: [loden/new-cluster]
 apiVersion: kustomize.config.k8s.io/v1alpha1
@@ -7,3 +7,4 @@ patches:
 - target: {kind: ConfigMap, name: kube-flannel-cfg}
   patch: |
     - {op: add, path: /data/shortcut, value: "on"}
+    - {op: add, path: /data/acceleration, value: flow-cache}

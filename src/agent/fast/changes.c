@@ -40,8 +40,8 @@ void changes_poll_in(struct fast_agent *f, uint64_t ms)
 /* Returns whether packets are using the fast path. Only they cause frequent checks for captures. */
 static bool is_busy(const struct fast_agent *f)
 {
-	return (f->caches && f->grants->n_granted) ||
-	       (f->shortcut && loop_now_ms(f->loop) < f->checked_ms + BUSY_MS);
+	return (f->grants && f->grants->n_granted) ||
+	       (f->asked.shortcut && loop_now_ms(f->loop) < f->checked_ms + BUSY_MS);
 }
 
 static void on_news(void *arg, int fd _unused_)

@@ -12,9 +12,33 @@
 #define SLICE	 128 /* ring buffer records in one callback; each may query conntrack */
 #define PAUSE_MS 20  /* between two slices, because pods can make any number of flows busy */
 
-static bool asks_for_cache(const struct opts *o)
+#define NOT_LOADED                                                                           \
+	"the agent loads the flow cache only at its start. Restart the agents with kubectl " \
+	"rollout restart"
+
+static enum levels_flag flag_of(const struct opts *o, const char *name, bool value)
 {
-	return o->fast_path || (o->fast_path_external && !opts_is_given(o, "fast-path"));
+	if (value)
+		return LEVELS_GIVEN_ON;
+	return opts_is_given(o, name) ? LEVELS_GIVEN_OFF : LEVELS_NOT_GIVEN;
+}
+
+static struct levels_flags flags_of(const struct opts *o)
+{
+	const bool is_implied = o->fast_path_external && !opts_is_given(o, "fast-path");
+
+	return (struct levels_flags){flag_of(o, "shortcut", o->shortcut),
+				     flag_of(o, "fast-path", o->fast_path || is_implied)};
+}
+
+static bool is_asked(const struct fast_agent *f)
+{
+	return f->asked.shortcut || f->asked.flow_cache;
+}
+
+static bool has_work(const struct fast_agent *f)
+{
+	return f->asked.shortcut || fast_agent_caches(f);
 }
 
 static void log_load_problem(const struct fast_agent *f)
@@ -22,30 +46,33 @@ static void log_load_problem(const struct fast_agent *f)
 	log_warn("fast.impossible", "why=\"%s\"", f->load_problem.text);
 }
 
-struct fast_agent *fast_agent_new(const struct opts *o, int packet_fd)
+struct fast_agent *fast_agent_new(const struct opts *o, enum fast_level level, int packet_fd)
 {
-	const bool has_flag = opts_is_given(o, "shortcut");
-	const bool may_skip = has_flag ? o->shortcut : o->kube_subnet_mgr || asks_for_cache(o);
+	const struct levels_flags flags = flags_of(o);
+	const bool is_known = level != FAST_LEVEL_UNKNOWN;
+	/* After a typo, the corrected key may ask for any level. */
+	const struct levels loaded = levels_choose(flags, is_known ? level : FAST_LEVEL_FLOW_CACHE);
+	const bool may_skip =
+		o->kube_subnet_mgr ? flags.shortcut != LEVELS_GIVEN_OFF : loaded.shortcut;
 	struct fast_agent *f;
 
-	if (!may_skip && !asks_for_cache(o))
+	if (!may_skip && !loaded.flow_cache)
 		return NULL;
 	f = MUST(calloc(1, sizeof(*f)));
-	f->caches = asks_for_cache(o);
-	f->external = f->caches && o->fast_path_external;
-	f->shortcut = has_flag ? o->shortcut : f->caches;
-	f->has_shortcut_flag = has_flag;
+	f->flags = flags;
+	f->asked = levels_choose(flags, is_known ? level : FAST_LEVEL_UNSET);
+	f->external = flags.flow_cache == LEVELS_GIVEN_ON && o->fast_path_external;
 	f->packet_fd = packet_fd;
 	f->ping = PING_CLOSED;
 	f->busy_packets = (uint32_t)o->fast_path_packets;
-	if (programs_load(f->caches, &f->programs, &f->load_problem) < 0) {
-		if (f->caches || f->shortcut)
+	if (programs_load(loaded.flow_cache, &f->programs, &f->load_problem) < 0) {
+		if (is_asked(f))
 			log_load_problem(f);
 		return f;
 	}
 	if (may_skip && o->probe)
 		ping_open_apart(SHORTCUT_PROBE, &f->ping);
-	if (f->caches)
+	if (loaded.flow_cache)
 		f->grants = MUST(calloc(1, sizeof(*f->grants)));
 	return f;
 }
@@ -81,17 +108,17 @@ static void on_news(void *arg, int fd _unused_)
 	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
 		if (news.protocol == FAST_NEWS_PEER)
 			shortcut_prove(f, &news);
-		else if (news.protocol != FAST_NEWS_CHECK && f->caches)
+		else if (news.protocol != FAST_NEWS_CHECK && f->grants)
 			fast_flows_take(f, &news);
 	}
 	loop_readable_pause(f->news, PAUSE_MS);
-	if (f->caches)
+	if (f->grants)
 		fast_flows_go_on(f);
 }
 
 static void stop(struct fast_agent *f)
 {
-	if (f->caches)
+	if (f->grants)
 		fast_flows_stop(f);
 	shortcut_stop(f);
 	rules_stop(f);
@@ -109,7 +136,7 @@ static void on_attach_timer(void *arg)
 {
 	struct fast_agent *f = arg;
 
-	if (!attach_change_one(f) && !f->caches && !f->shortcut)
+	if (!attach_change_one(f) && !has_work(f))
 		stop(f);
 }
 
@@ -147,21 +174,21 @@ static void run(struct fast_agent *f)
 	changes_listen(f, true);
 	rules_start(f);
 	shortcut_start(f);
-	if (f->caches)
+	if (f->grants)
 		fast_flows_start(f);
 }
 
 /* Starts or adapts the fast path after the node or a setting has changed. */
 static void reconsider(struct fast_agent *f)
 {
-	if (!f->has_node || !(f->runs || f->caches || f->shortcut))
+	if (!f->has_node || !(f->runs || has_work(f)))
 		return;
 	if (programs_map(&f->programs, &f->load_problem) < 0) {
 		f->has_node = false;
 		log_load_problem(f);
 		return;
 	}
-	if (f->caches)
+	if (f->grants)
 		f->grants->node = f->node;
 	if (!f->runs)
 		run(f);
@@ -184,17 +211,21 @@ void fast_agent_free(struct fast_agent *f)
 
 void fast_agent_set_level(struct fast_agent *f, enum fast_level level, const char *problem)
 {
-	bool shortcut;
+	struct levels asked;
 
-	if (!f || f->has_shortcut_flag)
+	if (!f)
 		return;
 	err_set(&f->key_problem, 0, "%s", problem);
-	shortcut = level == FAST_LEVEL_UNSET ? f->caches : level != FAST_LEVEL_OFF;
-	if (level == FAST_LEVEL_UNKNOWN || shortcut == f->shortcut)
+	if (level == FAST_LEVEL_UNKNOWN)
 		return;
-	f->shortcut = shortcut;
-	if (f->shortcut && !fast_agent_is_loaded(f))
+	asked = levels_choose(f->flags, level);
+	if (asked.shortcut == f->asked.shortcut && asked.flow_cache == f->asked.flow_cache)
+		return;
+	f->asked = asked;
+	if (is_asked(f) && !fast_agent_is_loaded(f))
 		log_load_problem(f);
+	else if (asked.flow_cache && !f->grants)
+		log_warn("fast.off", "why=\"%s\"", NOT_LOADED);
 	reconsider(f);
 }
 
@@ -238,23 +269,25 @@ void fast_agent_status(const struct fast_agent *f, struct fast_status *ret)
 	*ret = (struct fast_status){0};
 	if (!f)
 		return;
-	ret->asked = f->caches;
+	ret->asked = f->asked.flow_cache;
 	ret->external_asked = f->external;
-	shortcut->asked = f->shortcut || f->key_problem.text[0];
+	shortcut->asked = f->asked.shortcut || f->key_problem.text[0];
 	text_copy(shortcut->problem, sizeof(shortcut->problem), f->key_problem.text);
 	if (!f->runs) {
 		const char *why = fast_agent_is_loaded(f) ? FAST_NOT_SET_UP : f->load_problem.text;
 
 		text_copy(ret->problem, sizeof(ret->problem), why);
-		if (f->shortcut)
+		if (f->asked.shortcut)
 			text_copy(shortcut->problem, sizeof(shortcut->problem), why);
 		return;
 	}
 	ret->paused = captures_run(&f->node.devs, f->packet_fd, false);
 	links_status(f->inventory.links, f->inventory.n_links, ret);
-	if (f->caches)
+	if (fast_agent_caches(f))
 		fast_flows_status(f, ret);
-	if (f->shortcut)
+	else if (ret->asked)
+		text_copy(ret->problem, sizeof(ret->problem), NOT_LOADED);
+	if (f->asked.shortcut)
 		shortcut_status(f, shortcut);
 }
 
@@ -271,7 +304,7 @@ void fast_agent_tell(const struct fast_agent *f, FILE *out)
 		return;
 	for (size_t i = 0; i < PROGRAMS__COUNT; i++)
 		fprintf(out, "%u%c", f->programs.ids[i], i + 1 < PROGRAMS__COUNT ? ' ' : '\n');
-	for (size_t i = 0; f->caches && i < f->grants->n_places; i++) {
+	for (size_t i = 0; f->grants && i < f->grants->n_places; i++) {
 		const struct fast_direction *d;
 		uint64_t n_packets;
 

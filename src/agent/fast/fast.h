@@ -15,8 +15,9 @@
 struct fast_agent;
 
 /* Loads the programs if a flag asks for them, or if the ConfigMap could; otherwise it returns NULL.
+ * The flow cache takes memory, so it is loaded only if a flag or the ConfigMap's `level` asks now.
  * Call it before the sandbox. `packet_fd` is the agent's own packet socket, or -1. */
-struct fast_agent *fast_agent_new(const struct opts *o, int packet_fd);
+struct fast_agent *fast_agent_new(const struct opts *o, enum fast_level level, int packet_fd);
 /* Returns whether the kernel has accepted the programs. */
 bool fast_agent_is_loaded(const struct fast_agent *f);
 /* Connects it to the event loop and the planner, which it borrows. */
@@ -24,7 +25,7 @@ void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *p
 /* Detaches the programs, and leaves conntrack in a state in which all connections survive. */
 void fast_agent_free(struct fast_agent *f);
 
-/* Applies the ConfigMap's level, unless a flag is given. `problem` says why it is invalid. */
+/* Applies the ConfigMap's level, where no flag is given. `problem` says why it is invalid. */
 void fast_agent_set_level(struct fast_agent *f, enum fast_level level, const char *problem);
 /* Pauses the fast path if a packet capture runs, and otherwise lets it continue. */
 void fast_agent_check_captures(struct fast_agent *f);

@@ -156,11 +156,20 @@ void fast_flows_status(const struct fast_agent *f, struct fast_status *ret)
 
 	ret->on = f->choice.on;
 	ret->external_on = f->choice.external;
-	if (f->look_problem.text[0])
+	if (!f->asked.flow_cache)
+		text_add(&problem, "the ConfigMap turns it off");
+	else if (levels_yield_to_accounting(f->flags, f->inventory.conntrack_counts))
+		text_add(
+			&problem,
+			"net.netfilter.nf_conntrack_acct is on, and conntrack's counters would miss "
+			"cached packets. Turn it off, or accept that with --fast-path");
+	else if (f->look_problem.text[0])
 		text_add(&problem, "%s", f->look_problem.text);
 	else if (f->choice.watched_bridge)
 		text_add(&problem, "%s has a qdisc or a program, which must see every packet",
 			 TEXT_ESCAPED(f->choice.watched_bridge->name));
+	else if (f->rules & LINKS_ALL && !f->named.cache.text[0])
+		text_add(&problem, "the firewall has not been read yet");
 	else if (f->named.cache.text[0] || !f->skips.hindrance.by_rule)
 		text_add(&problem, "%s", f->named.cache.text);
 	else

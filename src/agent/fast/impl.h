@@ -5,6 +5,7 @@
 
 #include "agent/fast/fast.h"
 #include "core/fast/grants.h"
+#include "core/fast/levels.h"
 #include "core/fast/links.h"
 #include "core/fast/proofs.h"
 #include "os/child.h"
@@ -37,9 +38,10 @@ struct fast_agent {
 	struct err load_problem;
 	struct loop *loop;
 	struct planner *planner;
-	bool caches, external; /* the flags */
+	struct levels_flags flags;
+	bool external; /* --fast-path-external */
 	uint32_t busy_packets;
-	bool shortcut, has_shortcut_flag;
+	struct levels asked; /* by the flags and the ConfigMap */
 	struct err key_problem;
 	struct fast_node node; /* once the planner knows it */
 	bool has_node, runs;
@@ -71,7 +73,7 @@ struct fast_agent {
 	uint64_t cpu_before_ms; /* child_cpu_ms() */
 
 	/* flows.c */
-	struct grants *grants; /* NULL without the flow cache */
+	struct grants *grants; /* NULL unless the flow cache is loaded */
 	struct nlsock conntrack;
 	uint8_t rx[NLSOCK_RX_BYTES];
 	struct loop_watch *visit_timer;
@@ -86,6 +88,12 @@ struct fast_agent {
 	struct udp_probe udp_probe;
 	struct loop_watch *answers[2 * IPV__COUNT], *proof_timer;
 };
+
+/* Returns whether the flow cache is asked for, and loaded. */
+static inline bool fast_agent_caches(const struct fast_agent *f)
+{
+	return f->asked.flow_cache && f->grants;
+}
 
 enum fast_check {
 	FAST_CHECK_IF_OLD,

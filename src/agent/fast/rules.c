@@ -60,7 +60,8 @@ static int unreadable(const struct fw_eval_answer *a, struct err *err)
 static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct err *err)
 {
 	struct ip addresses[2][IPV__COUNT] = {0};
-	unsigned sought = (f->caches ? LINKS_OF_CACHE : 0) | (f->shortcut ? LINKS_TUNNEL : 0);
+	unsigned sought = (fast_agent_caches(f) ? LINKS_OF_CACHE : 0) |
+			  (f->asked.shortcut ? LINKS_TUNNEL : 0);
 	unsigned found = LINKS_FREE;
 	struct links_packet *packets;
 	struct fw_eval_answer answer;
@@ -88,7 +89,7 @@ static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct e
 	return (int)found;
 }
 
-/* Reads the firewall in the child, and returns the obstacles. If the shortcut is off, its obstacles
+/* Reads the firewall in the child, and returns the obstacles. Those of a level that is off
  * are assumed instead of searched. */
 static int read_rules(void *arg, struct err *err)
 {
@@ -102,7 +103,9 @@ static int read_rules(void *arg, struct err *err)
 	if (r < 0)
 		return err_wrap(err, r, "the firewall cannot be read");
 	r = find_watchers(f, &fw_eval, err);
-	return r < 0 || f->shortcut ? r : r | LINKS_TUNNEL;
+	if (r < 0)
+		return r;
+	return r | (f->asked.shortcut ? 0 : LINKS_TUNNEL) | (fast_agent_caches(f) ? 0 : LINKS_ALL);
 }
 
 /* Turns off the shortcut and the flow cache until the firewall rules have been read. */
@@ -149,7 +152,7 @@ static void start_reader(void *arg)
 
 void rules_read_soon(struct fast_agent *f)
 {
-	const bool rules_matter = f->caches || links_has_vxlan(&f->node);
+	const bool rules_matter = fast_agent_caches(f) || links_has_vxlan(&f->node);
 
 	f->rules_changed = true;
 	if (rules_matter && !f->reader && f->inventory.n_links)

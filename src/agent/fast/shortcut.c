@@ -144,7 +144,7 @@ void shortcut_choose(struct fast_agent *f, enum links_obstacle rules)
 	const bool was_on = is_on(&f->skips);
 
 	f->skips = (struct links_skips){0};
-	if (f->shortcut)
+	if (f->asked.shortcut)
 		f->skips = links_choose_skips(&f->node, rules, f->inventory.ipsec,
 					      f->inventory.links, f->inventory.n_links);
 	t->uplink = f->node.devs.dev[DEV_UPLINK].ifindex;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/fast/levels.h"
 #include "os/file.h"
 #include "os/proc.h"
 #include "wire/flow_lines.h"
@@ -20,7 +21,7 @@ struct settings {
 	struct netpol_news news;
 	char routers[NETPOL_ROUTERS_SIZE];
 	uint32_t retention_s;
-	enum fast_level level;
+	enum fast_level acceleration, shortcut;
 	struct err invalid, unsaved;
 };
 
@@ -51,8 +52,13 @@ static int decode_shortcut(struct settings *s, const char *text, size_t n, struc
 	bool on = false;
 	const int r = netpol_mode_switch(SHORTCUT_KEY, text, n, &on, err);
 
-	s->level = on ? FAST_LEVEL_SHORTCUT : FAST_LEVEL_OFF;
+	s->shortcut = on ? FAST_LEVEL_SHORTCUT : FAST_LEVEL_OFF;
 	return r;
+}
+
+static int decode_acceleration(struct settings *s, const char *text, size_t n, struct err *err)
+{
+	return netpol_mode_acceleration(text, n, &s->acceleration, err);
 }
 
 /* Reads and decodes a file. An empty file counts as absent: -ENOENT. */
@@ -182,10 +188,14 @@ enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn
 	return s.news.mode;
 }
 
-void kube_policy_settings_tell_level(const struct opts *o, source_level_fn *fn, void *arg)
+enum fast_level kube_policy_settings_level(const struct opts *o, struct err *ret_problem)
 {
-	struct settings s = {o, .level = FAST_LEVEL_UNSET};
-	const bool is_known = read_key(&s, SHORTCUT_KEY, decode_shortcut);
+	struct settings s = {o, .acceleration = FAST_LEVEL_UNSET, .shortcut = FAST_LEVEL_UNSET};
 
-	fn(arg, is_known ? s.level : FAST_LEVEL_UNKNOWN, s.invalid.text);
+	if (!read_key(&s, ACCELERATION_KEY, decode_acceleration))
+		s.acceleration = FAST_LEVEL_UNKNOWN;
+	if (!opts_is_given(o, "shortcut") && !read_key(&s, SHORTCUT_KEY, decode_shortcut))
+		s.shortcut = FAST_LEVEL_UNKNOWN;
+	*ret_problem = s.invalid;
+	return levels_of_keys(s.acceleration, s.shortcut);
 }

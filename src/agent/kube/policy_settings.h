@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_POLICY_SETTINGS_H
 #define AGENT_KUBE_POLICY_SETTINGS_H
-/* Reads the ConfigMap's keys for policies, flow history and the shortcut, which are files beside
+/* Reads the ConfigMap's keys for policies, flow history and acceleration, which are files beside
  * net-conf.json.
  *
  * A typo must not turn enforcement off, also not after a reboot. So the last valid value of each
@@ -19,8 +19,8 @@
  * key. Returns the mode. */
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
 
-/* Passes the key `shortcut` on. It protects nothing, so it is not saved: while it is invalid, the
- * last value of this run applies. */
-void kube_policy_settings_tell_level(const struct opts *o, source_level_fn *fn, void *arg);
+/* Returns the level of the keys `acceleration` and `shortcut`; *ret_problem names an invalid one.
+ * They protect nothing, so they are not saved: after a typo, the last level of this run applies. */
+enum fast_level kube_policy_settings_level(const struct opts *o, struct err *ret_problem);
 
 #endif

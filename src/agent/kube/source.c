@@ -187,8 +187,12 @@ static void read_net(struct source *s)
 		kube_leases_net(s->leases, net);
 	}
 	flag_keys_read(&s->flag_keys, s->conf.opts);
-	if (s->conf.on_level)
-		kube_policy_settings_tell_level(s->conf.opts, s->conf.on_level, s->conf.arg);
+	if (s->conf.on_level) {
+		struct err problem;
+		const enum fast_level level = kube_policy_settings_level(s->conf.opts, &problem);
+
+		s->conf.on_level(s->conf.arg, level, problem.text);
+	}
 	mode = kube_policy_settings_tell(s->conf.opts, s->conf.fn, s->conf.arg);
 	kube_policies_set_enforced(s->policies, mode == NETPOL_ON);
 }

@@ -244,13 +244,14 @@ const struct opts_row opts_table[] = {
 	{SECTION("Acceleration, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
 	 .help = "Turn on the shortcut. It speeds up pod traffic by skipping the kernel's VXLAN "
 		 "code. Firewall rules still see each packet of a pod. Needs the capability BPF; "
-		 "tested from Linux 6.12. Overrides the key shortcut of the ConfigMap"},
+		 "tested from Linux 6.12. Overrides the ConfigMap's keys acceleration and shortcut"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,
 	 .help = "Turn on the flow cache. It speeds up busy connections between pods by caching "
 		 "the kernel's forwarding decision for up to a second. It implies --shortcut, "
-		 "unless that is turned off. Firewall counters miss these packets"},
+		 "unless that is turned off. The counters of firewall rules and of conntrack miss "
+		 "these packets. Overrides the ConfigMap's key acceleration"},
 	{.name = "fast-path-external",
 	 BOOL(fast_path_external),
 	 OURS,

@@ -87,6 +87,7 @@ enum fast_level {
 	FAST_LEVEL_UNSET,
 	FAST_LEVEL_OFF,
 	FAST_LEVEL_SHORTCUT,
+	FAST_LEVEL_FLOW_CACHE, /* with the shortcut */
 };
 
 /* ---- interfaces ---- */
@@ -178,7 +179,7 @@ struct shortcut_status {
 
 struct fast_status {
 	/* The flow cache: */
-	bool asked; /* by the flag */
+	bool asked; /* by the flag or the ConfigMap */
 	bool on;
 	char problem[400]; /* why it is off; or else why no packet skips the VXLAN interface */
 	size_t n_flows;	   /* that have a permit */

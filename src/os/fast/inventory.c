@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "model/firewall/own_traffic.h"
+#include "os/file.h"
 #include "os/kernel/offload.h"
 #include "os/kernel/ptp.h"
 #include "os/proc.h"
@@ -120,6 +121,15 @@ static int dump(int protocol, bool (*request)(struct nl_buf *b, uint32_t seq), n
 	return r == NLSOCK_INTERRUPTED ? err_set(err, -EAGAIN, "links keep changing") : r;
 }
 
+static bool conntrack_counts(void)
+{
+	char value[8];
+
+	return file_read("/proc/sys/net/netfilter/nf_conntrack_acct", value, sizeof(value), NULL) >=
+		       0 &&
+	       value[0] != '0';
+}
+
 int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err)
 {
@@ -139,6 +149,7 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 		if (before)
 			l->traffic = before->traffic;
 	}
+	reading.s.conntrack_counts = conntrack_counts();
 	*ret = reading.s;
 	return 0;
 }

@@ -9,7 +9,8 @@
 struct inventory {
 	struct fast_link *links; /* the bridge, the pods' veths, the overlay and the uplink */
 	size_t n_links;
-	bool ipsec; /* an IPsec policy exists */
+	bool ipsec;	       /* an IPsec policy exists */
+	bool conntrack_counts; /* net.netfilter.nf_conntrack_acct is on */
 };
 
 /* Reads the inventory from the kernel. Allocates from `a`. A link that *ret has already keeps

@@ -123,6 +123,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	netpol_mode_decode(text, size, &mode, &err);
 	netpol_mode_cluster(text, size, &mode, &err);
 	netpol_mode_switch("key", text, size, &(bool){false}, &err);
+	netpol_mode_acceleration(text, size, &(enum fast_level){0}, &err);
 	netpol_mode_routers(text, size, &TEXT(routers), &err);
 	while (netpol_early_next(&text, &pod))
 		;

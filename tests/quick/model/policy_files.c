@@ -269,6 +269,7 @@ static void the_mode_is_read_as_people_type_it(void **state)
 		{"yes\n", ": \"yes\""},
 		{"\xff\xfeon", "UTF-16"},
 	};
+	enum fast_level level = FAST_LEVEL_UNSET;
 	bool on = false;
 	struct err err;
 
@@ -287,6 +288,17 @@ static void the_mode_is_read_as_people_type_it(void **state)
 	assert_true(netpol_mode_switch("key", "audit", 5, &on, &err) < 0 && on);
 	assert_string_equal(err.text, "key: it must be off or on: \"audit\"");
 	assert_true(netpol_mode_switch("key", "off", 3, &on, &err) == 0 && !on);
+	assert_int_equal(netpol_mode_acceleration("\"Flow-Cache\"\r\n", 14, &level, &err), 0);
+	assert_int_equal(level, FAST_LEVEL_FLOW_CACHE);
+	assert_true(netpol_mode_acceleration("on", 2, &level, &err) < 0);
+	assert_string_equal(err.text,
+			    "acceleration: it must be off, shortcut or flow-cache: \"on\"");
+	assert_true(netpol_mode_acceleration("off shortcut", 12, &level, &err) < 0);
+	assert_true(netpol_mode_acceleration("\xff\xfe\x00", 3, &level, &err) < 0);
+	assert_true(netpol_mode_acceleration("\n", 1, &level, &err) == 0);
+	assert_int_equal(level, FAST_LEVEL_FLOW_CACHE);
+	assert_true(netpol_mode_acceleration("false", 5, &level, &err) == 0);
+	assert_int_equal(level, FAST_LEVEL_OFF);
 	assert_int_equal(netpol_mode_routers("a, b\r\nc", 7, &TEXT(words), &err), 0);
 	assert_string_equal(words, "a\nb\nc\n");
 	assert_true(netpol_mode_routers("a *", 3, &TEXT(words), &err) < 0 && !words[0]);

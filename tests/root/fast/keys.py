@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shortcut with Kubernetes: the keys of the ConfigMap, and NetworkPolicies."""
+"""Acceleration with Kubernetes: the keys of the ConfigMap, and NetworkPolicies."""
 import json
 import os
+import re
 import socket
 import subprocess
+import time
 
-from lab import TCP, UDP, Flow, T, case, counted, on, read, sock, through_bridge, through_overlay, until, whole_status
+from lab import (TCP, UDP, Flow, T, case, chain, changed, counted, on, read, sock, status, through_bridge,
+                 through_overlay, until, whole_status)
 
 
 def set_key(key, value):
@@ -87,3 +90,58 @@ def audit():
     for _ in range(100):
         other.send(b'x')
     assert n_counted() - before == 100
+
+
+@case
+def needs_restart():
+    """agents that have started without the flow cache say that it needs a restart"""
+    set_key('acceleration', 'flow-cache')
+    until('the status says so', lambda: 'rollout restart' in status('a').get('problem', ''))
+    Flow(UDP, to=None, server_port=6002).short().stays()
+
+
+@case
+def levels():
+    """the key acceleration changes the level while a connection runs, and a typo changes nothing"""
+    flow = Flow(TCP, to=None).fast().short()
+    set_key('acceleration', 'flowcache')
+    until('the typo is named', lambda: 'shortcut or flow-cache: "flowcache"' in on('a', 'loden status'))
+    flow.fast()
+    set_key('acceleration', 'shortcut')
+    flow.becomes().short()
+    assert not status('a')
+    set_key('acceleration', 'flow-cache')
+    flow.fast()
+    for name, value in ('acceleration', 'flow-cache'), ('shortcut', 'on'):
+        set_key(name, 'off')
+        flow.becomes().becomes(through_overlay)
+        set_key(name, value)
+        flow.fast().short()
+    flow.ends_well()
+
+
+@case
+def rule_while_off():
+    """a limit that was added while the flow cache was off keeps it off"""
+    flow = Flow(UDP, to=None).fast()
+    set_key('acceleration', 'shortcut')
+    flow.becomes()
+    with chain('a', 'forward', 'limit rate over 1000000/second drop'):
+        time.sleep(1)
+        set_key('acceleration', 'flow-cache')
+        flow.stays(nodes='a').fast('b').stays(nodes='a')
+        until('the rule is named', lambda: 'must see every packet' in status('a').get('problem', ''))
+    flow.fast()
+
+
+@case
+def accounting():
+    """with nf_conntrack_acct, conntrack counts every packet"""
+    sysctl = 'sysctl -w net.netfilter.nf_conntrack_acct='
+    with changed('a', sysctl + '1', sysctl + '0'):
+        before = Flow(UDP, to=None, server_port=6003)
+        until('the status names it', lambda: before.talk(20) or 'nf_conntrack_acct' in status('a')['problem'])
+        flow = Flow(UDP, to=None, server_port=6004).fast('b').short()
+        counts = [re.findall(r'packets=(\d+)', flow.talk(500) or flow.conntrack('-L')) for _ in range(2)]
+        assert [int(later) - int(first) for first, later in zip(*counts)] == [500, 500], counts
+    flow.fast()

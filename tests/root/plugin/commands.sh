@@ -42,7 +42,7 @@ echo '--- status'
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"
 want_exit 'it waits for the installation' 0 kubectl loden status --for policies=on --timeout 5m
 printf '%s\n' "$out"
-for line in 'ok +a, b' 'backend +vxlan' 'encryption +off' 'policies +on' 'shortcut +on' 'flow cache +off'; do
+for line in 'ok +a, b' 'backend +vxlan' 'encryption +off' 'policies +on' 'shortcut +on' 'flow cache +on'; do
 	want_match "and shows: $line" "^$line\$" "$out"
 done
 quiet kubectl create namespace shop

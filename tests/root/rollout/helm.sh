@@ -27,10 +27,10 @@ chart_query() {
 
 echo '--- values'
 # Account and role have flannel's names, and one more right. The CNI version is that of flannel's chart.
-# Only `helm install` sees that a cluster is new, and sets builtinPlugins and the shortcut.
+# Only `helm install` sees that a cluster is new, and sets builtinPlugins and the acceleration.
 same='select(.kind == "ConfigMap" or .metadata.name == "kube-flannel-ds") | del(.spec.template.spec.serviceAccountName)
 	| del(.spec.template.spec.containers[0]?.args[]? | select(. == "--allow-extension=false"))
-	| if .data then del(.data["network-policy", "cluster-network-policy", "shortcut"])
+	| if .data then del(.data["network-policy", "cluster-network-policy", "shortcut", "acceleration"])
 		| .data |= map_values(fromjson | del(.cniVersion, .plugins[]?.builtinPlugins))
 		else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
@@ -59,6 +59,12 @@ want_eq 'the fast path has its flag and capability' '["--fast-path","BPF"] ["--v
 want_eq 'so does that for external traffic' '["--fast-path-external","BPF"]' \
 	"$(chart_query "$rights" --set loden.fastPathExternal=true)"
 shortcut='select(.kind == "ConfigMap").data.shortcut'
+level='select(.kind == "ConfigMap").data.acceleration'
+want_eq 'only a new cluster gets the flow cache' ' flow-cache' \
+	"$(chart_query "$level" --set loden.cluster=from-flannel) $(chart_query "$level" --set loden.cluster=new)"
+want_eq 'a value chooses the level' off "$(chart_query "$level" --set loden.cluster=new,loden.acceleration=false)"
+want_eq 'and restarts the agents for the flow cache' flow-cache \
+	"$(chart_query '.spec.template.metadata.annotations["loden-acceleration"]' --set loden.acceleration=flow-cache)"
 want_eq 'the shortcut is a key of the ConfigMap' ' on' "$(chart_query "$shortcut") $(chart_query "$shortcut" --set loden.shortcut=true)"
 want_eq 'the commands' '{"SubnetAddCommand":"a b","Type":"extension"}' \
 	"$(chart_query '.data["net-conf.json"] | values | fromjson.Backend' \
@@ -329,7 +335,7 @@ same_as_template() {
 		"$(must helm template loden "$chart" --set "flannel.backend=udp,$2" | grep .)" "$(helm get manifest loden | grep .)"
 }
 want_exit 'adding it must not change a setting' 1 helm upgrade loden "$chart" --set flannel.backend=udp,loden.cluster=from-flannel
-want_eq 'each is named' 'flannel.cniConf loden.networkPolicy loden.shortcut' \
+want_eq 'each is named' 'flannel.cniConf loden.acceleration loden.networkPolicy loden.shortcut' \
 	"$(echo "$out" | sed -n 's/: the cluster has.*//p' | xargs)"
 same_as_template upgrade 'loden.cluster=new,loden.networkPolicy=audit,loden.clusterNetworkPolicy=on,loden.flowHistory=7d'
 same_as_template upgrade 'loden.cluster=new,flannel.args={--kube-subnet-mgr}'

@@ -107,7 +107,7 @@ root=$T/root
 mkdir -p "$root/proc" "$root/sys" "$root/var/run/secrets/kubernetes.io/serviceaccount" "$T/config"
 cp "$BUILD/loden" "$BUILD/loden-cni" "$root"
 sanitizer_paths | xargs -r cp -RL --parents -t "$root"
-for key in cni-conf.json net-conf.json shortcut; do
+for key in cni-conf.json net-conf.json shortcut acceleration; do
 	object ConfigMap | jq -r --arg key "$key" '.data[$key]' >"$T/config/$key"
 done
 mounts() {

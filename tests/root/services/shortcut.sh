@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The ConfigMap turns the shortcut on and off without a restart, and NetworkPolicies hold on it.
+# The ConfigMap chooses the level of acceleration, and NetworkPolicies hold on the shortcut.
 # sanitized: the default data path
 KUBE_FAMILY=46
 . "$(dirname "$0")/../kube/policies.sh"
@@ -22,4 +22,10 @@ wait_for 10 'the agent reads the key' status_has a '^shortcut '
 ! on a loden status | grep -q 'no tcx' || skip 'this kernel has no tcx'
 
 export HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" KUBECTL="$KUBE_BIN/kubectl"
-cases keys
+cases keys key policy audit needs_restart
+for i in a b; do
+	agent_stop $i
+	kube_agent_start $i --ip-masq
+	wait_for 20 "$i is ready again" settled $i
+done
+cases keys levels rule_while_off accounting

@@ -84,7 +84,7 @@ def read_list() -> list[re.Pattern[str]]:
     for number, line in enumerate(LIST.read_text().splitlines(), 1):
         if not line or line.startswith("#"):
             has_reason = False
-        elif line.startswith(("Corrected: ", "Contradiction: ")):
+        elif line.startswith(("Corrected: ", "Contradiction: ", "New default: ")):
             has_reason = True
         elif line.startswith("\t"):
             if not has_reason or line.count(" | ") < 3:

@@ -20,7 +20,8 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ADMISSION_API = "--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy"
 # What the agent assumes without these keys. So adding one of them with another value is a difference.
-DEFAULT_SETTINGS = {"network-policy": "audit", "cluster-network-policy": "audit", "flow-history": "off", "shortcut": "off"}
+DEFAULT_SETTINGS = {"network-policy": "audit", "cluster-network-policy": "audit", "flow-history": "off",
+                    "shortcut": "off", "acceleration": ""}
 BACKENDS = ("vxlan", "host-gw", "wireguard", "ipip", "udp", "alloc", "extension")
 # For the values of which neither values.yaml nor the schema has an example.
 SAMPLES = {

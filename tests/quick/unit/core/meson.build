@@ -16,6 +16,7 @@ unit_core = [
 	'diff',
 	'envfile',
 	'fast_grants',
+	'fast_levels',
 	'fast_links',
 	'fast_proofs',
 	'flow_age',
