@@ -17,6 +17,16 @@ INLINE void close_flow(uint32_t number, bool reset)
 		wake_agent(FAST_NEWS_VISIT);
 }
 
+/* Returns whether the IP header's length fits the packet. It is 0 in a packet of BIG TCP, which is
+ * fast only if the flow's sequence numbers do not matter. */
+INLINE bool has_sound_length(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+			     const struct fast_direction *d)
+{
+	if (!U16(f, AT_LENGTH))
+		return skb->gso_size && is_tcp(f, v6) && !d->strict;
+	return length_of(f, v6) >= IP_BYTES + UDP_BYTES && ETH_BYTES + length_of(f, v6) <= skb->len;
+}
+
 /* Forwards a packet if its flow has a permit, and otherwise asks for one. Returns UNCACHED if the
  * flow has no grant. */
 INLINE int arrive(struct __sk_buff *skb, bool v6)
@@ -46,8 +56,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 		close_flow(entry, flags & RST && (!d->strict || is_in_window(skb, f, v6, d)));
 		return NEXT;
 	}
-	if (flags != ACK || length_of(f, v6) < IP_BYTES + UDP_BYTES ||
-	    ETH_BYTES + length_of(f, v6) > skb->len)
+	if (flags != ACK || !has_sound_length(skb, f, v6, d))
 		return NEXT;
 	if (!is_permitted(skb, f, v6, d) || skb->ifindex != d->in.ifindex) {
 		ask(skb, f, v6, d);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 cni_sources = files(
 	'admit.c',
+	'big_tcp.c',
 	'call.c',
 	'delegate.c',
 	'flannel.c',

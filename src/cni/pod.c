@@ -23,7 +23,7 @@ int pod_open(struct pod *p, struct err *err)
 {
 	p->netns_fd = p->host_fd = -1;
 	p->host = p->inside = NLSOCK_CLOSED;
-	p->created = false;
+	p->created = p->inherits_big_tcp = false;
 	for (size_t i = 0; i < ARRAY_SIZE(p->index); i++)
 		p->index[i] = 0;
 	return nlsock_open(&p->host, NETLINK_ROUTE, rx, err);

@@ -18,6 +18,7 @@ struct pod {
 	struct nlsock host, inside;
 	uint32_t index[CNI_PLAN_LINK__COUNT]; /* of links that are known; 0 = none yet */
 	bool created;			      /* the link that DEL must delete exists */
+	bool inherits_big_tcp;		      /* a new veth pair does (cni/big_tcp.h) */
 	struct nl_link made;		      /* the new link; of a veth, the host's end */
 };
 

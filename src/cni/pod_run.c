@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cni/admit.h"
+#include "cni/big_tcp.h"
 #include "cni/call.h"
 #include "cni/pod.h"
 #include "cni/spoof.h"
@@ -213,14 +214,17 @@ static int whose_name(struct run *r)
 
 static int add_veth(struct run *r, const struct cni_op *op)
 {
+	const uint32_t bridge = r->p->index[CNI_PLAN_BRIDGE];
 	const struct nl_pod_veth veth = {
 		.host_name = r->names->host,
 		.pod_name = r->names->ifname,
 		.host_mac = op->mac,
 		.pod_mac = op->peer_mac,
 		.mtu_bytes = op->mtu_bytes,
-		.master = r->p->index[CNI_PLAN_BRIDGE],
+		.master = bridge,
 		.netns_fd = r->p->netns_fd,
+		.gso = r->p->inherits_big_tcp ? big_tcp_sizes(&r->p->host, bridge)
+					      : (struct nl_gso_sizes){0},
 	};
 	struct nl_buf b = NL_REQUEST;
 	const uint32_t seq = nlsock_seq(&r->p->host);
@@ -236,6 +240,7 @@ static int add_veth(struct run *r, const struct cni_op *op)
 	if (rc < 0)
 		return pod_explain(rc, &ack, "failed to make veth pair", r->err);
 	r->p->created = true;
+	big_tcp_set_bridge(&r->p->host, bridge, veth.gso);
 	/* Before Linux 6.2 the answer does not contain the link. */
 	rc = made->ifindex ? 0 : pod_link(&r->p->host, 0, r->names->host, made, r->err);
 	if (rc != 0)

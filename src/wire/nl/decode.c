@@ -60,6 +60,8 @@ static const struct nl_field link_fields[] = {
 	NL_FIELD(IFLA_PERM_ADDRESS, NL_MAC, raw_link, l.permanent_mac),
 	NL_FIELD(IFLA_MTU, NL_U32, raw_link, l.mtu_bytes),
 	NL_FIELD(IFLA_TXQLEN, NL_U32, raw_link, l.txqlen),
+	NL_FIELD(NL_IFLA_GSO_IPV4_MAX_SIZE, NL_U32, raw_link, l.gso.ipv4_bytes),
+	NL_FIELD(IFLA_GSO_MAX_SIZE, NL_U32, raw_link, l.gso.ipv6_bytes),
 	NL_FIELD(IFLA_LINK, NL_U32, raw_link, l.peer),
 	NL_FIELD(IFLA_LINK_NETNSID, NL_PRESENT, raw_link, l.peer_elsewhere),
 	NL_FIELD(IFLA_LINK_NETNSID, NL_U32, raw_link, l.peer_nsid),

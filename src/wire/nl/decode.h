@@ -42,12 +42,20 @@ enum {
 	NL_IPTUN_COLLECT_METADATA = 19,
 };
 
+#define NL_IFLA_GSO_IPV4_MAX_SIZE 63 /* of Linux 6.3 */
+
+/* The largest GSO packets that an interface takes; 0 = not given. */
+struct nl_gso_sizes {
+	uint32_t ipv4_bytes, ipv6_bytes;
+};
+
 struct nl_link {
 	uint32_t ifindex, master;
 	uint32_t peer;	     /* a veth's other end, as an index in its namespace */
 	bool peer_elsewhere; /* that is another namespace */
 	uint32_t peer_nsid;  /* its id */
 	uint32_t mtu_bytes, txqlen;
+	struct nl_gso_sizes gso;
 	uint16_t type;		    /* ARPHRD_… */
 	bool up, promisc, allmulti; /* IFF_…; a program such as tcpdump does not count */
 	bool running;		    /* has carrier, and is not dormant */

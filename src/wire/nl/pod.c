@@ -62,6 +62,21 @@ bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_chang
 	return nl_end(b);
 }
 
+static void put_gso(struct nl_buf *b, struct nl_gso_sizes sizes)
+{
+	if (sizes.ipv6_bytes)
+		nl_put_u32(b, IFLA_GSO_MAX_SIZE, sizes.ipv6_bytes);
+	if (sizes.ipv4_bytes)
+		nl_put_u32(b, NL_IFLA_GSO_IPV4_MAX_SIZE, sizes.ipv4_bytes);
+}
+
+bool nl_pod_set_gso(struct nl_buf *b, uint32_t ifindex, struct nl_gso_sizes sizes, uint32_t seq)
+{
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
+	put_gso(b, sizes);
+	return nl_end(b);
+}
+
 bool nl_pod_set_up(struct nl_buf *b, uint32_t ifindex, bool up, uint32_t seq)
 {
 	const struct ifinfomsg head = {
@@ -151,6 +166,7 @@ bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq
 	nl_put_str(b, IFLA_IFNAME, v->host_name);
 	put_mac(b, &v->host_mac);
 	put_mtu(b, v->mtu_bytes);
+	put_gso(b, v->gso);
 	put_one_queue(b);
 	if (v->master)
 		nl_put_u32(b, IFLA_MASTER, v->master);
@@ -163,6 +179,7 @@ bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq
 	nl_put_str(b, IFLA_IFNAME, v->pod_name);
 	put_mac(b, &v->pod_mac);
 	put_mtu(b, v->mtu_bytes);
+	put_gso(b, v->gso);
 	put_one_queue(b);
 	if (v->netns_fd >= 0)
 		nl_put_u32(b, IFLA_NET_NS_FD, (uint32_t)v->netns_fd);

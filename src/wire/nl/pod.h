@@ -28,6 +28,8 @@ struct nl_pod_change {
 };
 
 bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_change *c, uint32_t seq);
+/* Sets the sizes that are given. */
+bool nl_pod_set_gso(struct nl_buf *b, uint32_t ifindex, struct nl_gso_sizes sizes, uint32_t seq);
 /* Sets a link up or down. */
 bool nl_pod_set_up(struct nl_buf *b, uint32_t ifindex, bool up, uint32_t seq);
 
@@ -60,6 +62,7 @@ struct nl_pod_veth {
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	uint32_t master;    /* the bridge of the host's end; 0 = none */
 	int netns_fd;	    /* of the pod; -1 = both ends are in this namespace */
+	struct nl_gso_sizes gso;
 };
 
 /* Creates the host's end in this namespace, up, and the pod's end in the pod, down: the kernel

@@ -69,7 +69,7 @@ cilium_start() { # KIND NODE:LAST_BYTE…
 	for node_; do
 		quiet kubectl patch node "${node_%:*}" --subresource=status \
 			-p "{\"status\":{\"addresses\":[{\"type\":\"InternalIP\",\"address\":\"192.168.77.${node_#*:}\"}]}}"
-		"$ROOT/tests/long/bench/big_tcp.py" "sw-${node_%:*}" # the switch is only a wire
+		"$ROOT/tests/support/netns/big_tcp.py" "sw-${node_%:*}" 262144 # the switch is only a wire
 		cilium_confine_ "${node_%:*}"
 		cilium_run_ "${node_%:*}" "cilium-${node_%:*}" cilium-agent
 	done

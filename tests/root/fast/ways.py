@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Which flows become fast, and which do not."""
 import itertools
+import socket
 
 from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, chain, change_backend, changed, forwarded,
-                 heard, on, plugin, serve, status, through_overlay, until)
+                 heard, link_of, on, plugin, serve, status, through_overlay, until)
 
+SO_SNDBUFFORCE, SO_RCVBUFFORCE = 32, 33
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
 
@@ -84,6 +86,30 @@ def foreign_veth():
                  'ip address add 172.30.0.1/32 dev veth12345678', 'ip link del veth12345678; ip netns del other'):
         heard('a', .5)
         assert status('a')['links'] == before
+
+
+@case
+def big_packets():
+    """packets of more than 64 KiB pass between pods, and are cached"""
+    def counters():
+        return [int(on('a', f'cat /sys/class/net/{link_of("a2")}/statistics/tx_{n}')) for n in ('bytes', 'packets')]
+    for v6 in False, True:
+        flow, block = Flow(TCP, v6, to=None, pod='a2'), bytes(range(256)) * 1000
+        flow.client.setsockopt(socket.SOL_SOCKET, SO_SNDBUFFORCE, 1 << 22)
+        flow.server.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 22)
+        flow.fast()
+
+        def sends_big_packets():
+            before, n_forwarded = counters(), forwarded('a')
+            for _ in range(200):
+                flow.client.sendall(block)
+                assert flow.server.recv(len(block), socket.MSG_WAITALL) == block
+            n_bytes, n_packets = (now - was for now, was in zip(counters(), before))
+            is_cached = forwarded('a') - n_forwarded < n_packets / 10
+            return n_bytes / n_packets > 65536 and (is_cached or v6)  # older kernels add an IPv6 extension header
+        flow.server.settimeout(None)
+        until('the stream has big packets', sends_big_packets)
+        flow.ends_well()
 
 
 @case

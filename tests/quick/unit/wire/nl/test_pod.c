@@ -53,6 +53,7 @@ static void test_nl_pod_veth(void **state)
 		.mtu_bytes = 1450,
 		.master = 7,
 		.netns_fd = 9,
+		.gso = {.ipv4_bytes = 131072},
 	};
 	struct nl_bytes attrs, peer_attrs;
 	struct nl_link link;
@@ -89,6 +90,15 @@ static void test_nl_pod_veth(void **state)
 	assert_memory_equal(a.value.p, veth.pod_mac.b, 6);
 	a = attr(peer_attrs, IFLA_MTU);
 	assert_int_equal(nl_get_u32(&a), 1450);
+	a = attr(peer_attrs, NL_IFLA_GSO_IPV4_MAX_SIZE);
+	assert_int_equal(nl_get_u32(&a), 131072);
+	assert_true(link.gso.ipv4_bytes == 131072 && !link.gso.ipv6_bytes);
+
+	b.len = 0;
+	assert_true(nl_pod_set_gso(&b, 7, (struct nl_gso_sizes){.ipv6_bytes = 70000}, 6));
+	m = message(&b);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
+	assert_true(link.ifindex == 7 && link.gso.ipv6_bytes == 70000 && !link.gso.ipv4_bytes);
 }
 
 static void test_nl_pod_too_small(void **state)

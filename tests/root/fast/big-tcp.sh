@@ -1,0 +1,33 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# New pods inherit BIG TCP if no interface of their node would have to segment their packets, and those are cached.
+. "$(dirname "$0")/lib.sh"
+BIG_TCP=$ROOT/tests/support/netns/big_tcp.py
+
+fast_cluster '{"Type":"host-gw"}'
+on a "$BIG_TCP" eth0 262144 || skip 'this kernel has no BIG TCP'
+sizes() { # POD
+	echo "$(in_pod "$1" "$BIG_TCP" eth0), $(on "${1%?}" "$BIG_TCP" "$(veth_of "$1")")"
+}
+SMALL='65536 65536, 65536 65536'
+
+pod_add a a3
+want_eq 'not beside older pods, whose veths would segment' "$SMALL" "$(sizes a3)"
+for pod in a1 a2 a3; do pod_del a $pod; done
+
+on a ip link add vpn up type vxlan id 9 dstport 4999
+pod_add a a1
+want_eq 'nor beside an interface without it' "$SMALL" "$(sizes a1)"
+pod_del a a1
+
+on a "$BIG_TCP" vpn 131072
+pod_add a a1 &
+first=$!
+pod_add a a2
+wait $first
+for pod in a1 a2; do
+	want_eq "$pod gets the smallest size" '131072 131072, 131072 131072' "$(sizes $pod)"
+done
+want_eq 'and so does the bridge' '131072 131072' "$(on a "$BIG_TCP" cni0)"
+want_eq 'the other node has none' "$SMALL" "$(sizes b1)"
+cases ways two_nodes big_packets
