@@ -47,6 +47,11 @@ void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what)
 	act->meets = MIN(act->meets, meets);
 }
 
+void fw_act_watch(struct fw_act *act, const char *what)
+{
+	text_copy(act->watches, sizeof(act->watches), what);
+}
+
 void fw_act_hand_over(struct fw_act *act, const char *what)
 {
 	text_copy(act->unread, sizeof(act->unread), what);
@@ -289,7 +294,7 @@ static void run_for_all(const struct walk *w, const struct fw_verdict_rule *rule
 		w->rules->run(w->rules->arg, rule, &p, ret);
 		if (i && ret->meets != before) {
 			ret->meets = FW_MEETS_MAYBE;
-			text_copy(ret->watches, sizeof(ret->watches), "sport");
+			fw_act_watch(ret, "sport");
 		}
 	}
 }

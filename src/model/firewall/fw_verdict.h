@@ -110,6 +110,8 @@ struct fw_act {
 
 /* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
 void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what);
+/* Records that the rule must see every packet, because of `what`. */
+void fw_act_watch(struct fw_act *act, const char *what);
 /* Records that `what`, and not the rules, decides about the packet. */
 void fw_act_hand_over(struct fw_act *act, const char *what);
 /* Records the same for a DNAT to this address; unset = it is not known. */

@@ -256,7 +256,7 @@ static void run_target(const struct legacy_table *t, size_t at, struct fw_packet
 		act->effect = FW_EFFECT_RETURN;
 	} else if (verdict < 0) {
 		fw_act_hand_over(act, "QUEUE");
-		text_copy(act->watches, sizeof(act->watches), "QUEUE");
+		fw_act_watch(act, "QUEUE");
 	} else if ((size_t)verdict != at + h.next) { /* else it has no target */
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL

@@ -57,17 +57,12 @@ static size_t room_at(size_t at, size_t n)
 	return MIN(n, REG_BYTES - at);
 }
 
-static void watch(struct machine *m, const char *what)
-{
-	text_copy(m->act->watches, sizeof(m->act->watches), what);
-}
-
 /* Marks the rule if unrecorded bits are left in these registers, so that it has used them. */
 static void watch_unrecorded(struct machine *m, size_t at, size_t n)
 {
 	for (size_t i = 0; i < room_at(at, n); i++) {
 		if (m->unrecorded[at + i])
-			watch(m, m->unrecorded_name);
+			fw_act_watch(m->act, m->unrecorded_name);
 		m->unrecorded[at + i] = 0;
 	}
 }
@@ -241,7 +236,7 @@ static void write_payload(struct machine *m, const struct expr *e)
 	if (writes_back && memcmp(mask, m->unrecorded + at, n) == 0)
 		memset(m->unrecorded + at, 0, n);
 	else if (name)
-		watch(m, name);
+		fw_act_watch(m->act, name);
 }
 
 static void run_payload(struct machine *m, const struct expr *e)
@@ -259,7 +254,7 @@ static void run_exthdr(struct machine *m, const struct expr *e)
 {
 	if (e->op == NFT_EXTHDR_OP_TCPOPT && m->packet->protocol == IPPROTO_TCP &&
 	    nft_fields_option_varies(e->option))
-		watch(m, "tcp option");
+		fw_act_watch(m->act, "tcp option");
 	if (e->sreg != REG_NONE || e->dreg == REG_NONE)
 		return; /* it writes to the packet */
 	if (e->op != NFT_EXTHDR_OP_IPV6)
@@ -299,7 +294,7 @@ static void run_meta(struct machine *m, const struct expr *e)
 	const bool in = e->key == NFT_META_IIFTYPE, typed = in || e->key == NFT_META_OIFTYPE;
 
 	if (meta_per_packet(e->key))
-		watch(m, meta_per_packet(e->key));
+		fw_act_watch(m->act, meta_per_packet(e->key));
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_META_MARK)
 			p->notes[FW_NOTE_MARK] = bits_in(m, e->sreg);
@@ -338,7 +333,7 @@ static void run_ct(struct machine *m, const struct expr *e)
 	const uint32_t status = p->after_dnat && !p->before_conntrack ? IPS_DST_NAT : 0;
 
 	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
-		watch(m, "ct bytes");
+		fw_act_watch(m->act, "ct bytes");
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_CT_MARK)
 			p->notes[FW_NOTE_CT_MARK] = bits_in(m, e->sreg);
@@ -400,7 +395,7 @@ static void run_bitwise(struct machine *m, const struct expr *e)
 	for (size_t i = 0; i < n; i++) {
 		m->unrecorded[to + i] = m->unrecorded[from + i] & mask.p[i];
 		if (m->unrecorded[to + i] & xor.p[i]) /* written back, it would change the field */
-			watch(m, m->unrecorded_name);
+			fw_act_watch(m->act, m->unrecorded_name);
 		m->value[to + i] = (m->value[from + i] & mask.p[i]) ^ xor.p[i];
 		m->known[to + i] = m->known[from + i] | (uint8_t)~mask.p[i];
 	}
@@ -497,7 +492,7 @@ static void run_verdict(struct machine *m, struct nl_bytes data)
 		break;
 	default:
 		fw_act_hand_over(m->act, "queue");
-		watch(m, "queue");
+		fw_act_watch(m->act, "queue");
 		return;
 	}
 	if (nl_attr_find(verdict.value, NFTA_VERDICT_CHAIN, &a))
@@ -591,7 +586,7 @@ static void run_unknown(struct machine *m, const struct expr *e)
 static void run_object(struct machine *m, const struct expr *e)
 {
 	if (e->key == NFT_OBJECT_QUOTA || e->key == NFT_OBJECT_LIMIT)
-		watch(m, e->key == NFT_OBJECT_QUOTA ? "quota" : "limit");
+		fw_act_watch(m->act, e->key == NFT_OBJECT_QUOTA ? "quota" : "limit");
 	if (e->key == NFT_OBJECT_SYNPROXY)
 		run_elsewhere(m, e);
 	else if (e->key != NFT_OBJECT_COUNTER && e->key != NFT_OBJECT_CT_HELPER)
@@ -690,7 +685,7 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 		nl_get_str(&name_attr, e.name, sizeof(e.name));
 	if (text_has_line("limit\nquota\nqueue\nlog\ndup\ndynset\nnumgen\ninner", e.name,
 			  strlen(e.name)))
-		watch(m, e.name);
+		fw_act_watch(m->act, e.name);
 	nl_attr_find(attrs, NFTA_EXPR_DATA, &data);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) && k == &unknown; i++) {
 		if (strcmp(e.name, kinds[i].name) == 0)

@@ -239,27 +239,22 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 	return FW_MEETS_UNREAD;
 }
 
-static void watch(struct fw_act *act, const char *what)
-{
-	text_copy(act->watches, sizeof(act->watches), what);
-}
-
 static void watch_tcp(const struct fw_packet *p, struct nl_bytes info, struct fw_act *act)
 {
 	struct xt_tcp m = {0};
 
 	memcpy(&m, info.p, MIN(info.n, sizeof(m)));
 	if (match_flags(p, &m) == FW_MEETS_MAYBE)
-		watch(act, "tcp flags");
+		fw_act_watch(act, "tcp flags");
 	if (m.option && nft_fields_option_varies(m.option))
-		watch(act, "tcp option");
+		fw_act_watch(act, "tcp option");
 }
 
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
 			 struct nl_bytes info, struct fw_act *act)
 {
 	if (!nft_fields_xt_is_repeatable(p, name))
-		watch(act, name);
+		fw_act_watch(act, name);
 	else if (strcmp(name, "tcp") == 0)
 		watch_tcp(p, info, act);
 	fw_act_condition(act, match(p, name, revision, info),
@@ -290,7 +285,7 @@ void nft_packet_xt_target(struct fw_packet *p, const char *name, unsigned revisi
 	uint16_t flags = 0; /* the first member of struct xt_ct_target_info */
 
 	if (!nft_fields_xt_is_repeatable(p, name))
-		watch(act, name);
+		fw_act_watch(act, name);
 	if (info.n >= sizeof(set)) {
 		memcpy(&set, info.p, sizeof(set));
 		memcpy(&flags, info.p, sizeof(flags));
