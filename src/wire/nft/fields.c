@@ -116,6 +116,11 @@ const char *nft_fields_unrecorded(const struct fw_packet *p, struct nft_fields_b
 	return first;
 }
 
+bool nft_fields_lacks_source_port(const struct fw_packet *p)
+{
+	return p->recorded && !(p->recorded & FW_FIELD_SOURCE_PORT);
+}
+
 bool nft_fields_option_varies(unsigned kind)
 {
 	enum {

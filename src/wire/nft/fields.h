@@ -20,5 +20,7 @@ bool nft_fields_option_varies(unsigned kind);
 /* Returns whether an iptables match or target uses only fields that the fast path compares, so that
  * packets may safely skip it. */
 bool nft_fields_xt_is_repeatable(const struct fw_packet *p, const char *name);
+/* Returns whether the packet's permit does not record its source port. */
+bool nft_fields_lacks_source_port(const struct fw_packet *p);
 
 #endif

@@ -334,6 +334,10 @@ static void run_ct(struct machine *m, const struct expr *e)
 
 	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
 		fw_act_watch(m->act, "ct bytes");
+	/* The reply's destination port is the source port, too. */
+	if ((e->key == NFT_CT_PROTO_SRC || e->key == NFT_CT_PROTO_DST) &&
+	    nft_fields_lacks_source_port(p))
+		fw_act_watch(m->act, "ct port");
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_CT_MARK)
 			p->notes[FW_NOTE_CT_MARK] = bits_in(m, e->sreg);

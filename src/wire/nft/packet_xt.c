@@ -13,6 +13,7 @@
 #include <linux/netfilter/xt_multiport.h>
 #include <linux/netfilter/xt_pkttype.h>
 #include <linux/netfilter/xt_rpfilter.h>
+#include <linux/netfilter/xt_set.h>
 #include <linux/netfilter/xt_state.h>
 #include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
@@ -250,6 +251,21 @@ static void watch_tcp(const struct fw_packet *p, struct nl_bytes info, struct fw
 		fw_act_watch(act, "tcp option");
 }
 
+/* Returns whether a match reads the source port from conntrack, or may look it up in an ipset. The
+ * port is the second dimension of each set type that has an address, too. */
+static bool uses_source_port(const char *name, unsigned revision, struct nl_bytes info)
+{
+	struct xt_conntrack_mtinfo2 conntrack = {0}; /* revisions 1 and 3 have these flags, too */
+	struct xt_set_info set = {0};
+
+	if (strcmp(name, "conntrack") == 0 && revision > 0)
+		memcpy(&conntrack, info.p, MIN(info.n, sizeof(conntrack)));
+	if (strcmp(name, "set") == 0 && revision > 0)
+		memcpy(&set, info.p, MIN(info.n, sizeof(set)));
+	return conntrack.match_flags & (XT_CONNTRACK_ORIGSRC_PORT | XT_CONNTRACK_REPLDST_PORT) ||
+	       set.flags & IPSET_DIM_TWO_SRC;
+}
+
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
 			 struct nl_bytes info, struct fw_act *act)
 {
@@ -257,6 +273,8 @@ void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned r
 		fw_act_watch(act, name);
 	else if (strcmp(name, "tcp") == 0)
 		watch_tcp(p, info, act);
+	else if (nft_fields_lacks_source_port(p) && uses_source_port(name, revision, info))
+		fw_act_watch(act, "sport");
 	fw_act_condition(act, match(p, name, revision, info),
 			 strcmp(name, "set") == 0 ? "ipset" : name);
 }

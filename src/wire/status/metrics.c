@@ -392,7 +392,7 @@ const struct metrics_row metrics_table[] = {
 	 "multicast: a copy for an isolated pod",
 	 policy_denied_total},
 	{"loden_fast_path_on", "gauge", NULL,
-	 "1 if the flow cache works, else 0. All its metrics are absent without --fast-path",
+	 "1 if the flow cache works, else 0. All its metrics are absent unless it is turned on",
 	 fast_path_on},
 	{"loden_fast_flows", "gauge", NULL, "Flows whose packets use the flow cache now",
 	 fast_flows},

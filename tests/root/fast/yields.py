@@ -99,6 +99,13 @@ def vxlan_users():
     steps_back(flow, chain('a', 'output', 'udp sport 49201 drop'), 'chain c in table inet x', '"sport"')
     steps_back(flow, changed('a', 'iptables -A INPUT -p udp --sport 40000:41000 -j DROP', 'iptables -F INPUT'),
                '"sport"')
+    steps_back(flow, chain('a', 'input', 'meta l4proto udp ct original proto-src 49201 drop'), '"ct port"')
+    steps_back(flow, changed('a', 'iptables -A INPUT -p udp -m conntrack --ctorigsrcport 49201 -j DROP',
+                             'iptables -F INPUT'), '"sport"')
+    if 'yes' in on('a', '! ipset create ports hash:ip,port || echo yes'):
+        with changed('a', 'iptables -A INPUT -m set --match-set ports src,dst -j DROP', 'iptables -F INPUT'):
+            rule = 'INPUT -m set --match-set ports src,src -j DROP'
+            steps_back(flow, changed('a', 'iptables -A ' + rule, 'iptables -D ' + rule), '"sport"')
     steps_back(flow, chain('a', 'input', 'udp dport 8472 ip ttl < 64 drop'), '"ttl"')
     steps_back(flow, changed('a', 'iptables -t mangle -A OUTPUT -p udp --dport 8472 -j CHECKSUM --checksum-fill',
                              'iptables -t mangle -F OUTPUT'), '"CHECKSUM"')

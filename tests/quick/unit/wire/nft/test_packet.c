@@ -10,6 +10,7 @@
 #include <linux/netfilter/xt_conntrack.h>
 #include <linux/netfilter/xt_mark.h>
 #include <linux/netfilter/xt_multiport.h>
+#include <linux/netfilter/xt_set.h>
 #include <linux/netfilter/xt_state.h>
 #include <linux/netfilter/xt_tcpudp.h>
 #include <setjmp.h>
@@ -29,6 +30,29 @@ static enum fw_meets xt(const struct fw_packet *p, const char *name, unsigned re
 
 	nft_packet_xt_match(p, name, revision, info, &act);
 	return act.meets;
+}
+
+static bool is_obstacle(unsigned recorded, const char *name, const void *info, size_t n)
+{
+	const struct fw_packet p = {.protocol = IPPROTO_UDP, .recorded = recorded};
+	struct fw_act act = {.meets = FW_MEETS_YES};
+
+	nft_packet_xt_match(&p, name, 3, (struct nl_bytes){info, n}, &act);
+	return act.watches[0];
+}
+
+static void test_source_port_by_conntrack_or_ipset(void **state _unused_)
+{
+	const struct xt_conntrack_mtinfo3 source = {.match_flags = XT_CONNTRACK_ORIGSRC_PORT},
+					  destination = {.match_flags = XT_CONNTRACK_ORIGDST_PORT};
+	const struct xt_set_info both = {0, 2, IPSET_DIM_ONE_SRC | IPSET_DIM_TWO_SRC},
+				 address = {0, 1, IPSET_DIM_ONE_SRC};
+
+	assert_true(is_obstacle(FW_FIELD_FLOW, "conntrack", &source, sizeof(source)));
+	assert_false(is_obstacle(FW_FIELD_FLOW, "conntrack", &destination, sizeof(destination)));
+	assert_true(is_obstacle(FW_FIELD_FLOW, "set", &both, sizeof(both)));
+	assert_false(is_obstacle(FW_FIELD_FLOW, "set", &address, sizeof(address)));
+	assert_false(is_obstacle(FW_FIELD_FLOW | FW_FIELD_SOURCE_PORT, "set", &both, sizeof(both)));
 }
 
 static void test_meta(void **state)
@@ -622,6 +646,7 @@ static void test_a_queue_verdict_leaves_the_decision_to_a_program(void **state _
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_source_port_by_conntrack_or_ipset),
 		cmocka_unit_test(test_meta),
 		cmocka_unit_test(test_headers),
 		cmocka_unit_test(test_sets),
