@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The CPU time of idle agents under real kubelets: flannel on one node and Loden on the other, each from its own
-# manifest. It counts each pod's whole cgroup, which includes child processes and exec probes.
+# manifest. It counts each pod's whole cgroup, which includes child processes and exec probes. It also prints their memory.
 # Prints lines of JSON, between other output.
 #
 #	sh tests/long/bench/idle-pods.sh [SECONDS=120 [NODES=5000]]	first with two Nodes, then with NODES more
@@ -48,6 +48,24 @@ usage() {
 	cpu_us "$1/system"
 }
 
+status_kb() { awk -v field="$2:" '$1 == field { print $2 }' "/proc/$1/status"; } # PID FIELD
+
+# memory_kb NODE: the agent's peak RSS. Loden adds its eBPF maps and programs, the canary's peak RSS, and the memory that
+# the canary's shim does not share with those of other pods.
+memory_kb() {
+	if [ "$1" = flannel ]; then
+		status_kb "$(pgrep -x flanneld)" VmHWM
+		return
+	fi
+	agent=$(pgrep --oldest -f '^/loden agent') canary=$(pgrep -fx '/loden canary')
+	bpf=$(cat "/proc/$agent"/fdinfo/* 2>/dev/null | awk '$1 == "memlock:" { n += $2 } END { print int(n / 1024) }')
+	[ "$bpf" -gt 0 ] || fail 'the agent has no eBPF maps'
+	set -- "$(status_kb "$agent" VmHWM)" "$bpf" "$(status_kb "$canary" VmHWM)" \
+		"$(status_kb "$(status_kb "$canary" PPid)" RssAnon)"
+	echo "agent, eBPF, canary and shim in kB: $*" >&2
+	echo $(($1 + $2 + $3 + $4))
+}
+
 measure() { # SIZE
 	sleep 45 # the liveness probes have begun, and the state is saved
 	for side in $SIDES; do usage "$side" >"$T/$side.usage"; done
@@ -55,8 +73,8 @@ measure() { # SIZE
 	for side in $SIDES; do usage "$side" >>"$T/$side.usage"; done
 	for side in $SIDES; do
 		want_exit "$side is ready, and has not restarted" 0 is_healthy "$side"
-		jq -sc --arg who "$side" --arg size "$1" --argjson seconds "$seconds" \
-			'map(. / $seconds) | {$who, $size, pod: (.[2] - .[0]), system: (.[3] - .[1])}' "$T/$side.usage"
+		jq -sc --arg who "$side" --arg size "$1" --argjson seconds "$seconds" --argjson kb "$(memory_kb "$side")" \
+			'map(. / $seconds) | {$who, $size, $kb, pod: (.[2] - .[0]), system: (.[3] - .[1])}' "$T/$side.usage"
 	done
 }
 

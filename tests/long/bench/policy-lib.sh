@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# What policy.sh, policy-scale.sh and policy-cluster.sh share.
+# What the benchmarks with policies share.
 
 # awake COMMAND…: runs it while no processor sleeps. A virtual processor may need milliseconds to wake, which is
 # more than the command measures. The loops run only when nothing else wants to.
@@ -18,16 +18,17 @@ awake() {
 KNP="env KUBERNETES_SERVICE_HOST=$KUBE_HOST KUBERNETES_SERVICE_PORT=6443 $LODEN_PEERS/netpol
 	--hostname-override=k --v=2 --nfqueue-id=100 --metrics-bind-address=127.0.0.1:9080 --disable-nri"
 
-knp_listens() {
-	on k grep -q '^ *100 ' /proc/net/netfilter/nfnetlink_queue
+# shellcheck disable=SC2120
+knp_listens() { # [NODE=k]
+	on "${1:-k}" grep -q '^ *100 ' /proc/net/netfilter/nfnetlink_queue
 }
 
 # If the kernel lacks the expression "queue" of nf_tables, iptables feeds the queue. Otherwise the program's own rules
 # do, and a second rule would make it judge each connection twice.
 # shellcheck disable=SC2120
-knp_feed() { # [COMMAND=iptables]
-	quiet on k nft --check 'table inet probe { chain c { queue num 100; }; }' ||
-		on k "${1:-iptables}" -I FORWARD -m conntrack --ctstate NEW -j NFQUEUE --queue-num 100
+knp_feed() { # [COMMAND=iptables [NODE=k]]
+	quiet on "${2:-k}" nft --check 'table inet probe { chain c { queue num 100; }; }' ||
+		on "${2:-k}" "${1:-iptables}" -I FORWARD -m conntrack --ctstate NEW -j NFQUEUE --queue-num 100
 }
 
 # shellcheck disable=SC2120
@@ -35,6 +36,14 @@ knp_start() { # [FLAG…]
 	# shellcheck disable=SC2086 # several words
 	on_bg k knp $KNP "$@"
 	wait_for 8 'kube-network-policies reads its queue' knp_listens
+}
+
+knp_enforce_on() { # NODE
+	kube_mount "$1"
+	# shellcheck disable=SC2086 # several words
+	on_bg "$1" "knp-$1" $KNP "--hostname-override=$1"
+	wait_for 8 "kube-network-policies reads its queue on $1" knp_listens "$1"
+	knp_feed iptables "$1"
 }
 
 # three_nodes: p without policies, l for Loden and k for kube-network-policies. Each has a client and a server in the

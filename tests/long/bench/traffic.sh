@@ -5,13 +5,14 @@
 #
 #	sh tests/long/bench/traffic.sh [OPTION…] [NETWORK…]
 #
-# NETWORK is [NAME=]KIND[,FLAG…][,BUILD_DIRECTORY]. The default is "loden". KIND is one of:
+# NETWORK is [NAME=]KIND[,FLAG…][,BUILD_DIRECTORY]. Without any, it is "default". KIND is one of:
 #
-#	loden		the agent with the flags and settings of deploy/kube-loden.yml, but without the shortcut
+#	default		the agent with the flags and settings of deploy/kube-loden.yml, as in a new cluster
+#	loden		the same without acceleration
 #	shortcut	the same with --shortcut
 #	fast		the same with --fast-path, which implies the shortcut since 0.7.0
-#	both		the same with --shortcut --fast-path
 #	external	the same with --fast-path --fast-path-external
+#	knp		flanneld with kube-network-policies; it needs --policies
 #	cilium		Cilium with its chart's defaults (cilium.sh); only for the paths pod and local
 #	cilium-tuned	the same as its tuning guide recommends, without an overlay and without kube-proxy
 #
@@ -26,6 +27,9 @@
 #	--policies		NetworkPolicies isolate client and server; flannel's pods have none
 #	--realistic		as on a real node: segments on the wire, GRO, no kernel feature newer than Linux 6.12,
 #				and the agents' CPU time included (README.md)
+#	--big-tcp		the NICs have BIG TCP
+#	--apps			in place of the table, the CPU time of nginx and Redis through the Service (apps.py)
+#	--clock			in place of the table, the elapsed time of connections to a pod on the other node
 #	--costs			also prints the time of a CNI ADD, and the agent's memory
 #	--backend=vxlan
 #	--rounds=200
@@ -36,16 +40,18 @@
 #
 #	sh tests/long/bench/traffic.sh --rounds=100 --policies before=loden,../old/build after=loden
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../../support/peers/build.sh" cni || exit 1
+[ -n "${LODEN_SANDBOX:-}" ] || case $* in *knp*) "$(dirname "$0")/../../support/peers/build.sh" netpol ;; esac || exit 1
 [ -n "${LODEN_SANDBOX:-}" ] || case $* in *cilium*) "$(dirname "$0")/../../support/peers/build.sh" helm cilium ;; esac || exit 1
 . "$(dirname "$0")/../../root/kube/policies.sh"
 . "$ROOT/tests/long/bench/realistic.sh"
 . "$ROOT/tests/long/bench/cilium.sh"
+. "$ROOT/tests/long/bench/policy-lib.sh"
 BENCH=$ROOT/tests/long/bench MANIFEST=$ROOT/deploy/kube-loden.yml
 SERVICE=10.96.0.10 SERVICE_PORT=7000 NODE_PORT=30001 FAR_NODE_PORT=30002 OUTSIDE=192.168.77.200
 PORTS=9 # of the servers that show what the policies deny
 
 paths=service services=iptables-100 policies='' realistic='' backend=vxlan rounds=200 under='' json='' networks=''
-costs=''
+costs='' big_tcp='' measure=measure_cpu_time
 for word; do
 	case $word in
 	--paths=*) paths=$(echo "${word#*=}" | tr , ' ') ;;
@@ -53,6 +59,9 @@ for word; do
 	--policies) policies=yes ;;
 	--realistic) realistic=yes ;;
 	--costs) costs=yes ;;
+	--big-tcp) big_tcp=yes ;;
+	--apps) measure=measure_apps ;;
+	--clock) measure=measure_elapsed_time ;;
 	--backend=*) backend=${word#*=} ;;
 	--rounds=*) rounds=${word#*=} ;;
 	--under=*) under=${word#*=} ;;
@@ -61,7 +70,7 @@ for word; do
 	*) networks="$networks $word" ;;
 	esac
 done
-networks="flannel ${networks:-loden}"
+networks="flannel ${networks:-default}"
 [ -n "$json" ] || pass() { :; }
 
 # --- networks -------------------------------------------------------------------------------------
@@ -80,6 +89,11 @@ each_network() {
 	done
 }
 
+add_big_tcp() { # NODE
+	on "$1" "$ROOT/tests/support/netns/big_tcp.py" eth0 262144
+	"$ROOT/tests/support/netns/big_tcp.py" "sw-$1" 262144
+}
+
 # The rules of kube-proxy come first, as on a real node. host-local gives out addresses in order, from .2.
 add_nodes() {
 	near=10.244.$at_a.3 far=10.244.$at_b.2
@@ -90,6 +104,7 @@ add_nodes() {
 	for node in "$a:$at_a" "$b:$at_b"; do
 		node_add "${node%:*}" "${node#*:}"
 		[ -z "$realistic" ] || realistic_wire "${node%:*}"
+		[ -z "$big_tcp" ] || add_big_tcp "${node%:*}"
 		on "${node%:*}" sysctl -qw net.bridge.bridge-nf-call-iptables=1
 		[ "$kind" != cilium-tuned ] || continue
 		on "${node%:*}" "$BENCH/kube_proxy.py" "${services%-*}" "${services#*-}" "192.168.77.${node#*:}" "$@"
@@ -105,22 +120,32 @@ shipped_config() { # KEY
 	yaml "$MANIFEST" | jq -r --arg key "$1" 'select(.kind == "ConfigMap").data[$key]'
 }
 
+# The other networks read their configuration from $T, which lacks the keys for acceleration.
+write_default_config() {
+	mkdir "$T/default"
+	cp "$T/net-conf.json" "$T/default"
+	for key in network-policy shortcut acceleration; do shipped_config $key >"$T/default/$key"; done
+}
+
 start_agents() {
 	kube_node_add "$a" "10.244.$at_a.0/24"
 	kube_node_add "$b" "10.244.$at_b.0/24"
 	case $kind in
-	flannel)
-		for node in "$a" "$b"; do kube_flanneld_start "$node" --ip-masq; done
+	flannel | knp)
+		for node in "$a" "$b"; do
+			kube_flanneld_start "$node" --ip-masq
+			[ "$kind" = flannel ] || knp_enforce_on "$node"
+		done
 		return
 		;;
 	cilium | cilium-tuned)
 		cilium_start "$kind" "$a:$at_a" "$b:$at_b"
 		return
 		;;
+	default) flags=--net-config-path=$T/default/net-conf.json ;;
 	loden) flags='' ;;
 	shortcut) flags=--shortcut ;;
 	fast) flags=--fast-path ;;
-	both) flags='--shortcut --fast-path' ;;
 	external) flags='--fast-path --fast-path-external' ;;
 	*) fail "$kind is no kind of network; see the top of $0" ;;
 	esac
@@ -144,7 +169,7 @@ start_agents() {
 
 plugins() {
 	case $kind in
-	flannel) echo "$T/cni" ;;
+	flannel | knp) echo "$T/cni" ;;
 	cilium*) echo "$T/cilium/cni" ;;
 	*) echo "$BUILD/cni" ;;
 	esac
@@ -162,7 +187,7 @@ add_pod() { # POD APP
 
 is_ready() { # NODE
 	case $kind in
-	flannel) flanneld_runs "$1" ;;
+	flannel | knp) flanneld_runs "$1" ;;
 	cilium*) ;; # cilium_start has waited
 	*) settled "$1" ;;
 	esac
@@ -239,10 +264,13 @@ time_add() {
 	done
 }
 
+agent_pid() { # NODE
+	case $kind in flannel | knp) pid_of "flanneld-$1" ;; cilium*) pid_of "cilium-$1" ;; *) pid_of "agent-$1" ;; esac
+}
+
 print_costs() {
-	case $kind in flannel) agent=flanneld ;; cilium*) agent=cilium ;; *) agent=agent ;; esac
 	echo "add_ms $name $(xargs <"$T/$name.adds")"
-	echo "rss_kB $name $(ps -o rss= -p "$(cat "$T/$agent-$a.pid")" | xargs)"
+	echo "rss_kB $name $(ps -o rss= -p "$(agent_pid "$a")" | xargs)"
 }
 
 print_table() {
@@ -256,6 +284,28 @@ print_table() {
 				print ""
 			}'
 	jq -r 'select(.network) | "outer conntrack entries for the peer, \(.network): \(.n)"' "$T/results"
+}
+
+measure_cpu_time() {
+	[ -z "$realistic" ] || each_network realistic_agent_times >"$T/agent-times"
+	# shellcheck disable=SC2046,SC2086 # lists
+	$under "$BUILD/tests/bench/bench-traffic" "$rounds" $(each_network print_paths) >"$T/results"
+	[ -z "$realistic" ] || realistic_include_agents
+	[ "$backend" != vxlan ] || each_network count_outer_entries >>"$T/results"
+	if [ -n "$json" ]; then cat "$T/results"; else print_table; fi
+}
+
+print_app_path() { echo "$name $(ends_of service) $(agent_pid "$a"),$(agent_pid "$b")"; }
+print_clock_path() { echo "$name $(ends_of pod)"; }
+
+# shellcheck disable=SC2046 # five words for each
+measure_apps() { "$BENCH/apps.py" "$T" $(each_network print_app_path); }
+
+# kube-network-policies judges connections in its own process, which the sender's CPU time would miss.
+measure_elapsed_time() {
+	# shellcheck disable=SC2046 # four words for each
+	"$BUILD/tests/bench/bench-connect" "$rounds" $(each_network print_clock_path) >"$T/results"
+	sed 's/^/clock /' "$T/results"
 }
 
 for path in $paths; do
@@ -278,6 +328,7 @@ kube_up
 policy_rights
 kube_conf "$(shipped_config net-conf.json | jq -c --arg type "$backend" '.Backend.Type = $type')"
 policy_mode "$(shipped_config network-policy)"
+write_default_config
 namespace bench ''
 [ -z "$policies" ] || add_policy
 each_network start_agents
@@ -287,15 +338,10 @@ each_network add_pods
 # shellcheck disable=SC2046 # three words for each
 on_bg outside busy "$BENCH/busy.py" $(each_network print_pod_path)
 wait_for 15 'the nodes are busy' grep -qx busy "$T/busy.log"
-[ -z "$realistic" ] || each_network realistic_agent_times >"$T/agent-times"
-# shellcheck disable=SC2046,SC2086 # lists
-$under "$BUILD/tests/bench/bench-traffic" "$rounds" $(each_network print_paths) >"$T/results"
-[ -z "$realistic" ] || realistic_include_agents
-[ "$backend" != vxlan ] || each_network count_outer_entries >>"$T/results"
+$measure
 stop busy
 want_eq 'the nodes were busy to the end' busy "$(cat "$T/busy.log")"
 
-if [ -n "$json" ]; then cat "$T/results"; else print_table; fi
 if [ -n "$costs" ]; then
 	mkdir "$T/timed"
 	ln -s "$BENCH/add_time.py" "$T/timed/flannel"

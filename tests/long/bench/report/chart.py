@@ -4,11 +4,11 @@ from results import Row, Run
 from targets import KINDS
 
 GROUPS = {
-    "A new cluster, with the shortcut": {
-        "through a Service": "shortcut/realistic/service",
-        "with policies": "shortcut/realistic-isolated/service",
-        "with policies and --fast-path": "shortcut/isolated-cached/service",
-        "within a node, with policies": "shortcut/isolated/local",
+    "A new cluster, with the flow cache": {
+        "through a Service": "default/realistic/service",
+        "with policies": "default/realistic-isolated/service",
+        "within a node": "default/open/local",
+        "within a node, with policies": "default/isolated/local",
     },
     "Without eBPF": {
         "100 Services, iptables mode": "vxlan/loden/service",

@@ -38,6 +38,7 @@ bench_idle() {
 	for size in small large; do
 		both pod .pod
 		both node '.pod + .system'
+		both memory .kb
 	done
 }
 

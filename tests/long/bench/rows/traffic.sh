@@ -18,21 +18,46 @@ of_network() { # NETWORK WHAT
 	json "select(.network == \"$1\" and .what == \"$2\").n"
 }
 
+# The rows NAME/PATH/KIND of a new cluster, with names that say whether policies isolate the pods.
+bench_default() {
+	local program
+	reduced_by ROUNDS
+	traffic --realistic "--rounds=${LODEN_BENCH_ROUNDS:-2000}" realistic=default
+	path_rows
+	traffic --realistic "--rounds=${LODEN_BENCH_ROUNDS:-2000}" --policies realistic-isolated=default
+	path_rows
+	traffic --paths=service,local,node open=default
+	path_rows
+	traffic --policies --paths=service,local isolated=default
+	path_rows
+	traffic --backend=host-gw --paths=service,node host-gw=default
+	path_rows
+	traffic --backend=host-gw --big-tcp --paths=service,local default
+	speed_row big-tcp/host-gw default:service tcp
+	speed_row big-tcp/local default:local tcp
+	traffic --apps default
+	for program in nginx redis; do
+		paired_row $program "$(marked app $program default)" "$(marked app $program flannel)"
+	done
+	traffic --policies --clock default knp
+	paired_row connection/knp "$(marked clock default)" "$(marked clock knp)"
+}
+
 bench_vxlan() {
 	reduced_by ROUNDS
-	traffic --paths=pod,service loden unguarded=loden,--vxlan-guard=false fast
+	traffic --paths=pod,service loden unguarded=loden,--vxlan-guard=false
 	path_rows
 	row outer-entries "$(of_network loden outer)" "$(of_network flannel outer)"
-	traffic --paths=local,node loden fast
+	traffic --paths=local,node loden
 	path_rows
 }
 
-# The rows NAME/PATH/KIND, with names that say whether policies isolate the pods.
+# As bench_default, with the shortcut alone.
 bench_shortcut() {
 	reduced_by ROUNDS
-	traffic --paths=service,local,node open=shortcut open-cached=both
+	traffic --paths=service,local,node open=shortcut
 	path_rows
-	traffic --policies --paths=service,local isolated=shortcut isolated-cached=both
+	traffic --policies --paths=service,local isolated=shortcut
 	path_rows
 	traffic --realistic "--rounds=${LODEN_BENCH_ROUNDS:-2000}" realistic=shortcut
 	path_rows
@@ -46,26 +71,26 @@ bench_services() {
 	local services
 	reduced_by ROUNDS
 	for services in iptables-2000 nftables-100 nftables-2000; do
-		traffic --services=$services
+		traffic --services=$services loden
 		speed_rows $services loden:service
 	done
 }
 
 bench_isolated() {
 	reduced_by ROUNDS
-	traffic --policies --paths=service,local loden fast
+	traffic --policies --paths=service,local loden
 	path_rows
 }
 
 bench_outside() {
 	reduced_by ROUNDS
-	traffic --paths=nodeport,nodeport-far,egress loden fast external
+	traffic --paths=nodeport,nodeport-far,egress loden default external
 	path_rows
 }
 
 bench_host-gw() {
 	reduced_by ROUNDS
-	traffic --backend=host-gw --paths=pod,service,node loden fast
+	traffic --backend=host-gw --paths=pod,service,node loden
 	path_rows
 }
 
@@ -75,12 +100,12 @@ bench_cilium() {
 	reduced_by ROUNDS
 	for setup in default tuned; do
 		if [ $setup = default ]; then set -- cilium; else set -- --backend=host-gw cilium=cilium-tuned; fi
-		traffic --costs --paths=pod,local "$@" shortcut cached=both
-		for network in cilium shortcut cached; do
-			for path in pod local; do speed_rows $setup/$network/$path $network:$path; done
+		traffic --costs --paths=pod,local "$@" default
+		for network in cilium default; do
+			for path in pod local; do speed_rows $setup/${network/default/loden}/$path $network:$path; done
 		done
-		row $setup/add "$(marked add_ms shortcut)" "$(marked add_ms cilium)"
-		row $setup/rss "$(marked rss_kB shortcut)" "$(marked rss_kB cilium)"
+		row $setup/add "$(marked add_ms default)" "$(marked add_ms cilium)"
+		row $setup/rss "$(marked rss_kB default)" "$(marked rss_kB cilium)"
 	done
 }
 
