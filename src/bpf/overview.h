@@ -14,7 +14,7 @@
  *   - The shortcut skips the kernel's VXLAN code. A pod's packet still passes the bridge, routing,
  *     conntrack and netfilter. It has state for each peer, but none for pods or flows.
  *
- *   - The flow cache (--fast-path) skips all of these, for busy flows. It leaves VXLAN headers to
+ *   - The flow cache skips all of these, for busy flows. It leaves VXLAN headers to
  *     the shortcut.
  *
  * core/fast makes the agent's decisions, agent/fast acts on them, and os/fast loads the programs.
