@@ -225,7 +225,7 @@ void fast_agent_set_level(struct fast_agent *f, enum fast_level level, const cha
 	if (is_asked(f) && !fast_agent_is_loaded(f))
 		log_load_problem(f);
 	else if (asked.flow_cache && !f->grants)
-		log_warn("fast.off", "why=\"%s\"", NOT_LOADED);
+		log_warn("fast.needs_restart", "why=\"%s\"", NOT_LOADED);
 	reconsider(f);
 }
 

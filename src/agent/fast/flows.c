@@ -159,10 +159,9 @@ void fast_flows_status(const struct fast_agent *f, struct fast_status *ret)
 	if (!f->asked.flow_cache)
 		text_add(&problem, "the ConfigMap turns it off");
 	else if (levels_yield_to_accounting(f->flags, f->inventory.conntrack_counts))
-		text_add(
-			&problem,
-			"net.netfilter.nf_conntrack_acct is on, and conntrack's counters would miss "
-			"cached packets. Turn it off, or accept that with --fast-path");
+		text_add(&problem,
+			 "net.netfilter.nf_conntrack_acct is on, and its counters would miss "
+			 "cached packets. Turn it off, or accept that with --fast-path");
 	else if (f->look_problem.text[0])
 		text_add(&problem, "%s", f->look_problem.text);
 	else if (f->choice.watched_bridge)

@@ -244,7 +244,7 @@ const struct opts_row opts_table[] = {
 	{SECTION("Acceleration, extension and sandbox"), "shortcut", BOOL(shortcut), OURS,
 	 .help = "Turn on the shortcut. It speeds up pod traffic by skipping the kernel's VXLAN "
 		 "code. Firewall rules still see each packet of a pod. Needs the capability BPF; "
-		 "tested from Linux 6.12. Overrides the ConfigMap's keys acceleration and shortcut"},
+		 "tested from Linux 6.12. Overrides the ConfigMap"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,

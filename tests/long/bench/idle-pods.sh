@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The CPU time of idle agents under real kubelets: flannel on one node and Loden on the other, each from its own
-# manifest. It counts each pod's whole cgroup, which includes child processes and exec probes. It also prints their memory.
-# Prints lines of JSON, between other output.
+# manifest. It counts each pod's whole cgroup, which includes child processes and exec probes.
+# Prints that and their memory as lines of JSON, between other output.
 #
 #	sh tests/long/bench/idle-pods.sh [SECONDS=120 [NODES=5000]]	first with two Nodes, then with NODES more
 KUBE_ETCD=${KUBE_ETCD:-new}
@@ -50,8 +50,8 @@ usage() {
 
 status_kb() { awk -v field="$2:" '$1 == field { print $2 }' "/proc/$1/status"; } # PID FIELD
 
-# memory_kb NODE: the agent's peak RSS. Loden adds its eBPF maps and programs, the canary's peak RSS, and the memory that
-# the canary's shim does not share with those of other pods.
+# memory_kb NODE: the agent's peak RSS. Loden adds its eBPF maps and programs, the canary's peak RSS, and the
+# memory that the canary's shim does not share with those of other pods.
 memory_kb() {
 	if [ "$1" = flannel ]; then
 		status_kb "$(pgrep -x flanneld)" VmHWM

@@ -5,5 +5,5 @@
 
 CNI_DELEGATE=ptp
 fast_cluster '{"Type":"vxlan"}'
-want_eq 'the pods are on no bridge' '' "$(on a ip -o link show master cni0)"
+want_eq 'the pods are on no bridge' '' "$(must on a ip -o link show master cni0)"
 cases ways two_nodes one_node rule_for_veths foreign_veth

@@ -233,7 +233,7 @@ static const char golden[] =
 	"# TYPE loden_policy_denied_total counter\n"
 	"# HELP loden_fast_path_on 1 if the flow cache "
 	"works, else 0. All its metrics are absent "
-	"without --fast-path\n"
+	"unless it is turned on\n"
 	"# TYPE loden_fast_path_on gauge\n"
 	"# HELP loden_fast_flows Flows whose packets "
 	"use the flow cache now\n"
