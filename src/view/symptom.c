@@ -77,22 +77,6 @@ static struct symptom of_condition(const struct overview *o, const struct overvi
 	return s;
 }
 
-/* An outside that was never reachable may be intended, so it is left out. */
-static struct symptom of_lost_probe(const struct overview *o)
-{
-	static const enum outcome_id inside[] = {OUTCOME_SERVICES, OUTCOME_DNS};
-
-	for (const struct overview_node *n = o->v; n < o->v + o->n; n++) {
-		for (size_t i = 0; i < ARRAY_SIZE(inside); i++) {
-			const struct outcome *outcome = &n->status.outcomes[inside[i]];
-
-			if (outcome->state == OUTCOME_UNKNOWN && outcome->probe.port)
-				return describe(n, inside[i]);
-		}
-	}
-	return (struct symptom){0};
-}
-
 struct symptom symptom_choose(const struct overview *o)
 {
 	/* Outside names come last, because any fault on the node of a DNS pod makes them fail. */
@@ -108,5 +92,5 @@ struct symptom symptom_choose(const struct overview *o)
 				return (struct symptom){0};
 		}
 	}
-	return o->n_faults ? (struct symptom){0} : of_lost_probe(o);
+	return (struct symptom){0};
 }

@@ -5,12 +5,12 @@
 
 #include "view/overview.h"
 
-/* An outcome that is not ok, and whose cause the agent does not know. It has no pointers, so it
+/* An outcome that fails, and whose cause the agent does not know. It has no pointers, so it
  * outlasts the records. */
 struct symptom {
 	char node[KUBE_NAME_SIZE]; /* "" = there is none */
 	enum outcome_id outcome;
-	enum fault fault; /* FAULT_NONE = the outcome is only unknown */
+	enum fault fault;
 
 	struct ip from, to; /* of the failed probe; `to` unset = nothing may be sent */
 	uint16_t port;
@@ -23,7 +23,7 @@ struct symptom {
 };
 
 /* Returns the symptom of the worst node on which traffic fails. There is none if that node's agent
- * has proven the cause. Without any fault, a lost probe of an unknown outcome counts, too. */
+ * has proven the cause. */
 struct symptom symptom_choose(const struct overview *o);
 
 #endif

@@ -373,7 +373,7 @@ int run_status(struct session *s)
 		code = wait_until_ready(s, code, &round);
 	}
 	/* A wait looks for the cause only once, when it gives up. */
-	if (code > 0 || (code == 0 && !limit_s))
+	if (code > 0)
 		add_cause(s, &round);
 	has_taints = print_with_migration(s, code, &round.out);
 	if (code > 0 && limit_s)
