@@ -74,6 +74,11 @@ static void on_report(void *arg, const json_t *lease)
 	struct census *census = arg;
 
 	census->has_reports |= listings_read_report(lease, census->server_time_s, &census->records);
+	if (census->lease_name &&
+	    strcmp(listings_text_at(lease, "metadata.name"), census->lease_name) == 0)
+		census->report_json = arena_strdup(
+			&census->records.a,
+			listings_text_at(lease, "metadata.annotations." STATUS_REPORT_ANNOTATION));
 }
 
 /* Returns the API server's time, which dates the reports. It stamps each SelfSubjectReview, which

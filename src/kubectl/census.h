@@ -21,7 +21,9 @@ struct census {
 	struct node_records records;
 	int64_t server_time_s; /* when the reports were requested */
 	bool has_reports;
-	bool has_failure; /* an agent has not answered, so its report is needed */
+	const char *lease_name;	 /* the caller wants the JSON in this Lease; NULL = in none */
+	const char *report_json; /* NULL = there is no such Lease */
+	bool has_failure;	 /* an agent has not answered, so its report is needed */
 	const struct kubectl_call *forbidden; /* the call that was denied pods/exec; NULL = none */
 };
 

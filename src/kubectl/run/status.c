@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/run/status.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "kubectl/messages.h"
@@ -8,8 +9,10 @@
 #include "kubectl/run/cause.h"
 #include "kubectl/run/migration.h"
 #include "kubectl/targets.h"
+#include "model/health/status_report.h"
 #include "view/overview_json.h"
 #include "view/table.h"
+#include "wire/lines_json.h"
 
 #define WAIT_S	      300 /* without --timeout */
 #define REQUEST_S     15  /* with --wait, where --timeout is the total */
@@ -234,16 +237,39 @@ static int judge_node(struct session *s, const struct targets_node *n, struct sy
 	return overview_needs_attention(&node) ? EXIT_FAULT : 0;
 }
 
+/* A report has a part of the members of the agent's own JSON, so the same queries work. */
+static void print_report_json(const char *report, int64_t age_s, struct buffer *out)
+{
+	json_t *status = json_loads(report, JSON_DISABLE_EOF_CHECK, NULL) ?: json_object();
+	char *text;
+
+	json_object_set_new(status, "report_age_s", json_integer(age_s));
+	text = lines_json_print(status);
+	buffer_add_line(out, text);
+	free(text);
+}
+
 /* Prints what the node has reported to Kubernetes, if its agent has a current report. */
 static void print_report(struct session *s, const struct targets_node *n,
 			 struct status_round *round)
 {
-	_cleanup_(census_fini) struct census census = {0};
+	_cleanup_(census_fini) struct census census = {
+		.lease_name = arena_printf(&s->a, STATUS_REPORT_PREFIX "%s", n->name)};
+	const struct node_record *record;
 
 	census_add_failure(&census, n->name, messages_reason(n->call, &s->a));
-	if (census_read(s, CENSUS_REPORTS, &census) == 0 && !census.nodes.failure &&
-	    node_records_get(&census.records, n->name)->source == NODE_SOURCE_REPORT) {
-		buffer_clear(&round->out);
+	if (census_read(s, CENSUS_REPORTS, &census) != 0 || census.nodes.failure)
+		return;
+	record = node_records_get(&census.records, n->name);
+	if (record->source != NODE_SOURCE_REPORT)
+		return;
+	buffer_clear(&round->out);
+	if (s->request.json) {
+		const struct overview node = census_judge(s, &census, n->name);
+
+		round->symptom = symptom_choose(&node);
+		print_report_json(census.report_json, record->report_age_s, &round->out);
+	} else {
 		report_cluster(s, &census, false, &round->out, &round->symptom);
 	}
 }
@@ -253,6 +279,7 @@ static int check_node(struct session *s, struct status_round *round)
 	struct buffer *out = &round->out;
 	const struct targets_visit as_json = {WORDS("status", "--json")};
 	struct targets t, text = {0};
+	const struct targets *shown = s->request.json ? &t : &text;
 	const int r = targets_find_all(s, &t);
 
 	if (r < 0)
@@ -272,20 +299,22 @@ static int check_node(struct session *s, struct status_round *round)
 			text.v->failures = t.v->failures;
 		targets_adapt_advice(s, &text);
 		targets_print(s, &text, out);
-		if (text.v->exit_code < 0 && agents_is_running(t.v->agent))
-			print_report(s, t.v, round);
 	}
-	return MAX(judge_node(s, t.v, &round->symptom),
-		   targets_exit_code(s->request.json ? &t : &text));
+	if (shown->v->exit_code < 0 && agents_is_running(t.v->agent))
+		print_report(s, t.v, round);
+	return MAX(judge_node(s, t.v, &round->symptom), targets_exit_code(shown));
 }
 
 /* ---- the command ---- */
 
-static struct buffer *stream_for(struct session *s, int code)
+static struct buffer *stream_for(struct session *s, int code, const struct buffer *status)
 {
+	const bool is_failure =
+		code == SESSION_EXIT_CANNOT && !text_begins(buffer_text(status), "{");
+
 	if (!s->request.json)
 		return &s->output.text;
-	return code == SESSION_EXIT_CANNOT ? &s->output.notes : &s->output.data;
+	return is_failure ? &s->output.notes : &s->output.data;
 }
 
 static int check(struct session *s, struct status_round *round)
@@ -342,7 +371,7 @@ static bool print_with_migration(struct session *s, int code, const struct buffe
 		has_taints = run_migration_report(s, false, &migration) == MIGRATION_TAINTS_LEFT;
 	if (has_taints)
 		buffer_add_text(session_remarks(s), buffer_text(&migration));
-	buffer_add_text(stream_for(s, code), buffer_text(status));
+	buffer_add_text(stream_for(s, code, status), buffer_text(status));
 	if (!has_taints)
 		buffer_add_text(session_remarks(s), buffer_text(&migration));
 	return has_taints;
