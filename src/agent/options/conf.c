@@ -124,7 +124,7 @@ static bool parse_address(const char *text, struct service_address *ret)
 	return ip_parse(host, &ret->ip);
 }
 
-static int outside(const struct opts *o, struct round_outside *ret, struct err *err)
+int conf_probe_name(const struct opts *o, char ret[ROUND_NAME_SIZE], struct err *err)
 {
 	const int n = (int)strlen(o->probe_name) - text_ends(o->probe_name, ".");
 	char name[ROUND_NAME_SIZE + 1];
@@ -135,7 +135,16 @@ static int outside(const struct opts *o, struct round_outside *ret, struct err *
 			err, -EINVAL,
 			"--probe-name: neither off, nor a DNS name of up to %d characters: %s",
 			ROUND_NAME_SIZE - 1, TEXT_VALUE(o->probe_name));
-	text_copy(ret->name, sizeof(ret->name), name);
+	text_copy(ret, ROUND_NAME_SIZE, name);
+	return 0;
+}
+
+static int outside(const struct opts *o, struct round_outside *ret, struct err *err)
+{
+	const int r = conf_probe_name(o, ret->name, err);
+
+	if (r < 0)
+		return r;
 	ret->has_address = !is_off(o->probe_address);
 	if (ret->has_address && o->probe_address[0] &&
 	    !parse_address(o->probe_address, &ret->address))

@@ -14,6 +14,9 @@
  * host has other marks by itself. */
 int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err);
 
+/* Writes the name in --probe-name without a final dot; "" = off. Returns 0 or -EINVAL. */
+int conf_probe_name(const struct opts *o, char ret[ROUND_NAME_SIZE], struct err *err);
+
 /* Decodes net-conf.json for this agent's source of leases; see netconf_decode(). */
 int conf_decode_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
 			struct text *complaints);

@@ -311,7 +311,8 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = SERVICE_DNS_OUTSIDE,
 	 .arg = "NAME|off",
-	 .help = "The name outside the cluster that probes resolve through cluster DNS"},
+	 .help = "The name outside the cluster that probes, doctor and why resolve through "
+		 "cluster DNS"},
 	{.name = "probe-address",
 	 STRING(probe_address),
 	 OURS,

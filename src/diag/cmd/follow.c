@@ -10,11 +10,11 @@
 #include "diag/cmd/tags.h"
 #include "diag/cmd/where.h"
 #include "diag/core/why/ask.h"
+#include "diag/os/node/agent.h"
 #include "diag/os/node/pod.h"
 #include "diag/os/node/pod_network.h"
 #include "diag/os/node/route.h"
 #include "diag/os/why/tables.h"
-#include "model/service.h"
 
 #define NO_PROBES  "No probes were sent"
 #define FAR_SIZE   (2u << 20)
@@ -260,7 +260,8 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		if ((one.by_policy || has_other_source(&one, frontend)) && w.result != HOP_ENDS)
 			flow = flow_of(&one, &own);
 		if (one.lacks_upstream && r->endpoint)
-			r->next = arena_printf(&r->arena, "%s " SERVICE_DNS_OUTSIDE, r->endpoint);
+			r->next = arena_printf(&r->arena, "%s %s", r->endpoint,
+					       agent_place.probe_name);
 		if (frontend && service_frontend_tells(&one, &paths, &w)) {
 			w = one;
 			flow = flow_of(&one, &own);

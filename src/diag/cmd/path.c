@@ -318,8 +318,8 @@ static void ask_more(const struct ends *e, uint16_t port, struct text *facts)
 
 	if (next.connects)
 		connect_whole(&e->tables.from, &e->tables.to, port, e->from.fd, facts);
-	if (next.resolves)
-		lookup_outside(&e->tables.to, e->from.fd, facts);
+	if (next.resolves && *agent_place.probe_name)
+		lookup_outside(agent_place.probe_name, &e->tables.to, e->from.fd, facts);
 	if (ip_is_set(&next.kubelet))
 		connect_tls("tls/node", &next.kubelet, KUBE_PORT_KUBELET, facts);
 	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);

@@ -102,7 +102,10 @@ void target_choose(struct opts *o)
 			agent_place.state_dir = o->state_dir = its.state_dir;
 		if (!opts_is_given(o, "subnet-file") && !agent_place.is_another)
 			agent_place.subnet_file = its.subnet_file;
+		if (!opts_is_given(o, "probe-name") && !agent_place.is_another)
+			o->probe_name = its.probe_name;
 	}
+	conf_probe_name(o, agent_place.probe_name, NULL);
 	if (conf_from_opts(o, &conf, NULL) != 0)
 		return;
 	text_copy(agent_place.bridge, sizeof(agent_place.bridge), conf.bridge_name);

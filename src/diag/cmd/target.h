@@ -6,8 +6,8 @@
 #include "agent/options/opts.h"
 
 /* Enters the node, if this is a pod of `kubectl debug`. Then chooses the agent by --run-dir or
- * --instance. Its directories count unless flags or variables name others; `o` gets them, and so
- * does diag/os/node/agent.h. */
+ * --instance. Its directories and its --probe-name count unless flags or variables name others; `o`
+ * gets them, and so does diag/os/node/agent.h. */
 void target_choose(struct opts *o);
 
 /* The flags and variables of the agent that runs; false = it does not run, or is not seen. Its

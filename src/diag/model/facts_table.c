@@ -118,7 +118,7 @@ const struct facts_row facts_table[] = {
 	{"dropped/", "packets which", "diag/os/why/reasons"},
 	{"heard/", "answer for by in out on local", "diag/os/why/neighbours"},
 	{"connect/whole connect/talk connect/bound connect/outside connect/near "
-	 "tls/node",
+	 "connect/outside-name tls/node",
 	 "answer refused stuck tls status small unconfirmed closed plain rcode silent "
 	 "expired misnamed unasked",
 	 "diag/os/why/connect diag/os/node/lookup diag/os/node/client diag/cmd/path"},

@@ -9,7 +9,7 @@ kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 node_add a 1
 kube_node_add a 10.244.1.0/24
 kube_node_add b 10.244.2.0/24
-kube_agent_start a
+kube_agent_start a --probe-name=wiki.corp.example
 wait_for 30 'a is ready' on a loden status
 # Replaces that of tests/root/sick/why.sh, so that it can look up names.
 why() { on a loden why --kubeconfig-file="$KUBE_CONF/admin.conf" "$@"; }
@@ -30,7 +30,7 @@ on_bg a web ip netns exec a2 "$BUILD/tests/netns/tcp_probe" serve 81
 # shellcheck disable=SC2046 # a list
 on_bg a dns ip netns exec a2 dnsmasq -k -u root -C /dev/null --pid-file= --no-resolv --no-hosts --address=/#/ \
 	--host-record=web.default.svc.cluster.local,10.96.0.50 "--host-record=www.example.org,$B" --address=/lan/192.168.77.99 \
-	--cname=far.default.svc,www.example.org \
+	--cname=far.default.svc,www.example.org --log-queries "--log-facility=$T/queries" \
 	$(seq -f --host-record=big.example.org,192.168.77.%g 100 150)
 kubectl create service clusterip web --clusterip=10.96.0.50 --tcp=81 >/dev/null
 api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata":{"name":"web",
@@ -77,6 +77,22 @@ finds 1 dns-no-search-domains ' default.cluster.local$' why a1 web:81
 write_resolv_conf 127.0.0.53
 finds 1 dns-server-loopback 127.0.0.53 why a1 www.example.org:81
 write_resolv_conf "$B"
+
+echo '--- the outside name that a DNS Service is asked for'
+kubectl create service clusterip names --clusterip=10.96.0.52 --tcp=53 --dry-run=client -o json |
+	jq '.spec.ports[0].protocol = "UDP"' | quiet kubectl create -f -
+api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata":{"name":"names",
+	"labels":{"kubernetes.io/service-name":"names"}},"addressType":"IPv4","ports":[{"name":"53","port":53,"protocol":"UDP"}],
+	"endpoints":[{"addresses":["'"$B"'"]}]}' >/dev/null
+on a nft add rule ip proxy c ip daddr 10.96.0.52 dnat to "$B"
+# outside_names [FLAG]: prints those that `why` queries
+outside_names() {
+	: >"$T/queries"
+	must_print why a1 10.96.0.52:53/udp "$@" >"$T/printed"
+	sed -n '/\.svc/d; s/.*query\[A*\] \([^ ]*\) .*/\1/p' "$T/queries" | sort -u | paste -sd ' '
+}
+want_eq "it is the agent's" wiki.corp.example "$(outside_names)"
+want_eq 'or none' '' "$(outside_names --probe-name=off)"
 
 echo "--- a pod's name under a Service"
 kubectl create service clusterip db --clusterip=None --tcp=81 >/dev/null

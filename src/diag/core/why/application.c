@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The path works. Does the intended server reply, and can an application use the reply? */
 #include "diag/core/why/netfilter.h"
-#include "model/service.h"
 
 #define DNS_SERVFAIL 2
 #define DNS_REFUSED  5
@@ -143,7 +142,7 @@ static enum hop_flow check_dns(struct walk *w)
 		return hop_doubt(
 			w, FAULT_RESOLVER_UPSTREAM, FIX_OF_FAULT,
 			"for %s, %s %s. Not known: whether it reaches its upstream servers",
-			SERVICE_DNS_OUTSIDE, w->to, upstream);
+			w->e.outside_name, w->to, upstream);
 	return CONTINUE;
 }
 

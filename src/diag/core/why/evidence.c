@@ -464,6 +464,7 @@ static const struct scalar {
 	{"agent/no-masq/*", {FIRST(no_masq_flag)}},
 	{"agent/one-way/*", {FIRST(peer_probe_age_s)}},
 	{"masquerade", {KEY(masquerade_on, "true"), KEY(masquerade_off, "false")}},
+	{"connect/outside-name", {FIRST(outside_name)}},
 	{"connect/fast", {KEY(fast_flows, "flows"), KEY(fast_packets, "packets")}},
 	{"arp/pod/known", {FIRST(cached_server_mac)}},
 	{"endpoint-of/to", {KEY(wg.endpoint, "at"), KEY(wg.no_peer, "none")}},

@@ -64,6 +64,7 @@ struct evidence {
 	unsigned datastore_port;
 	const struct node_setting *notes;
 	const char *agent_problem, *source_problem, *no_masq_flag, *peer_probe_age_s;
+	const char *outside_name; /* of probe.external_dns */
 	bool agent_down, masquerade_on, masquerade_off;
 	uint64_t fast_flows, fast_packets;
 	unsigned fast_programs[8];

@@ -12,6 +12,7 @@
 
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/kubelet.h"
+#include "diag/os/node/agent.h"
 #include "diag/os/node/firewall.h"
 #include "diag/os/node/lookup.h"
 #include "diag/os/node/pod.h"
@@ -68,11 +69,12 @@ static bool add_client(struct text *facts, const char *client, int pod_fd,
 {
 	const struct lookup_ask inside = {FACT_NAME("kubernetes.default.svc.%s.", conf->domain),
 					  pod_fd};
-	const struct lookup_ask outside = {SERVICE_DNS_OUTSIDE, pod_fd, .is_alive = true};
+	const struct lookup_ask outside = {agent_place.probe_name, pod_fd, .is_alive = true};
 
 	if (!add_lookup(facts, FACT_NAME("dns/inside/%s", client), inside, conf))
 		return false;
-	add_lookup(facts, FACT_NAME("dns/outside/%s", client), outside, conf);
+	if (*outside.name)
+		add_lookup(facts, FACT_NAME("dns/outside/%s", client), outside, conf);
 	return true;
 }
 
@@ -189,8 +191,9 @@ void collect_dns(struct text *facts)
 		facts_add(facts, "dns/cache", "yes");
 	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
 	resolv_conf_read(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
-	if (ip_is_set(&upstream.server))
-		add_lookup(facts, "dns/upstream", (struct lookup_ask){SERVICE_DNS_OUTSIDE ".", -1},
+	if (ip_is_set(&upstream.server) && *agent_place.probe_name)
+		add_lookup(facts, "dns/upstream",
+			   (struct lookup_ask){FACT_NAME("%s.", agent_place.probe_name), -1},
 			   &upstream);
 	if (!add_client(facts, "node", -1, &defaults))
 		add_dns_rules(facts, &defaults.server);

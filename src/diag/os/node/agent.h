@@ -5,15 +5,17 @@
 
 #include "model/firewall/fw.h"
 #include "model/health/facts.h"
+#include "model/health/round.h"
 #include "model/link.h"
 
 /* Which agent is meant. A command sets it before it collects facts. */
 extern struct agent_place {
 	const char *run_dir, *state_dir, *subnet_file;
-	char bridge[LINK_NAME_SIZE]; /* as its flags say */
-	bool is_another;	     /* the agent in run_dir is not the one that is meant */
-	bool pre;		     /* it is yet to be installed */
-	char table[FW_NAME_SIZE];    /* of its firewall */
+	char bridge[LINK_NAME_SIZE];	  /* as its flags say */
+	bool is_another;		  /* the agent in run_dir is not the one that is meant */
+	bool pre;			  /* it is yet to be installed */
+	char table[FW_NAME_SIZE];	  /* of its firewall */
+	char probe_name[ROUND_NAME_SIZE]; /* "" = no outside name may be queried */
 } agent_place;
 
 /* `request`: "facts", "facts network" or "facts ADDRESS", with "\n". Adds the facts. -errno: no

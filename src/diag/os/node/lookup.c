@@ -15,7 +15,6 @@
 
 #include "diag/os/node/client.h"
 #include "diag/os/node/pod.h"
-#include "model/service.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/proc.h"
@@ -103,15 +102,16 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 }
 
 /* The first query shows that a program gets answers at all.  */
-void lookup_outside(const struct ip *server, int pod_fd, struct text *facts)
+void lookup_outside(const char *name, const struct ip *server, int pod_fd, struct text *facts)
 {
 	struct asker a = {*server, pod_fd};
 	char words[FACT_VALUE_SIZE];
 
 	if (ask(&a, "kubernetes.default.svc.cluster.local", false, &TEXT(words)) < 0)
 		return;
-	ask(&a, SERVICE_DNS_OUTSIDE, false, &TEXT(words));
+	ask(&a, name, false, &TEXT(words));
 	facts_add(facts, "connect/outside", "%s", words);
+	facts_add(facts, "connect/outside-name", "%s", name);
 }
 
 /* ---- as a pod does ---- */

@@ -36,7 +36,8 @@ void lookup_name(const struct lookup_ask *ask, struct text *facts);
 /* Sends only the queries of lookup_name(), with the given settings. */
 void lookup_with(const struct lookup_ask *ask, const struct resolv_conf *conf, struct text *facts);
 
-/* Asks one server for a name outside of the cluster: "connect/outside rcode 2", or "silent". */
-void lookup_outside(const struct ip *server, int pod_fd, struct text *facts);
+/* Asks one server for a name outside of the cluster: "connect/outside rcode 2", or "silent". The
+ * fact "connect/outside-name" has that name. */
+void lookup_outside(const char *name, const struct ip *server, int pod_fd, struct text *facts);
 
 #endif
