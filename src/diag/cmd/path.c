@@ -413,17 +413,33 @@ static const char *peers(struct arena *a)
 }
 
 /* Probes from a pod if there is one, because only the packets of pods are forwarded. */
+/* Returns the finding to trace, or NULL, and fills in where its packets go. DNS comes last, because
+ * it depends on the others. */
+static struct finding *choose_silence(const char *facts, const struct findings *found,
+				      struct arena *a, struct path *p)
+{
+	struct finding *f =
+		doctor_find_symptom(facts, found, FAULT_SERVICE_ADDRESS_DEAD, &p->to, &p->port);
+
+	p->service = f;
+	if (!f && found->n)
+		f = why_find_silence(peers(a), found, &p->to, &p->port);
+	if (f)
+		return f;
+	p->service = p->udp = true;
+	return doctor_find_symptom(facts, found, FAULT_CLUSTER_DNS_SILENT, &p->to, &p->port)
+		       ?: doctor_find_symptom(facts, found, FAULT_CLUSTER_DNS_REFUSED, &p->to,
+					      &p->port);
+}
+
 void path_explain_silence(const char *facts, struct findings *found, struct arena *a)
 {
 	struct path path = {0};
-	struct finding *f = doctor_find_dead_service(facts, found, &path.to, &path.port);
+	struct finding *f = choose_silence(facts, found, a, &path);
 	const struct pod_network_family *net;
 	struct text seen;
 	struct why w;
 
-	path.service = f;
-	if (!f && found->n)
-		f = why_find_silence(peers(a), found, &path.to, &path.port);
 	if (!f || geteuid() != 0)
 		return;
 	net = &pod_network()->of[!ip_is_v4(&path.to)];

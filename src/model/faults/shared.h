@@ -96,6 +96,7 @@
 	"{by=volume}mv -i {dir}/{plugin} {dir}/{plugin}.off\n" FIX_INSTALL_BY_POD
 #define FIX_LIST_DNS_CACHES "kubectl get pods -A -l k8s-app=node-local-dns -o wide"
 #define FIX_LIST_DNS_PODS   "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide"
+#define FIX_CHECK_DNS_PODS  "# see where the Service leads:\n" FIX_LIST_DNS_PODS
 #define FIX_READ_DNS_LOG    "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20"
 /* The name of that ConfigMap differs between distributions, and it may have no label. */
 #define FIX_READ_COREFILE   "kubectl -n kube-system get configmaps -o jsonpath={..Corefile}"

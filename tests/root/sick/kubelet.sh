@@ -61,6 +61,7 @@ END
 wait_for 20 'the DNS has no pods' is_sick cluster-dns-without-pods
 dns_at 192.168.77.99
 wait_for 20 'the DNS is silent' is_sick cluster-dns-silent
+want_match 'a trace names the endpoint' 'A packet trace shows.*192.168.77.99' "$(finding cluster-dns-silent)"
 on_bg api dnsmasq dnsmasq --keep-in-foreground --conf-file=/dev/null --no-resolv --no-hosts --user=root --pid-file= \
 	--address=/cluster.local/10.96.0.1
 dns_at 192.168.77.253
@@ -68,6 +69,10 @@ wait_for 20 'the DNS answers' is_well cluster-dns-silent
 sick cluster-dns-refused 'firewall/dns/inet/vpn/out' \
 	on a nft 'table inet vpn { chain out { type filter hook output priority 0; udp dport 53 reject; }; }'
 well cluster-dns-without-pods 'a rule that rejects DNS says nothing about endpoints'
+want_exit 'without an agent, too, pods count as cut off' 4 on a loden doctor
+want_eq 'a trace names the cause' firewall-drop "$(finding cluster-dns-refused | jq -r .fault)"
+cure cluster-dns-refused
+well cluster-dns-refused 'after the fix of that trace'
 on a nft delete table inet vpn
 on a loden doctor --json >"$T/doctor.json" || :
 want_eq 'a healthy node lacks only the agent' 'agent-away cni-conf-missing' \

@@ -5,6 +5,7 @@
 
 #include "diag/core/doctor/agent.h"
 #include "model/health/talos.h"
+#include "model/service.h"
 
 #define LINES_SIZE 4096
 #define SPARE_EFFECT \
@@ -218,18 +219,19 @@ void doctor(const char *facts, bool pre, struct arena *a, struct findings *ret)
 	sort_by_cause(ret, a);
 }
 
-struct finding *doctor_find_dead_service(const char *facts, const struct findings *found,
-					 struct ip *ret_to, uint16_t *ret_port)
+struct finding *doctor_find_symptom(const char *facts, const struct findings *found,
+				    enum fault fault, struct ip *ret_to, uint16_t *ret_port)
 {
+	const bool is_dns = fault != FAULT_SERVICE_ADDRESS_DEAD;
 	struct fact service;
 
 	for (size_t i = 0; i < found->n; i++) {
 		struct finding *f = &found->v[i];
 
-		if (f->after || f->fault != FAULT_SERVICE_ADDRESS_DEAD ||
-		    !facts_find(facts, "service/kubernetes", &service))
+		if (f->after || f->fault != fault ||
+		    !facts_find(facts, is_dns ? "service/dns" : "service/kubernetes", &service))
 			continue;
-		*ret_port = (uint16_t)fact_number(&service, "port");
+		*ret_port = is_dns ? SERVICE_DNS_PORT : (uint16_t)fact_number(&service, "port");
 		service.value[strcspn(service.value, " ")] = '\0';
 		return ip_parse(service.value, ret_to) ? f : NULL;
 	}

@@ -279,10 +279,21 @@ static void test_doctor(void **state)
 	v[1].remedy = "tc";
 	why_explain_finding(&(struct why){"A to B", .n = 1}, &found, &v[1], &a);
 	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
-	assert_null(doctor_find_dead_service(service, &found, &to, &port));
+	assert_null(doctor_find_symptom(service, &found, FAULT_SERVICE_ADDRESS_DEAD, &to, &port));
 	v[1].fault = FAULT_SERVICE_ADDRESS_DEAD;
-	assert_ptr_equal(doctor_find_dead_service(service, &found, &to, &port), &v[1]);
+	assert_ptr_equal(
+		doctor_find_symptom(service, &found, FAULT_SERVICE_ADDRESS_DEAD, &to, &port),
+		&v[1]);
 	assert_true(port == 8443 && strcmp(ip_format(&to, buf), "10.43.0.1") == 0);
+	v[1].fault = FAULT_CLUSTER_DNS_SILENT;
+	assert_null(doctor_find_symptom(service, &found, v[1].fault, &to, &port));
+	assert_ptr_equal(
+		doctor_find_symptom("service/dns 10.43.0.10\n", &found, v[1].fault, &to, &port),
+		&v[1]);
+	assert_true(port == 53 && strcmp(ip_format(&to, buf), "10.43.0.10") == 0);
+	v[1].after = "all-nodes-lost";
+	assert_null(
+		doctor_find_symptom("service/dns 10.43.0.10\n", &found, v[1].fault, &to, &port));
 	v[1].fault = FAULT_AGENT_PARTLY_READY;
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));

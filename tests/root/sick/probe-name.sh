@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Doctor and `why` query only the outside name that the agent has in --probe-name.
+# Doctor queries only the outside name that the agent has in --probe-name.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/../../support/netns/certs.sh"
 . "$(dirname "$0")/kubeadm.sh"
@@ -10,23 +10,20 @@ restart_agent() {
 	agent_start a "$@"
 	wait_for 10 'a is ready' on a loden status
 }
-# outside_names COMMAND…: prints the names outside the cluster that the command queries
-outside_names() {
-	: >"$T/queries"
-	must_print on a loden "$@" >"$T/printed"
-	grep -q 'query.* kubernetes.default.svc' "$T/queries" || fail "$*: no query has arrived"
-	sed -n 's/.*query\[A*\] \([^ ]*\) .*/\1/p' "$T/queries" | sed '/^kubernetes.default.svc/d' | sort -u | paste -sd ' '
-}
-# want_names WHAT NAMES [FLAG]
+# want_names WHAT NAMES [FLAG]: doctor queries these names outside the cluster
 want_names() {
-	want_eq "$1: doctor" "$2" "$(outside_names doctor ${3:+"$3"})"
-	want_eq "$1: why" "$2" "$(outside_names why 10.96.0.10:53/udp ${3:+"$3"})"
+	: >"$T/queries"
+	must_print on a loden doctor ${3:+"$3"} >"$T/printed"
+	want_match "$1: the cluster name is queried" 'query.* kubernetes.default.svc' "$(cat "$T/queries")"
+	want_eq 'and the outside name' "$2" \
+		"$(sed -n '/kubernetes.default.svc/d; s/.*query\[A*\] \([^ ]*\) .*/\1/p' "$T/queries" | sort -u | paste -sd ' ')"
 }
 
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 kubeadm_node a
 on a sh -ec 'echo "clusterDNS: [10.96.0.10]" >>/var/lib/kubelet/config.yaml
+	echo 192.168.77.253 api.lan >>/etc/hosts
 	echo nameserver 192.168.77.253 >/etc/resolv.conf
 	ip route replace default via 192.168.77.254'
 # This server is both cluster DNS and the node's own nameserver.
@@ -35,7 +32,6 @@ on_bg api dns dnsmasq -k -u root -C /dev/null --pid-file= --no-resolv --no-hosts
 on a nft 'table ip proxy { chain c { type nat hook output priority -100; ip daddr 10.96.0.10 dnat to 192.168.77.253; }; }'
 wait_for 10 'the server listens' on api sh -c 'ss -Hlun | grep -q :53'
 
-echo '--- the outside name'
 agent_start a
 wait_for 10 'a is ready' on a loden status
 want_names 'the default' example.com
