@@ -212,7 +212,8 @@ static void add_unreachable(const struct service_check *check, struct conditions
 
 	if (lacks_dnat_rule(&check->last)) {
 		text_add(&cause, ": no rule of kube-proxy translates it");
-		text_add(&TEXT(c->remedy), FIX_RESTART_PROXY "\n");
+		text_add(&TEXT(c->remedy), "%s\n",
+			 fault_fix_row(FAULT_KUBE_PROXY_RULE_MISSING)->fix);
 		return;
 	}
 	if (observation_is_only_for_pods(ROUND_API, &check->last))

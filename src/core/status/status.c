@@ -248,25 +248,15 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 /* Adds the fix for lost probes, or the command that finds out more. */
 static void advise_lost(const struct planner *pl, const struct reach_peer *p, struct condition *c)
 {
-	const enum reach_cause cause = reach_cause(p, pl->now_ms);
-	const struct transport transport = backend_transport(&pl->learnt.net);
-	const bool is_filtered =
-		cause == REACH_OVERLAY || cause == REACH_BLOCKED || cause == REACH_ONE_WAY;
-	const unsigned port = transport.port[!ip_is_v4(&p->node)];
 	char to[IP_STRLEN];
 
-	if (cause == REACH_NIC) {
+	if (reach_cause(p, pl->now_ms) == REACH_NIC) {
 		/* The NIC belongs to the node, so Loden leaves it alone. */
 		condition_advise(c, "Turn off checksum offload:");
 		condition_command(c, CONDITION_FIX_OFFLOAD("%s"),
 				  TEXT_SHELL(pl->learnt.uplink.name));
 		return;
 	}
-	if (is_filtered && port && !transport.by_routes)
-		condition_advise(c,
-				 "If that node's status names no cause, check that firewalls "
-				 "allow UDP port %u",
-				 port);
 	if (pl->learnt.losses.n > 1)
 		text_add(&TEXT(c->diagnose), "loden nodes");
 	else

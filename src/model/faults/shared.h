@@ -107,10 +107,6 @@
 #define FIX_LIST_PROXY_PODS "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide"
 #define FIX_CHECK_PROXY \
 	"# check that kube-proxy runs on that node, and read its log:\n" FIX_LIST_PROXY_PODS
-/* Makes kube-proxy write its rules again. */
-#define FIX_RESTART_PROXY                                                                     \
-	"# Restart kube-proxy, and read its log. With k3s, restart its service; otherwise:\n" \
-	"crictl stop \"$(crictl ps -q --name kube-proxy)\""
 #define FIX_UNUSUAL_CHAIN                                                                     \
 	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration " \
 	"that creates it:\n"                                                                  \

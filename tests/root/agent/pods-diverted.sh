@@ -34,4 +34,5 @@ for n in b c d; do
 	want_match 'in routing' '^BROKEN: .*rout' "$out"
 done
 wait_for 30 'a has lost its peers' problem_id_is a all-nodes-lost
-want_exit 'and sends users there first' 0 problem_is a "If that node's status names no cause"
+want_exit 'and names the command that shows them' 0 problem_is a 'Try: loden nodes'
+want_no_match 'it prints no fix that it cannot know' 'UDP port' "$(fact a .conditions)"

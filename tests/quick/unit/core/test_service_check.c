@@ -111,6 +111,7 @@ static void test_the_node_shows_where_a_connection_fails(void **state _unused_)
 	assert_non_null(strstr(text, "but the node itself can"));
 	after_three(SERVICE_API, by_canary("10.96.0.1", SERVICE_REPLY_NONE, SERVICE_REPLY_NO_DNAT));
 	assert_non_null(strstr(text, "no rule of kube-proxy"));
+	assert_non_null(strstr(text, "read its log"));
 }
 
 static void test_without_kube_proxy(void **state _unused_)
