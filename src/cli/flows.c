@@ -121,19 +121,11 @@ static const char *name_node(void *arg, const struct ip *ip)
 {
 	struct run *r = arg;
 	struct node_name *node = find_node(r, ip);
-	char request[IP_STRLEN + 8], buf[IP_STRLEN], name[KUBE_NAME_SIZE];
-	FILE *answer;
-	int code;
+	char name[KUBE_NAME_SIZE];
 
 	if (!node || node->name)
 		return node ? node->name : "";
-	text_add(&TEXT(request), "name %s\n", ip_format(ip, buf));
-	answer = agent_socket_ask(r->o.run_dir, request, &code, NULL);
-	if (!answer || code != 0 || !fgets(name, sizeof(name), answer))
-		name[0] = '\0';
-	if (answer)
-		fclose(answer);
-	node->name = arena_strdup(&r->p.arena, name);
+	node->name = arena_strdup(&r->p.arena, target_name_node(&r->o, ip, name));
 	return node->name;
 }
 

@@ -354,15 +354,25 @@ static int list(struct kube_ask *a, struct kube_request_conf conf, struct err *e
 	return r;
 }
 
-int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err)
+int kube_ask_node(struct kube_ask *a, const char *name, kube_ask_node_fn *node, void *arg,
+		  struct err *err)
 {
+	char path[KUBE_PATH_SIZE];
+	struct text t = TEXT(path);
+
+	text_add(&t, "/api/v1/nodes?resourceVersion=0");
+	if (name)
+		text_add(&t, "&fieldSelector=metadata.name%%3D%s", name);
 	a->node = node;
 	a->node_arg = arg;
-	return list(a,
-		    (struct kube_request_conf){.path = "/api/v1/nodes?resourceVersion=0",
-					       .accept = KUBE_ACCEPT,
-					       .item = on_item},
-		    err);
+	return list(
+		a, (struct kube_request_conf){.path = path, .accept = KUBE_ACCEPT, .item = on_item},
+		err);
+}
+
+int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err)
+{
+	return kube_ask_node(a, NULL, node, arg, err);
 }
 
 int kube_ask_objects(struct kube_ask *a, const char *path, const char *kind,

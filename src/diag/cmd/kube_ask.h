@@ -32,6 +32,9 @@ int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct 
 /* Passes on each Node while the list comes, from the server's cache. 0 or -errno. */
 typedef void kube_ask_node_fn(void *arg, const struct kube_node *n);
 int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err);
+/* Passes on only the Node with this valid name, if it exists; NULL = all Nodes. */
+int kube_ask_node(struct kube_ask *a, const char *name, kube_ask_node_fn *node, void *arg,
+		  struct err *err);
 /* Does the same for objects of any kind, in protobuf. */
 typedef void kube_ask_object_fn(void *arg, struct pb_bytes object);
 int kube_ask_objects(struct kube_ask *a, const char *path, const char *kind,

@@ -11,6 +11,7 @@
 #include "diag/os/doctor/program.h"
 #include "diag/os/node/agent.h"
 #include "diag/os/node/collect.h"
+#include "os/agent_socket.h"
 #include "os/file.h"
 
 /* For remedies: the image's PATH does not find a node's programs. */
@@ -110,6 +111,21 @@ void target_choose(struct opts *o)
 		return;
 	text_copy(agent_place.bridge, sizeof(agent_place.bridge), conf.bridge_name);
 	names_table(&conf, NFT_ROLE_FIREWALL, agent_place.table);
+}
+
+const char *target_name_node(const struct opts *o, const struct ip *ip, char ret[KUBE_NAME_SIZE])
+{
+	char request[IP_STRLEN + 8], buf[IP_STRLEN];
+	FILE *answer;
+	int code;
+
+	text_add(&TEXT(request), "name %s\n", ip_format(ip, buf));
+	answer = agent_socket_ask(o->run_dir, request, &code, NULL);
+	if (!answer || code != 0 || !fgets(ret, KUBE_NAME_SIZE, answer))
+		ret[0] = '\0';
+	if (answer)
+		fclose(answer);
+	return ret;
 }
 
 /* ---- out of the agent's pod ---- */

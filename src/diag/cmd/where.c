@@ -64,19 +64,6 @@ static void on_node(void *arg, const struct kube_node *n)
 		text_copy(all->unready, sizeof(all->unready), n->name);
 }
 
-static int find_nodes(const struct opts *o, struct places *all, struct err *err)
-{
-	struct kube_ask *ask = NULL;
-	int r = kube_ask_new(o, &ask, err);
-
-	if (r == 0)
-		r = kube_ask_nodes(ask, on_node, all, err);
-	kube_ask_free(ask);
-	return r;
-}
-
-/* ---- on the wrong node ---- */
-
 /* Returns the agent's peer that has `ip` as its address or in its subnet; unset = there is none. */
 static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 {
@@ -95,6 +82,57 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 		fprintf(stderr, "Warning: some nodes are unknown: %s\n", err.text);
 	return found;
 }
+
+/* Writes the name that the agent knows for the place's node; "" = none. Returns `ret`. */
+static const char *guess_node(const struct opts *o, const struct place *p, char ret[KUBE_NAME_SIZE])
+{
+	const struct pod_network_family *own = &pod_network()->of[!ip_is_v4(&p->ip)];
+	const bool is_own_pod = cidr_is_set(&own->subnet) && cidr_contains(&own->subnet, &p->ip);
+	const struct ip node = is_own_pod ? own->ip : peer_with(o->run_dir, &p->ip).node;
+
+	return target_name_node(o, ip_is_set(&node) ? &node : &p->ip, ret);
+}
+
+static int read_node(struct kube_ask *ask, const char *name, struct places *all, struct err *err)
+{
+	return kube_is_name(name) ? kube_ask_node(ask, name, on_node, all, err) : 0;
+}
+
+/* Reads the Nodes that probably have the places, and those of some endpoints that are not ready.
+ * It lists all Nodes only if that leaves a place without one. */
+static int read_nodes(const struct opts *o, struct kube_ask *ask, struct places *all,
+		      struct err *err)
+{
+	char name[KUBE_NAME_SIZE];
+	size_t n_unready = 0;
+	int r = 0;
+
+	for (struct place *p = all->of; r == 0 && p < all->of + all->n; p++) {
+		if (ip_is_set(&p->at)) /* an earlier place is on the same Node */
+			continue;
+		r = read_node(ask, p->named ? p->node : guess_node(o, p, name), all, err);
+		if (r == 0 && !*p->node)
+			return kube_ask_nodes(ask, on_node, all, err);
+	}
+	for (const struct kube_slice_entry *e = all->endpoints; r == 0 && e; e = e->next) {
+		if (e->state != KUBE_ENDPOINT_READY && n_unready++ < SERVICE_ENDPOINTS_MAX)
+			r = read_node(ask, e->node, all, err);
+	}
+	return r;
+}
+
+static int find_nodes(const struct opts *o, struct places *all, struct err *err)
+{
+	struct kube_ask *ask = NULL;
+	int r = kube_ask_new(o, &ask, err);
+
+	if (r == 0)
+		r = read_nodes(o, ask, all, err);
+	kube_ask_free(ask);
+	return r;
+}
+
+/* ---- on the wrong node ---- */
 
 /* With an overlay, a node sends from the address of its overlay interface if this node does. */
 struct ip where_source(const struct opts *o, const struct ip *ip)
