@@ -171,8 +171,12 @@ def draw_change(random: Random, changes: list[Change]) -> Change:
 
 
 def use_delegate(delegate: str, node: str) -> None:
-    shell(f"set_delegate {delegate} {node}")
-    renew_pods(node)
+    """The delegate applies to all nodes, and CoreDNS may move meanwhile. So all return to the bridge."""
+    shell(f"set_delegate {delegate}")
+    for name in NODES if delegate == "bridge" else [node]:
+        run("kubectl", "-n", "kube-flannel", "delete", "pods", "--selector=loden-part=canary",
+            f"--field-selector=spec.nodeName={name}")
+        renew_pods(name)
 
 
 def wait_for_pods(node: str) -> None:

@@ -33,14 +33,13 @@ kubelet_set() {
 	machine_kubelet "$1" "$(kube_node "$1" '.status.addresses[0].address')"
 }
 
-# set_delegate ptp|bridge NODE: for new pods. The node's canary is recreated, if the release has one.
+# set_delegate ptp|bridge: for the new pods of all nodes
 set_delegate() {
 	plugin='{type: "flannel", builtinPlugins: true, delegate: {hairpinMode: true, isDefaultGateway: true}}'
 	[ "$1" = bridge ] || plugin='{type: "flannel", ipam: {routes: [{dst: "0.0.0.0/0"}]}, delegate: {type: "ptp"}}'
 	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json |
 		jq ".data[\"cni-conf.json\"] |= (fromjson | .plugins[0] = $plugin | tojson)" | kubectl replace -f -
 	restart_agents
-	kubectl -n kube-flannel delete pods -l loden-part=canary --field-selector="spec.nodeName=$2"
 }
 
 # reboot_node NODE
