@@ -438,6 +438,8 @@ static struct outcome judge_pod_to_pod(const struct planner *pl)
 		o.reason = "not all probed nodes have answered";
 	else if (!planner_has_pods(pl))
 		o.reason = "this node has no pods";
+	else if (planner_ptp_pods(pl))
+		o.reason = "nodes answer, but no probe can take the path of this node's ptp pods";
 	else if (forward[netconf_leads6(&pl->learnt.net)] != REACH_FORWARD_PROBE_PASSES)
 		o.reason = "nodes answer, but no probe has taken a pod's path";
 	else

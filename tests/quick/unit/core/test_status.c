@@ -54,6 +54,7 @@ static void test_pod_traffic_is_confirmed_only_if_all_probes_pass(void **state _
 	assert_unless(pods_reach_pods(pl), l->losses.n_unanswering, 1);
 	assert_unless(pods_reach_pods(pl), l->losses.n_answering, 0);
 	assert_unless(pods_reach_pods(pl), l->bridge.ports.bridged.n, 0);
+	assert_unless(pods_reach_pods(pl), l->bridge.ports.n_ptp, 1);
 }
 
 static bool is_guarded(const struct planner *pl)
