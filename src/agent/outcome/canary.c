@@ -22,8 +22,9 @@
 #include "wire/status/canary.h"
 
 /* If the agent falls silent for so long, the node may no longer route this pod's address. */
-#define SILENCE_MS 300000
-#define PAUSE_PID  1
+#define SILENCE_MS  300000
+#define PAUSE_PID   1
+#define PAUSE_END_S 2
 
 /* A file in the pod's emptyDir volume, and a size above that volume's limit. */
 #define EVICTION_FILE  "/evict/request"
@@ -48,14 +49,16 @@ static uint64_t now_ms(void)
 
 /* ---- the sandbox ---- */
 
-/* Ends the pod's pause process, so that kubelet makes a new sandbox. That fails if pause runs as
- * root, as with CRI-O, or outside of the container's AppArmor profile. */
-static bool end_pause(void)
+/* Ends the pod's pause process, so that kubelet makes a new sandbox. The kernel then ends this
+ * process, too. So it returns only after a failure: pause runs as root, as with CRI-O, or outside of
+ * the container's AppArmor profile, or it ignores the signal. */
+static void end_pause(void)
 {
 	/* Only a container's first process has no parent. */
 	const bool shares_pause = getppid() == 0 && getpid() != PAUSE_PID;
 
-	return shares_pause && kill(PAUSE_PID, SIGTERM) == 0;
+	if (shares_pause && kill(PAUSE_PID, SIGTERM) == 0)
+		sleep(PAUSE_END_S);
 }
 
 /* Exceeds the size limit of the pod's volume. kubelet evicts the pod within two minutes, and the
@@ -83,10 +86,9 @@ static void renew_sandbox(struct canary *c, const char *reason)
 		return;
 	c->is_outdated = true;
 	log_info("canary.outdated", "why=\"%s\"", reason);
-	if (end_pause())
-		return;
+	end_pause();
 	if (request_eviction(&err) == 0)
-		log_info("canary.eviction", "why=\"it may not end its pause process\"");
+		log_info("canary.eviction", "why=\"it cannot end its pause process\"");
 	else
 		log_warn("canary.not_renewed", "do=\"delete this pod\" why=\"%s\"", err.text);
 }
