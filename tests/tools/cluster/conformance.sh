@@ -3,6 +3,7 @@
 # Kubernetes' own end-to-end tests for networks, on two machines with real kubelets and Loden.
 #
 #	conformance.sh TALLY [REGEX]
+#	conformance.sh TALLY sig-network	all tests of [sig-network] that two nodes can run
 #	conformance.sh TALLY cyclonus [TAG…]	its generated cases for NetworkPolicies: all, or those with a tag
 #	conformance.sh TALLY cluster-policy [REGEX]	the tests of sigs.k8s.io/network-policy-api
 #
@@ -32,6 +33,10 @@ tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'
 overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
 [ "$KUBE_FAMILY" != 6 ] || overlay=ipv6-only
 [ "$KUBE_FAMILY" = 46 ] || [ -n "${KUBE_ADD_IPV6:-}" ] || skip="$skip|IPv6DualStack"
+if [ "$focus" = sig-network ]; then
+	# These need SSH, a load balancer, a cloud, SCTP, or 10,000 Services.
+	focus='\[sig-network\]' skip="$skip"'|\[(Disruptive|Provider:|Feature:(LoadBalancer|PerformanceDNS))|SCTP'
+fi
 
 has_sctp() {
 	python3 -c 'import socket; socket.socket(proto=socket.IPPROTO_SCTP)' 2>/dev/null
@@ -76,7 +81,10 @@ manifest() {
 	if [ "$KUBE_FAMILY" = 4 ]; then
 		cat "$ROOT/deploy/kube-loden.yml"
 	else
-		kubectl kustomize "$ROOT/deploy/kustomize/$overlay" | sed '/^  network-policy: /a\  shortcut: "on"'
+		folders=$(realpath --relative-to="$T" "$ROOT/deploy/kustomize")
+		printf 'resources: [%s]\ncomponents: [%s, %s]\n' "$folders/$overlay" "$folders/new-cluster" "$folders/canary" \
+			>"$T/kustomization.yaml"
+		kubectl kustomize "$T"
 	fi
 }
 
@@ -249,4 +257,5 @@ done
 for i in a b; do
 	want_exit "$i: the agent answers" 0 agent_status "$i"
 	want_match "$i: $(echo "$out" | grep '^shortcut ')" '^shortcut +on' "$out"
+	want_match "$i: $(echo "$out" | grep '^flow cache')" '^flow cache +on' "$out"
 done
