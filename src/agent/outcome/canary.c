@@ -50,8 +50,8 @@ static uint64_t now_ms(void)
 /* ---- the sandbox ---- */
 
 /* Ends the pod's pause process, so that kubelet makes a new sandbox. The kernel then ends this
- * process, too. So it returns only after a failure: pause runs as root, as with CRI-O, or outside of
- * the container's AppArmor profile, or it ignores the signal. */
+ * process, too. So it returns only after a failure: pause runs as root, as with CRI-O, or outside
+ * of the container's AppArmor profile, or it ignores the signal. */
 static void end_pause(void)
 {
 	/* Only a container's first process has no parent. */

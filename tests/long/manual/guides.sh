@@ -219,7 +219,9 @@ run_inline 'kubectl delete daemonset,priorityclass -A -l loden-part=canary'
 runs_version $PREVIOUS_VERSION
 want_exit 'the previous version deletes a pod of the new one' 0 kubectl delete pod/b2 service/b2 --timeout=2m
 wait_for 10 'and frees its address' on b test ! -e "/var/lib/cni/networks/cbr0/$(cat "$T/b2.ip")"
+page docs/reference/old-versions.md
 run_block '"containerPort":8081'
+page docs/upgrading.md
 run_block 'kubeadm-upgrade.yml'
 want_eq 'kubectl apply keeps the declared port' healthz \
 	"$(kubectl -n kube-flannel get daemonset kube-flannel-ds -o 'jsonpath={..ports[*].name}')"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Release 0.1.0 had a port with the name healthz. Both ways of docs/upgrading.md bring it back.
+# Release 0.1.0 had a port with the name healthz. Both ways of the manual bring it back.
 # seldom: Helm takes minutes to build
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../../support/peers/build.sh" helm || exit 77
 . "$(dirname "$0")/../kube/kube.sh"
@@ -11,7 +11,7 @@ ports() {
 		-o 'jsonpath={.spec.template.spec.containers[*].ports[*].name} {..containerPort}'
 }
 chart() { "$LODEN_PEERS/helm" template flannel "$ROOT/deploy/helm" -s templates/daemonset.yaml "$@"; }
-page=$ROOT/docs/upgrading.md
+page=$ROOT/docs/reference/old-versions.md
 
 want_eq 'the patch' 'healthz 8081' \
 	"$(sed '/^#/d' "$ROOT/deploy/helm/manifest/daemonset.yml" |

@@ -120,7 +120,7 @@ quiet kubectl delete node b
 quiet kubectl delete pods -A --field-selector spec.nodeName=b --force
 
 echo '--- release 0.3.0, with its ConfigMap'
-# As docs/upgrading.md requires for this rollback. The setting lasts until the reboot below.
+# As docs/reference/old-versions.md requires for this rollback. The setting lasts until the reboot below.
 on a sysctl -qw net.bridge.bridge-nf-call-iptables=1
 roll_out "$ROOT/build/released/0fb26e20/deploy/kube-loden.yml"
 want_exit 'it deletes a pod of the built-in plugins' 0 kubectl delete pod a2 --timeout=2m
