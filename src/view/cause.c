@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "model/faults/template.h"
 #include "view/json_writer.h"
 #include "view/log_error.h"
 #include "wire/lines_json.h"
@@ -51,6 +52,48 @@ struct cause_trace cause_read_trace(const char *json, bool has_proof, struct are
 	return t;
 }
 
+/* ---- kubelet's clusterDNS ---- */
+
+static bool read_ip(const json_t *text, struct ip *ret)
+{
+	return json_is_string(text) && ip_parse(json_string_value(text), ret);
+}
+
+struct cause_trace cause_read_cluster_dns(const struct symptom *symptom, const char *configz,
+					  const char *services, struct arena *a)
+{
+	json_auto_t *of_kubelet = json_loads(configz, 0, NULL);
+	json_auto_t *list = json_loads(services, 0, NULL);
+	const json_t *servers =
+		json_object_get(json_object_get(of_kubelet, "kubeletconfig"), "clusterDNS");
+	const json_t *items = json_object_get(list, "items");
+	const json_t *spec = json_object_get(json_array_get(items, 0), "spec");
+	const struct fault_row *row = &fault_rows[FAULT_CLUSTER_DNS_WRONG_ADDRESS];
+	char *dns = arena_array(a, char, IP_STRLEN), right[IP_STRLEN], headline[200], fix[200];
+	struct ip configured, service;
+
+	if (!read_ip(json_array_get(servers, 0), &configured) || json_array_size(items) != 1 ||
+	    !read_ip(json_object_get(spec, "clusterIP"), &service))
+		return (struct cause_trace){0};
+	if (!ip_eq(&configured, &symptom->to) || ip_eq(&configured, &service) ||
+	    ip_is_v4(&configured) != ip_is_v4(&service))
+		return (struct cause_trace){0};
+	ip_format(&configured, dns);
+	ip_format(&service, right);
+	template_fill(row->doctor.message, TEMPLATE_OF("dns", dns, "right", right),
+		      &TEXT(headline));
+	template_fill_fix(row->fix, TEMPLATE_OF("right", right), &TEXT(fix));
+	return (struct cause_trace){
+		.result = CAUSE_PROVEN,
+		.fault = row->name,
+		.headline = arena_printf(a, "%s: %s", symptom->node, headline),
+		.evidence = "pods query that address, and no Service rule translates it",
+		.fix = arena_printf(a, "# on node %s:\n%s", symptom->node, fix),
+		.node = symptom->node,
+		.to = dns,
+	};
+}
+
 /* ---- output ---- */
 
 /* Puts `first` in the place of the status's first `n_replaced` bytes. */
@@ -77,8 +120,9 @@ void cause_insert_text(const struct cause *c, struct buffer *status)
 	if (t->result == CAUSE_PROVEN) {
 		buffer_printf(&out, LABEL "%s  [%s]\n", "CAUSE", t->headline, t->fault);
 		add_lines("", t->evidence, &out);
-		buffer_printf(&out, LABEL "traced on %s, from %s to %s\n", "", t->node, t->from,
-			      t->to);
+		if (t->from)
+			buffer_printf(&out, LABEL "traced on %s, from %s to %s\n", "", t->node,
+				      t->from, t->to);
 	}
 	if (c->log.program) {
 		buffer_printf(&out, LABEL "%s%s\n", c->log.program, c->log.summary,
@@ -95,7 +139,7 @@ static json_t *trace_json(const struct cause_trace *t)
 {
 	if (t->result != CAUSE_PROVEN)
 		return NULL;
-	return json_pack("{s:s, s:s, s:s, s:o, s:s, s:s, s:s}", "fault", t->fault, "headline",
+	return json_pack("{s:s, s:s, s:s, s:o, s:s, s:s?, s:s}", "fault", t->fault, "headline",
 			 t->headline, "evidence", t->evidence, "fix", lines_json(t->fix), "node",
 			 t->node, "from", t->from, "to", t->to);
 }

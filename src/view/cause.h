@@ -18,7 +18,7 @@ struct cause_trace {
 		observed;  /* also without a proof; FAULT_NONE = none, or one of a later version */
 	const char *fault; /* the name of the root cause */
 	const char *headline, *evidence, *fix;
-	const char *node, *from, *to; /* what was traced */
+	const char *node, *from, *to; /* what was traced; `from` NULL = no packet was sent */
 };
 
 /* The state of CoreDNS or kube-proxy. Each text may be NULL. */
@@ -38,6 +38,10 @@ struct cause {
 
 /* Reads the JSON of `loden why`. A failure counts only if `has_proof` is set. */
 struct cause_trace cause_read_trace(const char *json, bool has_proof, struct arena *a);
+/* Proves a wrong clusterDNS, from the JSON of kubelet's /configz and of the list of DNS Services:
+ * kubelet gives pods the address of the symptom's queries, and the Service has another. */
+struct cause_trace cause_read_cluster_dns(const struct symptom *symptom, const char *configz,
+					  const char *services, struct arena *a);
 
 /* These put the cause before a status. They leave it unchanged if nothing was found. */
 void cause_insert_text(const struct cause *c, struct buffer *status);

@@ -77,6 +77,24 @@ static struct symptom of_condition(const struct overview *o, const struct overvi
 	return s;
 }
 
+/* Returns the symptom of a node whose DNS outcome is unknown, because its pods query an address in
+ * the Service range that leads nowhere. */
+static struct symptom of_stray_query(const struct overview *o)
+{
+	for (const struct overview_node *n = o->v; n < o->v + o->n; n++) {
+		const struct outcome *dns = &n->status.outcomes[OUTCOME_DNS];
+		struct symptom s;
+
+		if (n->old || dns->state != OUTCOME_UNKNOWN || !dns->probe.name || dns->probe.port)
+			continue;
+		s = describe(n, OUTCOME_DNS);
+		s.fault = FAULT_CLUSTER_DNS_WRONG_ADDRESS;
+		s.to = dns->probe.to;
+		return s;
+	}
+	return (struct symptom){0};
+}
+
 struct symptom symptom_choose(const struct overview *o)
 {
 	/* Outside names come last, because any fault on the node of a DNS pod makes them fail. */
@@ -92,5 +110,5 @@ struct symptom symptom_choose(const struct overview *o)
 				return (struct symptom){0};
 		}
 	}
-	return (struct symptom){0};
+	return of_stray_query(o);
 }

@@ -23,7 +23,8 @@ struct symptom {
 };
 
 /* Returns the symptom of the worst node on which traffic fails. There is none if that node's agent
- * has proven the cause. */
+ * has proven the cause. If no traffic fails, it may be the suspicion of a wrong clusterDNS, with
+ * the address that pods query in `to`. */
 struct symptom symptom_choose(const struct overview *o);
 
 #endif

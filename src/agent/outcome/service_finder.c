@@ -60,6 +60,7 @@ void service_finder_seek_suspect(struct service_finder *f, const struct ip *api,
 	suspects.clients = pods;
 	kube_proxy_list_missed(!ip_is_v4(api), on_missed, &suspects);
 	f->check.has_stray_query = suspects.has_stray_query;
+	f->check.stray_service = suspects.stray_service;
 	f->suspect = service_suspects_choose(&suspects);
 	if (ip_is_set(&f->suspect.ip))
 		service_finder_look_up(f);

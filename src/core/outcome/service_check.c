@@ -296,6 +296,16 @@ static bool may_show_service_outage(const struct service_check *c)
 	       c->last.of_node != SERVICE_REPLY_ARRIVED;
 }
 
+/* Makes a good DNS outcome unknown. It is no fault, because any pod can send such a query. The
+ * kubectl plugin compares the query's server with kubelet's settings. */
+static void add_stray_query(const struct service_check *c, struct outcome *dns)
+{
+	if (dns->state != OUTCOME_OK)
+		return;
+	observation_make_unknown(dns, "a pod queries another name server, which does not answer");
+	dns->probe = (struct outcome_probe){.to = c->stray_service, .name = ""};
+}
+
 void service_check_status(const struct service_check *c, struct status *s)
 {
 	struct outcome *o = &s->outcomes[c->id == SERVICE_DNS ? OUTCOME_DNS : OUTCOME_SERVICES];
@@ -309,9 +319,7 @@ void service_check_status(const struct service_check *c, struct status *s)
 			o->probe = observation_probe(&c->last);
 	}
 	if (c->has_stray_query)
-		observation_make_unknown(
-			&s->outcomes[OUTCOME_DNS],
-			"a pod queries another name server, which does not answer");
+		add_stray_query(c, &s->outcomes[OUTCOME_DNS]);
 	if (may_show_service_outage(c))
 		observation_make_unknown(&s->outcomes[OUTCOME_SERVICES],
 					 "the API server's Service answers, but not that of DNS");

@@ -22,11 +22,12 @@
 
 #define SERVICE_CHECK_UNREADY_MS 20000 /* two retries */
 
-/* The caller sets `id`, `worked` and `has_stray_query`. */
+/* The caller sets `id`, `worked`, `has_stray_query` and `stray_service`. */
 struct service_check {
 	enum service_id id;
 	const struct worked *worked;
-	bool has_stray_query;	       /* core/outcome/service_suspect.h */
+	bool has_stray_query; /* core/outcome/service_suspect.h */
+	struct ip stray_service;
 	struct probed_service service; /* the last answer of the API server */
 	struct observation last;
 	bool is_lost; /* the last probe has failed, and is not known to be inconclusive */

@@ -69,7 +69,11 @@ void service_suspects_add(struct service_suspects *s, const struct service_attem
 
 	if (cidr_contains(&s->pods, &to->ip))
 		return;
-	s->has_stray_query = s->has_stray_query || is_stray_query(s, a);
+	if (is_stray_query(s, a)) {
+		s->has_stray_query = true;
+		if (cidr_contains(&s->services, &to->ip))
+			s->stray_service = to->ip;
+	}
 	if (a->protocol != IPPROTO_TCP || !cidr_contains(&s->services, &to->ip))
 		return;
 	keep_lower(&s->lowest, to);

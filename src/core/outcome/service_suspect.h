@@ -22,6 +22,7 @@ struct service_suspects {
 	struct service_address lowest, next;
 	const struct node_pods *clients; /* the caller sets it */
 	bool has_stray_query;
+	struct ip stray_service; /* the server of such a query, if it is in the Service range */
 };
 
 /* Begins a search. `api`: the ClusterIP of the Service kubernetes. `pods`: the pod network. */

@@ -13,6 +13,7 @@
 #define WATCHERS_READY_S 2
 
 #define WATCHERS_MAX	3
+#define DNS_SERVICES	"/api/v1/namespaces/kube-system/services?labelSelector=k8s-app=kube-dns"
 #define CANARY_SELECTOR "loden-part=canary"
 
 /* ---- one trace ---- */
@@ -146,6 +147,19 @@ static struct cause_trace trace_pods(struct session *s, const struct symptom *sy
 	return t;
 }
 
+/* ---- kubelet's clusterDNS ---- */
+
+static struct cause_trace check_cluster_dns(struct session *s, const struct symptom *symptom)
+{
+	const char *path = arena_printf(&s->a, "/api/v1/nodes/%s/proxy/configz", symptom->node);
+	const struct kubectl_call *configz = call_run(s, NULL, WORDS("get", "--raw", path));
+	const struct kubectl_call *services =
+		call_run(s, NULL, WORDS("get", "--raw", DNS_SERVICES));
+
+	return cause_read_cluster_dns(symptom, buffer_text(&configz->out),
+				      buffer_text(&services->out), &s->a);
+}
+
 /* ---- the add-on ---- */
 
 static bool ends_at_proxy(const struct cause_trace *t)
@@ -217,9 +231,13 @@ struct cause run_cause_find(struct session *s, const struct symptom *symptom)
 	output_progress(&s->output, "Looking for the cause");
 	s->output.is_quiet = !s->request.is_verbose;
 	s->deadline_ms = began_ms + TRACE_MS;
-	c.trace = trace_symptom(s, symptom);
-	s->deadline_ms = began_ms + TOTAL_MS;
-	c.log = examine_add_on(s, symptom, &c.trace);
+	if (symptom->fault == FAULT_CLUSTER_DNS_WRONG_ADDRESS) {
+		c.trace = check_cluster_dns(s, symptom);
+	} else {
+		c.trace = trace_symptom(s, symptom);
+		s->deadline_ms = began_ms + TOTAL_MS;
+		c.log = examine_add_on(s, symptom, &c.trace);
+	}
 	s->deadline_ms = 0;
 	s->output.is_quiet = false;
 	return c;

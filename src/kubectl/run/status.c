@@ -349,7 +349,8 @@ static int wait_until_ready(struct session *s, int code, struct status_round *la
 	return code;
 }
 
-static void add_cause(struct session *s, struct status_round *round)
+/* Puts the cause before the status, and returns whether one is proven. */
+static bool add_cause(struct session *s, struct status_round *round)
 {
 	const struct cause cause = run_cause_find(s, &round->symptom);
 
@@ -357,6 +358,7 @@ static void add_cause(struct session *s, struct status_round *round)
 		cause_insert_json(&cause, &round->out);
 	else
 		cause_insert_text(&cause, &round->out);
+	return cause.trace.result == CAUSE_PROVEN;
 }
 
 /* Prints the status, and what another pod network has left. Returns whether that includes taints,
@@ -404,6 +406,8 @@ int run_status(struct session *s)
 	/* A wait looks for the cause only once, when it gives up. */
 	if (code > 0)
 		add_cause(s, &round);
+	else if (code == 0 && round.symptom.fault == FAULT_CLUSTER_DNS_WRONG_ADDRESS)
+		code = add_cause(s, &round) ? EXIT_FAULT : 0;
 	has_taints = print_with_migration(s, code, &round.out);
 	if (code > 0 && limit_s)
 		buffer_printf(&s->output.notes, "kubectl-loden: still not ready after %u s\n",

@@ -39,7 +39,7 @@ enum outcome_observer {
 /* A probe that has failed, so that `why` can trace it. */
 struct outcome_probe {
 	struct ip from, to; /* `to` unset = none has failed */
-	uint16_t port;	    /* 0 = only the route was evaluated; nothing may be sent to `to` */
+	uint16_t port;	    /* 0 = the agent has not sent it, and nothing may be sent to `to` */
 	const char *name;   /* of a DNS query over UDP; NULL = it is a TCP connection */
 };
 

@@ -79,6 +79,8 @@ static bool is_stray(const struct node_pod *pod, const struct service_attempt *a
 	node_pods_put(&pods, pod, 1000);
 	s.clients = &pods;
 	service_suspects_add(&s, attempt);
+	assert_int_equal(ip_is_set(&s.stray_service),
+			 s.has_stray_query && cidr_contains(&s.services, &attempt->to.ip));
 	return s.has_stray_query;
 }
 
