@@ -49,7 +49,7 @@ FIELDS = [
     Field('ether saddr 02:00:00:00:00:99', 'ether saddr set 02:00:00:00:00:99', '-m mac --mac-source 02:00:00:00:00:99',
           kinds=(UDP,)),
     Field('ether daddr 02:00:00:00:00:99'),
-    Field('ether type arp'),
+    Field('@ll,96,16 0x0806'),  # nft refuses "ether type arp" in a table for IP
     ipv4('ip version != 4'),
     ipv4('ip hdrlength > 5'),
     ipv4('ip dscp 9', 'ip dscp set 9', '-m dscp --dscp 9', is_seen=True),
