@@ -41,10 +41,20 @@ INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6
 	return f;
 }
 
-INLINE int send_by(struct __sk_buff *skb, const struct fast_exit *out)
+/* Sends the packet by its exit.
+ *
+ * The normal path takes a packet off its socket's account. A redirect does not, so a queue of the
+ * node would fill the send buffer of a UDP socket, and block its packets to all destinations. No
+ * helper does only that, but a clone has no socket. So a clone is sent, and the original dropped. A
+ * TCP socket has only one destination, and gains from feeling that queue. */
+INLINE int send_by(struct __sk_buff *skb, const struct fast_exit *out, bool is_udp)
 {
 	skb->mark = out->mark;
 	skb->priority = out->priority;
+	if (is_udp && skb->sk) {
+		clone_redirect(skb, out->ifindex, 0);
+		return DROP;
+	}
 	return (int)redirect(out->ifindex, 0);
 }
 

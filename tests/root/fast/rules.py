@@ -8,8 +8,8 @@ import socket
 import struct
 import time
 
-from lab import (PORT, SERVICE, TCP, UDP, Flow, address, case, chain, changed, forwarded, heard, link_of, on, plugin,
-                 serve, sock, status, tap, through_overlay, until)
+from lab import (PATIENCE_S, PORT, SERVICE, TCP, UDP, Flow, address, case, chain, changed, forwarded, heard, link_of,
+                 on, plugin, serve, sock, status, tap, through_overlay, until)
 
 
 @case
@@ -41,6 +41,24 @@ def silent_rule():
     with changed('b', f'iptables-legacy -A FORWARD -p udp --dport {PORT} -j DROP', 'iptables-legacy -F'):
         time.sleep(1.05)
         assert not flow.arrives()
+
+
+@case
+def send_buffer():
+    """datagrams that wait in a queue of the node do not fill their socket's send buffer"""
+    for link, flow in ('eth0', Flow(UDP)), (link_of('a2'), Flow(UDP, to=None, pod='a2')):
+        with changed('a', f'tc qdisc add dev {link} root tbf rate 10mbit burst 20kb limit 2mb',
+                     f'tc qdisc del dev {link} root'):
+            def is_cached_burst():
+                before = flow.fast('a').talk(2, 1000) or forwarded('a')
+                flow.server.setsockopt(socket.SOL_SOCKET, 33, 1 << 23)  # SO_RCVBUFFORCE
+                flow.client.setblocking(False)
+                for _ in range(600):
+                    flow.client.send(bytes(1000))
+                flow.client.settimeout(PATIENCE_S)
+                assert all(flow.server.recv(1000) for _ in range(600))
+                return forwarded('a') - before < 100
+            until('a burst is cached', is_cached_burst)
 
 
 @case
