@@ -30,6 +30,13 @@ struct chain {
 	bool unreadable;
 };
 
+/* A set whose elements have been searched for limits. */
+struct searched_set {
+	struct searched_set *next;
+	const char *name;
+	bool has_limits;
+};
+
 struct fw_eval_table {
 	struct fw_eval_table *next;
 	struct fw_eval *fw_eval;
@@ -41,6 +48,7 @@ struct fw_eval_table {
 	size_t n_chains;
 	const struct fw_verdict_rule **end; /* of the rules that are being read */
 	uint32_t n_read;
+	struct searched_set *sets;
 };
 
 struct fw_eval_base {
@@ -346,6 +354,37 @@ static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, st
 	return FW_MEETS_YES;
 }
 
+static int on_elements(void *arg, const struct nl_msg *m)
+{
+	struct searched_set *set = arg;
+	struct nft_msg msg;
+
+	if (nft_msg_decode_any(m, &msg) && msg.type == NFT_IS_ELEMENTS)
+		set->has_limits |= nft_msg_has_limits(&msg.elements);
+	return 0;
+}
+
+/* Reads each set once. One that cannot be read may have limits. */
+static bool has_limits(void *arg, const char *name)
+{
+	struct fw_eval_table *t = arg;
+	struct fw_eval *f = t->fw_eval;
+	struct nl_buf b = NL_REQUEST;
+	struct searched_set *set;
+
+	for (set = t->sets; set; set = set->next) {
+		if (strcmp(set->name, name) == 0)
+			return set->has_limits;
+	}
+	set = arena_new(f->arena, struct searched_set);
+	*set = (struct searched_set){t->sets, arena_strdup(f->arena, name)};
+	t->sets = set;
+	nft_msg_get_elements(&b, nlsock_seq(f->sock), t->family, t->name, name);
+	if (nlsock_dump(f->sock, &b, on_elements, set, NULL) < 0)
+		set->has_limits = true;
+	return set->has_limits;
+}
+
 static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet *p,
 		struct fw_act *ret)
 {
@@ -355,7 +394,7 @@ static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet 
 		legacy_run(t->legacy, rule, p, ret);
 	else
 		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
-			       (struct nft_packet_sets){look_up, t}, ret);
+			       (struct nft_packet_sets){look_up, t, has_limits}, ret);
 	/* The chains of macspoofchk drop only what a pod has forged. */
 	if ((t->fw_eval->skips_unread && ret->meets == FW_MEETS_UNREAD) ||
 	    text_begins(ret->chain, "cni-br-iface-"))

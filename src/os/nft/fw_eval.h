@@ -6,7 +6,7 @@
  * Nothing is sent. The tables of bridges, and DNAT, count only for packets that ask for them.
  *
  * The list of chains is read once, because its time grows with the square of their number. The
- * rules of a chain are read when the first packet gets there. Sets stay in the kernel.
+ * rules of a chain are read when the first packet gets there. Sets are not copied.
  */
 
 #include "base/arena.h"

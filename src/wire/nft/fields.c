@@ -141,7 +141,7 @@ bool nft_fields_xt_is_repeatable(const struct fw_packet *p, const char *name)
 		/* Extensions that use addresses, ports, interfaces, marks or conntrack state. */
 		{FW_FIELD_FLOW,
 		 "addrtype\ncgroup\ncomment\nconnlabel\nconnmark\nconntrack\ndevgroup\nhelper\n"
-		 "iprange\nipvs\nmark\nmark_m\nmultiport\nnfacct\nowner\nphysdev\npkttype\npolicy\n"
+		 "iprange\nipvs\nmark\nmark_m\nmultiport\nowner\nphysdev\npkttype\npolicy\n"
 		 "realm\nrpfilter\nset\nsocket\nstate\ntcp\ntime\nudp\n"
 		 "CLASSIFY\nCONNMARK\nCONNSECMARK\nCT\nDNAT\nDROP\nMARK\nMASQUERADE\nNETMAP\n"
 		 "NOTRACK\nREDIRECT\nREJECT\nSECMARK\nSNAT\nTPROXY"},

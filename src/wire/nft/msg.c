@@ -328,6 +328,35 @@ struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e)
 		       : (struct nl_bytes){0};
 }
 
+static bool only_counts(struct nl_bytes expression)
+{
+	char name[16] = "";
+	struct nl_attr a;
+
+	if (nl_attr_find(expression, NFTA_EXPR_NAME, &a))
+		nl_get_str(&a, name, sizeof(name));
+	return strcmp(name, "counter") == 0 || strcmp(name, "last") == 0;
+}
+
+bool nft_msg_has_limits(const struct nft_msg_elements *e)
+{
+	struct nl_attr element, a;
+
+	for (struct nl_bytes rest = e->list; nl_attr_next(&rest, &element);) {
+		struct nl_bytes several = {0};
+
+		if (nl_attr_find(element.value, NFTA_SET_ELEM_EXPR, &a) && !only_counts(a.value))
+			return true;
+		if (nl_attr_find(element.value, NFTA_SET_ELEM_EXPRESSIONS, &a))
+			several = a.value;
+		while (nl_attr_next(&several, &a)) {
+			if (!only_counts(a.value))
+				return true;
+		}
+	}
+	return false;
+}
+
 #define DEVICE_PREFIX 2 /* NFTA_DEVICE_PREFIX: "eth*", which old headers do not have */
 
 bool nft_msg_has_link(struct nl_bytes links, const char *link)

@@ -125,5 +125,7 @@ bool nft_msg_decode_any(const struct nl_msg *m, struct nft_msg *ret);
 bool nft_msg_has_link(struct nl_bytes links, const char *link);
 /* NFTA_SET_ELEM_DATA of the first element; empty = it has none. */
 struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e);
+/* Returns whether an element has an expression that may decide a match, such as a limit. */
+bool nft_msg_has_limits(const struct nft_msg_elements *e);
 
 #endif

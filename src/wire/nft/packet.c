@@ -522,6 +522,9 @@ static void run_lookup(struct machine *m, const struct expr *e)
 	struct nl_bytes data = {0};
 	bool known = key.n;
 
+	if (m->packet->recorded && m->act->meets != FW_MEETS_NO &&
+	    m->sets.has_limits(m->sets.arg, e->set))
+		fw_act_watch(m->act, "limit in a set");
 	for (size_t i = 0; i < key.n; i++)
 		known &= m->known[at + i] == 0xff;
 	if (known)

@@ -18,6 +18,8 @@ struct nft_packet_sets {
 	enum fw_meets (*look_up)(void *arg, const char *set, struct nl_bytes key,
 				 struct nl_bytes *ret_data);
 	void *arg;
+	/* Does an element of the set have a limit or a quota? Needed only with `recorded`. */
+	bool (*has_limits)(void *arg, const char *set);
 };
 
 /* `expressions` is the value of NFTA_RULE_EXPRESSIONS. Changes the packet's notes. */

@@ -266,6 +266,19 @@ static bool uses_source_port(const char *name, unsigned revision, struct nl_byte
 	       set.flags & IPSET_DIM_TWO_SRC;
 }
 
+/* Returns whether an ipset match compares an element's counters, as --packets-gt does. */
+static bool compares_counters(unsigned revision, struct nl_bytes info)
+{
+	struct xt_set_info_match_v3 older = {0};
+	struct xt_set_info_match_v4 newer = {0};
+
+	if (revision == 3)
+		memcpy(&older, info.p, MIN(info.n, sizeof(older)));
+	if (revision > 3)
+		memcpy(&newer, info.p, MIN(info.n, sizeof(newer)));
+	return older.packets.op || older.bytes.op || newer.packets.op || newer.bytes.op;
+}
+
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
 			 struct nl_bytes info, struct fw_act *act)
 {
@@ -273,6 +286,8 @@ void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned r
 		fw_act_watch(act, name);
 	else if (strcmp(name, "tcp") == 0)
 		watch_tcp(p, info, act);
+	else if (strcmp(name, "set") == 0 && compares_counters(revision, info))
+		fw_act_watch(act, "ipset counters");
 	else if (nft_fields_lacks_source_port(p) && uses_source_port(name, revision, info))
 		fw_act_watch(act, "sport");
 	fw_act_condition(act, match(p, name, revision, info),

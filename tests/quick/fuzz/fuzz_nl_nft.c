@@ -72,6 +72,11 @@ static void rewrite_elements(struct nl_bytes list, const struct nft_set *set)
 	}
 }
 
+static bool has_limits(void *arg _unused_, const char *set)
+{
+	return set[0] & 1;
+}
+
 /* A set has the rule itself as its data, or nothing, or cannot be read. */
 static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, struct nl_bytes *ret)
 {
@@ -103,10 +108,13 @@ static void run(const struct nl_msg *m)
 		(void)nft_msg_has_link(msg.chain.links, "eth0");
 	else if (msg.type == NFT_IS_RULE)
 		found = msg.rule.expressions;
-	else if (msg.type == NFT_IS_ELEMENTS)
+	if (msg.type == NFT_IS_ELEMENTS)
+		nft_msg_has_limits(&msg.elements);
+	if (msg.type == NFT_IS_ELEMENTS)
 		found = nft_msg_first_data(&msg.elements);
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
-		nft_packet_run(found, &packets[i], (struct nft_packet_sets){look_up, &found}, &act);
+		nft_packet_run(found, &packets[i],
+			       (struct nft_packet_sets){look_up, &found, has_limits}, &act);
 		if (act.meets > FW_MEETS_YES || strlen(act.chain) >= FW_WALK_NAME_SIZE)
 			abort();
 	}

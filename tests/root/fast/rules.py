@@ -121,6 +121,24 @@ def before_conntrack():
                   'Move it to the filter table')
 
 
+def nft_set(declaration):
+    return changed('a', f"nft 'table ip y {{ set s {{ type ipv4_addr; {declaration}; }}; "
+                   "chain c { type filter hook forward priority 0; ip saddr @s drop; }; }'", 'nft delete table ip y')
+
+
+@case
+def limits_in_sets():
+    """so does a limit or quota in a set, but a counter there does not"""
+    flow, other = Flow(UDP), address('a2')
+    for declaration in (f'limit rate over 50/second; elements = {{ {other} }}',
+                        f'elements = {{ 10.9.9.9, {other} limit rate over 50/second }}'):
+        turns_off(flow, nft_set(declaration), 'table ip y', '"limit in a set"')
+    if 'yes' in on('a', '! ipset create quota hash:ip counters || echo yes'):
+        turns_off(flow, iptables('iptables', 'FORWARD -m set --match-set quota src --packets-gt 500 -j DROP'),
+                  '"ipset counters"')
+    leaves_on(nft_set(f'counter; elements = {{ {other} }}'))
+
+
 def leaves_on(change):
     """A rule that does turn it off shows that the agent has read the others."""
     flow = Flow(TCP)

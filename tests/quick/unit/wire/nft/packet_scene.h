@@ -35,6 +35,11 @@ static inline void begin(void)
 	nl_begin(&b, 0, 0, 0, NULL, 0);
 }
 
+static inline bool has_limits(void *arg _unused_, const char *set _unused_)
+{
+	return false;
+}
+
 /* Runs what was written since begin(). */
 static inline struct fw_act run(struct fw_packet *p,
 				enum fw_meets (*lookup)(void *, const char *, struct nl_bytes,
@@ -45,7 +50,7 @@ static inline struct fw_act run(struct fw_packet *p,
 	assert_true(nl_end(&b));
 	/* behind struct nlmsghdr */
 	nft_packet_run((struct nl_bytes){bytes + 16, b.len - 16}, p,
-		       (struct nft_packet_sets){lookup}, &act);
+		       (struct nft_packet_sets){lookup, NULL, has_limits}, &act);
 	return act;
 }
 
