@@ -68,7 +68,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 		return NEXT;
 	}
 	skb->tc_index = 0;
-	return rewrite(skb, d, v6) ? send_by(skb, &d->out, d->key.protocol == UDP) : DROP;
+	return rewrite(skb, d, v6) ? send_by(skb, d, v6) : DROP;
 }
 
 /* Leaves VXLAN packets to the shortcut. Their inner packets arrive at the VXLAN interface. */

@@ -41,21 +41,29 @@ INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6
 	return f;
 }
 
-/* Sends the packet by its exit.
+INLINE bool may_wait(const struct fast_exit *out, bool v6)
+{
+	const struct fast_family *family = &table()->families[v6];
+
+	return table()->ports_queue || out->ifindex == family->uplink ||
+	       out->ifindex == family->overlay;
+}
+
+/* Sends the packet by the exit of its permit.
  *
  * The normal path takes a packet off its socket's account. A redirect does not, so a queue of the
  * node would fill the send buffer of a UDP socket, and block its packets to all destinations. No
  * helper does only that, but a clone has no socket. So a clone is sent, and the original dropped. A
  * TCP socket has only one destination, and gains from feeling that queue. */
-INLINE int send_by(struct __sk_buff *skb, const struct fast_exit *out, bool is_udp)
+INLINE int send_by(struct __sk_buff *skb, const struct fast_direction *d, bool v6)
 {
-	skb->mark = out->mark;
-	skb->priority = out->priority;
-	if (is_udp && skb->sk) {
-		clone_redirect(skb, out->ifindex, 0);
+	skb->mark = d->out.mark;
+	skb->priority = d->out.priority;
+	if (d->key.protocol == UDP && skb->sk && may_wait(&d->out, v6)) {
+		clone_redirect(skb, d->out.ifindex, 0);
 		return DROP;
 	}
-	return (int)redirect(out->ifindex, 0);
+	return (int)redirect(d->out.ifindex, 0);
 }
 
 #endif

@@ -137,6 +137,7 @@ void fast_flows_choose(struct fast_agent *f, bool was_on)
 	if (f->grants->external_on && !f->choice.external)
 		loop_timer_at(f->visit_timer, f->visit_ms = 0);
 	f->programs.table->caches = f->choice.on;
+	f->programs.table->ports_queue = f->choice.ports_queue;
 	f->programs.table->external = f->grants->external_on = f->choice.external;
 	if (!f->choice.on)
 		f->programs.table->alive_until_ns = 0;

@@ -218,8 +218,10 @@ static struct fast_family family_of(const struct fast_node *node, bool v6)
 void fast_table_set_node(struct fast_table *t, const struct fast_node *node)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const struct fast_family f = family_of(node, v6);
+		struct fast_family f = family_of(node, v6);
 
+		f.uplink = node->devs.dev[DEV_UPLINK].ifindex;
+		f.overlay = node->devs.dev[dev_overlay(v6)].ifindex;
 		if (memcmp(&t->families[v6], &f, sizeof(f)) != 0) {
 			t->families[v6] = f;
 			fast_table_end_permits(t);

@@ -93,6 +93,7 @@ struct fast_family {
 	uint32_t network_be[4], mask_be[4]; /* of pods */
 	uint32_t vni_be;		    /* as in the header */
 	uint16_t port_be, enabled;
+	uint32_t uplink, overlay; /* any other exit is a pod's veth */
 };
 
 struct fast_table {
@@ -102,6 +103,7 @@ struct fast_table {
 	uint32_t zero;		 /* as a key it needs no stack, which is slow without CAP_PERFMON */
 	uint32_t caches;	 /* the flow cache is on */
 	uint32_t external;	 /* flows with one end outside the pod network may be fast */
+	uint32_t ports_queue;	 /* the veth of some pod has a qdisc */
 	struct fast_family families[2];
 	struct shortcut_table shortcut;
 

@@ -49,6 +49,8 @@ def send_buffer():
     for link, flow in ('eth0', Flow(UDP)), (link_of('a2'), Flow(UDP, to=None, pod='a2')):
         with changed('a', f'tc qdisc add dev {link} root tbf rate 10mbit burst 20kb limit 2mb',
                      f'tc qdisc del dev {link} root'):
+            heard('a', .3)
+
             def is_cached_burst():
                 before = flow.fast('a').talk(2, 1000) or forwarded('a')
                 flow.server.setsockopt(socket.SOL_SOCKET, 33, 1 << 23)  # SO_RCVBUFFORCE

@@ -120,6 +120,9 @@ static void obstacles(void **state)
 	want(&node, LINKS_ALL, false, "-- -- -- -- off");
 	want(&node, LINKS_TUNNEL, false, "io io -- io on");
 	want(&node, LINKS_FREE, true, "-o -o -- io on");
+	assert_false(links_choose(&node, LINKS_FREE, false, links, LINKS).ports_queue);
+	links[POD].queue = true;
+	assert_true(links_choose(&node, LINKS_FREE, false, links, LINKS).ports_queue);
 	links[POD].filters = true;
 	want(&node, LINKS_FREE, false, "io io -- -o on");
 	links[UPLINK].ethernet = false;
