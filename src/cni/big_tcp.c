@@ -2,6 +2,8 @@
 #include "cni/big_tcp.h"
 
 #include <net/if_arp.h>
+#include <stdlib.h>
+#include <sys/utsname.h>
 
 #include "model/firewall/own_traffic.h"
 
@@ -11,6 +13,20 @@ struct search {
 	uint32_t bridge;
 	struct nl_gso_sizes least;
 };
+
+/* Returns whether this is Linux 6.12 or later. Before 6.11.4, the kernel may pass a big packet whole
+ * to an interface with a lower limit, such as the overlay after a change of backend. */
+static bool kernel_checks_sizes(void)
+{
+	struct utsname system;
+	unsigned long major;
+	char *rest;
+
+	if (uname(&system) < 0)
+		return false;
+	major = strtoul(system.release, &rest, 10);
+	return major > 6 || (major == 6 && *rest && strtoul(rest + 1, NULL, 10) >= 12);
+}
 
 /* Returns whether the interface of a default route has BIG TCP. This spares most nodes the list of
  * all interfaces. The addresses are for documentation, and no packet is sent. */
@@ -62,7 +78,7 @@ struct nl_gso_sizes big_tcp_sizes(struct nlsock *host, uint32_t bridge)
 	struct search s = {bridge, {UINT32_MAX, UINT32_MAX}};
 	struct nl_buf b = NL_REQUEST;
 
-	if (!uplink_has_big_tcp(host))
+	if (!kernel_checks_sizes() || !uplink_has_big_tcp(host))
 		return (struct nl_gso_sizes){0};
 	/* Other ADDs may interrupt the dump. It then still has the interfaces that stay. */
 	if (!nl_link_dump(&b, nlsock_seq(host)) || nlsock_dump(host, &b, on_link, &s, NULL) < 0)

@@ -22,6 +22,7 @@ struct call {
 	/* The plugin flannel sets it for its delegate. The subnet is then the node's own. */
 	const char *subnet_file;
 	struct admit *admit;  /* the same, while policies exist (cni/admit.h) */
+	bool big_tcp;	      /* the same: its key bigTCP */
 	bool builtin_plugins; /* the same: its key builtinPlugins */
 	struct arena *arena;
 	struct cni_error *error; /* set by the function that returns < 0 */

@@ -50,6 +50,7 @@ static int load(struct call *c, struct cni_flannel *ret)
 
 	if (cni_flannel_conf(c->root, ret, &err) < 0)
 		return call_fail(c, &err);
+	c->big_tcp = ret->big_tcp;
 	c->builtin_plugins = ret->has_builtin_key ? ret->builtin_plugins : needs_builtin(c);
 	return 0;
 }

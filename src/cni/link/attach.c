@@ -83,7 +83,7 @@ int attach_veth(struct attach *x, attach_fn *run, struct err *err)
 	int r = POD_NAME_TAKEN;
 
 	cni_plan_alias(&x->owner, x->alias);
-	x->pod->inherits_big_tcp = x->c->subnet_file; /* only in the pod network */
+	x->pod->inherits_big_tcp = x->c->big_tcp;
 	for (unsigned attempt = 0; r == POD_NAME_TAKEN && attempt < NAME_TRIES; attempt++) {
 		bool removed;
 

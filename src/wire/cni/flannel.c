@@ -20,13 +20,14 @@ bool cni_flannel_is_builtin(const char *type)
 
 int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *err)
 {
-	struct cni_flannel c = {0};
+	struct cni_flannel c = {.big_tcp = true};
 	const char *file = "", *dir = "";
 	int r;
 
 	if ((r = gojson_get_text(root, "subnetFile", &file, err)) < 0 ||
 	    (r = gojson_get_text(root, "dataDir", &dir, err)) < 0 ||
 	    (r = gojson_get_bool(root, "builtinPlugins", &c.builtin_plugins, err)) < 0 ||
+	    (r = gojson_get_bool(root, "bigTCP", &c.big_tcp, err)) < 0 ||
 	    (r = gojson_get_object(root, "delegate", &c.delegate, err)) < 0 ||
 	    (r = gojson_get_object(root, "ipam", &c.ipam, err)) < 0 ||
 	    (r = gojson_get_object(root, "runtimeConfig", &c.runtime, err)) < 0)

@@ -16,6 +16,7 @@ struct cni_flannel {
 	const char *subnet_file, *data_dir;
 	json_t *delegate, *ipam, *runtime; /* objects, borrowed; NULL = absent */
 	bool builtin_plugins, has_builtin_key;
+	bool big_tcp; /* pods may inherit it */
 };
 
 /* Does the key builtinPlugins apply to a plugin of this type? */

@@ -5,7 +5,8 @@
 BIG_TCP=$ROOT/tests/support/netns/big_tcp.py
 
 fast_cluster '{"Type":"host-gw"}'
-on a "$BIG_TCP" eth0 262144 || skip 'this kernel has no BIG TCP'
+printf '6.12\n%s\n' "$(uname -r)" | sort -CV || skip 'pods inherit BIG TCP from Linux 6.12'
+on a "$BIG_TCP" eth0 262144
 sizes() { # POD
 	echo "$(in_pod "$1" "$BIG_TCP" eth0), $(on "${1%?}" "$BIG_TCP" "$(veth_of "$1")")"
 }
@@ -21,6 +22,12 @@ want_eq 'nor beside an interface without it' "$SMALL" "$(sizes a1)"
 pod_del a a1
 
 on a "$BIG_TCP" vpn 131072
+CNI_KEYS='"bigTCP":false'
+pod_add a a1
+want_eq 'nor if the configuration forbids it' "$SMALL" "$(sizes a1)"
+pod_del a a1
+CNI_KEYS=''
+
 pod_add a a1 &
 first=$!
 pod_add a a2

@@ -9,6 +9,7 @@ DUAL_CONF='{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:2
 
 # plugin VERB NODE POD: calls the CNI plugin `flannel`, which calls bridge and host-local. With CNI_DELEGATE=ptp
 # it has the configuration of flannel's documentation for that delegate, and with IPv6 a default route for it.
+# CNI_KEYS has further keys, as JSON.
 plugin() {
 	prev_=
 	[ "$1" != CHECK ] || prev_=",\"prevResult\":$(cat "$T/$3.json")"
@@ -19,7 +20,7 @@ plugin() {
 		keys_='"cniVersion":"0.3.1","ipam":{"routes":['$routes_']},"delegate":{"type":"ptp"}'
 	fi
 	[ -z "${CNI_BIN:-}" ] || keys_=$keys_',"builtinPlugins":false' # these files run also without br_netfilter
-	printf '{"name":"cbr0","type":"flannel",%s}' "$keys_$prev_" |
+	printf '{"name":"cbr0","type":"flannel",%s}' "$keys_${CNI_KEYS:+,$CNI_KEYS}$prev_" |
 		on "$2" env CNI_COMMAND="$1" CNI_CONTAINERID="$3" CNI_NETNS="/run/netns/$3" CNI_IFNAME=eth0 \
 			CNI_PATH="${CNI_BIN:-$BUILD/cni}" "${CNI_BIN:-$BUILD/cni}/flannel"
 }
