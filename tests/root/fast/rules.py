@@ -124,17 +124,18 @@ def before_conntrack():
 
 
 def nft_set(declaration):
-    return changed('a', f"nft 'table ip y {{ set s {{ type ipv4_addr; {declaration}; }}; "
-                   "chain c { type filter hook forward priority 0; ip saddr @s drop; }; }'", 'nft delete table ip y')
+    return changed('a', f"nft 'table ip sets {{ set s {{ type ipv4_addr; {declaration}; }}; "
+                   "chain c { type filter hook forward priority 0; ip saddr @s drop; }; }'", 'nft delete table ip sets')
 
 
 @case
 def limits_in_sets():
     """so does a limit or quota in a set, but a counter there does not"""
     flow, other = Flow(UDP), address('a2')
-    for declaration in (f'limit rate over 50/second; elements = {{ {other} }}',
-                        f'elements = {{ 10.9.9.9, {other} limit rate over 50/second }}'):
-        turns_off(flow, nft_set(declaration), 'table ip y', '"limit in a set"')
+    for statements in 'limit rate over 50/second', 'counter limit rate over 50/second':
+        turns_off(flow, nft_set(f'{statements}; elements = {{ {other} }}'), 'table ip sets', '"limit in a set"')
+    turns_off(flow, chain('a', 'forward', f'ip saddr {{ 10.9.9.9, {other} limit rate over 50/second }} drop'),
+              '"limit in a set"')
     if 'yes' in on('a', '! ipset create quota hash:ip counters || echo yes'):
         turns_off(flow, iptables('iptables', 'FORWARD -m set --match-set quota src --packets-gt 500 -j DROP'),
                   '"ipset counters"')
