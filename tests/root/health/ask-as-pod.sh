@@ -55,6 +55,8 @@ echo nameserver 192.168.77.253 >"$T/resolv.conf"
 quiet kubectl -n kube-system patch deployment coredns \
 	-p '{"spec":{"replicas":1,"template":{"spec":{"nodeSelector":{"kubernetes.io/hostname":"a"}}}}}'
 quiet kubectl apply -f "$T/manifests/kubeadm.yml"
+# Doctor would ask from the canary, and never from the pods of these tenants.
+quiet kubectl -n kube-flannel delete daemonsets -l loden-part=canary
 machine_add a 1
 machine_add b 2
 on b cp "$T/resolv.conf" /etc/resolv.conf
