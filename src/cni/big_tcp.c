@@ -14,8 +14,8 @@ struct search {
 	struct nl_gso_sizes least;
 };
 
-/* Returns whether this is Linux 6.12 or later. Before 6.11.4, the kernel may pass a big packet whole
- * to an interface with a lower limit, such as the overlay after a change of backend. */
+/* Returns whether this is Linux 6.12 or later. Before 6.11.4, the kernel may pass a big packet
+ * whole to an interface with a lower limit, such as the overlay after a change of backend. */
 static bool kernel_checks_sizes(void)
 {
 	struct utsname system;
