@@ -3,11 +3,11 @@
 #define AGENT_EXTENSION_H
 /* Runs the commands of the configuration when the planner says so (core/planner/commands.h).
  *
- * The agent's sandbox lets it start no program. With --allow-extension a keeper does (os/plugin.h),
- * which is forked before the sandbox is entered. With etcd the configuration is not known then. So
- * the keeper takes the commands once, from the first configuration, and ends if that has another
- * backend. After that the agent can only choose a command, addresses for its variables, and its
- * standard input.
+ * The agent's sandbox forbids it to start programs. So with --allow-extension, the agent first
+ * forks a child process that starts them, the keeper (os/plugin.h). With etcd, the configuration is
+ * not yet known at that time. So the keeper receives the commands later, and only once, from the
+ * first configuration. It exits if that configuration has another backend. After that, the agent
+ * can only choose a command, addresses for its variables, and its standard input.
  */
 
 #include "agent/options/opts.h"
@@ -17,16 +17,19 @@
 
 struct extension;
 
-/* To be called before the sandbox is entered. *ret NULL = the flag is not set. */
+/* Forks the keeper, so call it before the agent enters its sandbox. Without --allow-extension, it
+ * only sets *ret to NULL. */
 int extension_new(const struct opts *o, struct extension **ret, struct err *err);
-/* Kills a command that runs. NULL is fine. */
+/* Frees `e`, which may be NULL, and kills the running command. */
 void extension_free(struct extension *e);
-/* Once, with the first configuration that is used. Returns `e`, or frees it and returns NULL. */
+/* Sends the commands to the keeper, and returns `e`. Call it once, with the first configuration
+ * that is used. If that backend has no commands, it frees `e` and returns NULL. */
 struct extension *extension_fix(struct extension *e, const struct netconf *net);
 
 typedef void extension_done_fn(void *arg, const struct event *ev);
 
-/* Calls `done` with EVENT_COMMAND, from the loop. One at a time. */
+/* Starts a command. The loop later calls `done` with EVENT_COMMAND. Only one command may run at a
+ * time. */
 void extension_run(struct extension *e, const struct command *c, struct loop *loop,
 		   extension_done_fn *done, void *arg);
 

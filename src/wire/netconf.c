@@ -249,7 +249,7 @@ static int decode_backend(const json_t *root, struct netconf *c, struct text *co
 	text = type ? decode_text(type) : "";
 	if (!text)
 		return complain(complaints, "Backend.", "Type", "a string such as \"vxlan\"", type);
-	/* No backend has a name that is too long for backend_text. Messages show it cut. */
+	/* Keep the name for messages. Only an invalid name can be long enough to be truncated. */
 	memset(c->backend_text, 0, sizeof(c->backend_text));
 	memcpy(c->backend_text, text, MIN(strlen(text), sizeof(c->backend_text) - 1));
 	backend_choose(c, backend_named(text, true));

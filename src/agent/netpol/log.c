@@ -38,10 +38,11 @@ struct denied {
 	uint16_t from_port; /* of its last packet */
 	bool to_pod;
 	bool audited; /* it passes, but a ClusterNetworkPolicy would deny it */
-	/* Only in an audit: */
-	uint64_t withheld_ms; /* since when it is withheld; 0 = it is not */
+	/* Only in audit mode, where packets can be withheld: they are counted and logged only after
+	 * review() has judged the connection again. */
+	uint64_t withheld_ms; /* when the withholding began; 0 = nothing is withheld */
 	uint32_t n_withheld[NETPOL_DROP__COUNT];
-	bool established; /* a recheck has found it, and it is not logged yet */
+	bool established; /* found by a recheck of existing connections, and not yet logged */
 };
 
 struct netpol_log {

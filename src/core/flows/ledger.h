@@ -26,7 +26,9 @@ struct ledger {
 	struct flow_gap gaps[LIMIT_FLOW_GAPS];
 	size_t n_gaps;
 	uint32_t from_s, to_s; /* the period that it covers */
-	uint32_t doubted_s;    /* `to_s` when the wall clock fell behind it; 0 = it has not */
+	/* The value of `to_s` when the wall clock jumped back (core/flows/timeline.h). It is 0
+	 * unless such a jump is being ignored. */
+	uint32_t doubted_s;
 };
 
 void ledger_fini(struct ledger *l);

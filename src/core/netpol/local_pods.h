@@ -119,8 +119,9 @@ struct local_pods_verdict local_pods_judge(const struct local_pods *own,
 /* Returns whether the ports suggest that conntrack has mistaken the server for the client.
  *
  * Without br_netfilter, the kernel does not track connections between non-isolated pods of this
- * node. When it begins to, it takes the next packet for the client's. The ports prove nothing, so
- * such a connection must be allowed in both directions. */
+ * node. If tracking begins in mid-connection, conntrack treats the sender of the next packet as the
+ * client. The ports are only a hint, so such a connection passes only if the policies allow it with
+ * either pod as the client. */
 bool local_pods_is_answer(const struct local_pods *own, const struct netpol_flow *flow,
 			  uint16_t from_port);
 

@@ -55,9 +55,12 @@ void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct t
 void say_deniers(const struct judge_pod *pod, enum netpol_direction d, const struct judge_reason *r,
 		 struct text *t)
 {
+	/* If no ClusterNetworkPolicy has denied the connection, list the NetworkPolicies that
+	 * isolate the pod. For a pod over a limit, also list the ClusterNetworkPolicies that can
+	 * deny. */
 	if (r->verdict == JUDGE_DENIED || r->verdict == JUDGE_AUDITED)
 		say_policy(r->policy, t);
-	else /* the tiers have left it to the NetworkPolicies, unless a limit has decided */
+	else
 		add_isolating(pod, d, pod->over != NETPOL_WITHIN_LIMITS, t);
 }
 

@@ -35,18 +35,19 @@ struct pass {
 	unsigned touched;      /* kinds of all ops so far */
 	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
 	unsigned repair_kinds; /* a difference in these kinds is a repair */
-	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
+	/* This dump checks the result of the last plan: the wanted state has not changed since. */
+	bool verifying;
 	bool unguarded;	     /* some link would lose its routes if the host became an IPv6 router */
 	unsigned unsealed;   /* kinds in which the leak guard differs */
 	unsigned unenforced; /* kinds in which the tables for policies differ */
 	bool ports_unsure;   /* the wanted host ports are older than what the dump shows */
-	unsigned put_off;    /* kinds with ops that wait for that reason */
+	unsigned put_off;    /* kinds with ops that are postponed because of `ports_unsure` */
 	uint64_t applied_generation; /* of the last plan */
 	size_t n_run[OBJECT__COUNT]; /* ops that may run now, per kind */
 	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
 	size_t n_verdicts, room_verdicts, next_verdict;
 	struct repair repair;
-	struct culprit policy_who; /* has last changed the tables of policies */
+	struct culprit policy_who; /* the program that last changed the policy tables */
 	struct port_summary ports;
 };
 

@@ -32,13 +32,14 @@ struct tls_pem {
 	size_t n;
 };
 
-/* All borrowed; "" = none. */
+/* The TLS settings of a client. All pointers are borrowed. An empty string means "not set". */
 struct tls_conf {
 	const char *ca_file; /* PEM; "" = the system's authorities */
-	bool system_too;     /* trust these as well; then a missing CA file is no error */
+	bool system_too;     /* also trust the system's CAs; then `ca_file` may be missing */
 	const char *cert_file, *key_file; /* PEM; our certificate and its key: both or none */
-	/* For messages: the flags that set the two, "--certfile and --keyfile"; and what the server
-	 * should be, "etcd's client port". */
+	/* Phrases for error messages. `cert_flags` names the flags that set the client certificate,
+	 * such as "--etcd-certfile and --etcd-keyfile". `port_words` names the expected port, such
+	 * as "etcd's client port". */
 	const char *cert_flags, *port_words;
 	/* Used instead of the files' content. The names above are then only for messages. */
 	struct tls_pem ca_pem, cert_pem, key_pem;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the firewalls about each packet that must pass for pods and Kubernetes to work. */
+/* Evaluates the firewall rules for each packet that must pass for pods and Kubernetes to work. */
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -182,8 +182,9 @@ static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const st
 	return pods->len > 0;
 }
 
-/* Follows a packet from anybody to a port of this node. It passes if it does from one source, but
- * pods do not count: a firewall that trusts only them keeps all other machines out. */
+/* Traces a packet from any source to a port of this node. The port counts as open if at least one
+ * source reaches it. Pods do not count, because a firewall that trusts only pods keeps all other
+ * machines out. */
 static void follow_from_machines(struct firewall *fw, struct fw_packet p,
 				 const struct pod_network_family *f, struct firewall_list *l)
 {
@@ -218,7 +219,8 @@ static bool depends_on_tunnel(struct firewall *fw, const struct fw_packet *p, co
 	return true;
 }
 
-/* Asks about each peer until the packets of one are dropped. */
+/* Evaluates the firewall rules for the packet of `q` in one IP family. A packet from or to a peer
+ * is evaluated for up to PEERS_ASKED peers, until the first drop is found. */
 static void ask_family(struct firewall *fw, const struct question *q, bool v6,
 		       const struct route_marks *marks, struct firewall_list *l)
 {
