@@ -58,7 +58,7 @@ def draw(run: Run) -> str:
     rows = {case: [run.row(f"{case}/{kind}") for kind in KINDS] for cases in GROUPS.values() for case in cases.values()}
     axis = Axis([row for case in rows.values() for row in case if row])
     bold = 'font-weight="bold"'
-    parts = [text(MARGIN, 28, "Traffic for the same CPU time with vxlan, in times flannel's", f'font-size="16" {bold}')]
+    parts = [text(MARGIN, 28, "Traffic for the same CPU time with vxlan, relative to flannel", f'font-size="16" {bold}')]
     parts += [text(axis.x(column, 1), TOP - 24, heading, bold) for column, heading in enumerate(HEADINGS)]
     y = TOP
     for title, cases in GROUPS.items():
