@@ -145,7 +145,7 @@ class Rule:
 
 def obstacle(cluster: Cluster, level: str) -> str:
     """Returns the rule that node a's status names for this level."""
-    status = lab.whole_status(cluster.hosts['a'].id)
+    status = lab.until('the agent answers', lambda: lab.whole_status(cluster.hosts['a'].id))
     part, key = {SHORTCUT: ('shortcut', 'vxlan_problem'), FLOW_CACHE: ('fast_path', 'problem')}[level]
     return status[part][key]
 
