@@ -5,17 +5,19 @@
  *
  * The kernel waits for an RCU grace period whenever a program is attached or detached, also when a
  * veth is deleted or the agent exits. That takes about 15 ms, so only busy veths get programs. A
- * veth is busy if its pod sends enough packets in two intervals in a row. The probes of kubelet and
- * the scrapes of a metrics server fill only one. Packets to the pod do not count, because the
- * bridge floods broadcasts to every idle pod. */
+ * veth is busy if its pod sends or receives enough packets in two intervals in a row. The probes of
+ * kubelet and the scrapes of a metrics server fill only one. Broadcasts do not count as received,
+ * because the bridge floods them to every idle pod. */
 
 #include "model/fast/fast.h"
 
 #define FAST_PORTS_COUNT_MS  1000  /* between two reads of the counters */
 #define FAST_PORTS_LINGER_MS 60000 /* a veth stays busy for this long */
 
-/* Takes a new count of the packets that a pod has sent. `least` is the packets in a second that
- * make it busy. Returns whether `is_busy` has changed. */
-bool fast_ports_count(struct fast_traffic *t, uint64_t n_packets, uint32_t least, uint64_t now_ms);
+/* Takes a new reading of a veth's counters. */
+void fast_ports_take(struct fast_traffic *t, struct fast_packets total, uint64_t now_ms);
+/* Decides which ports are busy, once all have a new reading. `least` is the packets in a second
+ * that make one busy. Returns whether any `is_busy` has changed. */
+bool fast_ports_judge(struct fast_link *links, size_t n, uint32_t least, uint64_t now_ms);
 
 #endif

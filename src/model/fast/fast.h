@@ -118,10 +118,16 @@ enum fast_alone {
 
 extern const char *const fast_alone_names[FAST_ALONE__COUNT], *const fast_alone_texts[];
 
+/* The packets that a pod has sent and received. */
+struct fast_packets {
+	uint64_t n_sent, n_received;
+};
+
 /* What the packet counters of a pod's veth have shown (core/fast/ports.h). */
 struct fast_traffic {
-	uint64_t n_packets, counted_ms;
-	bool was_full; /* the last interval had enough packets */
+	struct fast_packets total, last;  /* so far, and in the last interval */
+	uint64_t counted_ms, interval_ms; /* the interval is 0 after the first reading */
+	bool was_full;			  /* the last interval had enough packets */
 	bool is_busy;
 	uint64_t busy_until_ms;
 };

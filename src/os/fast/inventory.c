@@ -171,11 +171,11 @@ struct counting {
 static int on_counters(void *arg, const struct nl_msg *m)
 {
 	const struct counting *c = arg;
-	uint64_t n_packets;
+	uint64_t packets[2];
 	uint32_t ifindex;
 
-	if (nl_link_decode_counters(m, &ifindex, &n_packets))
-		c->fn(c->arg, ifindex, n_packets);
+	if (nl_link_decode_counters(m, &ifindex, packets))
+		c->fn(c->arg, ifindex, (struct fast_packets){packets[0], packets[1]});
 	return 0;
 }
 

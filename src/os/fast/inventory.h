@@ -21,8 +21,9 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 /* Returns the link with this index, or NULL. */
 struct fast_link *inventory_find(const struct inventory *s, uint32_t ifindex);
 
-typedef void inventory_counter_fn(void *arg, uint32_t ifindex, uint64_t n_packets);
-/* Calls `fn` with the packets that each link has received. Returns 0 or -errno. */
+typedef void inventory_counter_fn(void *arg, uint32_t ifindex, struct fast_packets total);
+/* Calls `fn` with the counters of each link, as the pod at its other end would name them.
+ * Returns 0 or -errno. */
 int inventory_read_counters(inventory_counter_fn *fn, void *arg);
 
 enum inventory_news {

@@ -85,19 +85,18 @@ bool nl_link_dump_counters(struct nl_buf *b, uint32_t seq)
 	return nl_end(b);
 }
 
-bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint64_t *ret_packets)
+bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint64_t ret_packets[2])
 {
-	uint64_t rx_packets; /* the first field of struct rtnl_link_stats64 */
+	const size_t n_bytes = 2 * sizeof(uint64_t); /* the beginning of struct rtnl_link_stats64 */
 	struct if_stats_msg h;
 	struct nl_bytes attrs;
 	struct nl_attr a;
 
 	if (m->type != RTM_NEWSTATS || !nl_header(m, &h, sizeof(h), &attrs) ||
-	    !nl_attr_find(attrs, IFLA_STATS_LINK_64, &a) || a.value.n < sizeof(rx_packets))
+	    !nl_attr_find(attrs, IFLA_STATS_LINK_64, &a) || a.value.n < n_bytes)
 		return false;
-	memcpy(&rx_packets, a.value.p, sizeof(rx_packets));
+	memcpy(ret_packets, a.value.p, n_bytes);
 	*ret_ifindex = h.ifindex;
-	*ret_packets = rx_packets;
 	return true;
 }
 

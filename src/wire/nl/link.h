@@ -29,8 +29,10 @@ bool nl_link_get(struct nl_buf *b, uint32_t ifindex, const char *name, uint32_t 
 bool nl_link_dump(struct nl_buf *b, uint32_t seq);
 /* Requests the packet counters of all interfaces, without their other attributes. */
 bool nl_link_dump_counters(struct nl_buf *b, uint32_t seq);
-/* Decodes how many packets an interface has received. Returns false for other messages. */
-bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint64_t *ret_packets);
+/* Decodes how many packets an interface has received, and sent. Returns false for other
+ * messages. */
+bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex,
+			     uint64_t ret_packets[2]);
 
 /* Creates a link that is down and has no alias; nl_link_set() must follow. The kernel ignores an
  * alias here. And a link that cannot go up, because its port is in use, must exist all the same. A

@@ -90,7 +90,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct nl_msg m;
 
 	while (nl_msg_next(&rest, &m)) {
-		nl_link_decode_counters(&m, &(uint32_t){0}, &(uint64_t){0});
+		nl_link_decode_counters(&m, &(uint32_t){0}, (uint64_t[2]){0});
 		if (nl_link_decode(&m, &link) == 0) {
 			must(memchr(link.name, '\0', sizeof(link.name)) != NULL);
 			must(memchr(link.alias, '\0', sizeof(link.alias)) != NULL);

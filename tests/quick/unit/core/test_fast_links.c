@@ -98,17 +98,36 @@ static void a_port_is_busy_after_two_full_intervals(void **state _unused_)
 		{1000, 15, false},   {1000, 16, false}, {3000, 47, false}, {1000, 16, false},
 		{1000, 16, true},    {59000, 0, true},	{1000, 0, false},
 	};
-	struct fast_traffic t = {0};
+	struct fast_link l = {.role = FAST_PORT};
 	uint64_t now_ms = 0, n_packets = 0;
 
 	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-		const bool changes = steps[i].is_busy != t.is_busy;
+		const bool changes = steps[i].is_busy != l.traffic.is_busy;
 
 		n_packets += steps[i].n_more;
 		now_ms += steps[i].after_ms;
-		assert_int_equal(fast_ports_count(&t, n_packets, 16, now_ms), changes);
-		assert_int_equal(t.is_busy, steps[i].is_busy);
+		fast_ports_take(&l.traffic, (struct fast_packets){n_packets}, now_ms);
+		assert_int_equal(fast_ports_judge(&l, 1, 16, now_ms), changes);
+		assert_int_equal(l.traffic.is_busy, steps[i].is_busy);
 	}
+}
+
+static void a_receiver_is_busy_but_not_by_floods(void **state _unused_)
+{
+	static const uint64_t each_second[] = {516, 515, 500, 500, 500, 100};
+	struct fast_link ports[ARRAY_SIZE(each_second)] = {0}, alone = {.role = FAST_PORT};
+
+	for (uint64_t s = 1; s <= 3; s++) {
+		for (size_t i = 0; i < ARRAY_SIZE(ports); i++)
+			fast_ports_take(&ports[i].traffic,
+					(struct fast_packets){0, s * each_second[i]}, s * 1000);
+		fast_ports_judge(ports, ARRAY_SIZE(ports), 16, s * 1000);
+		fast_ports_take(&alone.traffic, (struct fast_packets){0, s * 16}, s * 1000);
+		fast_ports_judge(&alone, 1, 16, s * 1000);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(ports); i++)
+		assert_int_equal(ports[i].traffic.is_busy, i == 0);
+	assert_true(alone.traffic.is_busy);
 }
 
 static void obstacles(void **state)
@@ -310,6 +329,7 @@ int main(void)
 		cmocka_unit_test(backends),
 		cmocka_unit_test(only_a_busy_port_gets_the_programs),
 		cmocka_unit_test(a_port_is_busy_after_two_full_intervals),
+		cmocka_unit_test(a_receiver_is_busy_but_not_by_floods),
 		cmocka_unit_test(obstacles),
 		cmocka_unit_test(shortcut),
 		cmocka_unit_test(packets),
