@@ -63,6 +63,7 @@ def all_keys(backends: Sequence[str]) -> list[Key]:
         Key("cluster-network-policy", ["on", "audit", "off", ABSENT], ["enforce"]),
         Key("network-policy-routers", ["default", "vpn", ABSENT], ["kube_system!"]),
         Key("shortcut", ["on", "off", ABSENT], ["yes"], weight=2),
+        Key("acceleration", ["flow-cache", "shortcut", "off", ABSENT], ["flowcache"], weight=2),
         Key(f"{CNI}/name", ["cbr0"], ["cbr 0", "cbr1"]),
         Key(f"{CNI}/cniVersion", ["0.3.1", "0.4.0", "1.0.0"], ["0.31"]),
         Key(f"{flannel}/type", ["flannel"], ["flanel"]),

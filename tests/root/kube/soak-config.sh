@@ -6,6 +6,6 @@
 . "$(dirname "$0")/../../long/soak/lib.sh"
 
 # This seed has derived IPv6 subnets, a lost permission, a typo, a lower MTU and a reboot. Its edits depend on the
-# list of keys, and leave the shortcut on.
-[ $# -gt 0 ] || set -- --seed=32826 --episodes=1 --nodes=2 --keys='^(?!shortcut)'
+# list of keys, and leave the acceleration on.
+[ $# -gt 0 ] || set -- --seed=32826 --episodes=1 --nodes=2 --keys='^(?!shortcut|acceleration)'
 soak_config "$@"
