@@ -22,7 +22,7 @@ pod_del a a1
 wait_for 60 'ptp pods are not' outcome_is a '^unknown: .*ptp pods'
 
 restart_agent
-# shellcheck disable=SC2034 # for pods.sh
+# shellcheck disable=SC2034 # for pod_add
 CNI_DELEGATE=
 pod_del a a2
 pod_add a a4
