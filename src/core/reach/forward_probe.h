@@ -123,7 +123,7 @@ void forward_probe_take_seen(struct forward_probe_family *f, const struct reach_
 bool forward_probe_is_failing(const struct forward_probe_family *f);
 /* Records that a loss in this direction proves nothing, until a probe passes again. */
 void forward_probe_set_inconclusive(struct forward_probe_family *f);
-/* Returns the time until the next try; 0 = both families are idle. */
+/* Returns the time until the next try; 0 = none is due for IPv4 or IPv6. */
 uint64_t forward_probe_wait_ms(const struct forward_probe *probe);
 
 #endif
