@@ -76,7 +76,7 @@
  *   1-2  It gets a token, and the kernel encapsulates it. If the token arrives at the uplink, the
  *        outer headers are recorded in B's outgoing permit. Each other CPU must confirm them.
  *   3-4  It gets a token if its outer addresses are A's, and passes the firewall and the port
- *        guard. If the token arrives at flannel.1, A gets an incoming permit.
+ *        guard. If the token arrives at flannel.1, A gets an incoming permit for its outer TTL.
  *
  * A packet that the kernel drops or marks earns nothing. With the permits, the next packet goes:
  *

@@ -6,10 +6,11 @@
 #include "bpf/packet.h"
 
 /* Tokens, in the tc_index of a packet on the normal path. bpf/flows.h uses other numbers. */
-#define TOKEN_MASK    0xfffcu
+#define TOKEN_MASK    0xfe00u
 #define TOKEN_OUT     0x7000u
-#define TOKEN_IN      0x7001u /* its outer addresses are those of its peer */
 #define TOKEN_UNKNOWN 0x7002u /* it has come in, but cannot earn a peer's permit */
+#define TOKEN_IN      0x7100u /* it has its peer's outer addresses; the low byte is its outer TTL */
+#define TOKEN_TTL     0x00ffu
 
 INLINE struct shortcut_table *shortcut(void)
 {

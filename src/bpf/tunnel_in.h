@@ -60,7 +60,8 @@ INLINE bool may_come_in(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 	const uint8_t *inner = f + OUTER_BYTES;
 	const struct shortcut_cpu *cpu;
 
-	if (!now || !holds(&p->in, now) || !has_sound_outside(skb, f, v6))
+	if (!now || !holds(&p->in, now) || f[AT_HOP_LIMIT] != p->ttl_in ||
+	    !has_sound_outside(skb, f, v6))
 		return false;
 	if (has_probe_data(skb, inner, v6) && is_echo(inner, v6, ECHO_REPLY))
 		return p->passed.reply = p->on_trial;
@@ -99,6 +100,7 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 {
 	struct shortcut_peer *p;
 	const uint8_t *f;
+	uint32_t token;
 	uint64_t now;
 
 	if (!shortcut()->families[v6].n_ports || !pull_headers(skb, v6))
@@ -112,8 +114,9 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 	    !same(f + AT_FROM, p->addresses_be, 2 * ADDRESS_BYTES) ||
 	    !same(f + OUTER_BYTES, p->macs_in, sizeof(p->macs_in)))
 		return leave_to_overlay(skb, TOKEN_UNKNOWN);
+	token = TOKEN_IN | f[AT_HOP_LIMIT];
 	if (skb->tc_index || !may_come_in(skb, f, v6, p, now) || !remove_outer(skb, v6))
-		return leave_to_overlay(skb, TOKEN_IN);
+		return leave_to_overlay(skb, token);
 	FORGET(p);
 	if (store_bytes(skb, 0, p->macs_in, sizeof(p->macs_in), 0))
 		return DROP;
@@ -134,11 +137,13 @@ INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 		return;
 	cpu->follow_until_ns = 0;
 	p = peer_of(f + MAC_BYTES, v6);
-	if (token == TOKEN_IN && p) {
-		if (skb->mark || skb->priority) /* a rule has set it, which cannot be repeated */
+	if ((token & ~TOKEN_TTL) == TOKEN_IN && p) {
+		if (skb->mark || skb->priority) { /* a rule has set it, which cannot be repeated */
 			p->in.until_ns = 0;
-		else if (!holds(&p->in, now))
+		} else if (!holds(&p->in, now)) {
+			p->ttl_in = token & TOKEN_TTL;
 			give(&p->in, table()->epoch, now);
+		}
 	}
 	if (!p || now >= p->due_ns)
 		count_unproven(f + MAC_BYTES, v6, now);

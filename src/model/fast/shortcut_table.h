@@ -46,6 +46,7 @@ struct shortcut_peer {
 
 	/* The programs write these. */
 	struct shortcut_passed passed;
+	uint8_t ttl_in; /* the outer TTL of the packet that has earned the incoming permit */
 	struct shortcut_permit in, out;
 	uint32_t longest_bytes; /* of packets that go out */
 	uint32_t serial;	/* counts the outgoing permits */

@@ -39,6 +39,22 @@ def new_rule():
 
 
 @case
+def outer_ttl():
+    """a rule for the outer TTL leaves the shortcut on, and drops each packet with another TTL"""
+    for v6, length, ttl in (False, 'ip length', 'ip ttl'), (True, 'ip6 length', 'ip6 hoplimit'):
+        flow = Flow(UDP, v6)
+        lower = f'udp dport 8472 {length} 800-900 {ttl} set 60'
+        with chain('a', 'output', lower), chain('b', 'input', f'udp dport 8472 {ttl} < 64 drop'):
+            until('each packet of a passes its rule', lambda: '"length"' in status('a')['vxlan_problem'])
+            heard('b')
+            for _ in range(5):
+                flow.short('b')
+                flow.client.send(bytes(750))
+                flow.client.send(b'next')
+                assert flow.server.recv(999) == b'next', ttl
+
+
+@case
 def silent_rule():
     """a rule of iptables-legacy for the VXLAN port drops them when the permit runs out"""
     flow = Flow(UDP).short()
@@ -93,7 +109,7 @@ def bridge_rules():
 
 @case
 def vxlan_users():
-    """rules that must see each VXLAN packet or use its source port or TTL, filters and IPsec get all of them"""
+    """rules that must see each VXLAN packet or use its source port or ID, filters and IPsec get all of them"""
     flow = Flow(UDP)
     steps_back(flow, chain('a', 'input', 'udp dport 8472 limit rate over 1000000/second drop'), '"limit"')
     steps_back(flow, chain('a', 'output', 'udp sport 49201 drop'), 'chain c in table inet x', '"sport"')
@@ -106,7 +122,7 @@ def vxlan_users():
         with changed('a', 'iptables -A INPUT -m set --match-set ports src,dst -j DROP', 'iptables -F INPUT'):
             rule = 'INPUT -m set --match-set ports src,src -j DROP'
             steps_back(flow, changed('a', 'iptables -A ' + rule, 'iptables -D ' + rule), '"sport"')
-    steps_back(flow, chain('a', 'input', 'udp dport 8472 ip ttl < 64 drop'), '"ttl"')
+    steps_back(flow, chain('a', 'input', 'udp dport 8472 ip id 7 drop'), '"id"')
     steps_back(flow, changed('a', 'iptables -t mangle -A OUTPUT -p udp --dport 8472 -j CHECKSUM --checksum-fill',
                              'iptables -t mangle -F OUTPUT'), '"CHECKSUM"')
     steps_back(flow, changed('a', 'tc qdisc add dev eth0 ingress', 'tc qdisc del dev eth0 ingress'),

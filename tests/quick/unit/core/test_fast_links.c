@@ -223,7 +223,8 @@ static void packets(void **state)
 				 outer ? ":8472" : "");
 		if (p->obstacle == LINKS_TUNNEL)
 			text_add(&t, "from %u ", p->packet.source_ports.first);
-		assert_int_equal(p->packet.recorded & FW_FIELD_TTL, outer ? 0 : FW_FIELD_TTL);
+		assert_int_equal(p->packet.recorded & (FW_FIELD_TTL | FW_FIELD_MACS),
+				 FW_FIELD_TTL | (outer ? 0 : FW_FIELD_MACS));
 		assert_true(outer ? p->packet.port == 8472 && !p->packet.later
 				  : p->packet.saddr_len == 16 && p->packet.steady);
 	}
