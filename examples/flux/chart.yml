@@ -20,7 +20,6 @@ spec:
       reconcileStrategy: Revision # a rebuilt image does not change the chart's version
   interval: 10m
   timeout: 30m # for the rollout on all nodes
-  # waitStrategy: {name: legacy} # if your Flux has this field; otherwise it waits for a canary on a full node
   upgrade:
     cleanupOnFail: false # it would delete the Role that the agents need for a rollback
   values:

@@ -73,6 +73,7 @@ core_sources = files(
 	'netpol/tables.c',
 	'netpol/tiers.c',
 	'outcome/add_ons.c',
+	'outcome/canary_room.c',
 	'outcome/dns_denial.c',
 	'outcome/firewall_paths.c',
 	'outcome/host_ports.c',

@@ -82,6 +82,9 @@ struct kube_condition {
 #define KUBE_VERSION_SIZE 32  /* a decimal uint64 in practice */
 #define KUBE_CIDR_SIZE	  64  /* the longest CIDR has 49; a cut one is none */
 
+/* The agent sets this label while its Node has no room for the canary. */
+#define KUBE_NO_CANARY_LABEL "loden-no-canary"
+
 struct kube_node {
 	char name[KUBE_NAME_SIZE];
 	char uid[KUBE_UID_SIZE];
@@ -100,6 +103,9 @@ struct kube_node {
 	bool ready;		    /* the condition Ready is "True" */
 	bool not_ready;		    /* it is "False" or "Unknown" */
 	bool runtime_lacks_network; /* that condition quotes the CRI status NetworkReady=false */
+	bool admits_only_critical;  /* the condition DiskPressure or PIDPressure is "True" */
+	bool has_no_canary_label;   /* KUBE_NO_CANARY_LABEL */
+	uint32_t max_pods;	    /* status.allocatable.pods; 0 = unknown */
 	/* status.addresses: the first InternalIP of each family, IPv4 and IPv6; unset = none. */
 	struct ip internal_ip[2];
 	struct ip external_ip[2]; /* the same for ExternalIP */

@@ -3,14 +3,14 @@
 
 def refuse($why): error({refused: $why});
 
-def FLAGS: "allow-extension audit-interval bridge cni-bin-dir cni-conf-dir cni-conf-file cni-replace etcd-cafile etcd-certfile
-  etcd-endpoints etcd-keyfile etcd-lease-ttl etcd-password etcd-password-file etcd-prefix etcd-username extension-timeout
-  fast-path fast-path-external fast-path-packets healthz-details healthz-ip healthz-port help iface iface-can-reach
-  iface-regex install-cni instance ip-blackhole-route ip-masq ip-masq-fully-random-disable iptables-forward-rules
-  iptables-resync ipv6-masq kube-annotation-prefix kube-api-url kube-subnet-mgr kubeconfig-file log_backtrace_at
-  net-config-path network-policy no-masq probe probe-address probe-name proc-sys public-ip public-ipv6 run-dir sandbox
-  set-node-network-unavailable shortcut spread-threshold state-dir subnet-file subnet-lease-renew-margin v version
-  vmodule vxlan-guard vxlan-guard-stays vxlan-source-ports" | [splits("\\s+")];
+def FLAGS: "allow-extension audit-interval bridge canary-node-label cni-bin-dir cni-conf-dir cni-conf-file cni-replace
+  etcd-cafile etcd-certfile etcd-endpoints etcd-keyfile etcd-lease-ttl etcd-password etcd-password-file etcd-prefix
+  etcd-username extension-timeout fast-path fast-path-external fast-path-packets healthz-details healthz-ip
+  healthz-port help iface iface-can-reach iface-regex install-cni instance ip-blackhole-route ip-masq
+  ip-masq-fully-random-disable iptables-forward-rules iptables-resync ipv6-masq kube-annotation-prefix kube-api-url
+  kube-subnet-mgr kubeconfig-file log_backtrace_at net-config-path network-policy no-masq probe probe-address
+  probe-name proc-sys public-ip public-ipv6 run-dir sandbox set-node-network-unavailable shortcut spread-threshold
+  state-dir subnet-file subnet-lease-renew-margin v version vmodule vxlan-guard vxlan-guard-stays vxlan-source-ports" | [splits("\\s+")];
 def BACKENDS: ["vxlan", "host-gw", "wireguard", "ipip", "udp", "alloc", "extension"];
 def PATHS: ["/opt/bin/flanneld", "/usr/local/bin/flanneld", "/usr/bin/flanneld", "/flanneld"];
 

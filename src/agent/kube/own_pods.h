@@ -14,6 +14,8 @@ struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct k
 void kube_own_pods_free(struct kube_own_pods *p);
 
 void kube_own_pods_up(struct kube_own_pods *p, const char *node);
+/* Takes this Node's current state. */
+void kube_own_pods_set_node(struct kube_own_pods *p, const struct kube_node *node);
 void kube_own_pods_lost(struct kube_own_pods *p);
 
 #endif

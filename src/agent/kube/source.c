@@ -314,9 +314,7 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		own.node = id;
 		kube_leases_self(s->leases, &own);
 	}
-	if (s->conf.own_pods)
-		node_pods_set_runtime(s->conf.own_pods, n->runtime_lacks_network,
-				      loop_now_ms(s->conf.loop));
+	kube_own_pods_set_node(s->own_pods, n);
 	take_hints(s, n);
 	own_node_saw(s->own, n);
 	kube_report_set_node(s->report, n);

@@ -366,6 +366,11 @@ const struct opts_row opts_table[] = {
 	 .help = "NetworkPolicy mode: on enforces policies, audit only counts and logs what they "
 		 "would drop, off ignores them. Default: the ConfigMap's key network-policy (a "
 		 "file beside --net-config-path), or else audit"},
+	{.name = "canary-node-label",
+	 BOOL(canary_node_label),
+	 OURS,
+	 .help = "Give the Node the label loden-no-canary while it has no room for the canary. The "
+		 "Helm chart sets this flag, and its canary avoids such Nodes"},
 	{.name = "set-node-network-unavailable",
 	 BOOL(set_node_network_unavailable),
 	 .fallback = "true",

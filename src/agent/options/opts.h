@@ -42,7 +42,7 @@ struct opts {
 	bool iptables_forward_rules, ip_blackhole_route;
 	int64_t iptables_resync_s;
 
-	bool kube_subnet_mgr, set_node_network_unavailable;
+	bool kube_subnet_mgr, set_node_network_unavailable, canary_node_label;
 	const char *kube_api_url, *kube_annotation_prefix, *kubeconfig_file, *net_config_path;
 	const char *network_policy;
 

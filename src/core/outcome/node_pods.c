@@ -171,6 +171,15 @@ const struct node_pod *node_pods_canary(const struct node_pods *p)
 	return NULL;
 }
 
+bool node_pods_has_canary(const struct node_pods *p)
+{
+	for (size_t i = 0; i < p->all.n; i++) {
+		if (at(p, i)->pod.is_canary)
+			return true;
+	}
+	return false;
+}
+
 const struct node_pod *node_pods_dns_server(const struct node_pods *p, unsigned turn)
 {
 	const struct node_pod *servers[LIMIT_DNS_SERVERS];

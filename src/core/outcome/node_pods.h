@@ -66,6 +66,9 @@ const struct node_pod *node_pods_canary(const struct node_pods *p); /* if it has
 /* Returns one of the ready DNS pods. They take turns as `turn` grows. */
 const struct node_pod *node_pods_dns_server(const struct node_pods *p, unsigned turn);
 
+/* Returns whether kubelet has admitted a canary, which may still wait for its sandbox. */
+bool node_pods_has_canary(const struct node_pods *p);
+
 /* Brings p->host_ports up to date. Returns false, and does nothing, if the Pods are not current. */
 bool node_pods_list_host_ports(struct node_pods *p);
 

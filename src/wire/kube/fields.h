@@ -19,6 +19,11 @@ enum {
 	MAP_ENTRY_VALUE = 2,
 };
 
+/* k8s.io/apimachinery/pkg/api/resource */
+enum {
+	QUANTITY_STRING = 1,
+};
+
 /* k8s.io/apimachinery/pkg/runtime */
 enum {
 	UNKNOWN_TYPE_META = 1,
@@ -92,6 +97,7 @@ enum {
 	NODE_SPEC_POD_CIDR = 1,
 	NODE_SPEC_POD_CIDRS = 7,
 
+	NODE_STATUS_ALLOCATABLE = 2,
 	NODE_STATUS_CONDITIONS = 4,
 	NODE_STATUS_ADDRESSES = 5,
 

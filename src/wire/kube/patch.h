@@ -50,6 +50,11 @@ struct kube_patch_event {
 
 void kube_patch_event(const struct kube_patch_event *e, struct text *ret);
 
+#define KUBE_PATCH_SET_NO_CANARY \
+	"{\"metadata\":{\"labels\":{\"" KUBE_NO_CANARY_LABEL "\":\"true\"}}}"
+#define KUBE_PATCH_REMOVE_NO_CANARY \
+	"{\"metadata\":{\"labels\":{\"" KUBE_NO_CANARY_LABEL "\":null}}}"
+
 /* Marks an Event's problem as over. Earlier plugins take any Event with a recent lastTimestamp for
  * a problem. */
 #define KUBE_PATCH_EVENT_END \

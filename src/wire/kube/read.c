@@ -57,6 +57,7 @@ enum part {
 	PART_POD_CIDRS,
 	PART_POD_NODE,
 	PART_STATUS,
+	PART_ALLOCATABLE,
 	PART_CONDITION,
 	PART_ADDRESS,
 	PART_SERVER,
@@ -89,6 +90,7 @@ static const char *const part_names[] = {
 	[PART_POD_CIDRS] = "spec.podCIDRs",
 	[PART_POD_NODE] = "spec.nodeName",
 	[PART_STATUS] = "status",
+	[PART_ALLOCATABLE] = "status.allocatable",
 	[PART_CONDITION] = "status.conditions",
 	[PART_ADDRESS] = "status.addresses",
 	[PART_SERVER] = "serverAddressByClientCIDRs",
@@ -160,7 +162,19 @@ static const struct pb_want address_wants[] = {
 	PB_WANT_END,
 };
 
+static const struct pb_want quantity_wants[] = {
+	TEXT_(QUANTITY_STRING, raw.value),
+	PB_WANT_END,
+};
+
+static const struct pb_want allocatable_wants[] = {
+	TEXT_(MAP_ENTRY_KEY, raw.key),
+	PB_WANT_MESSAGE(MAP_ENTRY_VALUE, quantity_wants),
+	PB_WANT_END,
+};
+
 static const struct pb_want node_status_wants[] = {
+	PB_WANT_MESSAGE(NODE_STATUS_ALLOCATABLE, allocatable_wants, PART_ALLOCATABLE),
 	PB_WANT_MESSAGE(NODE_STATUS_CONDITIONS, condition_wants, PART_CONDITION),
 	PB_WANT_MESSAGE(NODE_STATUS_ADDRESSES, address_wants, PART_ADDRESS),
 	PB_WANT_END,
@@ -345,6 +359,22 @@ static void label_end(struct kube_read *r)
 {
 	if (strcmp(r->raw.key, "kubernetes.io/os") == 0)
 		r->node.windows = strcmp(r->raw.value, "windows") == 0;
+	else if (strcmp(r->raw.key, KUBE_NO_CANARY_LABEL) == 0)
+		r->node.has_no_canary_label = true;
+}
+
+/* Stores the number of pods. Kubernetes writes a multiple of 1,000 with a suffix, as in "1k". */
+static void allocatable_end(struct kube_read *r)
+{
+	const char *rest = r->raw.value;
+	uint32_t n;
+
+	if (strcmp(r->raw.key, "pods") != 0 || !text_take_number(&rest, UINT16_MAX, &n))
+		return;
+	if (!rest[0])
+		r->node.max_pods = n;
+	else if (strcmp(rest, "k") == 0)
+		r->node.max_pods = n * 1000;
 }
 
 static void condition_begin(struct kube_read *r)
@@ -362,6 +392,9 @@ static void condition_end(struct kube_read *r)
 		r->node.runtime_lacks_network =
 			strstr(r->raw.condition.message, "NetworkReady=false");
 	}
+	if (strcmp(r->raw.condition_type, "DiskPressure") == 0 ||
+	    strcmp(r->raw.condition_type, "PIDPressure") == 0)
+		r->node.admits_only_critical |= strcmp(r->raw.condition.status, "True") == 0;
 	if (strcmp(r->raw.condition_type, "NetworkUnavailable") != 0)
 		return;
 	r->node.network_unavailable = r->raw.condition;
@@ -501,6 +534,12 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 		else if (strncmp(r->raw.key, r->prefix, r->n_prefix) == 0)
 			kube_lease_take_annotation(&r->node, r->raw.key + r->n_prefix, r->raw.value,
 						   r->raw.value_cut);
+		return 0;
+	case PART_ALLOCATABLE:
+		if (begins)
+			map_entry_begin(r);
+		else
+			allocatable_end(r);
 		return 0;
 	case PART_CONDITION:
 		if (begins)

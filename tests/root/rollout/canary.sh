@@ -40,7 +40,7 @@ is_checked_by() {
 set_values() {
 	code=$(helm upgrade loden "$CHART" --reset-then-reuse-values --dry-run=server --set "$1" 2>&1 |
 		sed -n 's/.*--set loden.confirm=\(c[0-9a-f]*\)$/\1/p')
-	want_exit "helm upgrade with $1" 0 helm upgrade loden "$CHART" --reset-then-reuse-values --wait=legacy \
+	want_exit "helm upgrade with $1" 0 helm upgrade loden "$CHART" --reset-then-reuse-values --wait \
 		--timeout=3m --set "$1,loden.confirm=$code"
 	quiet kubectl -n kube-flannel annotate pods -l loden-part=agent --overwrite config-changed="$1"
 }
@@ -52,9 +52,8 @@ run_on_b() {
 	want_exit "$1 runs on b" 0 kubectl wait --for=condition=Ready "pod/$1" --timeout=2m
 }
 
-is_unschedulable() {
-	kubectl -n kube-flannel get pods -l loden-part=canary -o json | jq -en 'input.items[].status
-		| select(any(.conditions[]?; .reason == "Unschedulable") and .nominatedNodeName == null)'
+has_one_canary() {
+	kubectl -n kube-flannel get pods -l loden-part=canary -o json | jq -en 'input.items | length == 1'
 }
 
 upstream_start
@@ -165,7 +164,8 @@ want_exit 'b has room for the agent and one pod' 0 kubectl wait node/b --timeout
 	'--for=jsonpath={.status.allocatable.pods}=2'
 quiet kubectl create priorityclass low --value=-2000
 run_on_b batch '"priorityClassName": "low",'
-wait_for 60 'the canary has given way' is_unschedulable
+wait_for 60 'the canary has given way, and no other waits for room' has_one_canary
+want_eq 'only the full Node has the label' node/b "$(must kubectl get nodes -l loden-no-canary -o name)"
 want_eq 'it never preempts' Never "$(canary a .spec.preemptionPolicy)"
 wait_for 120 'the agent checks from the node' is_checked_by b node
 image=$(canary a '.spec.containers[0].image')
@@ -173,10 +173,10 @@ for node in a b; do quiet on $node ctr -n k8s.io images tag "$image" localhost/l
 set_values loden.image=localhost/loden:next
 want_eq 'the other canary is upgraded' localhost/loden:next "$(canary a '.spec.containers[0].image')"
 want_exit 'status finds no fault' 0 kubectl loden status --wait --timeout 3m
-# The canary may take the room of the old agent, so the new one preempts a pod.
 want_exit 'the pod still runs' 0 kubectl wait --for=condition=Ready pod/batch --timeout=1s
 quiet kubectl delete pod batch
 wait_for 120 'the canary returns' canary_pid b
+want_eq 'the label is gone' '' "$(must kubectl get nodes -l loden-no-canary -o name)"
 
 echo '--- turned off by a node selector'
 # select_nodes JSON
