@@ -14,7 +14,7 @@
 
 /* syscalls: openat newfstatat getdents64 close */
 
-#define SOON_MS 100 /* after a change: more writes may follow */
+#define SOON_MS 100 /* the delay after a change, because more writes may follow */
 
 /* --- reading ---------------------------------------------------------------------------------- */
 

@@ -20,7 +20,7 @@
 struct conf {
 	uint8_t *bytes;	  /* NULL = it cannot be read */
 	const char *text; /* within `bytes`, after any byte-order mark */
-	json_t *root;	  /* NULL = it is no JSON */
+	json_t *root;	  /* NULL = it is not valid JSON */
 };
 
 static int conf_load(const char *path, struct conf *ret, struct err *err)
@@ -141,7 +141,7 @@ static bool calls_flannel(const char *dir, const char *name, unsigned n_hops)
 	const char *next;
 
 	(void)conf_load(file_in_dir(dir, name, path), &c, NULL);
-	/* A runtime takes a list only from a .conflist, and a single plugin only from other
+	/* A runtime accepts a plugin list only in a .conflist, and a single plugin only in other
 	 * files. */
 	if (!gojson_get(json_is_object(c.root) ? c.root : NULL,
 			strstr(name, ".conflist") ? "plugins" : "type"))
@@ -157,7 +157,8 @@ static int is_conf(const struct dirent *e)
 	return e->d_type != DT_DIR && cni_merge_is_conf(e->d_name);
 }
 
-/* Returns the pod network that the file calls, if its agent runs on this node. */
+/* Returns the other pod network whose plugin the file calls, if that network's agent runs on this
+ * node. Otherwise returns NULL. */
 static const struct other_network *find_running_network(const char *dir, const char *name)
 {
 	_cleanup_(conf_fini) struct conf c = {0};
@@ -243,8 +244,8 @@ static void job_fini(struct job *j)
 	json_decref(j->merged);
 }
 
-/* Returns whether the installed file has the wanted JSON. The layout does not matter, or else we
- * would undo each write of another program. */
+/* Returns whether the installed file has the desired JSON. Formatting is ignored, or else we would
+ * undo each write of another program. */
 static bool is_right(const struct job *j)
 {
 	return j->there.text == (const char *)j->there.bytes &&
@@ -341,8 +342,8 @@ static bool needs_new_plugin(const struct job *j, const struct cni_list *ours)
 }
 
 /* Returns whether --cni-conf-file changes the network's name, under which host-local keeps its
- * reservations. A name that another program has changed in the installed file does not count, and
- * is repaired. */
+ * reservations. Returns false if another program has changed the name in the installed file, so
+ * that this change is repaired. */
 static bool renames_network(const struct job *j)
 {
 	const json_t *installed = json_object_get(j->there.root, "name");
@@ -352,7 +353,7 @@ static bool renames_network(const struct job *j)
 }
 
 /* Returns our list, merged with the entries of other programs. If the installed file is damaged,
- * these come from its last good version. */
+ * their entries are taken from its last good version. */
 static json_t *merge(struct job *j)
 {
 	const bool is_damaged =
@@ -366,7 +367,7 @@ static json_t *merge(struct job *j)
 }
 
 /* Writes the list if it differs, and then the record of our entries. After a crash in between, the
- * entries of both files count as ours. */
+ * entries in --cni-conf-file and those in the old record both count as ours. */
 static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how how,
 					 const struct first *first)
 {
@@ -397,7 +398,7 @@ static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how ho
 	if (r < 0)
 		cni_files_fail("CNI configuration", &err, j->there.bytes || first->calls_flannel,
 			       j->problems);
-	else if (is_new) /* without a record, a plugin that is later removed from the list stays */
+	else if (is_new) /* if this fails, a plugin later removed from our list stays installed */
 		(void)file_replace(j->record_path, j->source.text, NULL);
 	return outcome;
 }
@@ -434,7 +435,7 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 	struct first first;
 	int r;
 
-	if (!strcmp(source, "/dev/null")) /* another program installs one */
+	if (!strcmp(source, "/dev/null")) /* another program installs the configuration */
 		return CNI_CONFLIST_UNTOUCHED;
 	r = conf_load(source, &j.source, &err);
 	if (r == 0)

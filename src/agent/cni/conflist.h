@@ -4,10 +4,9 @@
 /* Installs --cni-conf-file as 10-flannel.conflist in --cni-conf-dir, if container runtimes and our
  * plugins would accept it.
  *
- * Loden owns its entries in that file, and not the file (wire/cni/merge.h). A record beside it says
- * which they are. While nobody has added anything, the file is a plain copy, without a byte-order
- * mark: runtimes do not accept one.
- */
+ * Loden owns only its own entries in that file (wire/cni/merge.h), and lists them in a record
+ * beside the file. If no other program has added entries, the file is a plain copy. A byte-order
+ * mark is removed, because runtimes do not accept one. */
 
 #include "agent/cni/files.h"
 
@@ -18,12 +17,13 @@ enum cni_conflist_how {
 };
 
 enum cni_conflist_outcome {
-	CNI_CONFLIST_UNTOUCHED, /* by others */
+	CNI_CONFLIST_UNTOUCHED, /* no other program has changed our entries */
 	CNI_CONFLIST_REPAIRED,	/* somebody had changed or removed our entries */
-	CNI_CONFLIST_LEFT,	/* the same, and we have yielded */
+	CNI_CONFLIST_LEFT,	/* as above, but not repaired, because of CNI_CONFLIST_YIELD */
 };
 
-/* Call it after cni_files_put_plugins(). Adds a condition to `problems` for what will not work. */
+/* Installs or checks the configuration, and adds a condition to `problems` for what will not work.
+ * Call it after cni_files_put_plugins(). */
 enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflist_how how,
 					   struct conditions *problems);
 

@@ -18,7 +18,7 @@
 
 static const struct {
 	const char *name;
-	bool always_ours; /* also if another project's is there */
+	bool always_ours; /* it also replaces another project's plugin */
 } plugins[CNI_FILES_PLUGINS] = {CNI_PLUGINS(ROW)};
 
 bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replace)
@@ -161,7 +161,7 @@ static void put_plugin(struct cni_files *f, size_t i, struct conditions *problem
 		char what[40];
 
 		text_add(&TEXT(what), "CNI plugin %s", plugins[i].name);
-		cni_files_fail(what, &err, is_file(path), problems); /* an older one will do */
+		cni_files_fail(what, &err, is_file(path), problems); /* an older one works */
 	}
 	f->seen[i].fine = r >= 0;
 	f->seen[i].is_invalid = !f->seen[i].ours && install_is_no_program(path);

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CNI_FILES_H
 #define AGENT_CNI_FILES_H
-/* Installs the files that a container runtime needs: here the CNI plugins in --cni-bin-dir, in
- * agent/cni/conflist.h a CNI configuration in --cni-conf-dir.
+/* Installs the CNI plugins in --cni-bin-dir. agent/cni/conflist.h installs the CNI configuration.
  *
- * Each plugin is a complete copy of the program loden-cni, which lies beside loden. Our flannel
- * replaces any other. Distributions have plugins called bridge, host-local and loopback, too: those
- * stay, unless --cni-replace is given. Older versions of our plugins are recognised by a mark
- * (os/install.h) and replaced. A foreign file that is replaced gets a backup, for
- * agent/cni/restore.h.
- */
+ * Each plugin is a complete copy of the program loden-cni, which is in the same directory as loden.
+ * Our flannel plugin replaces any other flannel plugin. Distributions have plugins called bridge,
+ * host-local and loopback, too: those stay, unless --cni-replace is given. Older versions of our
+ * plugins are recognised by a mark (os/install.h) and replaced. A foreign file that is replaced
+ * gets a backup, for agent/cni/restore.h. */
 
 #include "agent/options/opts.h"
 #include "model/health/condition.h"
@@ -23,7 +21,7 @@
 #define CNI_FILES_RECORD     "." CNI_FILES_CONFLIST ".loden"
 #define CNI_FILES_CONF_MAX   (1 << 20)
 #define CNI_FILES_PLUGINS    CNI_KEYS__COUNT
-/* The directories of plugins that Loden's manifests serve. */
+/* The plugin directories that Loden's manifests install into. */
 #define CNI_FILES_USUAL_DIR  "/opt/cni/bin"
 #define CNI_FILES_DEBIAN_DIR "/usr/lib/cni"
 
@@ -33,8 +31,8 @@ struct cni_files {
 	/* Called for each file that was installed, and for each foreign plugin that was left alone.
 	 * `why` is what was there, as in install_found_names. */
 	void (*fn)(const char *path, const char *why, bool was_put);
-	bool pods_run;	  /* on the bridge, or with ptp; the caller sets it */
-	json_t *extended; /* the conflist as last seen, if others have added to it; owned */
+	bool pods_run;	  /* pods exist on the bridge or with ptp; set by the caller */
+	json_t *extended; /* the last seen conflist, if it has foreign entries; owned */
 
 	/* The last check of each plugin. Files that have not changed since are not read again. */
 	struct {
@@ -43,7 +41,8 @@ struct cni_files {
 	} seen[CNI_FILES_PLUGINS];
 };
 
-/* Returns whether to install a plugin over what was `found`. It has no side effects. */
+/* Returns whether to install a plugin, given what was `found` at its path. It has no side
+ * effects. */
 bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replace);
 
 /* Initialises `f`. Returns false if the path of this program is unknown. */
@@ -52,8 +51,9 @@ bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err);
 /* Installs what is missing or different, once. Adds a condition to `problems` for each file that
  * cannot be written, and for what will not work. */
 void cni_files_put_plugins(struct cni_files *f, struct conditions *problems);
-/* Reports the foreign files that cni_files_put_plugins() has found not to be programs. They stay,
- * because somebody may still be writing them. */
+/* Reports the foreign plugins that are not executable programs, according to the last
+ * cni_files_put_plugins(). They are not replaced, because another program may still be writing
+ * them. */
 void cni_files_report_invalid(const struct cni_files *f, struct conditions *problems);
 /* Installs the missing plugins and updates ours. Replaces no foreign file, not even flannel. Stops
  * at the first that cannot be written. */

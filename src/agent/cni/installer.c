@@ -23,8 +23,8 @@
 #define EXIT_USAGE	2
 #define COMPLAINTS_MAX	2048
 #define OS_RELEASE_MAX	4096
-#define SOON_MS		100  /* after a change: other files may follow */
-#define AFTER_PUT_MS	1000 /* after a repair: another program may undo it again and again */
+#define SOON_MS		100  /* the delay after a change, because other files may follow */
+#define AFTER_PUT_MS	1000 /* the delay after a repair, which another program may keep undoing */
 /* The agent gives up after this many repairs of the configuration in quick succession. */
 #define CONTEST_REPAIRS 5
 #define CONTEST_MS	10000
@@ -93,9 +93,10 @@ static void count_contests(struct cni_installer *k, enum cni_conflist_outcome ou
 	k->n_contested += outcome == CNI_CONFLIST_REPAIRED;
 }
 
-/* Stops the agent, so that kubelet or systemd starts it with a new writer: one that this agent
- * starts would inherit its restrictions. It only reports a writer that has never worked, because
- * that would be a crash loop, and waits while the lease source is away. */
+/* Reports that the writer has ended, and stops the agent, so that kubelet or systemd restarts both.
+ * A writer forked now would inherit the agent's restrictions. The agent keeps running while the
+ * lease source is down. It also keeps running if the writer has never worked, to avoid a crash
+ * loop. */
 static void on_writer_ended(struct cni_installer *k)
 {
 	struct condition *c = conditions_add(
@@ -235,7 +236,8 @@ void cni_installer_print_restored(const char *path, const char *problem)
 		printf("restored %s\n", TEXT_VALUE(path));
 }
 
-/* Reads ID and ID_LIKE in the os-release of a directory such as /usr/lib. */
+/* Returns whether the system is based on Debian, by ID and ID_LIKE in os-release. That file is read
+ * from the parent of `dir_in_lib`, such as /usr/lib. */
 static bool is_like_debian(const char *dir_in_lib)
 {
 	const char *slash = strrchr(dir_in_lib, '/');
@@ -255,8 +257,8 @@ static bool is_like_debian(const char *dir_in_lib)
 }
 
 /* Installs the plugins in a directory that this node's runtime may or may not read. Debian's
- * containerd reads /usr/lib/cni, but its package does not create it. On other systems that
- * directory is not created. */
+ * containerd reads /usr/lib/cni, but its package does not create it. This function creates that
+ * directory only on systems based on Debian. */
 static void add_optional(const struct cni_files *files)
 {
 	const char *dir = files->opts->cni_bin_dir;

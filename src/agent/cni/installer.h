@@ -2,12 +2,11 @@
 #ifndef AGENT_CNI_INSTALLER_H
 #define AGENT_CNI_INSTALLER_H
 /* Installs the CNI plugins and the CNI configuration (agent/cni/files.h): once, as `loden
- * install-cni`, or for as long as the agent runs, with --install-cni. Then it also repairs them
+ * install-cni`, or for as long as the agent runs, with --install-cni. The agent also repairs them
  * when they change.
  *
- * The agent installs the configuration only when the network is ready for the first time: with it,
- * kubelet reports the node as ready, and pods are started there.
- */
+ * The agent installs the configuration only when the network is ready for the first time. Once that
+ * file exists, kubelet reports the node as ready, and pods are started there. */
 
 #include "agent/control/control.h"
 #include "agent/options/opts.h"

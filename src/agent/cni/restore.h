@@ -3,9 +3,8 @@
 #define AGENT_CNI_RESTORE_H
 /* Restores the CNI files that Loden has replaced, from their backups (os/install.h).
  *
- * Each file is restored by one rename, so it is never missing, and an overlay gets no whiteout.
- * After a crash, the same call finishes the work.
- */
+ * Each file is restored by one rename, so it is never missing, and overlayfs gets no whiteout.
+ * After a crash, the same call finishes the work. */
 
 #include "agent/options/opts.h"
 
@@ -15,10 +14,10 @@ typedef void cni_restore_fn(const char *path, const char *problem);
 /* Returns whether there is anything to restore. */
 bool cni_restore_is_needed(const struct opts *o);
 
-/* These return false if a file could not be written. */
+/* The next three functions return false if a file could not be written. */
 
-/* Restores the plugins. One that another program has replaced since stays, and so does its
- * backup. */
+/* Restores the plugins. If another program has replaced our plugin in the meantime, that plugin and
+ * the backup both stay. */
 bool cni_restore_plugins(const char *dir, cni_restore_fn *fn);
 /* Restores the conflist, and removes the record of our entries. */
 bool cni_restore_conflist(const char *dir, cni_restore_fn *fn);

@@ -28,10 +28,10 @@ struct trial {
 	cni_trial_is_ours is_ours;
 	void *arg;
 	struct arena *a;
-	const json_t *entry; /* in the list; the plugin flannel makes another one of it */
+	const json_t *entry; /* the current list entry; flannel derives its delegate from it */
 	bool is_first;
 	bool has_link;	      /* an earlier plugin has created the pod's interface */
-	bool builtin_plugins; /* while the delegate of a flannel plugin with this key is tried */
+	bool builtin_plugins; /* the flannel plugin's setting, while its delegate is validated */
 };
 
 static bool runs_our_code(const struct trial *t, const char *type)
@@ -39,7 +39,7 @@ static bool runs_our_code(const struct trial *t, const char *type)
 	return (t->builtin_plugins && cni_flannel_is_builtin(type)) || t->is_ours(t->arg, type);
 }
 
-/* Does the runtime add this setting for each pod? */
+/* Returns whether the runtime passes this capability's value for each pod. */
 static bool is_given(const struct trial *t, const char *capability)
 {
 	return json_is_true(json_object_get(gojson_get(t->entry, "capabilities"), capability));
@@ -85,7 +85,7 @@ static int try_link(struct trial *t, const json_t *conf, bool needs_ipam, struct
 	return 0;
 }
 
-/* As the kernel has it for a veth: ETH_MIN_MTU and ETH_MAX_MTU. */
+/* Also checks the MTU against the kernel's limits for a veth, ETH_MIN_MTU and ETH_MAX_MTU. */
 static int try_veth(struct trial *t, const json_t *conf, bool needs_ipam, struct err *err)
 {
 	uint32_t mtu_bytes = 0;
@@ -130,7 +130,8 @@ static int try_macvlan(struct trial *t, const json_t *conf, struct err *err)
 	return r < 0 ? r : try_link(t, conf, false, err);
 }
 
-/* It can take the addresses of an earlier plugin. */
+/* ipvlan needs "ipam" only as the first plugin, because it can use the addresses of an earlier
+ * one. */
 static int try_ipvlan(struct trial *t, const json_t *conf, struct err *err)
 {
 	struct cni_upper_conf c;
@@ -187,8 +188,8 @@ static int try_portmap(struct trial *t, const json_t *conf, struct err *err)
 	return r < 0 ? r : try_chained(t, err);
 }
 
-/* A pod has no sysctl in these directories that the node lacks. In others, a link or a module may
- * bring it. */
+/* Returns whether this sysctl cannot exist in a pod. In the three directories below, a pod has only
+ * sysctls that the node has, too. In other directories, an interface or a module may add more. */
 static bool is_unknown(struct trial *t, const char *path)
 {
 	const char *dir = arena_printf(t->a, "%.*s", (int)(strrchr(path, '/') - path), path);
@@ -287,7 +288,8 @@ static int try_plugin(struct trial *t, const json_t *conf, struct err *err)
 
 static int try_flannel(struct trial *t, const json_t *conf, struct err *err)
 {
-	/* Any values will do: the agent writes a correct subnet.env. This subnet is nobody's. */
+	/* The values do not matter, because the agent writes a correct subnet.env. The subnet is
+	 * reserved for documentation. */
 	const struct flannel_env env = {.subnet = {ip_from_v4(0xc6336400), 24}, .mtu_bytes = 1450};
 	struct cni_flannel c;
 	json_t *delegate = NULL;
@@ -312,7 +314,7 @@ static int try_flannel(struct trial *t, const json_t *conf, struct err *err)
 	return r;
 }
 
-/* A runtime takes the newest version that the list offers. */
+/* Returns the newest CNI version that the list offers, which is the one that a runtime uses. */
 static enum cni_version version_of(const json_t *root)
 {
 	const json_t *several = json_object_get(root, "cniVersions");

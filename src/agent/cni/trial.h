@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CNI_TRIAL_H
 #define AGENT_CNI_TRIAL_H
-/* Tries a CNI configuration list on our plugins, without a pod: each reads its part with the code
- * that reads it for ADD. What depends on the pod is not tried, nor whether a link exists. */
+/* Validates a CNI configuration list without a pod. Each of our plugins parses its part with the
+ * same code as for ADD. It does not check what depends on the pod, or whether an interface
+ * exists. */
 
 #include "wire/gojson.h"
 
-/* Is the installed plugin of this type ours? The configuration of others is not tried. */
+/* Returns whether the installed plugin of this type is ours. The configuration of foreign plugins
+ * is not validated. */
 typedef bool (*cni_trial_is_ours)(void *arg, const char *type);
 
-/* Would ADD fail for every pod? 0, or -EINVAL: `err` names the plugin and the key. */
+/* Returns -EINVAL if ADD would fail for every pod, and otherwise 0. `err` names the plugin and the
+ * key. */
 int cni_trial_run(const json_t *root, cni_trial_is_ours is_ours, void *arg, struct err *err);
 
 #endif

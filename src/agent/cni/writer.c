@@ -18,12 +18,13 @@
 
 #define CHILD_FD (STDERR_FILENO + 1)
 
-/* Every value of these bytes is valid, because the child does not trust the agent. */
+/* A request to the child. Any byte values are valid, because the child does not trust the agent. */
 struct request {
 	uint8_t restores, how, pods_run;
 };
 
-/* The agent logs what happens to files, because its history records that. */
+/* A message from the child. The agent does the logging for it, so that changes of files appear in
+ * the agent's history. */
 struct reply {
 	enum reply_kind {
 		REPLY_INSTALLED,

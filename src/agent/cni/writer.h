@@ -2,11 +2,11 @@
 #ifndef AGENT_CNI_WRITER_H
 #define AGENT_CNI_WRITER_H
 /* The child process that writes the CNI plugins and their configuration, which the container
- * runtime runs as root. The agent parses what servers and other nodes send, so it gives up its own
- * access to these files (agent/confine.h).
+ * runtime runs as root. The agent parses untrusted input from servers and other nodes, so it gives
+ * up its own write access to these files (agent/confine.h).
  *
  * The child takes only a few flags from the agent. Paths come from the options, and contents from
- * the image and the ConfigMap. It ends with the agent. All calls wait for its answer. */
+ * the image and the ConfigMap. The child exits with the agent. All calls block until it answers. */
 
 #include "agent/cni/conflist.h"
 
