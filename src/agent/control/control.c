@@ -41,7 +41,7 @@ struct control {
 	uint64_t random;
 	struct err socket_problem, health_problem, lookup_problem;
 	bool told_ready;  /* READY=1 was sent to systemd */
-	uint64_t poll_ms; /* not before */
+	uint64_t poll_ms; /* the earliest time of control_poll()'s next check */
 	enum ready ready;
 	char problem[sizeof(((struct status *)0)->problem)];
 };
@@ -75,7 +75,8 @@ static void collect_status(struct control *f, struct status *ret)
 	status_conclude(ret);
 }
 
-/* Does the same, with commands that users can paste. With a DaemonSet, a node has no `loden`. */
+/* Calls collect_status(), and converts the suggested commands to those of the kubectl plugin. With
+ * a DaemonSet, the node itself has no `loden` program. */
 static void status_of(struct control *f, struct status *ret)
 {
 	char command[CONDITION_COMMAND_SIZE];
@@ -247,7 +248,8 @@ static void answer_node_of(struct control *f, const char *address, FILE *out)
 	free(facts.buf);
 }
 
-/* The exit code comes first, but is known last. So a long plan is made twice. */
+/* Prints the exit code and then the plan. The exit code is known only at the end, so a plan that
+ * does not fit into the buffer is computed twice. */
 static void answer_plan(struct control *f, const char *config, FILE *out)
 {
 	char text[SHORT_PLAN_BYTES] = "";
@@ -360,8 +362,8 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 			CONTROL_NO_AGENT, LODEN_VERSION);
 }
 
-/* Returns whether the answer grows with the cluster or its traffic. Its function runs in a child,
- * so it cannot change the agent or use its descriptors. */
+/* Returns whether the answer grows with the cluster or its traffic. Such a request is answered in a
+ * child process, which cannot change the agent or use its descriptors. */
 static bool is_long(const char *request)
 {
 	static const char verbs[] = "peers\nhandshakes\naddresses\nflow-history\nfast\nplan\n";
@@ -522,8 +524,7 @@ static void log_change(struct control *f, const struct status *s)
 	else if (f->ready == READY_NO)
 		log_info("agent.ready", "generation=%llu peers=%zu",
 			 (unsigned long long)s->verified_generation, s->n_peers);
-	/* The problem is logged where it occurs, too. This line says that the node is still
-	 * ready. */
+	/* Log that the node is still ready. The problem itself is also logged where it occurs. */
 	if (s->ready == READY_YES && (f->ready == READY_YES || s->problem[0]))
 		log_info("agent.still_ready", "problem=\"%s\"", s->problem);
 	f->ready = s->ready;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CONTROL_CONTROL_H
 #define AGENT_CONTROL_CONTROL_H
-/* What the agent tells others about itself: the status socket, which `loden status` and other
- * commands ask; the health endpoints and the page beside them; readiness, problems and the watchdog
- * for systemd. It also logs each change of readiness or of its cause.
+/* Publishes the agent's status. The control socket serves `loden status` and other commands. The
+ * health port serves the health endpoints and the status page. systemd gets readiness, problems and
+ * watchdog notifications. This module also logs each change of readiness or of its cause.
  *
  * Protocol of <run-dir>/loden.sock (mode 0660): the client sends one line: "status", "status json",
  * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "handshakes", "plan", "plan
@@ -29,7 +29,7 @@
 enum control_exit {
 	CONTROL_READY = 0,
 	CONTROL_NOT_READY = 1, /* also: `plan` would change something */
-	CONTROL_NO_AGENT = 2,  /* also: it cannot answer such a request */
+	CONTROL_NO_AGENT = 2,  /* also: the agent cannot answer this request */
 };
 
 struct page_flows;
@@ -39,17 +39,18 @@ struct control_conf {
 	const struct opts *opts; /* borrowed */
 	void *arg;
 	void (*status)(void *arg, struct status *ret);
-	/* Passes the status to the lease source, which may have it already. */
+	/* Passes the status to the lease source. It may be unchanged since the last call. */
 	void (*report)(void *arg, const struct status *s);
 	/* As planner_facts(). */
 	void (*facts)(void *arg, struct text *ret);
-	/* Adds facts about the node that has this address, or with NULL about the peers. */
+	/* Adds facts about the node that has this address, or about all peers if `ip` is NULL. */
 	void (*node_of)(void *arg, const struct ip *ip, struct text *facts);
 	/* Writes what the agent would change now, or with another configuration (NULL = none). */
 	enum control_exit (*plan)(void *arg, const char *config, FILE *ret_text);
 	/* Gives the node a new key. Writes the public key, or the reason for a failure. */
 	enum control_exit (*rotate_key)(void *arg, struct text *ret);
-	/* Copies the probe results of peers, and returns their number. `why` explains a 0. */
+	/* Copies the probe results of peers, and returns their number. If there are none, `why`
+	 * gets the reason. */
 	size_t (*peers)(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why);
 	/* Writes a line for each other node (core/reach/survey.h). */
 	void (*all_nodes)(void *arg, FILE *out);
@@ -65,9 +66,9 @@ struct control_conf {
 	void (*captures)(void *arg, FILE *out);
 	/* Writes the addresses that nodes send from, a line for each. */
 	void (*addresses)(void *arg, FILE *out);
-	/* As review_node_fn. */
+	/* Returns the name of the node with this address, as review_node_fn does. */
 	const char *(*name_node)(void *arg, const struct ip *ip);
-	/* As traffic_draw(). */
+	/* Returns the flows for the status page (traffic_draw()); NULL = none. */
 	const struct page_flows *(*flows)(void *arg);
 	/* Returns whether a new pod's policies are in force. `pod` is the rest of the request. */
 	enum control_exit (*admit)(void *arg, const char *pod, struct text *why);
@@ -83,7 +84,8 @@ void control_keep_socket(struct control *f);
 
 /* Logs and reports the status. Call it when the readiness or the problem may have changed. */
 void control_changed(struct control *f);
-/* Checks for such a change at most once a second, for conditions whose change nobody announces. */
+/* Calls control_changed() if the readiness or the problem has changed. It checks at most once a
+ * second. Some conditions change without a notification, and need this. */
 void control_poll(struct control *f);
 
 #endif

@@ -8,8 +8,9 @@
 #include "core/planner/step.h"
 #include "os/kernel/ops.h"
 
-/* Reads the kernel's state and prints the ops that `b` would apply, but applies none. `os` must
- * know the names of `b`. Returns their number, or -1 if the kernel's state cannot be read. */
+/* Reads the kernel's state and prints the ops that `pl` would apply, but applies none.
+ * reconcile_names() must have been called for `os` and `pl`. Returns the number of ops, or -1 if
+ * the kernel's state cannot be read. */
 int plan_print(struct os *os, struct planner *pl, FILE *out);
 
 /* Prints the lines of `then` that `now` does not have. */
