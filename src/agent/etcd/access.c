@@ -85,8 +85,8 @@ bool etcd_access_has_user(const struct etcd_access *a)
 	return a->username[0] && (a->password[0] || a->password_file[0]);
 }
 
-/* Removes the byte-order mark that some editors write. The buffer was zero before: so the length is
- * known even if there are zeroes in the text, as in UTF-16. */
+/* Removes the byte-order mark that some editors write. The buffer was zeroed before the read, so
+ * the length can be found even if the text contains zero bytes, as UTF-16 does. */
 static int skip_mark(char ret[ETCD_PASSWORD_SIZE], struct err *err)
 {
 	const char *text = ret;
@@ -139,7 +139,7 @@ bool etcd_access_is_off(const char *message)
 	return strstr(message, "etcdserver: authentication is not enabled");
 }
 
-/* The user that etcd sees: `user "flannel"`, or the one of the client certificate. */
+/* Appends the user that etcd sees: `user "flannel"`, or the user in the client certificate. */
 static void add_user(const struct etcd_access *a, struct text *ret)
 {
 	if (etcd_access_has_user(a)) {
@@ -158,7 +158,8 @@ static void explain_denied(const struct etcd_access *a, struct text *ret)
 	text_add(ret, "etcd denies ");
 	add_user(a, ret);
 	text_add(ret, " access to %s (permission denied). ", a->prefix);
-	/* etcd says the same if the certificate has no CN, or if the CN is not a user. */
+	/* etcd also reports "permission denied" if the certificate has no CN, or if the CN is not a
+	 * user. */
 	if (!etcd_access_has_user(a) && a->with_tls && a->tls.cert_file[0])
 		text_add(ret, "The CN must be a user of etcd. ");
 	text_add(ret,

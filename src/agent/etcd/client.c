@@ -8,7 +8,7 @@
 #include "os/net/call.h"
 #include "os/net/dial.h"
 
-/* This costs two wake-ups in 30 s. etcd wants at least 5 s between pings
+/* Keepalive pings cost two wake-ups in 30 s. etcd requires at least 5 s between pings
  * (--grpc-keepalive-min-time). */
 #define PING_AFTER_MS	30000
 #define PING_TIMEOUT_MS 10000
@@ -18,7 +18,7 @@ struct etcd_request {
 	struct etcd_client *client;
 	struct etcd_request_conf conf;
 	struct loop_watch *deadline;
-	uint8_t *body; /* to be sent again with a new token; NULL = it is not sent again */
+	uint8_t *body; /* a copy for a retry with a new token; NULL = no retry */
 	size_t n_body;
 	bool parked; /* waits for the new token */
 	struct grpc_split split;
@@ -43,7 +43,7 @@ struct etcd_client {
 
 static void login(struct etcd_client *c);
 
-/* `life` is its first member. */
+/* Returns the request that has `life` as its first member. */
 static struct etcd_request *request_of(struct call_request *life)
 {
 	return (struct etcd_request *)(void *)life;
@@ -180,8 +180,8 @@ static void request_send(struct etcd_request *request, const uint8_t *body, size
 		{"content-type", "application/grpc"},
 		{"te", "trailers"},
 		{"user-agent", "loden"},
-		/* Without a leader, a member then ends the request. Otherwise it would answer with
-		 * old data. */
+		/* With this header, a member that has no leader fails the request, instead of
+		 * answering with stale data. */
 		{"hasleader", "true"},
 		{"token", request->client->auth.token},
 		{"grpc-timeout", "10S"},
@@ -261,7 +261,7 @@ static void on_broken(void *arg, const char *problem)
 		c->conf.lost(c->conf.arg);
 }
 
-/* The endpoint is connected, but does not work. */
+/* Leaves an endpoint that is connected but does not work. */
 static void leave_endpoint(struct etcd_client *c, const char *why)
 {
 	char problem[sizeof(((struct err *)0)->text)] = "";
@@ -294,7 +294,7 @@ static void come_up(struct etcd_client *c)
 	}
 }
 
-/* A token is sent as the value of a header. */
+/* Returns whether the text is a valid token. It must be usable as an HTTP header value. */
 static bool is_token(const char *text)
 {
 	size_t n = strlen(text);
@@ -351,7 +351,7 @@ static void login(struct etcd_client *c)
 	explicit_bzero(buf, sizeof(buf));
 }
 
-/* ---- connecting, and life ---- */
+/* ---- connecting, creation and release ---- */
 
 static void on_connected(void *arg)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_ETCD_CLIENT_H
 #define AGENT_ETCD_CLIENT_H
-/* Requests to etcd (gRPC), over a connection to one of several endpoints that is always kept up
+/* Sends gRPC requests to etcd. The client stays connected to one of several endpoints
  * (os/net/dial.h).
  *
  *	connected ─▶ [log in] ─▶ up ─▶ requests … ─▶ etcd_client_confirm() ─▶ requests … ─▶ lost
@@ -17,8 +17,8 @@
 #include "wire/etcd/etcd.h"
 #include "wire/etcd/grpc.h"
 
-/* Limit for a complete answer to anything but a watch. etcd itself gives up after 7 s without a
- * leader, and its message then says more than ours. */
+/* The deadline for a complete answer, except for watches. It is longer than etcd's own timeout of 7
+ * s without a leader, because etcd's error message is more helpful than ours. */
 #define ETCD_CLIENT_DEADLINE_S 10
 /* Key and value together are read up to this size; the rest is cut off (pb_field.cut). */
 #define LIMIT_ETCD_KV_BYTES    16384
@@ -32,9 +32,9 @@ struct etcd_client_conf {
 	const struct etcd_access *access;
 	uint64_t seed;
 	void (*up)(void *arg);
-	/* All requests have ended before. */
+	/* Called when the connection is lost, after all requests have ended. */
 	void (*lost)(void *arg);
-	/* No endpoint works. `problem` names each of them with its cause. */
+	/* Called when no endpoint works. `problem` lists each endpoint with its error. */
 	void (*failed)(void *arg, const char *problem);
 	void *arg;
 };
@@ -45,39 +45,42 @@ struct etcd_client *etcd_client_new(const struct etcd_client_conf *conf);
 void etcd_client_free(struct etcd_client *c);
 
 bool etcd_client_is_up(const struct etcd_client *c);
-/* "etcd-1:2379": the endpoint that is connected, or tried next. */
+/* Returns the endpoint that is connected or will be tried next, such as "etcd-1:2379". */
 const char *etcd_client_name(const struct etcd_client *c);
 struct dial_unreached etcd_client_unreached(const struct etcd_client *c);
-/* This endpoint works. */
+/* Records that the current endpoint works. */
 void etcd_client_confirm(struct etcd_client *c);
-/* This endpoint is connected, but does not work: go on to the next one. `lost` is called. From the
- * callbacks of a request, only `done` may call this. */
+/* Leaves an endpoint that is connected but does not work, and tries the next one. Calls `lost`.
+ * Among the callbacks of a request, only `done` may call this. */
 void etcd_client_fail(struct etcd_client *c, const char *problem);
 
 struct etcd_request_conf {
 	const char *method;	     /* ETCD_METHOD_… */
 	const struct pb_out *body;   /* copied */
 	const struct pb_want *wants; /* fields of the reply */
-	void *reply;		     /* is filled; set to zero at the start of each message */
+	void *reply;		     /* receives the fields; zeroed at the start of each message */
 	size_t reply_size;
 	uint32_t repeated; /* number of the field that goes to `item`; 0 = none */
 	bool watch;	   /* no deadline; our side of the stream stays open */
-	/* The first message is the answer, and our side of the stream stays open until it has come:
-	 * etcd's grpc-proxy cancels LeaseKeepAlive if the client closes its side earlier. */
+	/* The method is a stream, but only its first message is read as the answer. Our side stays
+	 * open until then, because etcd's grpc-proxy cancels LeaseKeepAlive if the client closes
+	 * earlier. */
 	bool stream;
-	/* `f` is borrowed for the duration of the callback. */
+	/* Called for each occurrence of the field `repeated`. `f` is borrowed during the call. */
 	void (*item)(void *arg, const struct pb_field *f);
-	/* A message is complete, and `reply` is filled. NULL for requests with one answer. */
+	/* Called when a message is complete and `reply` is filled. NULL for requests with one
+	 * answer. */
 	void (*message)(void *arg);
-	/* Called once, unless the request is cancelled; the request is freed then. With GRPC_OK,
-	 * `problem` is "", and without `message`, `reply` is filled. */
+	/* Called once, unless the request is cancelled. The request is freed afterwards. With
+	 * GRPC_OK, `problem` is "", and `reply` is filled if there is no `message` callback. */
 	void (*done)(void *arg, enum grpc_code code, const char *problem);
 	void *arg;
 };
 
-/* The client must be up. Never NULL; never calls `done` itself. */
+/* Sends a request. The client must be up. Never returns NULL, and never calls `done` before it
+ * returns. */
 struct etcd_request *etcd_client_send(struct etcd_client *c, const struct etcd_request_conf *conf);
-/* May be called from any callback. NULL is fine. */
+/* Cancels a request, which may be NULL. May be called from any callback. */
 void etcd_client_cancel(struct etcd_request *request);
 
 #endif

@@ -6,7 +6,7 @@
 
 /* 500 leases are 100 kB. etcd answers within 2 ms, and serves other clients between two pages. */
 #define PAGE_KEYS 500
-/* Keys of leases have some 100 bytes. Longer keys are skipped. */
+/* Lease keys have about 100 bytes. Keys longer than this limit are skipped. */
 #define KEY_SIZE  1024
 
 struct etcd_list {
@@ -31,9 +31,8 @@ static void on_item(void *arg, const struct pb_field *f)
 
 	if (f->type != PB_BYTES)
 		kv = (struct etcd_kv){0};
-	/* The next page begins at the smallest key behind this one: the same with one more zero
-	 * byte. Of a key that is too long only the beginning is kept, and all keys that begin like
-	 * it are skipped. */
+	/* The next page begins at the smallest key after this one, which is this key plus a zero
+	 * byte. An overlong key is truncated, and all keys with the same beginning are skipped. */
 	if (kv.key.n > 0) {
 		l->n_next = MIN(kv.key.n, sizeof(l->next) - 1);
 		memcpy(l->next, kv.key.p, l->n_next);

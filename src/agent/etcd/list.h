@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_ETCD_LIST_H
 #define AGENT_ETCD_LIST_H
-/* All keys of a range at one revision, read in pages.
+/* Lists all keys of a range at one revision, in pages.
  *
- * The first page fixes the revision, and the following pages ask for the same one. Each key is
- * passed on as it arrives. Only the last key is kept: the next page begins behind it.
- */
+ * The first page fixes the revision, and the following pages request the same one. Each key is
+ * passed on as it arrives. Only the last key is kept, because the next page begins after it. */
 
 #include "agent/etcd/client.h"
 
@@ -15,8 +14,8 @@ struct etcd_list;
 struct etcd_list_conf {
 	const char *from, *to; /* from ≤ key < to; NULL = `from` alone */
 	int64_t revision;      /* 0 = the newest */
-	/* `broken`: longer than LIMIT_ETCD_KV_BYTES, or not protobuf. `kv` then has what could be
-	 * read. */
+	/* Called for each key. `broken` means that the entry is longer than LIMIT_ETCD_KV_BYTES, or
+	 * is not protobuf. `kv` then has what could be read. */
 	void (*kv)(void *arg, const struct etcd_kv *kv, bool broken);
 	/* Called once, unless the list is cancelled; the list is freed then. With GRPC_OK, `header`
 	 * has the revision. GRPC_OUT_OF_RANGE = etcd compacted the revision in the meantime: start
@@ -26,11 +25,12 @@ struct etcd_list_conf {
 	void *arg;
 };
 
-/* The client must be up. Never NULL; never calls `done` itself. */
+/* Starts a list. The client must be up. Never returns NULL, and never calls `done` before it
+ * returns. */
 struct etcd_list *etcd_list_start(struct etcd_client *c, const struct etcd_list_conf *conf);
-/* Borrowed. Known from the first `kv` on. */
+/* Returns the response header, borrowed. It is valid from the first call of `kv`. */
 const struct etcd_header *etcd_list_header(const struct etcd_list *l);
-/* Not to be called from `kv`. NULL is fine. */
+/* Cancels a list, which may be NULL. Do not call it from `kv`. */
 void etcd_list_cancel(struct etcd_list *l);
 
 #endif

@@ -55,7 +55,7 @@ void etcd_malformed_conditions(const struct etcd_malformed *m, const char *prefi
 				   "a lease in etcd cannot be read, and its node gets no route: %s",
 				   m->of[i].problem);
 		condition_advise(c, "Correct it, or delete it%s", key[0] ? ":" : "");
-		/* In $'…' a shell reads the escaped characters. */
+		/* A key with escapes is quoted as $'…', in which a shell decodes them. */
 		if (key[0])
 			condition_command(c, "etcdctl del %s'%s%s'", strchr(key, '\\') ? "$" : "",
 					  prefix, key);

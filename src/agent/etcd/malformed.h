@@ -8,9 +8,9 @@
 #include "model/health/condition.h"
 #include "wire/pb.h"
 
-#define ETCD_MALFORMED_MAX 4 /* so many are shown; the others are counted */
+#define ETCD_MALFORMED_MAX 4 /* this many are shown; the others are only counted */
 
-/* Zero is ready to use. */
+/* A zeroed struct is an empty set. */
 struct etcd_malformed {
 	struct {
 		uint64_t hash;	   /* of the key */
@@ -19,14 +19,14 @@ struct etcd_malformed {
 	} of[ETCD_MALFORMED_MAX];
 
 	size_t n;
-	size_t n_more; /* in the last list and since */
+	size_t n_more; /* leases that did not fit, since the last list began */
 };
 
-/* `key`: without the prefix that all leases share. */
+/* Records a malformed lease. `key` is without the prefix that all leases share. */
 void etcd_malformed_put(struct etcd_malformed *m, struct pb_bytes key, const char *problem);
-/* The lease was corrected or deleted. */
+/* Forgets a lease that was corrected or deleted. */
 void etcd_malformed_gone(struct etcd_malformed *m, struct pb_bytes key);
-/* Appends a line for each lease that is shown, with the remedy. */
+/* Adds a condition with the fix for each lease that is shown. */
 void etcd_malformed_conditions(const struct etcd_malformed *m, const char *prefix,
 			       struct conditions *ret);
 

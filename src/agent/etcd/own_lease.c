@@ -13,12 +13,12 @@
 #include "wire/etcd/lease.h"
 
 #define KEY_SIZE      (ETCD_PREFIX_MAX + ETCD_LEASE_KEY_SIZE + 16)
-/* When many nodes start together, some lose this many races in a row. After these they wait for
- * QUICK_RACE_MS at most. */
+/* When many nodes start together, some lose several races for a subnet in a row. The first
+ * QUICK_RACES retries wait at most QUICK_RACE_MS, and later ones use the backoff. */
 #define QUICK_RACES   4
 #define QUICK_RACE_MS 100
 
-/* The stages of our lease: see etcd/own.h. */
+/* The stages of our lease: see own_lease.h. */
 enum stage {
 	STAGE_BUSY,
 	STAGE_OFF,
@@ -52,7 +52,7 @@ struct own_lease {
 	struct own_lease_conf conf;
 	struct netconf net;
 	struct claim wanted;
-	bool have_net; /* false: `net` is the last configuration there was */
+	bool have_net; /* false = `net` is only the last known configuration */
 	bool have_wanted, synced;
 
 	bool held;
@@ -72,7 +72,7 @@ struct own_lease {
 	struct own_key next;	  /* what is being written */
 	char stale_key[KEY_SIZE]; /* is deleted in the same transaction; "" = none */
 	int64_t stale_revision;
-	int64_t seen_revision; /* the newest change of next.key that was seen; it may be ours */
+	int64_t seen_revision; /* the newest seen revision of next.key; it may be our own write */
 	uint64_t asked_ms;     /* when the grant or renewal was sent */
 	struct etcd_txn_reply txn;
 	struct etcd_lease_reply reply;
@@ -80,9 +80,9 @@ struct own_lease {
 	struct etcd_leases leases; /* while listing */
 
 	struct loop_watch *timer;
-	uint64_t retry_ms;   /* no request before */
-	bool waits_for_room; /* …unless some lease is deleted */
-	uint64_t more_ms;    /* no search for an IPv6 subnet before */
+	uint64_t retry_ms;   /* the earliest time of the next request */
+	bool waits_for_room; /* the deletion of any lease ends the wait for retry_ms */
+	uint64_t more_ms;    /* the earliest time of the next search for an IPv6 subnet */
 	unsigned n_races;    /* lost in a row */
 	struct backoff backoff;
 	uint64_t random;
@@ -151,7 +151,8 @@ static void wait_backoff(struct own_lease *o)
 	wait(o, backoff_next_ms(&o->backoff, random_next(o)));
 }
 
-/* A request failed, for a reason that says nothing about our lease. `what` could not be done. */
+/* Handles a failed request that does not affect the ownership of our lease, and schedules a retry.
+ * `what` is the action that failed. */
 static void failed(struct own_lease *o, const char *what, const char *problem)
 {
 	struct err err;
@@ -170,7 +171,7 @@ static void failed(struct own_lease *o, const char *what, const char *problem)
 	kick(o);
 }
 
-/* The lease is no longer ours: choose again, at once. */
+/* Records that the lease is no longer ours, and chooses a subnet again at once. */
 static void lose(struct own_lease *o, const char *problem)
 {
 	char subnet[CIDR_STRLEN];
@@ -184,7 +185,8 @@ static void lose(struct own_lease *o, const char *problem)
 	}
 	o->held = o->yielded = false;
 	o->unwritten[0] = '\0';
-	/* The source reports a missing configuration, and that is the cause. */
+	/* Without a configuration, report nothing here: the source reports that, and it is the
+	 * cause. */
 	if (o->have_net)
 		report_problem(o, OWN_LOST, err.text);
 	o->retry_ms = 0;
@@ -198,8 +200,7 @@ static void schedule_renewal(struct own_lease *o)
 	uint64_t ttl_ms = (uint64_t)o->ttl_s * 1000;
 	uint64_t margin_ms = (uint64_t)o->conf.source->renew_margin_min * 60000;
 
-	/* flannel's margin. A lease that is not much longer than that is renewed after a third of
-	 * its time. */
+	/* Renew at flannel's margin, but not before a third of the TTL has passed. */
 	o->renew_ms = o->granted_ms + ttl_ms - MIN(margin_ms, ttl_ms / 3 * 2);
 }
 
@@ -235,7 +236,7 @@ static void renew(struct own_lease *o)
 
 /* ---- writing ---- */
 
-/* The key was not as we had last seen it. A new list will show what it is. */
+/* Handles a write that failed because the key had changed. It lists the leases again later. */
 static void race_lost(struct own_lease *o)
 {
 	if (!o->held || o->next.lease_id != o->have.lease_id)
@@ -356,9 +357,9 @@ static void key_format(const struct own_lease *o, const struct lease *l, char ke
 	etcd_lease_key_format(l, &t);
 }
 
-/* flannel stops at a key that has an IPv6 subnet if its value has no PublicIPv6. So while this node
- * has no IPv6 address, the one that was published `before` stays. A key without IPv6 subnet needs
- * none. */
+/* Adjusts the IPv6 address and MAC in `l` to its IPv6 subnet. Without such a subnet, both are
+ * cleared. With one, the values published `before` stay while this node has no IPv6 address.
+ * flannel stops at a key that has an IPv6 subnet if its value has no PublicIPv6. */
 static void complete6(struct lease *l, const struct lease *before)
 {
 	if (!cidr_is_set(&l->half[IPV6].subnet)) {
@@ -403,7 +404,7 @@ static void set_next(struct own_lease *o, const struct subnets_choice *c)
 	key_format(o, &o->next.lease, o->next.key);
 }
 
-/* The key exists, and is ours. */
+/* Writes our lease to an existing key that belongs to this node. */
 static void reuse(struct own_lease *o, const struct subnets_choice *c)
 {
 	const struct etcd_key_version *was = &o->leases.versions[c->index];
@@ -442,7 +443,7 @@ static void wait_for_room(struct own_lease *o, enum own_state state, const char 
 	kick(o);
 }
 
-/* We hold no lease. */
+/* Acts on the choice of a subnet while we hold no lease. */
 static void acquire(struct own_lease *o, const struct subnets_choice *c)
 {
 	switch (c->verdict) {
@@ -463,7 +464,7 @@ static void acquire(struct own_lease *o, const struct subnets_choice *c)
 	}
 }
 
-/* We hold a lease of IPv4 alone: it is exchanged for one with both subnets, or stays as it is. */
+/* Replaces our IPv4-only lease by one with both subnets, or keeps it and tries again later. */
 static void extend(struct own_lease *o, const struct subnets_choice *c)
 {
 	if (c->verdict == SUBNETS_CREATE) {
@@ -521,8 +522,8 @@ static void list_leases(struct own_lease *o)
 
 /* ---- what to do next ---- */
 
-/* The network got IPv6 after the lease was taken. A reservation is the operator's, and stays as it
- * is. */
+/* Returns whether the lease needs an IPv6 subnet, because the network got IPv6 after the lease was
+ * acquired. A reservation belongs to the operator, and is never extended. */
 static bool lacks6(const struct own_lease *o)
 {
 	return o->have_net && o->net.enabled[IPV6] &&
@@ -530,7 +531,7 @@ static bool lacks6(const struct own_lease *o)
 	       !cidr_is_set(&o->have.lease.half[IPV6].subnet);
 }
 
-/* What our key has to say. */
+/* Returns the lease that our key should contain. */
 static struct lease lease_to_publish(const struct own_lease *o)
 {
 	struct lease l = o->wanted.lease;
@@ -549,7 +550,7 @@ static bool is_outdated(const struct own_lease *o)
 	return strcmp(value, o->have.value) != 0;
 }
 
-/* Same key, same etcd lease. */
+/* Writes a new value to our key, under the same etcd lease. */
 static void rewrite(struct own_lease *o)
 {
 	o->next = o->have;
@@ -631,8 +632,8 @@ static void yield(struct own_lease *o)
 	report_problem(o, OWN_TAKEN, err.text);
 }
 
-/* Another program wrote our key. An agent writes it under an etcd lease of its own; a person or a
- * script keeps ours, or writes it without one. */
+/* Handles a write to our key by another program. Another agent writes the key under its own etcd
+ * lease. A person or a script keeps our etcd lease, or writes the key without one. */
 static void adopt(struct own_lease *o, const struct etcd_kv *kv)
 {
 	bool same = key_is(o->have.value, kv->value), agent;
@@ -669,7 +670,7 @@ static void adopt(struct own_lease *o, const struct etcd_kv *kv)
 	if (!same || agent) {
 		log_warn("own.overwritten", "key=\"%s\"", o->have.key);
 		o->have.value[0] = '\0';
-		wait_backoff(o); /* if it is another agent, do not write against it at full speed */
+		wait_backoff(o); /* avoids a tight loop of writes against another agent */
 	}
 	kick(o);
 }
@@ -683,8 +684,9 @@ void own_lease_saw(struct own_lease *o, const struct etcd_kv *kv)
 	if (!o->held || !key_is(o->have.key, kv->key))
 		return;
 	o->listed = true;
-	/* In a list the revision may also be lower: etcd was restored from a backup. But a list
-	 * that began before our last write, and any event, may only be late. */
+	/* Detect a write by another program. In a list, a lower revision is a change, too: etcd was
+	 * restored from a backup. But in an event, or in a list that began before our last write, a
+	 * lower revision is only stale data. */
 	if (o->list_revision == o->have.mod_revision ? kv->mod_revision != o->have.mod_revision
 						     : kv->mod_revision > o->have.mod_revision)
 		adopt(o, kv);
@@ -695,7 +697,7 @@ void own_lease_saw_gone(struct own_lease *o, const struct etcd_kv *kv)
 	if (o->step == STEP_WRITING && key_is(o->next.key, kv->key)) {
 		o->seen_revision = kv->mod_revision;
 	} else if (o->step == STEP_WRITING && key_is(o->stale_key, kv->key)) {
-		return; /* our own transaction did it; otherwise that transaction fails */
+		return; /* our transaction deleted it, or else that transaction will fail */
 	} else if (o->held && key_is(o->have.key, kv->key)) {
 		if (kv->mod_revision > o->have.mod_revision)
 			lose(o, "was deleted from etcd, or expired");
@@ -711,7 +713,8 @@ void own_lease_list_begin(struct own_lease *o)
 	o->list_revision = o->held ? o->have.mod_revision : 0;
 }
 
-/* The list that ends did not have our key. A list that began before our last write says nothing. */
+/* Returns whether our key was missing from the list that is ending. A list that began before our
+ * last write proves nothing. */
 static bool is_gone(const struct own_lease *o)
 {
 	return o->held && o->have.mod_revision == o->list_revision && !o->listed &&

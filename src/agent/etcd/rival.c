@@ -3,8 +3,8 @@
 
 #include "os/kernel/flanneld.h"
 
-/* An agent that found the lease in etcd begins with one round, so that the older holder keeps
- * it. */
+/* An agent gives up the lease after this many rounds. One that found the lease in etcd starts its
+ * count at 1, so that the older holder keeps the lease. */
 #define ROUNDS_MAX	  3
 #define ROUND_MS	  5000
 #define WRITE_REPORTED_MS (24 * 3600 * 1000) /* flanneld writes its lease once a day */

@@ -3,7 +3,7 @@
 
 #include "base/log.h"
 
-/* Two keys, each twice, and a value. */
+/* A transaction contains at most two keys, each twice, and one value. */
 #define TXN_SIZE 3000
 
 struct etcd_request *etcd_send_txn(struct etcd_client *c, const struct etcd_txn *txn,

@@ -3,7 +3,7 @@
  *
  *	LIST     the configuration, then all leases at the same revision R
  *	WATCH    both from R + 1
- *		 ─▶ WATCH after a lost connection, each from behind its last revision
+ *		 ─▶ WATCH after a lost connection, each from after its last revision
  *		 ─▶ LIST if revisions were compacted, etcd was restored, or a list is asked for
  *
  * Only the two ranges that flanneld reads are read: a role made for flanneld may permit no more.
@@ -11,18 +11,18 @@
  * as <prefix>/subnets-meta for a broken lease. Here such a key is not read.
  *
  * An etcd is foreign if it has neither a configuration nor the lease that this node holds: it was
- * wiped, or belongs to another cluster. Only that is reported, none of its leases, and nothing is
- * written to it. When it gets a configuration, it is listed again. If there is no configuration but
- * our lease, only the end of the list shows it: a second list then reports the leases.
+ * wiped, or belongs to another cluster. The source then reports the missing configuration but no
+ * leases, and writes nothing. When that etcd gets a configuration, it is listed again. If etcd has
+ * our lease but no configuration, that is known only at the end of the list. A second list then
+ * reports the leases.
  *
  * Before the first list, the last lease of this node is read alone: it names the address by which
  * peers know the node. The agent keeps that address if it can, because leases are found by it.
  *
  * After a lost connection etcd may be another one, or restored from a backup. The header of a watch
  * then has another cluster id, or an older revision. But a member that lags behind has an older
- * revision, too, and etcd's grpc-proxy has no cluster id. In doubt the configuration is read once,
- * which a majority of the members answers, and only that header counts.
- */
+ * revision, too, and etcd's grpc-proxy has no cluster id. So if a header looks suspicious, the
+ * configuration is read once. That read needs a majority of the members, and its header decides. */
 #include "agent/etcd/own_lease.h"
 
 #include <stdio.h>
@@ -47,14 +47,14 @@ struct source {
 
 	struct etcd_list *list;
 	struct etcd_watch *config, *leases;
-	unsigned n_up;		  /* of these two */
+	unsigned n_up;		  /* how many of these two watches have begun */
 	bool doubtful;		  /* this may be another etcd, or a restored one */
 	struct loop_watch *again; /* lists again from the loop, and not within a callback */
 	uint64_t cluster_id;
 	uint64_t reported_store;
 	int64_t revision; /* of the last complete list; 0 = there is none */
 	bool list_wanted;
-	char refused[sizeof(((struct err *)0)->text)]; /* why etcd refuses a watch; "" = not */
+	char refused[sizeof(((struct err *)0)->text)]; /* why a watch is refused; "" = none is */
 	struct etcd_malformed malformed;
 
 	size_t n_listed;
@@ -64,7 +64,7 @@ struct source {
 	bool foreign;	 /* this etcd belongs to another network, or is empty */
 
 	struct ip public_ip[IPV__COUNT]; /* as last published */
-	/* The last lease of this node: the range of its key ("" = unknown, or read already). */
+	/* The key range of this node's last lease; "" = unknown, or already read. */
 	char last_from[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE],
 		last_to[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE];
 	struct lease last;
@@ -101,8 +101,8 @@ static void on_failed(void *arg, const char *problem)
 	reported_send_source(&s->reported);
 }
 
-/* Must be reported before anything that this etcd contains: the saved state may come from another
- * one. */
+/* Reports etcd's cluster id. Call it before reporting any content of this etcd, because the saved
+ * state may come from another cluster. */
 static void report_store(struct source *s, const struct etcd_header *header)
 {
 	struct event ev = {.type = EVENT_STORE, .store.id = header->cluster_id};
@@ -143,7 +143,7 @@ static void take_config(struct source *s, const struct etcd_kv *kv, bool broken)
 		own_lease_net(s->own, net);
 }
 
-/* The key without the prefix that all leases share; empty if it has another prefix. */
+/* Returns the key without the prefix that all leases share; empty if it has another prefix. */
 static struct pb_bytes lease_key(const struct source *s, struct pb_bytes key)
 {
 	const size_t n = strlen(s->keys.leases);
@@ -153,7 +153,7 @@ static struct pb_bytes lease_key(const struct source *s, struct pb_bytes key)
 	return (struct pb_bytes){key.p + n, key.n - n};
 }
 
-/* False: malformed; it was reported, and is to be skipped. */
+/* Decodes a lease. If it is malformed, reports that and returns false; the caller skips it. */
 static bool lease_decode(struct source *s, struct pb_bytes key, const struct etcd_kv *kv,
 			 bool broken, struct lease *ret, struct offer *ret_offer)
 {
@@ -189,8 +189,8 @@ static void report_list_begin(struct source *s)
 	s->list_reported = true;
 }
 
-/* A lease that cannot be read changes nothing: the peer stays as it was. Core must know that the
- * list has it. */
+/* Reports that the list contains a lease that cannot be read, so that core keeps the peer
+ * unchanged. */
 static void report_same(struct source *s, struct pb_bytes key)
 {
 	struct lease l = {0};
@@ -248,7 +248,8 @@ static void report_list_end(struct source *s)
 	report(s, &ev);
 }
 
-/* True: the leases were skipped for lack of a configuration, but ours is among them: list again. */
+/* Finishes a list. Returns true if a second list is needed: the leases were skipped because there
+ * is no configuration, but ours is among them. */
 static bool list_ended(struct source *s)
 {
 	bool held_there = !s->config_seen && own_lease_is_listed(s->own);
@@ -263,7 +264,7 @@ static bool list_ended(struct source *s)
 	return again;
 }
 
-/* False: the list failed, and what follows is under way. */
+/* Returns whether the list succeeded. If not, it has scheduled a new list or left the endpoint. */
 static bool has_listed(struct source *s, enum grpc_code code, const char *problem)
 {
 	s->list = NULL;
@@ -306,7 +307,7 @@ static void on_config_done(void *arg, const struct etcd_header *header, enum grp
 		.arg = s,
 	};
 
-	/* When it heard of the configuration, the agent may have ended the connection. */
+	/* The agent may have closed the connection when it received the configuration. */
 	if (has_listed(s, code, problem) && etcd_client_is_up(s->client))
 		s->list = etcd_list_start(s->client, &leases);
 }
@@ -338,10 +339,11 @@ static void count_restart(struct source *s, enum status_restart reason)
 		s->conf.n_restarts[reason]++;
 }
 
-/* May be called from a list or a watch, so the new list begins later, from the loop. */
+/* Schedules a new list. It begins later, from the event loop, because this function may be called
+ * from a list or a watch. */
 static void list_again(struct source *s, enum status_restart reason, const char *why)
 {
-	if (s->list_wanted) /* the other watch was first */
+	if (s->list_wanted) /* the other watch has already requested it */
 		return;
 	log_info("etcd.list_again", "why=\"%s\"", why);
 	if (etcd_client_is_up(s->client))
@@ -401,7 +403,8 @@ static void on_lease_event(void *arg, const struct etcd_event *ev, bool broken)
 		on_lease_put(s, &ev->kv, broken);
 }
 
-/* The known configuration does not count for this etcd. */
+/* Lists another or a restored etcd. The known configuration is dropped, because it does not apply
+ * there. */
 static void list_other_etcd(struct source *s, const char *why)
 {
 	own_lease_net(s->own, NULL);
@@ -476,7 +479,7 @@ static void on_watch_up(void *arg, const struct etcd_header *header)
 		watches_work(s);
 }
 
-/* Each begins behind the last revision that it has passed on. */
+/* Starts both watches, each after the last revision that it has passed on. */
 static void watches_start(struct source *s)
 {
 	s->n_up = 0;
@@ -495,8 +498,9 @@ static void report_hints(struct source *s, const struct lease *l)
 	reported_hints(&s->reported, &hints);
 }
 
-/* The key of the node's last lease. subnet.env wins over our lease record: flannel writes it, too.
- * It has only the beginning of the key if the lease has an IPv6 subnet. */
+/* Sets the key range of this node's last lease. subnet.env is preferred to our lease record,
+ * because flannel writes it, too. If the lease has an IPv6 subnet, subnet.env gives only a prefix
+ * of the key. */
 static void find_last_key(struct source *s)
 {
 	const struct lease previous = {.half[IPV4].subnet = s->conf.previous};
@@ -537,7 +541,8 @@ static void on_last_done(void *arg, const struct etcd_header *header _unused_, e
 	s->last_from[0] = '\0';
 	if (ip_is_set(&s->last.half[IPV4].public_ip))
 		report_hints(s, &s->last);
-	/* The agent may now use another address, and have ended the connection: on_up() follows. */
+	/* After the hints, the agent may have changed its address and closed the connection.
+	 * on_up() then starts the list. */
 	if (etcd_client_is_up(s->client))
 		list_start(s);
 }
@@ -563,7 +568,7 @@ static void begin(struct source *s)
 		list_start(s);
 }
 
-/* ---- connecting, and life ---- */
+/* ---- connecting, opening and closing ---- */
 
 static void on_up(void *arg)
 {

@@ -12,7 +12,7 @@ struct etcd_watch {
 	struct etcd_watch_conf conf;
 	struct etcd_request *request;
 	int64_t revision;
-	int64_t newest; /* in the message under way; 0 = no event */
+	int64_t newest; /* the newest revision in the current message; 0 = no event */
 	struct etcd_watch_reply reply;
 };
 
@@ -42,7 +42,7 @@ static void on_message(void *arg)
 	const struct etcd_watch_reply *r = &w->reply;
 	const bool notification = w->newest == 0 && !r->created && !r->canceled;
 
-	/* Not earlier: all events of one revision come in one message. */
+	/* Advance the revision only at the end of a message, which has all events of a revision. */
 	w->revision = MAX(w->revision, notification ? r->header.revision : w->newest);
 	w->newest = 0;
 	if (r->compact_revision > 0)

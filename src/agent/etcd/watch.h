@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_ETCD_WATCH_H
 #define AGENT_ETCD_WATCH_H
-/* The changes in a range of keys, from a revision on.
+/* Watches the changes in a range of keys, from a revision on.
  *
- * The watch remembers the last revision that it has passed on, and continues behind it after a lost
+ * The watch remembers the last revision that it has passed on, and continues after it after a lost
  * connection. From time to time etcd says that nothing has changed up to some revision (a progress
  * notification). So the watch can be continued even if nothing changes for long and etcd compacts
  * older revisions.
@@ -22,27 +22,29 @@ struct etcd_watch;
 struct etcd_watch_conf {
 	struct etcd_client *client;
 	const char *from, *to; /* from ≤ key < to; NULL = `from` alone */
-	/* `broken`: see etcd/list.h. The key is empty if not even the key could be read. */
+	/* Called for each change. For `broken`, see etcd/list.h. The key is empty if even it could
+	 * not be read. */
 	void (*event)(void *arg, const struct etcd_event *ev, bool broken);
 	/* The watch has begun. `header` may be a proxy's, and have no cluster id. */
 	void (*up)(void *arg, const struct etcd_header *header);
-	/* etcd no longer has the revisions that are missing. The watch passes on nothing more. */
+	/* Called if etcd has compacted the revisions that the watch needs. No more events
+	 * follow. */
 	void (*compacted)(void *arg);
 	/* etcd refuses the watch. */
 	void (*refused)(void *arg, const char *problem);
 	void *arg;
 };
 
-/* Never NULL. Sends nothing before etcd_watch_start(). */
+/* Creates a watch, and never returns NULL. Sends nothing before etcd_watch_start(). */
 struct etcd_watch *etcd_watch_new(const struct etcd_watch_conf *conf);
-/* NULL is fine. */
+/* `w` may be NULL. */
 void etcd_watch_free(struct etcd_watch *w);
 
 /* The client must be up. Replaces a watch that is under way. */
 void etcd_watch_start(struct etcd_watch *w);
 void etcd_watch_stop(struct etcd_watch *w);
 
-/* The last revision that was passed on; 0 = none yet. */
+/* Set and get the last revision that was passed on; 0 = none yet. */
 void etcd_watch_set_revision(struct etcd_watch *w, int64_t revision);
 int64_t etcd_watch_revision(const struct etcd_watch *w);
 

@@ -19,7 +19,7 @@ struct job {
 	struct etcd_client *client;
 	char key[KEY_SIZE];
 
-	bool there; /* the key exists; then: */
+	bool there; /* the key exists, and the next three fields are valid */
 	int64_t mod_revision, lease_id;
 	struct ip public_ip; /* unset = the value is not a lease */
 	struct etcd_range_reply range;
