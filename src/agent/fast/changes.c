@@ -4,7 +4,7 @@
 #include "os/clock.h"
 #include "os/fast/captures.h"
 
-#define PAUSE_MS       100 /* between two notifications of one kind; and until a plugin is done */
+#define PAUSE_MS       100 /* between reads of one kind of notification; lets a CNI plugin finish */
 /* The pause between two reads of link notifications. It is short, because tcpdump starts to capture
  * about 10 ms after it turns promiscuous mode on. */
 #define LINKS_PAUSE_MS 5
@@ -37,7 +37,8 @@ void changes_poll_in(struct fast_agent *f, uint64_t ms)
 	loop_timer_about(f->look_timer, f->look_ms, ms == LOOK_IDLE_MS ? ms : 0);
 }
 
-/* Returns whether packets are using the fast path. Only they cause frequent checks for captures. */
+/* Returns whether packets are using the fast path. For the shortcut, a recent check for captures
+ * shows that, because only traffic causes frequent checks. */
 static bool is_busy(const struct fast_agent *f)
 {
 	return (f->grants && f->grants->n_granted) ||

@@ -50,7 +50,8 @@ struct fast_agent *fast_agent_new(const struct opts *o, enum fast_level level, i
 {
 	const struct levels_flags flags = flags_of(o);
 	const bool is_known = level != FAST_LEVEL_UNKNOWN;
-	/* After a typo, the corrected key may ask for any level. */
+	/* If the level is unknown, as after a typo, load everything: the corrected key may select
+	 * any level. */
 	const struct levels loaded = levels_choose(flags, is_known ? level : FAST_LEVEL_FLOW_CACHE);
 	const bool may_skip =
 		o->kube_subnet_mgr ? flags.shortcut != LEVELS_GIVEN_OFF : loaded.shortcut;
@@ -131,7 +132,8 @@ static void stop(struct fast_agent *f)
 	f->runs = false;
 }
 
-/* Changes the next program. After the last one, it stops all work if no level is on. */
+/* Attaches or detaches the next program. After the last one, it stops all work if no level is
+ * on. */
 static void on_attach_timer(void *arg)
 {
 	struct fast_agent *f = arg;
@@ -140,8 +142,8 @@ static void on_attach_timer(void *arg)
 		stop(f);
 }
 
-/* Reads the interfaces, and decides again. With iptables-legacy, which sends no notifications, it
- * also has the firewall read. */
+/* Reads the interfaces, and decides again what each level may do. With iptables-legacy, which sends
+ * no notifications, it also schedules a read of the firewall rules. */
 static void look(void *arg)
 {
 	struct fast_agent *f = arg;
@@ -260,7 +262,7 @@ void fast_agent_new_rules(struct fast_agent *f)
 		rules_read_soon(f);
 }
 
-/* ---- for people ---- */
+/* ---- status output ---- */
 
 void fast_agent_status(const struct fast_agent *f, struct fast_status *ret)
 {

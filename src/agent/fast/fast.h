@@ -14,18 +14,20 @@
 
 struct fast_agent;
 
-/* Loads the programs if a flag asks for them, or if the ConfigMap could; otherwise it returns NULL.
- * The flow cache takes memory, so it is loaded only if a flag or the ConfigMap's `level` asks now.
- * Call it before the sandbox. `packet_fd` is the agent's own packet socket, or -1. */
+/* Loads the programs if a flag enables them, or if the ConfigMap could do so later. Otherwise
+ * returns NULL. The flow cache takes memory, so it is loaded only if a flag or the ConfigMap's
+ * `level` enables it now. Call it before the sandbox is entered. `packet_fd` is the agent's own
+ * packet socket, or -1. */
 struct fast_agent *fast_agent_new(const struct opts *o, enum fast_level level, int packet_fd);
 /* Returns whether the kernel has accepted the programs. */
 bool fast_agent_is_loaded(const struct fast_agent *f);
-/* Connects it to the event loop and the planner, which it borrows. */
+/* Sets the event loop and the planner, which are borrowed. */
 void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *pl);
 /* Detaches the programs, and leaves conntrack in a state in which all connections survive. */
 void fast_agent_free(struct fast_agent *f);
 
-/* Applies the ConfigMap's level, where no flag is given. `problem` says why it is invalid. */
+/* Applies the ConfigMap's level, unless a flag overrides it. `problem` says why the level is
+ * invalid. */
 void fast_agent_set_level(struct fast_agent *f, enum fast_level level, const char *problem);
 /* Pauses the fast path if a packet capture runs, and otherwise lets it continue. */
 void fast_agent_check_captures(struct fast_agent *f);
@@ -47,7 +49,7 @@ struct fast_agent_flow {
 	unsigned long long n_packets;
 };
 
-/* Reads the next flow from that output, for commands. Returns false at the end. */
+/* Reads the next flow from the output of fast_agent_tell(). Returns false at the end. */
 bool fast_agent_next_flow(FILE *told, struct fast_agent_flow *ret);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_FAST_IMPL_H
 #define AGENT_FAST_IMPL_H
-/* What the files of this folder share. Each calls only those that follow it in README.md. */
+/* What the files of this folder share. Each file calls only the files that README.md lists after
+ * it. */
 
 #include "agent/fast/fast.h"
 #include "core/fast/grants.h"
@@ -28,7 +29,7 @@ struct fast_attachment {
 	int fd;
 };
 
-/* Names the first rule that is an obstacle, for each level. */
+/* For each level, a message about the first firewall rule that prevents it. */
 struct fast_named {
 	struct err cache, shortcut;
 };
@@ -41,14 +42,14 @@ struct fast_agent {
 	struct levels_flags flags;
 	bool external; /* --fast-path-external */
 	uint32_t busy_packets;
-	struct levels asked; /* by the flags and the ConfigMap */
+	struct levels asked; /* the levels that the flags and the ConfigMap enable */
 	struct err key_problem;
 	struct fast_node node; /* once the planner knows it */
 	bool has_node, runs;
 	struct loop_watch *news;
 	int packet_fd; /* borrowed */
 	bool captured;
-	uint64_t checked_ms; /* for captures */
+	uint64_t checked_ms; /* the time of the last check for captures */
 
 	/* attach.c and changes.c */
 	struct arena arena; /* of `inventory` */
@@ -57,27 +58,27 @@ struct fast_agent {
 	struct fast_attachment *attached;
 	size_t n_attached, attached_room;
 	struct loop_watch *look_timer, *attach_timer, *count_timer;
-	uint64_t look_ms;    /* when it is due */
+	uint64_t look_ms;    /* when the next read of the interfaces is due */
 	uint64_t counted_ms; /* when the ports' counters were read */
 	struct err look_problem;
 	struct fast_listener listeners[INVENTORY_NEWS__COUNT];
 
 	/* rules.c */
 	enum links_obstacle rules;
-	struct fast_named named, *shared; /* the reader writes the second */
+	struct fast_named named, *shared; /* `shared` is written by the child `reader` */
 	struct child *reader;
 	struct loop_watch *rules_timer;
 	bool rules_changed;
-	unsigned n_failed;	/* readers in a row */
-	uint64_t read_ms;	/* not before */
-	uint64_t cpu_before_ms; /* child_cpu_ms() */
+	unsigned n_failed;	/* consecutive failures of `reader` */
+	uint64_t read_ms;	/* the earliest time of the next read */
+	uint64_t cpu_before_ms; /* child_cpu_ms() before `reader` started */
 
 	/* flows.c */
 	struct grants *grants; /* NULL unless the flow cache is loaded */
 	struct nlsock conntrack;
 	uint8_t rx[NLSOCK_RX_BYTES];
 	struct loop_watch *visit_timer;
-	uint64_t visit_ms; /* when it is due */
+	uint64_t visit_ms; /* when the next visit is due */
 	size_t next_flow;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 
@@ -89,7 +90,7 @@ struct fast_agent {
 	struct loop_watch *answers[2 * IPV__COUNT], *proof_timer;
 };
 
-/* Returns whether the flow cache is asked for, and loaded. */
+/* Returns whether the flow cache is enabled and loaded. */
 static inline bool fast_agent_caches(const struct fast_agent *f)
 {
 	return f->asked.flow_cache && f->grants;
@@ -98,7 +99,7 @@ static inline bool fast_agent_caches(const struct fast_agent *f)
 enum fast_check {
 	FAST_CHECK_IF_OLD,
 	FAST_CHECK_NOW,
-	FAST_CHECK_STARTING, /* a link has changed, so one may be about to begin */
+	FAST_CHECK_STARTING, /* an interface has changed, so a capture may be about to start */
 };
 
 /* rules.c: finds a rule that must see every packet. */
@@ -108,14 +109,16 @@ void rules_stop(struct fast_agent *f);
 
 /* attach.c: decides again what each level may do, after interfaces or rules have changed. */
 void attach_choose(struct fast_agent *f);
-/* Detaches or attaches one program, or returns false. It sets `attach_timer` after a pause, because
- * each change blocks the agent, and every other program that changes interfaces. */
+/* Detaches or attaches one program. Returns false if there is nothing to do. It schedules the next
+ * change on `attach_timer` after a pause, because each change blocks the agent, and every other
+ * program that changes interfaces. */
 bool attach_change_one(struct fast_agent *f);
-/* Reads the ports' counters, for `count_timer`. A port may then be busy or idle. */
+/* Reads the ports' counters, and decides which ports are busy. It is the callback of
+ * `count_timer`. */
 void attach_count_packets(void *arg);
 void attach_stop(struct fast_agent *f);
 
-/* flows.c: gives and withdraws grants, and tends conntrack. */
+/* flows.c: gives and withdraws grants, and adjusts their conntrack entries. */
 void fast_flows_start(struct fast_agent *f);
 /* Handles a busy flow, or FAST_NEWS_VISIT. Call fast_flows_go_on() after a batch of them. */
 void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news);
@@ -129,16 +132,18 @@ void fast_flows_stop(struct fast_agent *f);
 void shortcut_start(struct fast_agent *f);
 /* Writes into the table what the shortcut may skip. Call links_choose() first. */
 void shortcut_choose(struct fast_agent *f, enum links_obstacle rules);
-/* Begins to prove the busy peer that a FAST_NEWS_PEER names. */
+/* Starts the probes for the proof of a busy peer, which `news` (FAST_NEWS_PEER) names. */
 void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news);
 void shortcut_status(const struct fast_agent *f, struct shortcut_status *ret);
 void shortcut_stop(struct fast_agent *f);
 
 /* changes.c: opens or closes the sockets for notifications. */
 void changes_listen(struct fast_agent *f, bool on);
-/* Turns notifications of routes and neighbours on while packets use the fast path, and else off. */
+/* Subscribes to route and neighbour notifications while packets use the fast path, and unsubscribes
+ * otherwise. */
 void changes_watch_routes(struct fast_agent *f);
-/* Ends all permits if a packet capture runs, and otherwise extends the shortcut's time. */
+/* Ends all permits if a packet capture runs. Otherwise lets the shortcut work for another
+ * second. */
 void changes_check_captures(struct fast_agent *f, enum fast_check how);
 /* Schedules reading the interfaces again, in `ms` at the latest. */
 void changes_poll_in(struct fast_agent *f, uint64_t ms);

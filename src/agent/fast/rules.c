@@ -56,7 +56,8 @@ static int unreadable(const struct fw_eval_answer *a, struct err *err)
 		       TEXT_ESCAPED(a->chain), a->family, TEXT_ESCAPED(a->table));
 }
 
-/* Returns bits of enum links_obstacle, or -errno, and names each level's first such rule. */
+/* Finds the rules that must see every packet, and describes the first one for each level in
+ * f->shared. Returns bits of enum links_obstacle, or -errno. */
 static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct err *err)
 {
 	struct ip addresses[2][IPV__COUNT] = {0};
@@ -89,8 +90,8 @@ static int find_watchers(struct fast_agent *f, struct fw_eval *fw_eval, struct e
 	return (int)found;
 }
 
-/* Reads the firewall in the child, and returns the obstacles. Those of a level that is off
- * are assumed instead of searched. */
+/* Reads the firewall in the child, and returns the obstacles. For a level that is off, it skips the
+ * search and reports an obstacle. */
 static int read_rules(void *arg, struct err *err)
 {
 	struct fast_agent *f = arg;
@@ -123,7 +124,7 @@ static void on_read(void *arg, int code, const struct err *err)
 	f->reader = NULL;
 	f->read_ms = loop_now_ms(f->loop) + (code < 0 ? RETRY_MS : PAUSE_MS) +
 		     PAUSE_SHARE * (child_cpu_ms() - f->cpu_before_ms);
-	/* Rules that change while they are read get a second try. */
+	/* Ignore a single failure, because the rules may have changed while they were read. */
 	f->n_failed = code < 0 ? f->n_failed + 1 : 0;
 	if (f->n_failed > 1) {
 		assume_obstacles(f, err->text);

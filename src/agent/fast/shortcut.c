@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells the programs what the shortcut may skip, and sends the probes of core/fast/proofs.h. */
+/* Configures what the shortcut may skip, and sends the probes of core/fast/proofs.h. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +17,7 @@ static struct shortcut_table *table_of(const struct fast_agent *f)
 
 /* ---- probes ---- */
 
-/* Sends the two probes of a proof, which may be NULL. One that cannot be sent counts as
+/* Sends the two probes of a proof, which may be NULL. A probe that cannot be sent counts as
  * unanswered. */
 static void send_probes(struct fast_agent *f, const struct proof *proof)
 {
@@ -180,7 +180,7 @@ void shortcut_stop(struct fast_agent *f)
 	free(TAKE_PTR(f->proofs));
 }
 
-/* ---- for people ---- */
+/* ---- status output ---- */
 
 static void explain(const struct fast_agent *f, struct text *t)
 {
