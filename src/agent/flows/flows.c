@@ -22,14 +22,14 @@
 #define SLICE_US      1000
 #define PAUSE_SHARE   100 /* the next round waits this multiple of the last one's CPU time */
 #define PAUSE_MIN_MS  4000
-#define PAUSE_MAX_MS  25000 /* conntrack forgets an answer over UDP after 30 s */
+#define PAUSE_MAX_MS  25000 /* conntrack forgets an answered UDP flow after 30 s */
 #define FIRST_MS      500
 #define SAVE_MS	      600000
 #define PODS_LATE_MS  60000
 #define RELIST_MIN_MS 300000
 #define RELIST_MAX_MS (6 * 3600000)
-#define ROOM_PERCENT  75 /* below it, Pods that did not fit are listed again */
-#define FAILURES_MIN  3	 /* of rounds, before the status shows them: the table may be in repair */
+#define ROOM_PERCENT  75 /* below this usage, Pods that did not fit are listed again */
+#define FAILURES_MIN  3	 /* failed rounds until the status shows them; a repair may be running */
 
 struct flows_agent {
 	struct flows_agent_conf conf;
@@ -44,8 +44,8 @@ struct flows_agent {
 		STEP_WALK
 	} step;
 
-	struct flows_conf wanted; /* when the round began */
-	int family;		  /* that is being counted */
+	struct flows_conf wanted; /* the desired configuration when the round began */
+	int family;		  /* the IP family that is being counted */
 	struct list_elements list;
 	struct flows_walk *walk;
 	uint64_t n_missed, cpu_us;
@@ -59,7 +59,7 @@ struct flows_agent {
 	uint64_t listed_ms, relist_wait_ms;
 
 	uint64_t saved_ms;
-	uint64_t save_ms; /* not before */
+	uint64_t save_ms; /* the earliest time of the next save */
 	struct child *child;
 	struct err save_problem;
 };

@@ -3,7 +3,7 @@
 #define AGENT_FLOWS_FLOWS_H
 /* Records flow history: reads the kernel's counters and conntrack in slices, watches Pods, and
  * saves the result (docs/design/flow-history.md). It exists only while flow history is on, and all
- * functions but the first accept NULL. */
+ * functions except flows_agent_new() accept NULL. */
 
 #include <stdio.h>
 
@@ -15,18 +15,19 @@ struct netpol;
 struct flows_agent_conf {
 	struct loop *loop;
 	const struct planner *planner;
-	const struct netpol *netpol; /* it decides how much memory is left */
+	const struct netpol *netpol; /* flow history gets the memory that policies leave */
 	const char *state_dir;
-	const struct source_ops *source_ops; /* with watch_pods() */
+	const struct source_ops *source_ops; /* must have watch_pods() */
 	struct source *source;
 };
 
-/* Loads the saved history. All but `conf` is borrowed. Never NULL. */
+/* Starts recording, and loads the saved history. `conf` is copied, and what it points to is
+ * borrowed. Never returns NULL. */
 struct flows_agent *flows_agent_new(const struct flows_agent_conf *conf);
-/* Saves the history. Call it before the source is closed. */
+/* Saves the history, and frees `f`. Call it before the source is closed. */
 void flows_agent_free(struct flows_agent *f);
 
-/* Gives up the memory that policies need. Call it after each event. */
+/* Shrinks the history if policies need its memory. Call it after each event. */
 void flows_agent_follow(struct flows_agent *f);
 /* Records a packet that policies have dropped, or would have. */
 void flows_agent_denied(struct flows_agent *f, const struct netpol_packet *packet, bool enforced);

@@ -12,7 +12,7 @@
 
 void flows_store_print(const struct ledger *l, FILE *out);
 int flows_store_save(const struct ledger *l, const char *state_dir, struct err *err);
-/* Skips damaged lines, and logs their number. */
+/* Loads the history. Skips damaged lines, and logs their number. */
 void flows_store_load(struct ledger *l, const char *state_dir);
 
 #endif
