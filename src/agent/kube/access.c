@@ -10,7 +10,6 @@
 #include "wire/proxy.h"
 #include "wire/server_url.h"
 
-/* Where a pod has its token and CA (k8s.io/client-go, rest/config.go). */
 #define ARENA_BYTES (8 << 20) /* kubeconfig_decode() copies 4 MiB at most */
 #define EXAMPLE	    "https://10.0.0.1:6443"
 #define PORT_WORDS                                                                 \
@@ -18,7 +17,7 @@
 	"run without --disable-http2-serving"
 #define WITHOUT_FILES .ca_file = "", .cert_file = "", .key_file = ""
 
-/* Of kubeadm, cloud providers, k3s and RKE2. */
+/* The kubelet's kubeconfig with kubeadm, cloud providers, k3s and RKE2. */
 static const char *const kubelet_configs[] = {
 	"/etc/kubernetes/kubelet.conf",
 	"/var/lib/kubelet/kubeconfig",
@@ -44,8 +43,9 @@ static bool has_endpoint(const struct kube_access *a, const char *host, uint16_t
 	return false;
 }
 
-/* `whence`: where the address comes from, for the name. Texts are put into `arena`; the caller
- * fills tls. NULL = the server is in the list already. */
+/* Adds an endpoint, with its strings in `arena`. The caller fills its `tls`. `whence` is the origin
+ * of the address, for the endpoint's name. Returns NULL if the server is already in the list, or
+ * the list is full. */
 static struct kube_endpoint *add_endpoint(struct kube_access *a, struct arena *arena,
 					  const struct server_url *u, const char *whence)
 {
@@ -100,7 +100,8 @@ static int decode_file(const char *path, struct arena *arena, struct kubeconfig 
 	return r;
 }
 
-/* The data in the kubeconfig, if there are any; *ret_file then becomes their name for messages. */
+/* Returns PEM data that is embedded in the kubeconfig. If there is any, sets *ret_file to its name
+ * for messages. */
 static struct tls_pem pem_of(struct kube_access *a, const char *path, const char *key,
 			     const struct kubeconfig_data *data, const char **ret_file)
 {
@@ -310,7 +311,7 @@ void kube_access_look_again(struct kube_access *a)
 	}
 }
 
-/* The server that the node's kubelet uses. A kubeconfig that cannot be read is skipped. */
+/* Adds the server that the node's kubelet uses. A kubeconfig that cannot be read is skipped. */
 static void add_kubelets(struct load *l)
 {
 	for (const char *const *path = l->host->kubelet_configs; *path; path++) {

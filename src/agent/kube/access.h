@@ -7,8 +7,8 @@
  *	--kube-api-url alone  that URL, without credentials
  *	neither               in a pod: KUBERNETES_SERVICE_HOST and _PORT, the mounted token and CA
  *
- * In a pod there are several endpoints, tried in this order. The agent makes the network that the
- * first one needs, so it must also start without it.
+ * In a pod there are several endpoints, tried in this order. The first one may need the pod
+ * network, which the agent sets up. So the agent must be able to start without that endpoint.
  *
  *	1. the address of the service
  *	2. the server in the kubeconfig of the node's kubelet: its address alone, no credentials
@@ -18,10 +18,9 @@
  * pods can use has that name in its certificate: the address of the service (kubeadm, k3s, the API
  * server's own certificate), or the name of a load balancer that somebody has set there.
  *
- * Loden uses no proxy, whatever HTTPS_PROXY says. Over http:// it sends no credentials, as
- * client-go: others on the network could read them. No secret is logged, or part of an error
- * message.
- */
+ * Loden uses no proxy, whatever HTTPS_PROXY says. Like client-go, it sends no credentials over
+ * http://, because others on the network could read them. No secret is logged, or part of an error
+ * message. */
 
 #include "agent/kube/exec.h"
 #include "agent/kube/servers.h"
@@ -36,7 +35,8 @@
 #define KUBE_ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
 #define KUBE_ENDPOINTS_MAX	(1 + KUBE_SERVERS_MAX + 1)
-/* "Bearer " and a token: 1 kB in a pod, up to 12 kB if it contains groups. */
+/* Room for "Bearer " and a token. A token has 1 kB in a pod, and up to 12 kB if it contains
+ * groups. */
 #define KUBE_AUTHORIZATION_SIZE 16384
 
 struct kube_endpoint {
@@ -46,7 +46,7 @@ struct kube_endpoint {
 	struct ip ip;	       /* unset = the host is a name */
 	const char *zone;      /* the link of a link-local address; "" = none */
 	uint16_t port;
-	const char *path; /* of the server's URL, in front of each request's path: "", "/k8s/c-1" */
+	const char *path; /* the URL's path, a prefix for each request: "", "/k8s/c-1" */
 	bool with_tls;
 	/* Only with TLS: */
 	struct tls_conf tls;
@@ -66,17 +66,17 @@ enum kube_auth {
 struct kube_access {
 	struct kube_endpoint endpoints[KUBE_ENDPOINTS_MAX];
 	size_t n_endpoints;	    /* > 0 */
-	size_t n_fixed;		    /* without the remembered ones, which come last */
-	const char *state_dir;	    /* where they are remembered; NULL = they are not: no pod */
-	struct err servers_trouble; /* with that file; "" = none */
+	size_t n_fixed;		    /* endpoints without the remembered servers, which come last */
+	const char *state_dir;	    /* where servers are remembered; NULL outside a pod */
+	struct err servers_trouble; /* the problem with the file of those servers; "" = none */
 	const char *from;	    /* for messages: the path of the kubeconfig; "" = none */
 	const char *proxy;	    /* the setting that names a proxy; "" = there is none */
 
 	enum kube_auth auth;
 	const char *token_file;
-	struct kubeconfig config; /* texts are "" if there is none */
-	/* The last token that could be read; which version of the file it is from; what is wrong
-	 * with the file now. */
+	struct kubeconfig config; /* its strings are "" without a kubeconfig */
+	/* The last token that could be read, the version of the file that it came from, and the
+	 * file's current problem. */
 	char *token;
 	struct file_id token_id;
 	struct err token_trouble;
@@ -90,54 +90,54 @@ struct kube_access {
 	void (*changed)(void *arg);
 	void *arg;
 
-	struct arena arena;	 /* all texts above, except: */
-	struct arena remembered; /* those of remembered servers */
+	struct arena arena;	 /* holds all strings above, except those of remembered servers */
+	struct arena remembered; /* holds the strings of remembered servers */
 };
 
-/* Where things are: the environment and the usual paths, or what a test says. */
+/* The environment and the paths to read. Tests replace the usual ones. */
 struct kube_host {
 	char *const *environment;
 	const char *account_dir;	    /* of token and ca.crt */
-	const char *const *kubelet_configs; /* NULL behind the last */
+	const char *const *kubelet_configs; /* NULL-terminated */
 };
 
-/* Reads the configuration; connects to nothing. 0; or -errno, and `err` names the flag, variable or
- * file. Free `ret` when nothing borrows from it any more; not after an error. Only the files that
- * the endpoints' tls and `token_file` name are read again later; for a changed kubeconfig or
- * environment, load again. */
+/* These read the configuration, and connect to nothing. They return 0, or -errno with the flag,
+ * variable or file in `err`. After a success, call kube_access_fini() once nothing borrows from
+ * `ret`. Only the endpoints' TLS files and `token_file` are read again later. If the kubeconfig or
+ * the environment changes, load again. */
 int kube_access_from_opts(const struct opts *o, struct kube_access *ret, struct err *err);
 int kube_access_load(const struct opts *o, const struct kube_host *host, struct kube_access *ret,
 		     struct err *err);
 void kube_access_fini(struct kube_access *a);
-/* To be called when no endpoint works and nothing borrows them: reads the remembered servers
- * again. */
+/* Reads the remembered servers again. Call it when no endpoint works, and nothing borrows the
+ * endpoints. */
 void kube_access_look_again(struct kube_access *a);
 /* Logs what is dangerous in the configuration. */
 void kube_access_warn(const struct kube_access *a);
 
 /* If the kubeconfig names a credential plugin (KUBE_AUTH_EXEC), runs `exec` now, and again before
- * each answer expires. Calls `changed` from the loop when the client certificate is another one:
- * only a new connection uses it. Both are borrowed until kube_access_fini(). Without a plugin
- * nothing happens. */
+ * each answer expires. Calls `changed` from the loop when the client certificate has changed,
+ * because only a new connection uses it. `exec` and `loop` are borrowed until kube_access_fini().
+ * Without a plugin nothing happens. */
 void kube_access_start(struct kube_access *a, struct kube_exec *exec, struct loop *loop,
 		       void (*changed)(void *arg), void *arg);
-/* False = the credential plugin has given no credentials yet: a connection would be useless. `ret`
- * gets the reason. */
+/* Returns false if the credential plugin has given no valid credentials yet, so that a connection
+ * would be useless. `ret` then gets the reason. */
 bool kube_access_is_ready(const struct kube_access *a, struct text *ret);
-/* The server has answered 401: reads the token's file again, and runs the plugin again. */
+/* Reads the token file again, and runs the plugin again. Call it after status 401. */
 void kube_access_renew(struct kube_access *a);
 
-/* The value of the header "authorization"; "" = none. A token's file is read again if it has
+/* Returns the value of the "authorization" header; "" = none. A token file is read again if it has
  * changed. If that fails, the last token is used. */
 void kube_access_authorization(struct kube_access *a, char ret[KUBE_AUTHORIZATION_SIZE]);
 
-/* The server has answered 401 or 403: appends which credentials were sent, and what to do. Appends
- * nothing for other codes. */
+/* For status 401 or 403, appends which credentials were sent, and what to do. Appends nothing for
+ * other codes. */
 void kube_access_explain(const struct kube_access *a, unsigned http_status, struct text *ret);
-/* No endpoint works: appends that a proxy is set and not used, if so. */
+/* If a proxy is configured, appends that Loden does not use it. Call it when no endpoint works. */
 void kube_access_explain_proxy(const struct kube_access *a, struct text *ret);
 
-/* Does it fit into a header, and is it one word? */
+/* Returns whether the token fits into a header, and is one word of printable ASCII. */
 bool kube_access_is_token(const char *token);
 
 #endif

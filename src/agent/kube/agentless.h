@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_AGENTLESS_H
 #define AGENT_KUBE_AGENTLESS_H
-/* Nodes on which neither Loden nor flannel has ever published a lease. Most clusters have none.
- * Zero is ready to use. */
+/* Nodes on which neither Loden nor flannel has ever published a lease. Most clusters have none. A
+ * zeroed struct is an empty set. */
 
 #include "base/text.h"
 #include "model/health/condition.h"
@@ -18,11 +18,11 @@ struct kube_agentless {
 	size_t n;
 };
 
-/* `name` NULL: the Node has an agent now, or is gone. O(n). */
+/* Adds a Node. If `name` is NULL, removes it: the Node has an agent now, or is gone. O(n). */
 void kube_agentless_put(struct kube_agentless *t, uint64_t id, const char *name);
 /* Forgets all, and frees the memory. */
 void kube_agentless_clear(struct kube_agentless *t);
-/* Adds one condition if there are any. */
+/* Adds one condition if there are Nodes without an agent. */
 void kube_agentless_report(const struct kube_agentless *t, struct conditions *ret);
 
 #endif

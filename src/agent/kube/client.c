@@ -14,7 +14,8 @@
 #define HTTP_OK_MIN	   200
 #define HTTP_OK_MAX	   299
 #define HTTP_UNAUTHORIZED  401
-/* Answers arrive interleaved, and each may be in the middle of an object of megabytes. */
+/* The memory limit for partly read objects. Answers arrive interleaved, and each may be in the
+ * middle of an object of megabytes. */
 #define PARTIAL_BYTES	   (3 << 20)
 #define SMALL_OBJECT_BYTES (32 << 10)
 
@@ -205,8 +206,8 @@ static void explain_refusal(struct kube_request *request, struct text *ret)
 		text_add(ret, " %s", s->reason);
 	if (s->message[0])
 		text_add(ret, ": %s", s->message);
-	/* An API server does not redirect. A portal or a proxy does, and the address could be
-	 * anybody's. */
+	/* An API server does not redirect, but a portal or a proxy does. The redirect is not
+	 * followed, because its target could be anybody's. */
 	if (request->location[0])
 		text_add(ret,
 			 "; it redirects to \"%s\", which an API server does not do: set the API "

@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_CLIENT_H
 #define AGENT_KUBE_CLIENT_H
-/* Requests to the Kubernetes API server, over a connection that is always kept up (os/net/dial.h).
+/* Sends requests to the Kubernetes API server, over a persistent connection (os/net/dial.h).
  *
  * An answer is read while it arrives (wire/kube/read.h), and passed on object by object. Each
- * request asks for the token, so that a new token is used at once.
+ * request fetches the current token, so that a new token is used at once.
  *
  * If a server does not answer, the connection ends and the next endpoint is tried. A request waits
- * for KUBE_CLIENT_SILENCE_S; a list of all Nodes as long as the API server allows. A watch may be
- * silent until its end, because bookmarks are optional; PING finds a dead connection.
+ * for KUBE_CLIENT_SILENCE_S. A list of all Nodes waits as long as the API server allows. A watch
+ * may be silent until its end, because bookmarks are optional; PING finds a dead connection.
  *
- * An answer 429 is no failure. The caller waits for kube_busy_wait_ms(), and sends the request
+ * Status 429 is not a failure. The caller waits for kube_busy_wait_ms(), and sends the request
  * again over the same connection. A request also ends with that status if its object does not fit
- * into memory beside those that older requests are reading.
- */
+ * into memory beside those that older requests are reading. */
 
 #include "agent/kube/access.h"
 #include "base/backoff.h"
@@ -24,7 +23,8 @@
 
 #define KUBE_CLIENT_SILENCE_S 30
 #define KUBE_LIST_SILENCE_S   65 /* kube-apiserver --request-timeout: 1 min */
-/* A watch ends by its timeoutSeconds. The rest is for a server that forgets it. */
+/* The server ends a watch after its timeoutSeconds. The extra 60 s detect a server that does
+ * not. */
 #define KUBE_WATCH_MAX_S      600
 #define KUBE_WATCH_SILENCE_S  (KUBE_WATCH_MAX_S + 60)
 #define KUBE_PATH_SIZE	      1024 /* the longest path has a namespace and two names */
@@ -68,7 +68,7 @@ void kube_client_fail(struct kube_client *c, const char *problem);
 
 /* How a request ended. All borrowed. */
 struct kube_answer {
-	bool ok;		   /* 2xx, and complete; of a watch: the server has ended it */
+	bool ok;		   /* 2xx and complete; for a watch: the server has ended it */
 	struct kube_status status; /* if not ok; code 0 = the server has not answered */
 	const char *problem;	   /* one line; "" if ok */
 };
@@ -83,12 +83,13 @@ struct kube_request_conf {
 	bool watch;
 	bool is_custom; /* a 429 may mean that the CRD is not ready, so it does not count as busy */
 	unsigned silence_s; /* the longest silence; 0 = KUBE_CLIENT_SILENCE_S */
-	/* The server begins to answer, with 2xx. May be NULL. */
+	/* Called when the server begins an answer with status 2xx. May be NULL. */
 	void (*begun)(void *arg);
-	/* Each object in the answer. `err` says what is wrong with a KUBE_READ_BAD. May be NULL. */
+	/* Called for each object in the answer. `err` says what is wrong with a KUBE_READ_BAD. May
+	 * be NULL. */
 	void (*item)(void *arg, enum kube_read_type type, const struct kube_read *r,
 		     const struct err *err);
-	/* Gets the answer as it comes, instead of `item`, if it is 2xx. May be NULL. */
+	/* If set, receives the raw bytes of a 2xx answer, and `item` is not called. May be NULL. */
 	void (*data)(void *arg, const void *bytes, size_t n);
 	/* Called once, unless the request is cancelled; the request is freed then. */
 	void (*done)(void *arg, const struct kube_answer *answer);
@@ -114,8 +115,9 @@ static inline uint64_t kube_busy_wait_ms(const struct kube_status *s, struct bac
 
 #define KUBE_BUSY_SHORT_MS 4000
 
-/* The same for a request of one object, but at most KUBE_BUSY_SHORT_MS longer than the server asks
- * for. Such a request is cheap, and a client that waits much longer than others gets no turn. */
+/* Like kube_busy_wait_ms(), for a request of one object. It waits at most KUBE_BUSY_SHORT_MS longer
+ * than the server demands. Such a request is cheap, and a client that waits much longer than others
+ * would starve. */
 static inline uint64_t kube_busy_short_wait_ms(const struct kube_status *s, struct backoff *b,
 					       uint64_t *random)
 {

@@ -3,7 +3,7 @@
 #define AGENT_KUBE_CRD_H
 /* Finds out in which version the API server has ClusterNetworkPolicies. It reads the discovery
  * documents of their group and of its versions, so the answer does not depend on the agent's
- * ClusterRole. After a failure it asks again. */
+ * ClusterRole. It retries after a failure. */
 
 #include "agent/kube/client.h"
 #include "wire/kube/netpol_discovery.h"
@@ -13,7 +13,7 @@
 enum kube_crd_answer {
 	KUBE_CRD_MISSING,
 	KUBE_CRD_SERVED,	/* in a version that Loden knows */
-	KUBE_CRD_OTHER_VERSION, /* only in others, such as `other_version` */
+	KUBE_CRD_OTHER_VERSION, /* only in unknown versions, such as `other_version` */
 	KUBE_CRD_FORBIDDEN,	/* the agent may not read the discovery documents */
 };
 
@@ -29,15 +29,18 @@ struct kube_crd {
 	struct loop_watch *timer;
 	struct kube_request *request;
 	uint64_t wait_ms;
-	struct kube_netpol_discovery_versions left; /* to request, last first; none = the group */
+	/* The versions that are still to be requested, from last to first. If there are none, the
+	 * group's document is requested. */
+	struct kube_netpol_discovery_versions left;
 	struct arena arena;
 	char *body; /* in `arena` */
 	size_t n_body, room;
 };
 
-/* Asks after `ms`. */
+/* Starts the discovery after `ms`. */
 void kube_crd_ask(struct kube_crd *c, uint64_t ms);
-/* The same after twice the last wait, but from 1 s to `max_wait_ms`. */
+/* Starts the discovery after twice the last wait, which is at least 1 s and at most
+ * `max_wait_ms`. */
 void kube_crd_ask_later(struct kube_crd *c);
 /* To be called before the client is freed. */
 void kube_crd_fini(struct kube_crd *c);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The credentials of agent/kube/access.h while the agent runs: they change, and can be refused. */
+/* Keeps the credentials of agent/kube/access.h up to date, and explains why they were refused. */
 #include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -10,8 +10,8 @@
 #include "base/hash.h"
 #include "base/log.h"
 
-/* The credential plugin is run again this long before its answer expires, but waits for
- * EXEC_PAUSE_S at least. */
+/* The credential plugin runs again EXEC_EARLY_S before its answer expires, but at least
+ * EXEC_PAUSE_S after its last run. */
 #define EXEC_EARLY_S 60
 #define EXEC_PAUSE_S 30
 
@@ -73,8 +73,8 @@ static int read_token(struct kube_access *a, struct err *err)
 	return 0;
 }
 
-/* The id is taken before the file is read: if the file changes in between, it is read again next
- * time. */
+/* Returns the token, and reads its file again if that has changed. The file's id is taken before
+ * the read, so a change in between causes another read next time. */
 static const char *fresh_token(struct kube_access *a)
 {
 	const struct file_id id = file_identify(a->token_file);
@@ -89,8 +89,8 @@ static const char *fresh_token(struct kube_access *a)
 
 /* ---- the credential plugin ---- */
 
-/* For new connections. The texts are valid until the next answer, which replaces them here. True =
- * the certificate is another one. */
+/* Sets the plugin's client certificate for new connections, and returns whether it has changed. The
+ * strings of `c` are borrowed until the next answer, which replaces them here. */
 static bool use_certificate(struct kube_access *a, const struct exec_credential *c)
 {
 	const char *whose = kube_exec_name(a->exec);
@@ -220,8 +220,8 @@ void kube_access_authorization(struct kube_access *a, char ret[KUBE_AUTHORIZATIO
 
 /* ---- what went wrong ---- */
 
-/* A plugin is started with the agent, so one that was added to the kubeconfig since is not
- * there. */
+/* Returns whether the kubeconfig names a credential plugin that cannot be run, because it was added
+ * after the agent's start. */
 static bool lacks_plugin(const struct kube_access *a)
 {
 	return a->auth == KUBE_AUTH_EXEC && !a->exec;

@@ -9,7 +9,7 @@
 #include "core/status/announce.h"
 #include "wire/kube/patch.h"
 
-#define BODY_SIZE      4096 /* the longest problem, six characters for each byte, and 600 */
+#define BODY_SIZE      4096 /* the longest problem at six characters for each byte, plus 600 */
 #define HTTP_FORBIDDEN 403
 #define HTTP_NOT_FOUND 404 /* there is no Event to end */
 
@@ -17,7 +17,7 @@ struct kube_events {
 	struct kube_events_conf conf;
 	struct announce announce;
 	bool synced;
-	bool forbidden; /* was logged */
+	bool forbidden; /* a 403 has been logged */
 	struct kube_request *request;
 	struct loop_watch *timer;
 };

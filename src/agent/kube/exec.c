@@ -27,8 +27,8 @@ struct kube_exec {
 
 /* ---- how the plugin is run ---- */
 
-/* The data, or else the file's content. If the file cannot be read, the TLS connection will report
- * it. */
+/* Returns the CA data that is embedded in the kubeconfig, or else the content of the CA file. If
+ * the file cannot be read, the TLS connection will report it. */
 static struct kubeconfig_data ca_of(const struct kubeconfig *c, struct arena *a)
 {
 	struct kubeconfig_data ca = c->ca_data;
@@ -51,8 +51,8 @@ static bool is_named(const char *variable, const char *name)
 	return strncmp(variable, name, n) == 0 && variable[n] == '=';
 }
 
-/* The agent's variables, those that the kubeconfig sets, and KUBERNETES_EXEC_INFO; each name
- * once. */
+/* Returns the plugin's environment: the agent's variables, overridden by those that the kubeconfig
+ * sets and by KUBERNETES_EXEC_INFO. */
 static char *const *environment_of(const struct kubeconfig *c, struct arena *a)
 {
 	const struct kubeconfig_data ca = ca_of(c, a);

@@ -12,7 +12,7 @@ struct kube_fetch {
 	struct kube_fetch_conf conf;
 	struct wanted *queue; /* owned */
 	size_t n, room;
-	struct kube_request *request; /* for the first of them */
+	struct kube_request *request; /* for the first Node in the queue */
 	struct loop_watch *timer;
 	bool waiting; /* for the timer */
 	struct backoff backoff;

@@ -17,9 +17,9 @@ struct kube_fetch_conf {
 	struct kube_client *client;
 	uint64_t seed;
 	void (*node)(void *arg, const struct kube_node *n);
-	/* A Node that is malformed; one line. */
+	/* Called for a malformed Node. `problem` is one line. */
 	void (*bad)(void *arg, const struct kube_node *n, const char *problem);
-	/* The queue is empty again. */
+	/* Called when the queue has become empty. */
 	void (*idle)(void *arg);
 	void *arg;
 };
@@ -31,12 +31,12 @@ struct kube_fetch *kube_fetch_new(const struct kube_fetch_conf *conf);
 /* To be called before the client is freed. NULL is fine. */
 void kube_fetch_free(struct kube_fetch *f);
 
-/* The client must be up. Does nothing if the Node is in the queue. The answer is not older than
- * `version`. */
+/* Queues a Node, unless it is already in the queue. The answer is not older than `version`. The
+ * client must be up. */
 void kube_fetch_add(struct kube_fetch *f, const char *name, const char *version,
 		    uint64_t spread_ms);
 size_t kube_fetch_n(const struct kube_fetch *f);
-/* Empties the queue; calls nobody. */
+/* Empties the queue, without calling any callback. */
 void kube_fetch_clear(struct kube_fetch *f);
 
 #endif

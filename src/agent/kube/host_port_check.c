@@ -25,7 +25,7 @@ struct host_port_check {
 	struct loop_watch *timer;
 	struct child *child;
 	struct host_port_rule *rules; /* shared with the child; NULL before the first check */
-	bool is_hurried;	      /* since the child has started */
+	bool is_hurried;	      /* a check was requested after the child started */
 	uint64_t earliest_ms, cpu_before_ms;
 };
 
@@ -41,7 +41,8 @@ static void load(struct host_port_check *c)
 	free(bytes);
 }
 
-/* Writes the file if it has changed. After an error only the next agent knows less. */
+/* Writes the file if it has changed. Errors are ignored: the next agent then only misses which
+ * ports had rules. */
 static void save(const struct host_port_check *c, struct arena *a)
 {
 	const struct host_ports *ports = &c->pods->host_ports;

@@ -6,7 +6,7 @@
 
 #include "agent/source.h"
 
-/* In the state directory: a line with the id of each port that has had a rule. */
+/* A file in the state directory. It has a line with the id of each port that has had a rule. */
 #define HOST_PORT_CHECK_NAME "hostports-seen"
 
 struct host_port_check;
@@ -14,7 +14,8 @@ struct host_port_check;
 /* Loads which ports had rules under the last agent. Borrows what `conf` points to. */
 struct host_port_check *host_port_check_new(const struct source_conf *conf);
 void host_port_check_free(struct host_port_check *c);
-/* Checks soon. Call it when a pod with host ports has changed, or all Pods are current. */
+/* Schedules a check soon. Call it when a pod with host ports has changed, or when the list of Pods
+ * has become current. */
 void host_port_check_hurry(struct host_port_check *c);
 
 #endif

@@ -49,7 +49,8 @@ static void on_written(void *arg, int code, const struct err *err)
 		log_warn("kube.servers_not_kept", "why=\"%s\"", err->text);
 }
 
-/* The servers of this answer first, then those in the file. True: the file has to be written. */
+/* Fills l->servers with the servers of this answer, and then those in the file. Returns whether the
+ * file has to be written. */
 static bool merge(struct kube_learn *l)
 {
 	struct kube_server known[KUBE_SERVERS_MAX];

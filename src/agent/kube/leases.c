@@ -15,17 +15,17 @@
 #include "model/reach.h"
 #include "wire/kube/lease.h"
 
-/* Up to so many Nodes are fetched one by one, even if they are most of the cluster. */
+/* Up to this many Nodes are fetched one by one, even if they are most of the cluster. */
 #define FETCHES_MIN	 16
-/* The rate of all agents of a cluster together when a Node joins. */
+/* The request rate of all agents of a cluster together, when they fetch a Node that has joined. */
 #define FETCHES_PER_MS	 10
 #define LIMIT_KUBE_NODES 65536
 
 struct asked {
 	uint64_t id;
-	bool has_changed; /* since it was asked for */
+	bool has_changed; /* since kube_leases_ask_ready() first named the Node */
 	bool needs_fetch;
-	char version[KUBE_VERSION_SIZE]; /* the oldest that may be fetched */
+	char version[KUBE_VERSION_SIZE]; /* the oldest resourceVersion that a fetch may return */
 };
 
 struct kube_leases {
@@ -35,7 +35,7 @@ struct kube_leases {
 
 	bool watching;	 /* a watch continues the list */
 	bool listing;	 /* until the end of the list is reported */
-	bool list_ended; /* only Nodes that are to be fetched are missing */
+	bool list_ended; /* the list is read; only queued fetches are missing */
 	bool listed_once;
 
 	struct kube_fetch *fetch;
@@ -75,7 +75,7 @@ static const struct cidr *first_subnet(const struct lease *l)
 }
 
 /* Returns whether no other node may have the lease's address. With WireGuard, nodes behind NAT can
- * share one. The planner reports the others. */
+ * share an address, and the planner reports the duplicates that are not allowed. */
 static bool has_unique_ip(const struct lease *l)
 {
 	return ip_is_set(first_ip(l)) && l->backend != BACKEND_WIREGUARD &&
@@ -200,7 +200,7 @@ static void put(struct kube_leases *t, struct kube_known *k, const struct lease 
 	struct event ev = {.type = EVENT_LEASE_PUT, .put = {l, offer}};
 	bool told = cidr_is_set(&l->half[IPV4].subnet), told6 = cidr_is_set(&l->half[IPV6].subnet);
 
-	if (k->told != told || k->told6 != told6) /* another key */
+	if (k->told != told || k->told6 != told6) /* the lease's key has changed */
 		report_key(t, EVENT_LEASE_GONE, k);
 	k->told = told;
 	k->told6 = told6;
@@ -263,9 +263,9 @@ static void prefer_derived(struct kube_known *k, const struct kube_node *n)
 	k->derived = true;
 }
 
-/* Updates the Node's derived IPv6 subnet, which unlike a podCIDR can change or end. The whole Node
- * is then fetched, because its IPv6 podCIDR is forgotten, and its metadata could not be checked
- * against it. */
+/* Updates the Node's derived IPv6 subnet, which unlike a podCIDR can change or be withdrawn. In
+ * that case the whole Node is fetched: its IPv6 podCIDR is no longer known, so its metadata could
+ * not be checked against it. */
 static void take_derived(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	const struct cidr derived = kube_lease_derived(&n->anns);
@@ -290,8 +290,8 @@ static void relist_on_overlap(struct kube_leases *t, const struct kube_known *k)
 		kube_watch_relist(t->watch, KUBE_WATCH_FULL, t->nodes.known.n);
 }
 
-/* Uses the podCIDRs that the Node's metadata repeat. If they contradict what is known, the whole
- * Node is fetched instead: a kubelet may write its Node's metadata, so they prove nothing. */
+/* Uses the copy of the podCIDRs in the Node's metadata. If the copy contradicts what is known, the
+ * whole Node is fetched instead. A kubelet may write its Node's metadata, so they prove nothing. */
 static void take_metadata_cidrs(struct kube_leases *t, struct kube_known *k,
 				const struct kube_node *n)
 {
@@ -504,7 +504,8 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	if (k->derived)
 		l.ipv6_key = LEASE_KEY_USED;
 	l.relay_confirmed = publishes_relay(t, &l) && kube_lease_node_has(n, &t->relay);
-	/* The Node's status.addresses may confirm the relay, now or after a later change. */
+	/* While the relay is unconfirmed, fetch the whole Node at each change, because its
+	 * status.addresses may confirm the relay. */
 	if (!publishes_relay(t, &l) || l.relay_confirmed) {
 		k->anns = anns;
 	} else if (n->metadata_only) {

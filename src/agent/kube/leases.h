@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_LEASES_H
 #define AGENT_KUBE_LEASES_H
-/* All Nodes as leases: listed, watched, and reported as they arrive.
+/* Lists and watches all Nodes, and reports each as a lease when it arrives.
  *
  * A Node has 13 kB, its metadata 1.4 kB, and each kubelet writes its Node every few minutes. So
  * only metadata are watched. They do not contain the podCIDRs. But podCIDRs never change, and are
- * remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). Whole Nodes
- * are listed only by an agent that knows none, and a Node that has joined is fetched unless its
- * metadata repeat its podCIDRs (kube_lease_metadata_cidrs()).
+ * remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). An agent
+ * lists whole Nodes if it knows none yet. A Node that has joined is fetched, unless its metadata
+ * contain a copy of its podCIDRs (kube_lease_metadata_cidrs()).
  *
- * The end of a list is reported when the podCIDRs of all its Nodes are known. Earlier, core would
- * delete routes that are still needed.
- */
+ * The end of a list is reported when the podCIDRs of all its Nodes are known. If it were reported
+ * earlier, core would delete routes that are still needed. */
 
 #include "agent/kube/watch.h"
 #include "agent/reported.h"
@@ -26,7 +25,8 @@ struct kube_leases_conf {
 	struct reported *reported;
 	/* Called for a Node whose lease cannot be read. `problem` is one line. */
 	void (*bad)(void *arg, const char *problem);
-	/* All leases are reported, and changes will be. Called for each list and each watch. */
+	/* Called when all leases are reported and the watch runs, after each list and each new
+	 * watch. */
 	void (*complete)(void *arg);
 	void *arg;
 };
@@ -47,10 +47,10 @@ void kube_leases_net(struct kube_leases *t, const struct netconf *net);
 /* Sets our own lease, as our Node has it. kube_leases_conditions() reports other Nodes with the
  * same address, VTEP MAC or podCIDR. */
 void kube_leases_self(struct kube_leases *t, const struct lease *l);
-/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show it, so each is
- * fetched now, if its name is known, and at each change. Ready counts only after a change: its
- * kubelet makes one every five minutes, or else the node controller reports that the updates have
- * stopped. */
+/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show it, so each Node is
+ * fetched now, if its name is known, and at each change. A Node is reported as Ready only after it
+ * has changed, because its condition may be stale. Its kubelet changes it every five minutes, or
+ * else the node controller reports that the updates have stopped. */
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 /* Returns the number of Nodes, with or without an agent; 0 until the first list has ended. */
 size_t kube_leases_cluster_size(const struct kube_leases *t);

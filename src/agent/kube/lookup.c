@@ -9,8 +9,8 @@
 #define ENTRIES_MAX	    64
 #define REFRESH_MS	    30000
 #define EXPIRE_MS	    60000 /* another pod may have the address by then */
-/* A token bucket, in ms. The API server has an index for spec.nodeName. Without that field it
- * scans all Pods. */
+/* Requests are limited by a token bucket, with costs in ms. A request without spec.nodeName costs
+ * more: the API server has an index for that field, and otherwise scans all Pods. */
 #define BURST_MS	    12000
 #define REQUEST_MS	    500
 #define INDEXED_MS_PER_NODE 1
@@ -22,7 +22,9 @@ struct entry {
 	struct ip ip;
 	uint64_t asked_ms;
 	bool pending;
-	bool whole_node; /* the second try: status.podIP has only one address of a dual-stack pod */
+	/* A second try lists all Pods of the node, because status.podIP has only one address of a
+	 * dual-stack pod. */
+	bool whole_node;
 	char node[KUBE_NAME_SIZE];
 	char name[NETPOL_NAMESPACE_SIZE + NETPOL_NAME_SIZE];
 };
@@ -109,7 +111,7 @@ static void ask_next(struct kube_lookup *l)
 						 });
 }
 
-/* The entry of the address, or else the oldest. */
+/* Returns the entry of the address, or else the oldest entry. */
 static struct entry *find(struct kube_lookup *l, const struct ip *ip)
 {
 	struct entry *oldest = l->entries;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_LOOKUP_H
 #define AGENT_KUBE_LOOKUP_H
-/* Finds the name of a pod that is not watched, by its address. It is only shown to people: no
- * verdict depends on it. Requests are rate-limited and sent one at a time, and answers cached. */
+/* Finds the name of a pod that is not watched, by its address. The name is only displayed, and no
+ * verdict depends on it. Requests are rate-limited and sent one at a time. Answers are cached. */
 
 #include "agent/kube/client.h"
 
@@ -13,8 +13,9 @@ struct kube_lookup *kube_lookup_new(struct loop *loop, struct kube_client *clien
 /* To be called before the client is freed. */
 void kube_lookup_free(struct kube_lookup *l);
 
-/* "shop/web", borrowed until the next call; "" = unknown; NULL = it is being looked up.
- * `node` is the Node whose podCIDR has the address; "" = its name is not known. */
+/* Returns the pod with this address as "shop/web", borrowed until the next call; "" = unknown; NULL
+ * = the lookup is under way. `node` is the Node whose podCIDR has the address; "" = its name is not
+ * known. */
 const char *kube_lookup_pod(struct kube_lookup *l, const struct ip *ip, const char *node,
 			    size_t n_nodes);
 

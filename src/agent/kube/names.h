@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_NAMES_H
 #define AGENT_KUBE_NAMES_H
-/* The names of some Nodes, for people. The names of thousands would take too much memory. So those
- * of the first Nodes are kept, and then those that somebody has asked for. Such a name is known
- * from the next change of its Node on, and a kubelet makes one every five minutes.
+/* Caches the names of some Nodes, for messages. The names of thousands would take too much memory.
+ * So the cache starts with the first Nodes, and replaces them by those that kube_names_ask()
+ * requests. A requested name is learned at the next change of its Node, which a kubelet makes every
+ * five minutes.
  *
- * Zero is ready to use. */
+ * A zeroed struct is an empty cache. */
 
 #include <stddef.h>
 #include <stdint.h>
@@ -15,16 +16,16 @@
 struct kube_names {
 	struct kube_name {
 		uint64_t id;	/* kube_uid_id(); 0 = free */
-		uint64_t asked; /* n_asked at that time; 0 = never */
+		uint64_t asked; /* n_asked at the last request; 0 = never requested */
 		char *name;	/* owned; NULL = not known yet */
 	} of[KUBE_NAMES_MAX];
 
 	uint64_t n_asked;
 };
 
-/* `name` NULL: the Node is gone. */
+/* Stores a name if it was requested or there is room. If `name` is NULL, forgets the Node. */
 void kube_names_put(struct kube_names *t, uint64_t id, const char *name);
-/* "" = not known yet. Borrowed until the next call. */
+/* Returns a Node's name, borrowed until the next call; "" = not known yet. */
 const char *kube_names_ask(struct kube_names *t, uint64_t id);
 void kube_names_fini(struct kube_names *t);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_NODES_H
 #define AGENT_KUBE_NODES_H
-/* The podCIDRs of each Node, by its UID: a watch of metadata does not have them.
+/* Stores the podCIDRs of each Node by its UID, because a watch of metadata does not have them.
  *
  * The API server refuses to change podCIDRs, and a recreated Node has another UID. So podCIDRs stay
  * right once they are known, also over restarts of the agent.
@@ -11,17 +11,17 @@
 #include "model/lease.h"
 #include "model/reach.h"
 
-#define KUBE_VERSIONS 16 /* of Loden, in one cluster; further ones count as unknown */
+#define KUBE_VERSIONS 16 /* different Loden versions in a cluster; more count as unknown */
 
 struct kube_known {
 	uint64_t id;		     /* kube_uid_id(), never 0 */
 	uint64_t anns;		     /* kube_anns_hash() of what was reported last; 0 = nothing */
 	struct cidr subnet, subnet6; /* both unset = not known yet */
-	bool whole : 1;		     /* both are as the Node has them, though one may be unset */
-	bool from_metadata : 1;	     /* both are as the Node's metadata say */
-	bool derived : 1; /* except that `subnet6` is kube_lease_derived(), and no podCIDR */
-	bool refetch : 1; /* such a subnet has ended, and the IPv6 podCIDR is not known */
-	bool told : 1, told6 : 1; /* which of them were reported as part of a lease */
+	bool whole : 1;		     /* both subnets come from the whole Node; one may be unset */
+	bool from_metadata : 1;	     /* both subnets come from the Node's metadata */
+	bool derived : 1;	     /* `subnet6` is from kube_lease_derived(), not a podCIDR */
+	bool refetch : 1;	  /* the derived subnet is gone, and the IPv6 podCIDR is unknown */
+	bool told : 1, told6 : 1; /* `subnet`, `subnet6` was reported as part of a lease */
 	bool listed : 1;	  /* by the list that is being read */
 	uint8_t version;	  /* kube_nodes_version() */
 	uint32_t ip_sum, mac_sum; /* hashes of the last reported address and MAC; 0 = none */

@@ -28,7 +28,7 @@ struct own_node {
 
 	bool have_node;
 	struct kube_node node;
-	char unreadable[sizeof(((struct err *)0)->text)]; /* why it cannot be read; "" = it can */
+	char unreadable[sizeof(((struct err *)0)->text)]; /* the read error; "" = none */
 
 	struct rival rival;
 	bool held;
@@ -36,7 +36,7 @@ struct own_node {
 	char problem[500];  /* as last reported; "" = none */
 
 	bool ready_known, ready;
-	uint64_t unready_ms; /* since when */
+	uint64_t unready_ms; /* when the node became unready */
 	/* What is wrong, also if the node is ready; "" = nothing. */
 	char wrong[sizeof(((struct kube_condition *)0)->message)];
 	char told[sizeof(((struct kube_condition *)0)->message)]; /* as last written */
@@ -45,17 +45,17 @@ struct own_node {
 	size_t n_nodes;
 
 	const char *new_pods; /* to be written, borrowed; NULL = nothing */
-	bool tells_new_pods;  /* the last request has all of them */
+	bool tells_new_pods;  /* the last request contains the current `new_pods` */
 
 	struct kube_request *request;
 	char patched[KUBE_VERSION_SIZE]; /* version of the Node when `request` was sent */
 	uint64_t what;			 /* hash of what `request` writes */
-	uint64_t taken; /* hash of the last patch that succeeded; 0 = the Node was right since */
+	uint64_t taken; /* hash of the last successful patch; 0 = the Node has been correct since */
 	struct loop_watch *timer;
 	bool lease_differs;		   /* the Node lacks annotations that peers need */
 	char failure[CONDITION_TEXT_SIZE]; /* of the last patch; "" = it succeeded */
 	uint64_t failed_ms;
-	uint64_t retry_ms; /* no request before */
+	uint64_t retry_ms; /* the earliest time of the next request */
 	struct backoff backoff;
 	uint64_t random;
 };
@@ -103,7 +103,8 @@ static void on_patched_node(void *arg, enum kube_read_type type, const struct ku
 	(void)err;
 	if (type != KUBE_READ_ITEM)
 		return;
-	/* Lists and watches come from the server's cache, the answer to a patch from its etcd. */
+	/* Lists and watches come from the server's cache, but the answer to a patch comes from
+	 * etcd. So an older version here means that etcd is behind the cache. */
 	if (kube_version_is_older(r->node.resource_version, o->patched)) {
 		log_warn("kube.beneath",
 			 "why=\"the API server shows newer Nodes than its etcd has: if etcd was "
@@ -113,8 +114,8 @@ static void on_patched_node(void *arg, enum kube_read_type type, const struct ku
 	own_node_saw(o, &r->node);
 }
 
-/* Logs a failed patch, and schedules the next try. `status` is the server's answer; NULL = it did
- * not refuse. */
+/* Logs a failed patch, and schedules the next try. `status` is the server's answer; NULL = the
+ * server accepted the patch. */
 static void back_off(struct own_node *o, const struct kube_status *status, const char *how,
 		     const char *why)
 {
@@ -179,9 +180,9 @@ static void patch(struct own_node *o, uint64_t what, const char *body)
 						      });
 }
 
-/* Returns whether the published derived subnet stays although the planner does not use it yet. If
- * the saved state lacks it, as after a crash or a rollback, the planner gets it back with the list
- * of leases. Peers must keep their routes meanwhile. */
+/* Returns whether to keep the published derived subnet, although the planner does not use it yet.
+ * The saved state may lack it, as after a crash or a rollback. The planner then gets it back with
+ * the list of leases, and peers must keep their routes meanwhile. */
 static bool keeps_derived(const struct own_node *o, const struct lease *l)
 {
 	const struct cidr published = kube_lease_derived(&o->node.anns);
@@ -232,13 +233,14 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 	bits = kube_anns_differ(&want, &o->node.anns);
 	if (keeps_derived(o, l))
 		bits &= ~KUBE_ANN_BIT(KUBE_ANN_IPV6_SUBNET);
-	/* Only the annotation with the podCIDRs is missing. Peers know the podCIDRs of such a node
-	 * already, so that is worth no patch. */
+	/* Send no patch if only the annotation with the podCIDRs is missing, because peers already
+	 * know the podCIDRs of such a node. */
 	if (!(bits & ~cidrs_bit) && !(o->node.anns.present & cidrs_bit))
 		return false;
 	if (!bits)
 		return false;
-	/* Peers reach the node without Loden's own annotations. */
+	/* The lease does not depend on Loden's own annotations, because peers reach the node
+	 * without them. */
 	o->lease_differs =
 		bits & ~cidrs_bit & ~KUBE_ANN_BIT(KUBE_ANN_VERSION) & ~KUBE_ANN_BIT(KUBE_ANN_ALSO);
 	if (!o->lease_differs)
@@ -248,8 +250,8 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 	return true;
 }
 
-/* Publishes the new pods, and returns true if they needed a patch. Later pods are in the next
- * one. */
+/* Publishes the new pods, and returns true if they needed a patch. Pods that are added meanwhile go
+ * into the next patch. */
 static bool patch_new_pods(struct own_node *o)
 {
 	char body[KUBE_PATCH_SIZE];
@@ -286,7 +288,7 @@ static bool condition_is_right(const struct own_node *o, bool unavailable)
 		return false;
 	if (!unavailable && is_quiet(o))
 		return !ours;
-	if (strcmp(c->reason, QUIET_REASON) == 0) /* it stays until there is a problem to tell */
+	if (strcmp(c->reason, QUIET_REASON) == 0) /* keep it until there is a problem to report */
 		return !o->tell || !o->wrong[0];
 	return ours ? message_is_right(o) : !unavailable;
 }
@@ -329,7 +331,8 @@ static bool patch_condition(struct own_node *o)
 
 /* ---- our lease ---- */
 
-/* Checks the family that the network needs; the other one may be missing. */
+/* Appends a problem to `t` if the podCIDR of the leading family is missing or outside the network.
+ * The other family may be missing. */
 static void check_leading(const struct own_node *o, const struct lease *l, struct text *t)
 {
 	bool v6 = netconf_leads6(&o->net);
@@ -409,7 +412,8 @@ static void work(struct own_node *o)
 	char words[sizeof(o->problem)] = "";
 	struct lease l;
 
-	/* Requests fail before own_node_synced() is called, and that may change the status. */
+	/* Check the client, too: when the connection is lost, requests fail before
+	 * own_node_synced() is called. That may change the status, which calls this function. */
 	if (!kube_client_is_up(o->conf.client))
 		return;
 	if (!o->synced || o->request || now_ms(o) < o->retry_ms)
@@ -458,7 +462,7 @@ void own_node_publish(struct own_node *o, const struct claim *c)
 {
 	if (o->have_publish && claim_eq(&o->publish, c))
 		return;
-	/* The planner may have set the IPv6 subnet aside, so report even the same lease again. */
+	/* The planner may have dropped the IPv6 subnet, so report even an unchanged lease again. */
 	if (c->lease.ipv6_key != o->publish.lease.ipv6_key)
 		o->lease = (struct lease){0};
 	o->have_publish = true;
@@ -497,7 +501,7 @@ void own_node_tell(struct own_node *o, bool lacks_events)
 
 void own_node_saw(struct own_node *o, const struct kube_node *n)
 {
-	/* The watch still shows the Node as it was before our last patch. */
+	/* Ignore an older version: the watch may still show the Node from before our last patch. */
 	if (n && o->have_node && strcmp(n->uid, o->node.uid) == 0 &&
 	    kube_version_is_older(n->resource_version, o->node.resource_version))
 		return;
@@ -600,8 +604,8 @@ void own_node_synced(struct own_node *o, bool synced)
 	o->synced = synced;
 	if (!synced) {
 		kube_client_cancel(TAKE_PTR(o->request));
-		/* The next server may have been restored from a backup: then its older Node is the
-		 * right one. */
+		/* Forget the version, so that an older Node is accepted. The next server may have
+		 * been restored from a backup. */
 		o->node.resource_version[0] = '\0';
 	}
 	work(o);

@@ -21,7 +21,8 @@ struct kube_own_pods {
 	char selector[KUBE_NAME_SIZE + 100];
 };
 
-/* Reads both kinds of notifications together, so that no creation is recorded after its veth. */
+/* Reads both kinds of notifications together, so that the creation of a network namespace is never
+ * recorded after the creation of its veth. */
 static void on_netns(void *arg, int fd _unused_)
 {
 	struct kube_own_pods *p = arg;
@@ -33,7 +34,8 @@ static void on_netns(void *arg, int fd _unused_)
 		node_pods_netns_connected(p->pods);
 }
 
-/* Starts the watch. Outside a pod, its directory may exist only after the first sandbox. */
+/* Starts watching network namespaces, unless that is already done. Outside a pod, their directory
+ * may exist only after the first pod sandbox. */
 static void watch_netns(struct kube_own_pods *p)
 {
 	if (p->created || !netns_watch_open(&p->netns))

@@ -8,7 +8,8 @@
 
 struct kube_own_pods;
 
-/* Returns NULL if the agent needs no Pods; the other functions accept that. All is borrowed. */
+/* Returns NULL if the agent needs no Pods; the other functions accept NULL. The arguments are
+ * borrowed. */
 struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client);
 /* To be called before the client is freed. */
 void kube_own_pods_free(struct kube_own_pods *p);

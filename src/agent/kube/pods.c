@@ -6,7 +6,8 @@
 #include "agent/kube/watch.h"
 #include "wire/kube/netpol.h"
 
-/* One edit of the ConfigMap makes all agents list at once. */
+/* Large clusters spread their lists over time, because one edit of the ConfigMap makes all agents
+ * list at once. */
 #define SMALL_CLUSTER_NODES 100
 #define JITTER_MS_PER_NODE  60
 

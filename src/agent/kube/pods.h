@@ -12,7 +12,7 @@ struct kube_pods;
 /* `calls` is copied. Never NULL. */
 struct kube_pods *kube_pods_new(const struct source_conf *conf, struct kube_client *client,
 				const struct source_pods *calls);
-/* To be called before the client is freed. NULL is fine in these three. */
+/* These three functions accept NULL. Call kube_pods_free() before the client is freed. */
 void kube_pods_free(struct kube_pods *p);
 void kube_pods_up(struct kube_pods *p, size_t n_nodes);
 void kube_pods_lost(struct kube_pods *p);

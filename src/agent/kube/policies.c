@@ -20,7 +20,8 @@
 
 #define STALE_MS 10000
 
-/* A resumed watch that has expired gets status 410 within this time, and lists by itself. */
+/* The least delay before a list confirms a resumed watch. If that watch has expired, it gets status
+ * 410 within this time, and lists by itself. */
 #define CONFIRM_MIN_MS	  1000
 #define CONFIRM_SPREAD_MS 4000
 
@@ -40,15 +41,15 @@ struct one {
 	char path[NETPOL_NAMESPACE_SIZE + 60], selector[KUBE_NAME_SIZE + 150 + APART_SELECTOR_SIZE];
 	bool has_begun; /* its first list has begun */
 	bool is_listed; /* its first list has ended */
-	bool was_lost;	/* with the connection, and it has not been resumed yet */
+	bool was_lost;	/* the connection was lost, and the watch has not been resumed yet */
 	bool is_side;
 	struct netpol_apart apart; /* the namespaces that its selector leaves out */
 	bool refused, forbidden;
 	char refusal[400];
 	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
-	bool dropped;  /* the same, but follow() frees all of this */
+	bool dropped;  /* like `outdated`, but follow() frees this whole struct */
 
-	/* Of ClusterNetworkPolicies: */
+	/* Only for ClusterNetworkPolicies: */
 	struct kube_crd crd;
 	bool is_old;	      /* the older version of the API is tried */
 	unsigned n_not_found; /* API versions in a row that got status 404 */
@@ -106,8 +107,8 @@ static void report(struct one *one, struct netpol_news news)
 		p->conf->fn(p->conf->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 }
 
-/* Drops the watches of the namespaces that this cluster-wide list covers. They could overtake the
- * list, which would then undo their events. */
+/* Drops the watches of the namespaces that this cluster-wide list covers. Such a watch could be
+ * ahead of the list, and the list would then undo its events. */
 static void take_over_namespaces(struct one *all)
 {
 	for (size_t i = all->apart.n; i-- > 0;) {
@@ -325,9 +326,9 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	else
 		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
-	if (one->resource.is_custom && one->forbidden) /* 403 also comes without the CRD */
+	if (one->resource.is_custom && one->forbidden) /* a missing CRD can cause 403, too */
 		kube_crd_ask(crd_of(one), 0);
-	else if (one->is_side) /* pods of other namespaces must not wait for it */
+	else if (one->is_side) /* only log it: other namespaces' pods must not wait */
 		log_refusal(one);
 	else
 		warn_of_refusal(one);
@@ -393,7 +394,8 @@ static uint64_t spread_ms(const struct one *one)
 
 static uint64_t jitter_ms(const struct one *one)
 {
-	/* This node's Pods come from an index, and each new pod needs them. */
+	/* No jitter if a pod waits, or for this node's Pods. The server lists those from an index,
+	 * and each new pod needs them. */
 	if (one->p->wanted.pod_waits || one->kind == NETPOL_OWN_POD)
 		return 0;
 	if (one->kind == NETPOL_CLUSTER_POLICY) /* they are few, and listed after each watch */
@@ -401,12 +403,13 @@ static uint64_t jitter_ms(const struct one *one)
 	return spread_ms(one);
 }
 
-/* Schedules a list beside a watch that resumes after a lost connection. If etcd was restored from a
- * backup meanwhile, and has passed the watch's version again, no event shows what has changed. */
+/* Schedules a list in addition to a watch that resumes after a lost connection. etcd may have been
+ * restored from a backup meanwhile. If its revision has passed the watch's version again, no event
+ * shows what has changed. */
 static void confirm_by_list(struct one *one)
 {
 	const uint64_t random = hash_bytes(one->p->conf->seed, &one->kind, sizeof(one->kind));
-	/* The watch adds its jitter, which is all or nothing of the spread. */
+	/* Subtract the jitter, because the watch adds it. It is either the whole spread or 0. */
 	const uint64_t window_ms = CONFIRM_SPREAD_MS + spread_ms(one) - jitter_ms(one);
 
 	one->was_lost = false;
@@ -537,7 +540,7 @@ static bool is_same(const struct netpol_watches *a, const struct netpol_watches 
 
 void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 {
-	unsigned relist = 0; /* kinds */
+	unsigned relist = 0; /* a bit for each kind */
 
 	if (is_same(w, &p->wanted))
 		return;
@@ -550,7 +553,7 @@ void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 		const bool is_requested = w->n_relists[one->kind] > p->wanted.n_relists[one->kind];
 
 		if (one->watch && is_requested && one->is_side)
-			one->outdated = true; /* a list that is under way has had items refused */
+			one->outdated = true; /* a running list may have lost items to the quota */
 		else if (one->watch && (is_requested || (relist & NETPOL_BIT(one->kind))))
 			kube_watch_refresh(one->watch, 0);
 	}
@@ -599,7 +602,7 @@ void kube_policies_lost(struct kube_policies *p)
 void kube_policies_restart(struct kube_policies *p)
 {
 	for (struct one *one = p->watches; one; one = one->next) {
-		if (one->watch) /* it must not raise `newest` again */
+		if (one->watch) /* stop it, or it could raise `newest` again */
 			kube_watch_lost(one->watch);
 		one->outdated = true;
 	}

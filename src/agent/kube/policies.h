@@ -2,14 +2,14 @@
 #ifndef AGENT_KUBE_POLICIES_H
 #define AGENT_KUBE_POLICIES_H
 /* Lists and watches what NetworkPolicies need, and reports it by EVENT_NETPOL. A refusal of one of
- * these lists does not touch the connection, or the leases.
+ * these lists affects neither the connection nor the leases.
  *
- * Pods of other nodes have a watch for each namespace, or one for the cluster. The watches of
- * namespaces start and run until the cluster-wide list begins.
+ * Pods of other nodes have a watch for each namespace, or one for the cluster. Watches of single
+ * namespaces run only until the cluster-wide list begins.
  *
  * After its first list, a cluster-wide watch leaves out the namespaces that are evicted, so that
- * others do not wait behind their objects. Each has a side watch until a cluster-wide list has it
- * again.
+ * their objects do not delay other namespaces. Each evicted namespace gets its own watch, a side
+ * watch, until a cluster-wide list includes it again.
  *
  * After a lost connection each watch resumes, and a list confirms it a little later. */
 
@@ -18,7 +18,7 @@
 
 struct kube_policies;
 
-/* All borrowed. `node` is read when the client is up. Never NULL. */
+/* The arguments are borrowed. `node` is read only when the client is up. Never returns NULL. */
 struct kube_policies *kube_policies_new(const struct source_conf *conf, struct kube_client *client,
 					const char *node);
 /* To be called before the client is freed. NULL is fine. */

@@ -86,8 +86,8 @@ static bool read_key(struct settings *s, const char *key, decode_fn *decode)
 	r = load(s, path, decode, &err);
 	if (r == 0)
 		return true;
-	/* kubelet removes the whole volume if it cannot update it. The missing net-conf.json is
-	 * reported elsewhere. */
+	/* A missing key means the default only if net-conf.json exists. kubelet removes the whole
+	 * volume if it cannot update it, which is reported elsewhere. */
 	if (r == -ENOENT)
 		return access(config, F_OK) == 0;
 	if (!s->invalid.text[0])
@@ -95,7 +95,8 @@ static bool read_key(struct settings *s, const char *key, decode_fn *decode)
 	return false;
 }
 
-/* Reads a saved value. One in the run directory is newer, also if it is empty. */
+/* Reads a saved value. A file in the run directory takes precedence, even if it is empty, because
+ * it is newer. */
 static bool read_saved(struct settings *s, const char *name, decode_fn *decode)
 {
 	char path[FILE_PATH_SIZE];
@@ -105,8 +106,8 @@ static bool read_saved(struct settings *s, const char *name, decode_fn *decode)
 	return load(s, path, decode, NULL) == 0;
 }
 
-/* Saves a value in the state directory, or else in the run directory. It then also deletes the old
- * value, which may be weaker. */
+/* Saves a value in the state directory. If that fails, saves it in the run directory, and deletes
+ * the old value, which may be less strict. */
 static void save(struct settings *s, const char *name, const char *value)
 {
 	char path[FILE_PATH_SIZE], run_path[FILE_PATH_SIZE], old[NETPOL_ROUTERS_SIZE + 1] = "";

@@ -4,9 +4,9 @@
 /* Reads the ConfigMap's keys for policies, flow history and acceleration, which are files beside
  * net-conf.json.
  *
- * A typo must not turn enforcement off, also not after a reboot. So the last valid value of each
- * key is saved in the state directory, in the key's own format. It is used while the key is
- * invalid. An absent key is valid, and means the default. */
+ * A typo must not turn enforcement off, even after a reboot. So the last valid value of each key is
+ * saved in the state directory, in the key's own format. It is used while the key is invalid. An
+ * absent key is valid, and means the default. */
 
 #include "agent/source.h"
 
@@ -19,8 +19,9 @@
  * key. Returns the mode. */
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
 
-/* Returns the level of the keys `acceleration` and `shortcut`; *ret_problem names an invalid one.
- * They protect nothing, so they are not saved: after a typo, the last level of this run applies. */
+/* Returns the level that the keys `acceleration` and `shortcut` select; *ret_problem names an
+ * invalid key. These keys do not affect security, so they are not saved. After a typo, the last
+ * level of this run applies. */
 enum fast_level kube_policy_settings_level(const struct opts *o, struct err *ret_problem);
 
 #endif

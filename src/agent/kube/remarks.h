@@ -2,8 +2,8 @@
 #ifndef AGENT_KUBE_REMARKS_H
 #define AGENT_KUBE_REMARKS_H
 /* What is wrong with Nodes, for `loden status`: one line for each of the first few Nodes, and
- * whether there are more. The size does not depend on the number of Nodes. Zero is ready to use.
- */
+ * whether there are more. The size does not depend on the number of Nodes. A zeroed struct is
+ * empty. */
 
 #include "base/err.h"
 #include "base/text.h"
@@ -23,11 +23,11 @@ struct kube_remarks {
 
 /* Replaces the remark on this Node; NULL = nothing is wrong with it. */
 void kube_remarks_put(struct kube_remarks *r, uint64_t node, const char *text);
-/* A list of all Nodes begins. */
+/* Marks all remarks as not listed. Call it when a list of all Nodes begins. */
 void kube_remarks_unlist(struct kube_remarks *r);
-/* The list has ended: removes the remarks that were not put again. */
+/* Removes the remarks that were not put again. Call it when the list has ended. */
 void kube_remarks_sweep(struct kube_remarks *r);
-/* Adds a condition for each. `more`: the text to add if there are more Nodes. */
+/* Adds a condition for each remark, and one with the text `more` if some did not fit. */
 void kube_remarks_report(const struct kube_remarks *r, enum fault id, const char *more,
 			 struct conditions *ret);
 

@@ -16,8 +16,8 @@
 #define RENEW_MS       (STATUS_REPORT_RENEW_S * 1000)
 #define CHECK_MS       (RENEW_MS / 3) /* for changes that cause no event */
 #define PAUSE_MS       3000	      /* before each write; at random up to twice as long */
-#define FORBIDDEN_MS   150000	      /* the same after status 403 */
-#define BUSY_MS	       15000	      /* after any status 429, other requests go first */
+#define FORBIDDEN_MS   150000	      /* replaces PAUSE_MS after status 403 */
+#define BUSY_MS	       15000 /* no write for this long after a 429: other requests go first */
 #define HTTP_FORBIDDEN 403
 
 struct kube_report {
@@ -30,7 +30,7 @@ struct kube_report {
 	struct loop_watch *timer;
 	uint64_t written; /* hash_state() of the last request */
 	uint64_t renew_ms, paused_until_ms;
-	bool has_failed; /* and that was logged */
+	bool has_failed; /* the last write failed, and that was logged */
 	struct backoff backoff;
 	uint64_t random;
 };
@@ -151,7 +151,8 @@ static void on_timer(void *arg)
 		r->conf->ask_status(r->conf->arg);
 }
 
-/* Reads the pod's namespace. A migrated DaemonSet may lack the variable. */
+/* Reads the pod's namespace from POD_NAMESPACE, or else from the ServiceAccount's directory. A
+ * migrated DaemonSet may lack the variable. */
 static void read_namespace(struct kube_report *r)
 {
 	const char *namespace = getenv("POD_NAMESPACE");

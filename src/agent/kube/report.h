@@ -19,7 +19,7 @@ void kube_report_free(struct kube_report *r);
 
 /* Sets the Node that owns the report. NULL = it is deleted or the connection is lost. */
 void kube_report_set_node(struct kube_report *r, const struct kube_node *n);
-/* Takes the current status, and writes it if that is due. */
+/* Writes the status into the report, if a write is due. */
 void kube_report_take(struct kube_report *r, const struct status *s);
 
 #endif

@@ -24,7 +24,8 @@ bool kube_server_parse(const char *text, struct kube_server *ret)
 	return true;
 }
 
-/* Also accepts https:// in front; the port may then be missing. */
+/* Parses a line like kube_server_parse(), but also accepts the prefix https://. The port is then
+ * optional. */
 static bool line_parse(const char *line, struct kube_server *ret)
 {
 	struct server_url u;

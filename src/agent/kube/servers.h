@@ -23,17 +23,18 @@ struct kube_server {
 	uint16_t port;
 };
 
-/* "10.0.0.1:6443", "[fd00::1]:443": an address with a port. */
+/* Parses an address with a port, such as "10.0.0.1:6443" or "[fd00::1]:443". */
 bool kube_server_parse(const char *text, struct kube_server *ret);
 
-/* Returns the number of servers; 0 = none, or no file. Skips lines that are not valid; `err`, which
- * may be NULL, then describes the first one, and is otherwise left as it is. */
+/* Reads the file, and returns the number of servers; 0 = none, or no file. Skips invalid lines, and
+ * describes the first one in `err`, which may be NULL. Without an invalid line, `err` is
+ * unchanged. */
 size_t kube_servers_read(const char *state_dir, struct kube_server ret[KUBE_SERVERS_MAX],
 			 struct err *err);
 
 /* Replaces the file, unless it has the same content. Only the first KUBE_SERVERS_MAX servers are
- * written. An empty list changes nothing, for each cluster has a server. May block on a slow disk:
- * call it in a child (os/child.h). 0; or -errno, and `err` says why. */
+ * written. An empty list changes nothing, because each cluster has a server. May block on a slow
+ * disk, so call it in a child (os/child.h). Returns 0, or -errno with the reason in `err`. */
 int kube_servers_write(const char *state_dir, const struct kube_server *servers, size_t n,
 		       struct err *err);
 

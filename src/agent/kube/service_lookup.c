@@ -23,7 +23,8 @@ static void add_services_path(const struct service_query *query, struct text *pa
 			       "?labelSelector=" SERVICE_DNS_LABEL "%%3D" SERVICE_DNS_APP);
 		break;
 	case SERVICE_SUSPECT:
-		/* The field needs Kubernetes 1.31. kube-proxy skips Services with the label. */
+		/* The field selector needs Kubernetes 1.31. The label selector excludes the
+		 * Services that kube-proxy skips. */
 		text_add(path,
 			 "/api/v1/services?fieldSelector=spec.clusterIP%%3D%s"
 			 "&labelSelector=%%21service.kubernetes.io%%2Fservice-proxy-name",

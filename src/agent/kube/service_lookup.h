@@ -15,11 +15,12 @@ struct kube_service_lookup {
 	struct kube_request *request;
 	struct service_query query;
 	struct probed_service service;
-	uint64_t asked_ms; /* for `service`; 0 = never */
+	uint64_t asked_ms; /* when `service` was requested; 0 = never */
 };
 
-/* Calls `fn` once, perhaps at once; but not if a lookup is under way. Large clusters wait
- * between two requests, and reuse the answer meanwhile, because one outage makes all agents ask. */
+/* Looks up a Service, and calls `fn` once, perhaps before it returns. Does nothing if a lookup is
+ * under way. The answer is reused for a time that grows with the cluster, because one outage makes
+ * all agents send this request. */
 void kube_service_lookup_start(struct kube_service_lookup *l, const struct service_query *query,
 			       size_t n_nodes, uint64_t now_ms);
 void kube_service_lookup_cancel(struct kube_service_lookup *l);

@@ -40,7 +40,7 @@ struct source {
 	char prefix[KUBE_PREFIX_SIZE];
 	char node[KUBE_NAME_SIZE];	   /* "" = not yet read from our Pod */
 	char pod[2 * KUBE_NAME_SIZE + 30]; /* path of our Pod, if NODE_NAME is not set */
-	struct kube_request *asking;	   /* for that Pod */
+	struct kube_request *asking;	   /* the request for that Pod */
 	struct loop_watch *ask_again;
 	struct backoff ask_backoff;
 	uint64_t random;
@@ -207,8 +207,9 @@ static void repeat_net(struct source *s)
 		report(s, &(struct event){.type = EVENT_CONFIG, .config.conf = &r->net});
 }
 
-/* Kubernetes updates a ConfigMap by replacing a symbolic link beside the file: so each change in
- * the directory counts. NET_LOOK_MS is for changes that are not noticed. */
+/* The interval at which the configuration is read again, in case a notification was missed. Any
+ * change in its directory also causes a read, because Kubernetes updates a ConfigMap by replacing a
+ * symbolic link there. */
 #define NET_LOOK_MS 60000
 
 static void on_net_news(void *arg, int fd)
@@ -248,8 +249,8 @@ static struct ip node_ip(struct source *s, const struct kube_node *n, enum kube_
 	return *was;
 }
 
-/* Returns the address that an earlier run has published. It is unset if it came from an annotation
- * of the operator, which counts only while it exists. */
+/* Returns the address that an earlier run has published. Returns an unset address if the operator's
+ * annotation has set it, because such an address applies only while the annotation exists. */
 static struct ip published_ip(const struct kube_anns *anns, bool v6)
 {
 	const enum kube_ann said[] = {
@@ -641,7 +642,8 @@ static void kube_publish(struct source *s, const struct claim *c)
 {
 	const struct ip *given = s->reported.hints.given;
 
-	/* An address from our Node's annotation came over this connection, so it still works. */
+	/* Reconnect after a change of address, unless our Node's annotation sets the address. That
+	 * annotation arrived over this connection, so the connection still works. */
 	if (source_has_moved(s->public_ip, c) && !ip_is_set(&given[IPV4]) &&
 	    !ip_is_set(&given[IPV6]))
 		kube_client_fail(s->client, SOURCE_MOVED);
@@ -657,7 +659,8 @@ static void kube_ready(struct source *s, const struct status *status)
 {
 	const size_t n_nodes = kube_leases_cluster_size(s->leases);
 
-	if (n_nodes > OWN_NODE_SMALL_CLUSTER) /* else the condition shows the end of a problem */
+	/* In a small cluster, the condition shows a problem's end. */
+	if (n_nodes > OWN_NODE_SMALL_CLUSTER)
 		kube_events_adopt(s->events);
 	own_node_cluster_size(s->own, n_nodes);
 	own_node_ready(s->own, status->ready, status->problem);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_SUBJECTS_H
 #define AGENT_KUBE_SUBJECTS_H
-/* Asks the API server whether a policy selects any pod. A watch would bring each agent all
- * Pods of the policy's namespace. */
+/* Queries the API server whether a policy selects any pod. A watch would send all Pods of the
+ * policy's namespace to each agent. */
 
 #include "agent/kube/client.h"
 #include "model/netpol/netpol.h"
 
-#define KUBE_SUBJECTS_MAX 16 /* further ones count as selecting pods */
+#define KUBE_SUBJECTS_MAX 16 /* further policies are assumed to select pods */
 
 /* All zero = nothing is known. */
 struct kube_subjects {
@@ -22,8 +22,8 @@ struct kube_subjects {
 
 /* To be called before the client is freed. */
 void kube_subjects_fini(struct kube_subjects *s);
-/* Returns 0 if the subject may select a pod, also if the server fails or is slow. Otherwise it has
- * selected none so far, and this returns the time at which to ask again. */
+/* Returns 0 if the subject may select a pod, which is also assumed if the server fails or is slow.
+ * Otherwise no selected pod is known so far, and it returns the time at which to call again. */
 uint64_t kube_subjects_ask(struct kube_subjects *s, struct kube_client *client,
 			   const struct netpol_subject *subject, uint64_t now_ms);
 

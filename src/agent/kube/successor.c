@@ -8,8 +8,8 @@
 
 #define NOT_FOUND	404
 #define FIND_AGAIN_MS	30000
-/* Helm deletes the permissions a moment after the DaemonSet. All tries fit into the two seconds of
- * the handover. */
+/* The permissions are checked several times, because Helm deletes them a moment after the
+ * DaemonSet. All tries fit into the two seconds of the handover. */
 #define CHECK_AGAIN_MS	250
 #define CHECK_AGAIN_MAX 6
 
@@ -227,7 +227,8 @@ static bool has_no_agents(const struct kube_successor *s)
 	return s->state == DAEMONSET_DELETED || s->state == DAEMONSET_MAKES_OTHERS;
 }
 
-/* Concludes after the API server has, or has not, denied the agent its Node. */
+/* Reports the successor, or schedules another check. `is_denied` is true if the API server has
+ * denied the agent access to its Node. */
 static void conclude(struct kube_successor *s, bool is_denied, const char *problem)
 {
 	if (is_denied && s->state == DAEMONSET_DELETED)
@@ -250,7 +251,8 @@ static void on_node_checked(void *arg, const struct kube_answer *answer)
 			    : answer->problem);
 }
 
-/* Returns whether the server has sent the object, or will not send it however often it is asked. */
+/* Returns whether a retry is pointless: the request has succeeded, the object does not exist, or
+ * access is denied. */
 static bool is_final(const struct kube_answer *answer)
 {
 	return answer->ok || answer->status.code == NOT_FOUND || kube_is_denied(&answer->status);
@@ -289,7 +291,8 @@ static void on_pod_checked(void *arg, const struct kube_answer *answer)
 
 static void check(struct kube_successor *s)
 {
-	/* The client drops its connection when the watch of the Node is denied. */
+	/* Without a connection, use the last answer to the watch of our Node: the client drops its
+	 * connection when that watch is denied. */
 	if (kube_client_is_up(s->conf.client))
 		get_pod(s, on_pod_checked);
 	else

@@ -9,9 +9,9 @@
  *			alone proves nothing: tools replace DaemonSets, and people delete
  *			permissions by mistake.
  *
- * An uninstall deletes the ServiceAccount before the agent stops, so it is too late to ask then.
- * The agent therefore watches its DaemonSet: the API server checks a watch only when it begins.
- */
+ * An uninstall deletes the ServiceAccount before the agent stops, so a request at that time would
+ * be denied. The agent therefore watches its DaemonSet: the API server authorizes a watch only when
+ * it begins. */
 
 #include "agent/kube/watch.h"
 #include "agent/source.h"
@@ -20,7 +20,7 @@
 struct kube_successor_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
-	const char *node;		     /* its name; set before kube_successor_up() */
+	const char *node;		     /* our Node's name; set before kube_successor_up() */
 	const struct kube_watch *node_watch; /* of that Node */
 };
 
@@ -34,7 +34,8 @@ void kube_successor_free(struct kube_successor *s);
 void kube_successor_up(struct kube_successor *s);
 void kube_successor_lost(struct kube_successor *s);
 
-/* Returns false if nothing can be found out. Otherwise the loop calls `fn` once. */
+/* Finds out what follows this agent. Returns false if that is not possible. Otherwise the loop
+ * calls `fn` once. */
 bool kube_successor_ask(struct kube_successor *s, source_successor_fn *fn, void *arg);
 
 #endif

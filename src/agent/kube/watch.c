@@ -12,25 +12,30 @@
 /* As in client-go's reflector: a random time, so that not all watches end at once. */
 #define WATCH_MIN_S	300
 #define WATCH_SPREAD_S	(KUBE_WATCH_MAX_S - WATCH_MIN_S)
-/* The cause that makes one agent list again often makes all agents list. */
+/* Repeated lists are spread over time, because what makes one agent list again often affects all
+ * agents. */
 #define LIST_SPREAD_MS	5000
 #define AGENT_SPREAD_MS 100
-#define SPREAD_MAX_MS	60000 /* a new node is unreachable for so long */
-/* After a watch that ended sooner than SHORT_MS without progress, wait before the next one. The
- * server also ends a watch whose reader is behind a burst of events. */
+#define SPREAD_MAX_MS	60000 /* the longest spread; a new node is unreachable meanwhile */
+/* If a watch ends within SHORT_MS and without progress, the next one waits SHORT_WAIT_MS. Progress
+ * matters because the server also ends a watch whose reader lags behind a burst of events. */
 #define SHORT_MS	1000
 #define SHORT_WAIT_MS	5000
 /* A request that lacks an RBAC permission is retried less and less often, up to these waits. */
 #define REFUSED_MAX_MS	600000
 #define URGENT_MAX_MS	20000
-/* The server ends a list after 60 s. It is overloaded then, and a quick retry would keep it so. */
+/* A list that fails after SLOW_LIST_MS is retried with a long backoff. The server ends a list after
+ * 60 s. It is overloaded then, and a quick retry would keep it so. */
 #define SLOW_LIST_MS	45000
 #define SLOW_MAX_MS	300000
-/* The server answers 429 while it fills the cache of a resource, and for good if it cannot. */
+/* Status 429 counts as a refusal after this time. The server answers 429 while it fills the cache
+ * of a resource, and permanently if it cannot fill it. */
 #define CACHE_START_MS	10000
-/* A watch that the server has ended stalls if the next one has not begun by then. */
+/* After the server has ended a watch, the state becomes KUBE_WATCH_STALLED if the next watch has
+ * not begun within this time. */
 #define RENEW_MS	1000
-/* The server accepts a watch before it sends the missed events, or status 410. */
+/* A watch counts as current only this long after it has begun. The server accepts a watch before it
+ * sends the missed events, or status 410. */
 #define CATCH_UP_MS	250
 
 enum state {
@@ -45,20 +50,20 @@ struct kube_watch {
 	enum state state;
 	enum kube_watch_state reported;
 	bool has_begun;	   /* the server has begun to answer the watch */
-	bool has_advanced; /* it has had a newer object */
+	bool has_advanced; /* the watch has delivered a newer object */
 	bool is_denied;
 	struct kube_request *request;
 	struct loop_watch *timer;
 	struct loop_watch *refresh_timer; /* NULL until the first refresh */
 	bool refresh_wanted;
 	bool list_wanted, list_full;
-	bool of_etcd;			 /* the next list is asked of etcd: the cache lags behind */
+	bool of_etcd;			 /* the next list is read from etcd: the cache lags */
 	bool spread;			 /* the next list begins at a random time */
 	char version[KUBE_VERSION_SIZE]; /* the last that was passed on; "" = none yet */
 	char listed[KUBE_VERSION_SIZE];	 /* of the list under way; "" = it has not ended */
 	uint64_t began_ms;
 	struct backoff busy;
-	uint64_t busy_since_ms;		 /* 0 = the last answer was no 429 */
+	uint64_t busy_since_ms;		 /* start of the 429s; 0 = the last answer was no 429 */
 	uint64_t refused_ms;		 /* the last wait after a refusal */
 	uint64_t slow_ms, slow_until_ms; /* the backoff after a slow list has failed */
 	uint64_t due_ms;		 /* the end of STATE_WAITING, without jitter */
@@ -315,7 +320,7 @@ static void list_end(struct kube_watch *w)
 	w->list_wanted = w->list_full = w->of_etcd = false;
 	w->slow_ms = 0;
 	w->reported = KUBE_WATCH_CURRENT;
-	if (w->conf.resource && back) /* else each list would wait for that version */
+	if (w->conf.resource && back) /* lower `newest`, or each list would wait for it */
 		memcpy(w->conf.resource->newest, w->listed, sizeof(w->listed));
 	else if (w->conf.resource)
 		raise_version(w->conf.resource->newest, w->listed);

@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_WATCH_H
 #define AGENT_KUBE_WATCH_H
-/* All Nodes, one of them, or the objects of another kind: listed once, then watched.
+/* Lists and then watches all Nodes, one Node, or the objects of another kind.
  *
  *	LIST     then WATCH from its version on
  *	WATCH    ─▶ WATCH when the server ends it, from the last version on
  *		 ─▶ LIST after 410 Gone, or if a list is asked for
- *	Any other failure: the next endpoint.
+ *	After any other failure, a watch of Nodes tries the next endpoint.
  *
  * The server answers a list of all Nodes from its cache, with a version that is not older than
  * ours. That is the cheapest request for both sides (docs/design/kubernetes.md). If the cache lags
- * behind (504), the list is asked of etcd. Until one of the two has come, all Nodes stay as they
- * are.
+ * behind (504), the server is made to read the list from etcd. Until a list arrives, all known
+ * Nodes stay as they are.
  *
- * A list of one Node is always asked of etcd, and a majority of its members answers. So each
- * connection begins with such a list. It shows a server whose etcd does not answer, and an etcd
- * that was restored from a backup (`back`). A watch shows neither: it is silent until the server
- * has caught up.
+ * A list of one Node is always read from etcd, with a quorum of its members. So each connection
+ * begins with such a list. It shows a server whose etcd does not answer, and an etcd that was
+ * restored from a backup (`back`). A watch shows neither: it is silent until the server has caught
+ * up.
  *
  * A whole Node has 13 kB; its metadata, with the annotations, 1.4 kB. With `metadata`, whole Nodes
  * are read only in lists that are asked for with KUBE_WATCH_FULL.
@@ -25,22 +25,22 @@
 #include "agent/kube/client.h"
 
 enum kube_watch_list {
-	KUBE_WATCH_META, /* as `metadata` says */
+	KUBE_WATCH_META, /* only metadata, if kube_watch_conf.metadata is set */
 	KUBE_WATCH_FULL, /* whole Nodes */
 };
 
 /* Whether changes of the objects arrive. */
 enum kube_watch_state {
 	KUBE_WATCH_CURRENT,
-	KUBE_WATCH_STALLED, /* they do not, although the server is connected */
+	KUBE_WATCH_STALLED, /* changes do not arrive, although the server is connected */
 	KUBE_WATCH_LOST,
 };
 
-/* Another kind than Node. */
+/* Describes a kind of object other than Node. */
 struct kube_watch_resource {
 	const char *kind, *plural, *path;
 	const char *selector; /* ends the query: "&fieldSelector=…", or "" */
-	/* In place of `node` and `gone`. */
+	/* Called for each object, in place of `node` and `gone`. */
 	void (*object)(void *arg, const struct kube_read *r);
 	/* Called for a refused request. The watch tries again later, over the same connection. */
 	void (*refused)(void *arg, const struct kube_status *s, const char *problem);
@@ -48,11 +48,11 @@ struct kube_watch_resource {
 	/* The newest version that any watch of these objects has passed on, in KUBE_VERSION_SIZE
 	 * bytes. No list is older, so one watch can replace another. */
 	char *newest;
-	/* It is read as JSON, and listed again after each watch: a change of its CRD ends the
-	 * watch, and may change objects without an event. */
+	/* A custom resource. It is read as JSON, and listed again after each watch: a change of its
+	 * CRD ends the watch, and may change objects without an event. */
 	bool is_custom;
-	/* Called when the state changes, except that `listed` implies KUBE_WATCH_CURRENT. With it,
-	 * status 429 counts as a refusal after 10 s. May be NULL. */
+	/* Called when the state changes, except that `listed` implies KUBE_WATCH_CURRENT. If this
+	 * is set, status 429 counts as a refusal after 10 s. May be NULL. */
 	void (*changed)(void *arg, enum kube_watch_state state);
 };
 
@@ -63,19 +63,20 @@ struct kube_watch_conf {
 	const struct kube_watch_resource *resource; /* NULL = Nodes */
 	const char *name;			    /* the name of one Node; NULL = all Nodes */
 	bool metadata;
-	const size_t *n_agents; /* the more, the wider repeated lists are spread; may be NULL */
+	const size_t *n_agents; /* more agents spread repeated lists over more time; may be NULL */
 	uint64_t seed;
 	uint64_t *n_restarts; /* counts restarts, by enum status_restart; may be NULL */
-	/* A complete list begins: what it does not have no longer exists. */
+	/* Called when a complete list begins. Objects that it does not contain no longer exist. */
 	void (*begin)(void *arg);
 	void (*node)(void *arg, const struct kube_node *n);
-	/* Can also come during a list. */
+	/* Called for a deleted Node, possibly during a list. */
 	void (*gone)(void *arg, const struct kube_node *n);
 	void (*listed)(void *arg);
-	/* A watch has begun that continues the list, or an earlier watch. May be NULL. */
+	/* Called when a watch has begun that continues the list, or an earlier watch. May be
+	 * NULL. */
 	void (*watching)(void *arg);
-	/* Called after `listed`: etcd's data is older than what was known, so etcd was restored
-	 * from a backup. May be NULL. */
+	/* Called after `listed` if the list is older than what was known, which means that etcd was
+	 * restored from a backup. May be NULL. */
 	void (*back)(void *arg);
 	/* Called for a malformed Node. `n` has what was read, `problem` one line. May be NULL. */
 	void (*bad)(void *arg, const struct kube_node *n, const char *problem);
@@ -109,8 +110,8 @@ void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms);
 uint64_t kube_watch_stale_ms(const struct kube_watch *w);
 /* Returns whether the server's last answer was kube_is_denied(). */
 bool kube_watch_is_denied(const struct kube_watch *w);
-/* To be called after a lost connection: begins with a list, and calls `back` if that is older than
- * what `w` or `other` has seen. */
+/* Makes the watch resume with a list, and call `back` if that list is older than what `w` or
+ * `other` has seen. Call it after a lost connection. */
 void kube_watch_check(struct kube_watch *w, const struct kube_watch *other);
 /* Makes the first list at least as new as `version`. Does nothing if the watch has a version. */
 void kube_watch_since(struct kube_watch *w, const char *version);
