@@ -24,7 +24,7 @@
 #define LOG_MULTICAST_MS 3600000 /* mDNS never stops, and the history is on disk */
 #define REVIEW_MS	 500
 #define REVIEW_SLICE_MS	 10
-#define WITHHOLD_MS	 60000 /* at most */
+#define WITHHOLD_MS	 60000 /* the longest time that packets are withheld */
 #define LOOKUP_MS	 1000  /* the longest that a line waits for the name of its peer */
 #define LOOKUP_POLL_MS	 10
 #define JUDGE_US_PER_S	 50000 /* of CPU time; further packets are only counted */
@@ -33,7 +33,7 @@
 
 struct denied {
 	struct netpol_flow flow;
-	uint32_t ifindex; /* struct netpol_packet; ALL_PORTS for copies of multicast */
+	uint32_t ifindex; /* as in struct netpol_packet; ALL_PORTS for copies of multicast */
 	uint64_t seen_ms, logged_ms;
 	uint16_t from_port; /* of its last packet */
 	bool to_pod;
@@ -53,16 +53,16 @@ struct netpol_log {
 
 	struct nlsock log;
 	struct loop_watch *log_watch;
-	uint64_t listen_ms; /* not before */
+	uint64_t listen_ms; /* the earliest time of the next attempt to listen */
 	struct denied *denied;
-	uint64_t judge_s, judge_us; /* a second, and the time used in it */
+	uint64_t judge_s, judge_us; /* the current second, and the CPU time used in it */
 	uint64_t burst_ms;
 	unsigned n_in_burst;
 	struct denied unnamed[LOG_BURST]; /* lines that wait for a lookup */
 	size_t n_unnamed;
 	struct loop_watch *lookup;
 	struct loop_watch *count;
-	uint64_t count_ms; /* not before */
+	uint64_t count_ms; /* the earliest time of the next read of the counters */
 
 	enum netpol_mode mode;
 	struct counted counted;
@@ -357,7 +357,8 @@ static bool take_packet(struct netpol_log *n, const struct local_pods *own,
 	const struct local_pods_verdict v = local_pods_judge(own, &p->flow);
 	const enum netpol_drop why =
 		local_pods_at(own, &p->flow.to) ? NETPOL_DROP_IN : NETPOL_DROP_OUT;
-	/* If it is allowed now, the kernel was behind the agent. */
+	/* A packet is in doubt if its remote peer is unknown. It is also in doubt if it is allowed
+	 * now, because the kernel's rules then lagged behind the agent. */
 	const bool in_doubt = v.denied ? has_unknown_peer(n, own, &p->flow)
 				       : remote_end(n, own, &p->flow) != NULL;
 	struct denied *d = remember(n, &p->flow, 0);
@@ -421,7 +422,7 @@ void netpol_log_established(struct netpol_log *n, const struct netpol_packet *fi
 {
 	struct denied *d;
 
-	if (n->log_watch) /* the kernel may have counted it a moment ago */
+	if (n->log_watch) /* read the log first: the kernel may just have counted it */
 		flows_hear(&n->log, on_denied, n);
 	if (!counted_is_new(&n->counted, first))
 		return;

@@ -3,9 +3,9 @@
 #define AGENT_NETPOL_LOG_H
 /* Logs the connections that NetworkPolicies deny, at a limited rate.
  *
- * In an audit it also corrects the kernel's count. It adds the established connections that the
- * mode `on` would end. It withholds those of a new pod on another node until the Pod's status has
- * its address, because in the mode `on` that node announces the address earlier
+ * In audit mode it also corrects the kernel's count. It adds the established connections that the
+ * mode `on` would end. It withholds the connections of a new pod on another node until the Pod's
+ * status has its address. In the mode `on`, that node would announce the address earlier
  * (core/netpol/early.h).
  *
  * The kernel's counters outlive the agent. So once they include an allowed connection, the run

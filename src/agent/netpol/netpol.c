@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "core/netpol/netpol.h"
 
-#define ANNOUNCE_MS 5 /* a plugin that waits gets its answer first */
+#define ANNOUNCE_MS 5 /* a delay, so that a waiting CNI plugin gets its answer first */
 
 struct netpol_agent {
 	struct loop *loop;
@@ -24,7 +24,7 @@ struct netpol_agent {
 	struct loop_watch *announce;
 	bool announce_armed;
 	uint64_t (*subjects_fn)(void *arg, const struct netpol_subject *subject);
-	uint64_t ask_again_ms; /* when a policy may have got its first pod */
+	uint64_t ask_again_ms; /* when to check again whether a policy selects a pod */
 };
 
 bool netpol_agent_denied(const struct netpol_agent *n, size_t i, struct review_flow *ret,
@@ -68,7 +68,7 @@ void netpol_agent_load(struct netpol_agent *n, bool is_first_start)
 	netpol_saved_load(n->saved, is_first_start, n->fn, n->arg);
 }
 
-/* ---- going back ---- */
+/* ---- rollback ---- */
 
 void netpol_agent_give_up(struct netpol_agent *n, const char *why)
 {
@@ -80,7 +80,7 @@ void netpol_agent_give_up(struct netpol_agent *n, const char *why)
 	n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &off});
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 void netpol_agent_follow(struct netpol_agent *n)
 {

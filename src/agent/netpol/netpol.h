@@ -23,7 +23,7 @@ struct netpol_agent_calls {
 	review_node_fn *node;
 	netpol_announce_fn *announce;
 	void *arg;
-	struct fast_agent *fast; /* is told when connections have been ended */
+	struct fast_agent *fast; /* its permits are ended when connections are ended */
 	const char *(*pod)(void *arg, const struct ip *ip); /* see kube_lookup_pod() */
 	/* Is called for each packet of the drop log, before its rate limit. */
 	void (*denied)(void *arg, const struct netpol_packet *packet, bool enforced);

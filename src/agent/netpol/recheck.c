@@ -13,12 +13,12 @@
 #define PAUSE_SHARE  50 /* the next recheck waits this multiple of the last one's CPU time */
 #define PAUSE_MIN_MS 250
 #define PAUSE_MAX_MS 30000
-#define ANSWER_MS    10	  /* a plugin that waits gets its answer first */
+#define ANSWER_MS    10	  /* a delay, so that a waiting CNI plugin gets its answer first */
 #define BEHIND_MS    1000 /* the longest wait for kernel_is_current() */
 #define POLL_MS	     5
 #define AUDIT_MS     10000 /* conntrack keeps most closed connections for 30 s or more */
 
-#define FORGET_SLICE_US 10000 /* a pod waits for these */
+#define FORGET_SLICE_US 10000 /* longer than SLICE_US, because a pod waits for these slices */
 #define FORGET_MS	6000  /* more than the plugin waits (cni/admit.h) */
 #define FORGET_PODS	32
 
@@ -44,7 +44,7 @@ struct netpol_recheck {
 
 	struct loop_watch *recheck;
 	struct flows_walk *walk; /* NULL = no recheck is under way */
-	bool requested;		 /* one must follow that has not begun yet */
+	bool requested;		 /* another recheck is needed, and has not begun yet */
 	uint64_t n_rechecks, due_ms, cpu_us;
 	unsigned n_ended;
 
@@ -53,7 +53,7 @@ struct netpol_recheck {
 
 	struct loop_watch *forget;
 	struct flows_walk *forget_walk;
-	struct reuser *reusers; /* FORGET_PODS, or NULL */
+	struct reuser *reusers; /* an array of FORGET_PODS, or NULL */
 };
 
 /* Returns whether every known change has been applied to the kernel. */
@@ -110,7 +110,8 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 	if (c->open)
 		judged = packets_judge_established(own, &c->flow, c->from_port, c->picked_up);
 	ends = judged.verdict.denied && !flows_walk_is_local(n->walk, &c->flow.from);
-	/* The rules themselves count the packets of a connection without an answer. */
+	/* Report only answered connections. The kernel's rules already count the packets of
+	 * unanswered ones. */
 	if (n->np->mode == NETPOL_AUDIT && ends && c->answered && !c->is_own)
 		netpol_log_established(n->log, &(struct netpol_packet){c->flow, c->from_port},
 				       &judged.flow);
@@ -175,7 +176,8 @@ static void recheck(void *arg)
 		n->requested = false;
 		netpol_log_begin_recheck(n->log);
 	}
-	/* A change that is undone before the kernel has it requests no recheck. */
+	/* Request another recheck if the kernel lags behind. This one may judge by a change that is
+	 * undone before it reaches the kernel, and that would cause no recheck. */
 	n->requested |= !is_current;
 	if (is_current)
 		n->due_ms = now_ms;

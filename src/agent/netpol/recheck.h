@@ -5,9 +5,9 @@
  * now denied, by setting NETPOL_ENDED in their conntrack mark. An audit only reports them.
  *
  * A recheck reads conntrack in slices of 0.2 ms between other events, with fixed memory. A change
- * during a recheck does not restart it, but requests another. That one waits 50 times the CPU time
- * of the last, from 0.25 to 30 s. While ClusterNetworkPolicies are audited, a recheck is also
- * requested every 10 s.
+ * during a recheck does not restart it, but requests another. The next recheck waits 50 times the
+ * CPU time of the last one, between 0.25 and 30 s. While ClusterNetworkPolicies are audited, a
+ * recheck is also requested every 10 s.
  *
  * This module also deletes the old connections of a reused address (core/netpol/reused.h), in
  * slices. The CNI plugin waits for that, as it does for the rules.

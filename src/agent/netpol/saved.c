@@ -14,9 +14,9 @@
 /* syscalls: access faccessat */
 
 #define RETRY_MS      5000
-#define INCOMPLETE_MS 10000 /* for so long, an outdated file waits for a state that can be saved */
+#define INCOMPLETE_MS 10000 /* how long an outdated file stays while no state can be saved */
 #define SAVE_MS	      1000
-#define SAVE_ITEMS    5	   /* for so many, a save waits one more ms */
+#define SAVE_ITEMS    5	   /* a save waits one more ms for each SAVE_ITEMS items */
 #define SAVE_BYTES    8192 /* of one write */
 
 enum job {
@@ -33,7 +33,7 @@ struct netpol_saved {
 	bool armed;
 	struct child *child;
 	enum job job; /* the last one */
-	/* What the files have, or are about to get; 0 = nothing. */
+	/* The versions that the files contain, or are about to get; 0 = none. */
 	uint64_t version, relevant_version;
 	bool is_marked;
 	uint64_t delete_ms; /* when the marked file is deleted; UINT64_MAX = it is gone */
@@ -235,8 +235,8 @@ static void log_unused(const char *path, const char *why)
 	log_warn("policy.saved_unused", "file=%s why=\"%s\"", TEXT_VALUE(path), why);
 }
 
-/* Returns the kinds that it has. It is mapped, because with the labels of each replica it can be
- * larger than the agent's memory. */
+/* Reads a saved file, and returns the kinds of objects in it. The file is mapped, because with the
+ * labels of each replica it can be larger than the agent's memory. */
 static unsigned read_file(const char *path, struct loading *l)
 {
 	struct err err = {"it is damaged, or of a later version"};
@@ -285,7 +285,7 @@ void netpol_saved_load(struct netpol_saved *s, bool is_first_start, source_event
 	doubt = find_doubt(s, is_first_start);
 	if (doubt)
 		log_unused(s->path, doubt);
-	if (doubt || s->np->mode == NETPOL_OFF) { /* then it would be outdated when it is needed */
+	if (doubt || s->np->mode == NETPOL_OFF) { /* with policies off, it would become outdated */
 		if (file_remove(s->path, NULL) < 0)
 			mark(s);
 		s->delete_ms = 0;
@@ -298,7 +298,7 @@ void netpol_saved_load(struct netpol_saved *s, bool is_first_start, source_event
 	report(&l, (struct netpol_news){NETPOL_NEWS_SAVED, .kinds = kinds});
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 struct netpol_saved *netpol_saved_new(struct loop *loop, const struct opts *o,
 				      const struct netpol *np)
@@ -321,7 +321,7 @@ void netpol_saved_free(struct netpol_saved *s)
 
 	if (s->child || s->job == JOB_WRITE_PODS)
 		s->version = 0;
-	child_wait(s->child); /* its file is older, and must not come last */
+	child_wait(s->child); /* the child's older file must not replace ours */
 	s->job = JOB_WRITE_ALL;
 	if (!netpol_version(s->np)) {
 		if (s->is_marked)

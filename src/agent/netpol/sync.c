@@ -8,7 +8,7 @@
 #include "core/reconcile/converge.h"
 #include "os/clock.h"
 
-#define TURN_MS	  10 /* then the event loop goes on */
+#define TURN_MS	  10 /* the longest that a turn blocks the event loop */
 #define TRIM_JOBS 256
 
 static void on_element(void *set, const uint8_t *bytes)
@@ -62,7 +62,8 @@ void netpol_sync_run(void *agent)
 			after = (struct event){.type = EVENT_NOTICE,
 					       .notice.kinds = OBJECT_NFT_KINDS};
 		arena_reset(&a->arena);
-		/* The kernel may be about to need what the agent has freed. */
+		/* Release freed memory now and then, because the kernel may soon need it for the
+		 * elements. */
 		if (np->sync.n_jobs % TRIM_JOBS == TRIM_JOBS - 1)
 			malloc_trim(0);
 	} while (job.type != SYNC_IDLE && clock_ms() < end_ms);

@@ -13,7 +13,7 @@
 #define DENIED_S      600 /* how long a denied connection is shown */
 #define PICTURE_SHARE 20  /* the next picture waits this multiple of the last one's CPU time */
 #define PICTURE_FLOWS 2000
-#define PICTURE_MS    50 /* the event loop waits meanwhile */
+#define PICTURE_MS    50 /* the time limit; the event loop is blocked meanwhile */
 
 static bool is_same(const struct review_flow *a, const struct review_flow *b)
 {
@@ -96,7 +96,7 @@ void traffic_place(const struct traffic_packets *p, const struct review *r, cons
 		if (!(of_client || of_server) || !ip_is_set(&seen->via[d]))
 			continue;
 		if (store_pod_at(r->store, near) || flows_is_local(near))
-			continue; /* a forged packet says nothing about the owner's connections */
+			continue; /* the packet is forged, and not from the address's owner */
 		f->via[of_client ? NETPOL_OUT : NETPOL_IN] = seen->via[d];
 		if (matched)
 			matched[i] = true;

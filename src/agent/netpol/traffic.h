@@ -10,7 +10,7 @@
 #include "wire/status/page.h"
 
 #define LIMIT_TRAFFIC_PACKETS 256
-#define TRAFFIC_POD_SHARE     16 /* beyond the limit: for each pod and verdict */
+#define TRAFFIC_POD_SHARE     16 /* extra flows beyond the limit, for each pod and verdict */
 
 /* Single packets, from the drop log or a capture. */
 struct traffic_packets {
@@ -39,7 +39,7 @@ struct traffic {
 	bool enforced;	      /* the mode is on */
 	/* Returns whether to leave out a closed connection. May be NULL. */
 	bool (*is_past)(void *arg, const struct review_flow *f);
-	bool (*is_ptp)(void *arg, const struct ip *pod); /* it shares no multicast with others */
+	bool (*is_ptp)(void *arg, const struct ip *pod); /* ptp pods share no multicast */
 	FILE *fast;					 /* lines of fast_agent_tell(), or NULL */
 
 	struct review_flow *v; /* in the review's arena */
@@ -57,8 +57,8 @@ struct traffic_picture {
 	void *arg;
 };
 
-/* Returns the flows for the status page, or NULL while no policy exists, because the agent then
- * knows no pod. Reading many connections is slow, so the last result is reused for a while. */
+/* Returns the flows for the status page, or NULL while no policy exists, because the agent then has
+ * no Pod objects. Reading many connections is slow, so the last result is reused for a while. */
 const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *np,
 				      const struct netpol_agent *agent);
 
