@@ -21,7 +21,7 @@
 
 #define DEFAULT_RUN_DIR "/run/loden"
 #define INSTANCE_MAX	12	   /* "loden-" and this must fit into names of tables and aliases */
-#define BETWEEN		", \t\r\n" /* networks in a list */
+#define BETWEEN		", \t\r\n" /* the separators of networks in a list */
 #define LETTERS		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 static uint32_t hash(const char *s)
@@ -187,7 +187,7 @@ int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *e
 	if (strpbrk(bridge, "/: ") || !text_copy(c.bridge_name, sizeof(c.bridge_name), bridge))
 		return err_set(err, -EINVAL, "--bridge: not a name for an interface: \"%s\"",
 			       TEXT_ESCAPED(o->bridge));
-	/* Loden before 0.1.0 always made that bridge. */
+	/* Remember cni0 as well, because Loden before 0.1.0 always created that bridge. */
 	if (strcmp(bridge, CONF_BRIDGE) != 0)
 		text_copy(c.spare_name, sizeof(c.spare_name), CONF_BRIDGE);
 	/* agent/control/control.c looks the name up. */
@@ -240,7 +240,7 @@ static struct wg_key *psk_of(struct netconf *net)
 static int decode_psk(const char *path, const char *text, size_t n, struct wg_key *ret,
 		      struct err *err)
 {
-	/* Some programs write the key with its terminator. */
+	/* Some programs write the key with its terminating NUL byte. */
 	const bool is_terminated = n > 0 && strlen(text) == n - 1;
 	size_t n_text = n - is_terminated;
 

@@ -9,9 +9,9 @@
 
 #define CONF_BRIDGE "cni0" /* also the default of the bridge plugin */
 
-/* Returns 0, or -EINVAL with the name of the wrong option. Without --instance, the instance is ""
- * for the default run directory, and else a hash of the directory's name. So a second agent on the
- * host has other marks by itself. */
+/* Fills `ret` from the options. Returns 0, or -EINVAL with the name of the wrong option. Without
+ * --instance, the instance is "" for the default run directory, and else a hash of the directory's
+ * name. So a second agent on the host automatically marks its objects differently. */
 int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err);
 
 /* Writes the name in --probe-name without a final dot; "" = off. Returns 0 or -EINVAL. */
@@ -24,8 +24,8 @@ int conf_decode_network(const struct opts *o, const char *json, size_t n, struct
 /* Returns $WIREGUARD_PSK_FILE, or NULL if it is unset or empty. */
 const char *conf_psk_file(void);
 
-/* Does the same as conf_decode_network(). If the backend has a PSK, that file overrides it. A file
- * without a valid key is a complaint: a node without the PSK would be cut off. */
+/* Calls conf_decode_network(). If the backend has a PSK, the file in $WIREGUARD_PSK_FILE overrides
+ * it. A file without a valid key is an error, because a node without the PSK would be cut off. */
 int conf_load_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
 		      struct text *complaints);
 

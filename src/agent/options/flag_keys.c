@@ -23,7 +23,7 @@ static const char *net_conf_key(const struct opts *o)
 static void compare(struct flag_keys *k, const struct opts *o, size_t row)
 {
 	const int n_dir = (int)(net_conf_key(o) - o->net_config_path);
-	const bool gets_all_keys = getenv(net_conf_key(o)); /* envFrom passes that one, too */
+	const bool gets_all_keys = getenv(net_conf_key(o)); /* envFrom also passes net-conf.json */
 	const uint64_t bit = 1ull << row;
 	char name[OPTS_ENV_NAME_SIZE], path[FILE_PATH_SIZE], value[VALUE_SIZE] = "";
 	const char *variable;
@@ -47,7 +47,8 @@ static void compare(struct flag_keys *k, const struct opts *o, size_t row)
 
 void flag_keys_read(struct flag_keys *k, const struct opts *o)
 {
-	/* kubelet removes the whole volume if it cannot update it. */
+	/* Keep the last result if the volume is gone. kubelet removes the whole volume if it cannot
+	 * update it. */
 	if (access(o->net_config_path, F_OK) != 0)
 		return;
 	k->pending = k->ignored = 0;

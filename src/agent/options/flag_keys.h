@@ -9,17 +9,17 @@
 #include "agent/options/opts.h"
 #include "model/health/condition.h"
 
-/* Bit i stands for row i of opts_table. All zero is ready to use. */
+/* Bit i stands for row i of opts_table. The struct starts zeroed. */
 struct flag_keys {
-	uint64_t passed;  /* the variable has matched the key, so the container gets that key */
-	uint64_t pending; /* such a key has changed since */
+	uint64_t passed;  /* the variable once matched the key, so the container gets the key */
+	uint64_t pending; /* a passed key has changed since the start */
 	uint64_t ignored; /* the key has never matched the variable */
 };
 
 /* Compares the files with the environment. Call it at the start, and after each change. */
 void flag_keys_read(struct flag_keys *k, const struct opts *o);
 
-/* Adds conditions that name the keys. They have no values, which may be passwords. */
+/* Adds conditions that name the keys. They leave out the values, which may be passwords. */
 void flag_keys_conditions(const struct flag_keys *k, struct conditions *ret);
 
 #endif

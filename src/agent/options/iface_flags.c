@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/* A name of 15 characters needs some dozen steps. */
+/* A generous limit: matching a name of 15 characters needs a few dozen steps. */
 #define MATCH_STEPS_MAX 100000
 #define MATCH_HEAP_KIB	64
 

@@ -4,9 +4,9 @@
 /* Turns --iface, --iface-regex, --iface-can-reach and --public-ip into a struct uplink_flags
  * (core/choose/uplink.h), and compiles the regular expressions.
  *
- * flannel uses RE2 for --iface-regex. PCRE2 accepts the same expressions, but some can run without
- * end. So its steps are limited: such an expression does not match, and the log names it.
- */
+ * flannel uses RE2 for --iface-regex. PCRE2 accepts the same expressions, but some of them can take
+ * exponential time. So its steps are limited. An expression that exceeds the limit does not match,
+ * and is logged. */
 
 #include "agent/options/opts.h"
 #include "core/choose/uplink.h"
@@ -19,8 +19,8 @@ struct iface_flags {
 	void *match;		    /* pcre2_match_data */
 };
 
-/* Borrows `o`. Returns 0, or -EINVAL with the name of the wrong option. Call iface_flags_fini()
- * also after a failure. */
+/* Parses the flags, and borrows `o`. Returns 0, or -EINVAL with the name of the wrong option. Call
+ * iface_flags_fini() also after a failure. */
 int iface_flags_init(struct iface_flags *p, const struct opts *o, struct err *err);
 void iface_flags_fini(struct iface_flags *p);
 

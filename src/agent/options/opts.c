@@ -659,7 +659,7 @@ static bool takes_word(const char *flag)
 	const struct opts_row *row;
 
 	flag += strspn(flag, "-");
-	row = opts_find(flag, strlen(flag)); /* with "=", it has another name */
+	row = opts_find(flag, strlen(flag)); /* a flag with "=VALUE" matches no row */
 	return row && row->type != OPTS_BOOL;
 }
 

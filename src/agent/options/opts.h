@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_OPTIONS_OPTS_H
 #define AGENT_OPTIONS_OPTS_H
-/* The flags of the agent and their FLANNELD_ variables: those of flannel, and our own.
+/* Parses the agent's flags and their FLANNELD_ variables: those of flannel, and our own.
  *
  * The table in opts.c is the only list of them. The parser, the variables, --help, the man page and
  * loden.conf.example are made from it.
@@ -109,25 +109,27 @@ struct opts_row {
 extern const struct opts_row opts_table[];
 extern const size_t opts_table_n;
 
-/* Sets `ret` to the defaults, then to the flags in argv[1…]. 0, or -EINVAL with a message. */
+/* Sets `ret` to the defaults, then to the flags in argv[1…]. Returns 0, or -EINVAL with a
+ * message. */
 int opts_parse(int argc, char *const argv[], struct opts *ret, struct err *err);
 
-/* The same for the other commands. They refuse words that are not flags: in
+/* Like opts_parse(), for commands other than the agent. It refuses words that are not flags: in
  * "uninstall --lease yes --instance=b" the word "yes" would hide --instance, and the wrong agent's
- * network would be removed. With `ret_file` they take one such word, before or after the flags;
- * NULL = there is none. */
+ * network would be removed. If `ret_file` is given, one such word is accepted, before or after the
+ * flags; *ret_file is NULL if there is none. */
 int opts_parse_command(int argc, char *const argv[], const char **ret_file, struct opts *ret,
 		       struct err *err);
 
-/* Puts the flags in argv, with their values, in front of the other words: then opts_parse() reads
- * all of them, and n_read is the first word. */
+/* Moves the flags in argv, with their values, in front of the other words. opts_parse() then reads
+ * all flags, and n_read is the index of the first other word. */
 void opts_flags_first(int argc, char *argv[]);
 
 /* Removes a boolean flag that only one command has, "--name" or "--name=false", from anywhere in
  * argv. Returns its value; false if it is not there. */
 bool opts_take(int *argc, char *argv[], const char *name);
 
-/* The same for a flag with a value, "--name=value" or "--name value". NULL = it is not there. */
+/* Removes a flag with a value, "--name=value" or "--name value", like opts_take(). Returns the
+ * value; NULL = the flag is not there. */
 const char *opts_take_value(int *argc, char *argv[], const char *name);
 
 /* Sets the options that no flag has set, from the FLANNELD_ variables in `environment`

@@ -6,7 +6,8 @@
 #include "agent/options/opts_names.h"
 #include "wire/server_url.h"
 
-/* The flag in a word such as --iface or -iface=eth0. *ret_value follows the '='; or NULL. */
+/* Returns the flag in a word such as --iface or -iface=eth0. *ret_value is the text after '=', or
+ * NULL. */
 static const struct opts_row *flag_of(const char *word, const char **ret_value)
 {
 	const char *name = word + strspn(word, "-");
@@ -61,7 +62,7 @@ void opts_notes_arguments(int argc, char *const argv[], const struct opts *o, st
 	}
 }
 
-/* Does "NAME=value" have this name? */
+/* Returns whether "NAME=value" has this name. */
 static bool is_name(const char *variable, const char *name)
 {
 	const size_t n = strcspn(variable, "=");
@@ -69,7 +70,7 @@ static bool is_name(const char *variable, const char *name)
 	return strlen(name) == n && !memcmp(variable, name, n);
 }
 
-/* What follows "FLANNELD_"; NULL = the variable begins differently. */
+/* Returns what follows "FLANNELD_"; NULL = the variable has another prefix. */
 static const char *name_of(const char *variable)
 {
 	const size_t n = strlen(OPTS_ENV_PREFIX);
@@ -77,8 +78,9 @@ static const char *name_of(const char *variable)
 	return strncmp(variable, OPTS_ENV_PREFIX, n) ? NULL : variable + n;
 }
 
-/* The flag of FLANNEL_IFACE, which lacks the D of FLANNELD_IFACE. NULL if that flag is set: unit
- * files pass their own variables on in this way, as --iface=$FLANNEL_IFACE. */
+/* Returns the flag for a variable that lacks the D, such as FLANNEL_IFACE for FLANNELD_IFACE.
+ * Returns NULL if that flag is set, because unit files use such variables of their own, as in
+ * --iface=$FLANNEL_IFACE. */
 static const struct opts_row *lacks_d(const char *variable, const struct opts *o)
 {
 	const struct opts_row *row;
