@@ -6,7 +6,7 @@
 #include "os/file.h"
 
 #define ANSWER_MS 4000
-#define FIRST_MS  6000 /* after the first lookup of the DNS Service */
+#define FIRST_MS  6000 /* the first round follows the first lookup of the DNS Service */
 
 static void on_send(void *arg)
 {
@@ -23,7 +23,7 @@ static void on_send(void *arg)
 	loop_timer_at(p->collect, p->sent_ms + ANSWER_MS);
 }
 
-/* Writes the policies that deny a DNS pod of this node to all other namespaces. */
+/* Writes the policies that block queries from all other namespaces to a DNS pod of this node. */
 static void find_dns_denial(const struct prober *prober, struct text *ret)
 {
 	const uint16_t port = prober->services[SERVICE_DNS].check.service.target_port;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_OUTCOME_ADD_ON_PROBER_H
 #define AGENT_OUTCOME_ADD_ON_PROBER_H
-/* Makes the rounds of core/outcome/add_ons.h, while this node has pods. */
+/* Runs the probe rounds of core/outcome/add_ons.h, while this node has pods. */
 
 #include "agent/outcome/prober.h"
 #include "core/outcome/add_ons.h"

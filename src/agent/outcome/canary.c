@@ -21,7 +21,8 @@
 #include "os/sockaddr.h"
 #include "wire/status/canary.h"
 
-/* If the agent falls silent for so long, the node may no longer route this pod's address. */
+/* The canary renews its sandbox if the agent sends no request for this long, because the node may
+ * no longer route this pod's address. */
 #define SILENCE_MS  300000
 #define PAUSE_PID   1
 #define PAUSE_END_S 2
@@ -50,8 +51,8 @@ static uint64_t now_ms(void)
 /* ---- the sandbox ---- */
 
 /* Ends the pod's pause process, so that kubelet makes a new sandbox. The kernel then ends this
- * process, too. So it returns only after a failure: pause runs as root, as with CRI-O, or outside
- * of the container's AppArmor profile, or it ignores the signal. */
+ * process, too, so the function returns only after a failure. It fails if pause runs as root, as
+ * with CRI-O, runs outside the container's AppArmor profile, or ignores the signal. */
 static void end_pause(void)
 {
 	/* Only a container's first process has no parent. */
@@ -69,7 +70,7 @@ static int request_eviction(struct err *err)
 	char *text = arena_array(&a, char, EVICTION_BYTES + 1);
 	uint32_t random = 1;
 
-	/* A file system that compresses must not shrink the text below the limit. */
+	/* Use random text, so that a compressing file system cannot shrink it below the limit. */
 	for (size_t i = 0; i < EVICTION_BYTES; i++) {
 		random = random * 1103515245 + 12345;
 		text[i] = (char)('0' + (random >> 26));
@@ -77,7 +78,8 @@ static int request_eviction(struct err *err)
 	return file_replace(EVICTION_FILE, text, err);
 }
 
-/* Gets a new sandbox, with a new address, MTU and resolv.conf. It is tried only once. */
+/* Makes kubelet replace the sandbox, for a new address, MTU and resolv.conf. It is tried only
+ * once. */
 static void renew_sandbox(struct canary *c, const char *reason)
 {
 	struct err err = {0};
@@ -111,7 +113,7 @@ static const char *take_settings(struct canary *c, const struct canary_message *
 
 /* ---- a round ---- */
 
-/* Returns one of the search domains outside the cluster, by turns; NULL = there is none. */
+/* Returns one of the search domains outside the cluster, in rotation; NULL = there is none. */
 static const char *choose_search_domain(struct resolv_conf *conf, unsigned turn)
 {
 	const char *domains[32]; /* kubelet's limit */
@@ -224,7 +226,7 @@ int canary_main(int argc, char *argv[])
 		return 2;
 	}
 	log_init(logger_stderr, LOG_LEVEL_INFO);
-	signal(SIGTERM, on_signal); /* a container's first process has no default action */
+	signal(SIGTERM, on_signal); /* PID 1 has no default action for this signal */
 	c.fd = listen_for_node(&c.node);
 	if (c.fd < 0) {
 		fprintf(stderr, "loden canary: cannot listen on UDP port %d: %s\n", CANARY_PORT,

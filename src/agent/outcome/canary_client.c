@@ -16,7 +16,8 @@ bool canary_client_ask(struct canary_client *c, const struct node_pod *canary,
 	const uint32_t number = c->request.number + 1;
 	uint8_t bytes[CANARY_MESSAGE_BYTES];
 	union sockaddr_ip from, to;
-	/* The canary accepts only this source, which NAT gives to no packet for a local pod. */
+	/* Send from the pod's host IP, the only source that the canary accepts. NAT never gives
+	 * this source to a packet for a local pod. */
 	const socklen_t size = sockaddr_fill(&canary->host_ip, 0, &from);
 
 	c->request = *request;
@@ -36,7 +37,8 @@ bool canary_client_ask(struct canary_client *c, const struct node_pod *canary,
 	return c->fd >= 0;
 }
 
-/* Returns whether the canary has probed what was requested. Only its resolv.conf is its own. */
+/* Returns whether the canary has probed what was requested. It may choose only what comes from its
+ * resolv.conf. */
 static bool has_followed(const struct round *asked, const struct round *got)
 {
 	static const enum round_probe_id connections[] = {ROUND_API, ROUND_OUTSIDE_ADDRESS};

@@ -13,10 +13,10 @@ struct canary_client {
 	uint64_t reply_key;
 };
 
-/* Sends the request, whose key and number it sets. Returns false if it cannot. */
+/* Sets the request's key and number, and sends it. Returns false on failure. */
 bool canary_client_ask(struct canary_client *c, const struct node_pod *canary,
 		       const struct canary_message *request);
-/* Reads a datagram, and returns whether it is a valid reply to that request. */
+/* Reads a datagram, and returns whether it is a valid reply to the last request. */
 bool canary_client_read(struct canary_client *c, struct canary_message *ret);
 void canary_client_close(struct canary_client *c);
 

@@ -15,7 +15,7 @@
 
 /* ---- one packet ---- */
 
-/* Which chains count for a packet, whose destination may change on its way. */
+/* Selects the chains that are evaluated for a packet, because DNAT may change its destination. */
 enum chains {
 	CHAINS_ALL,
 	CHAINS_BEFORE_DNAT,
@@ -52,7 +52,7 @@ static void describe_drop(const struct fw_eval_answer *a, struct firewall_drop *
 		text_add(&TEXT(ret->command), "nft -a list chain %s %s %s", a->family, a->table,
 			 chain);
 	if (strlen(ret->command) == sizeof(ret->command) - 1)
-		ret->command[0] = '\0'; /* it may be cut */
+		ret->command[0] = '\0'; /* the command may be truncated */
 }
 
 static void on_answer(void *arg, const struct fw_eval_answer *a)
@@ -70,7 +70,8 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 		describe_drop(a, s->drop);
 }
 
-/* Returns whether these chains pass the packet. Sets `drop` if they drop it, and it is unset. */
+/* Returns whether these chains pass the packet. If they drop it, describes the rule in `drop`,
+ * unless that is already set. */
 static bool passes(struct fw_eval *firewall, struct fw_packet packet, enum chains chains,
 		   struct firewall_drop *drop)
 {
@@ -101,7 +102,8 @@ static void evaluate_port(struct fw_eval *firewall, const struct firewall_ends *
 	port->has_rule = fw_eval_result(firewall, &to_port) != FW_PASSES;
 }
 
-/* Reads the file each time, because users delete it after an intended change. */
+/* Evaluates the published ports. Their file is read each time, because users delete it after an
+ * intended change. */
 static void evaluate_ports(struct firewall_check *c, struct fw_eval *firewall)
 {
 	struct published_ports *ports = &c->verdicts->ports;

@@ -21,8 +21,8 @@ struct firewall_check {
 	uint64_t earliest_ms, cpu_before_ms;
 };
 
-/* Starts an evaluation, unless the last one was too costly for another so soon. `fn` gets its
- * result, if it succeeds. */
+/* Starts an evaluation, unless one is running or the pause after the last one has not ended. The
+ * pause grows with its CPU time. `fn` gets the result, if the evaluation succeeds. */
 void firewall_check_begin(struct firewall_check *c, const struct firewall_ends *ends);
 void firewall_check_close(struct firewall_check *c);
 

@@ -9,10 +9,12 @@
 #include "os/probe/kube_proxy.h"
 #include "os/proc.h"
 
-#define SOON_MS	       1500 /* for a lookup, or for the rule that labels the canary's probes */
+/* Waits for a lookup, or for the rule that labels the canary's probes. */
+#define SOON_MS	       1500
 #define CANARY_MS      (ROUND_TIMEOUT_MS + 500)
 #define KUBELET_PORT   10250
-/* kubelet delays the restart of a container that has run for less than this. */
+/* The least time between two renewals of the canary's sandbox. kubelet delays the restart of a
+ * container that has run for less than this. */
 #define RENEW_EVERY_MS 600000
 #define RENEWAL_MS     60000 /* until the new sandbox should answer */
 
@@ -58,8 +60,8 @@ static void plan_next_round(struct prober *p)
 	loop_timer_at(p->timer, p->began_ms + (p->has_new_service ? SOON_MS : pause_ms));
 }
 
-/* Returns whether a policy may be why the probe got no reply. `service` is its destination, if it
- * has one. */
+/* Returns whether a policy may be the reason that the probe got no reply. `service` is the Service
+ * that was probed, or NULL. */
 static bool may_be_denied(const struct prober *p, const struct round_probe *probe,
 			  const struct probed_service *service)
 {
@@ -117,7 +119,8 @@ static void take_service(struct prober *p, struct service_finder *finder)
 		observation_choose(service_check_probe_id(c), &p->of_canary, &p->of_node);
 	const bool has_proxy = p->files.worked.has[WORKED_SERVICES] ||
 			       node_pods_kube_proxy(p->pods) || kube_proxy_listens();
-	/* Its pods may have another port by now. */
+	/* If a DNS pod does not reply, look the Service up again: its target port may have
+	 * changed. */
 	const bool is_dns_pod_silent =
 		c->id == SERVICE_DNS && p->of_node.of[ROUND_DNS_POD].reply == SERVICE_REPLY_NONE;
 
@@ -204,7 +207,7 @@ static bool awaits_renewal(const struct prober *p)
 	return p->suspected_ms && p->renewed_ms && p->began_ms < p->renewed_ms + RENEWAL_MS;
 }
 
-/* Goes on with the canary's reply; NULL = there is none. */
+/* Continues the round with the canary's reply; NULL = there is none. */
 static void end_canary_step(struct prober *p, const struct canary_message *reply)
 {
 	loop_watch_free(TAKE_PTR(p->readable));
@@ -224,7 +227,7 @@ static void on_canary_reply(void *arg, int fd _unused_)
 	struct prober *p = arg;
 	struct canary_message reply;
 
-	/* Only one datagram counts, so that nobody can keep the agent busy. */
+	/* Read only one datagram, so that nobody can keep the agent busy. */
 	end_canary_step(p, canary_client_read(&p->canary, &reply) ? &reply : NULL);
 }
 
@@ -249,9 +252,10 @@ static void add_settings(const struct prober *p, struct canary_message *ret)
 	ret->settings[CANARY_NETWORK] = (uint32_t)hash;
 }
 
-/* Returns whether the canary must get a new sandbox although no setting has changed: it has the
- * address of another network, or kubelet's resolvConf may have been corrected since its start. Or
- * a change waits for a node without pods, which a drain leaves only between two sandboxes. */
+/* Returns whether the canary must get a new sandbox although no setting has changed. That is so if
+ * its address is from another network, or if kubelet's resolvConf may have been corrected since its
+ * start. It is also so if a change waits for the node's last pod to end: a drain leaves the canary,
+ * so the node is empty only between two sandboxes. */
 static bool must_renew(const struct prober *p)
 {
 	if (planner_waits_for_last_pod(p->planner))
@@ -262,8 +266,8 @@ static bool must_renew(const struct prober *p)
 	       (p->suspected_ms && p->began_ms >= p->suspected_ms + RENEW_EVERY_MS);
 }
 
-/* Returns whether kubelet has restarted since the last request, or since the agent's start. A
- * canary that gets its first request has nothing to compare. */
+/* Returns whether kubelet has restarted since the last request, or since the agent's start. The
+ * agent checks this because a canary cannot detect a restart from its first request. */
 static bool take_kubelet(struct prober *p, uint32_t kubelet)
 {
 	const bool has_restarted = kubelet && p->kubelet && kubelet != p->kubelet;
@@ -390,7 +394,8 @@ static void pause_all(struct prober *p, const char *reason)
 	p->suspected_ms = 0;
 }
 
-/* Tells the planner of a new address of the canary. Returns whether it must first label it. */
+/* Reports a new address of the canary to the planner. Returns true if the round must wait for the
+ * rule that labels the canary's probes. */
 static bool follow_canary(struct prober *p, const struct node_pod *canary)
 {
 	const struct ip ip = canary ? canary->ip : (struct ip){0};
@@ -443,7 +448,7 @@ static void on_timer(void *arg)
 		begin_round(p);
 		break;
 	case PROBER_AWAITS_CANARY:
-		on_canary_reply(p, p->canary.fd); /* the agent may have been stopped meanwhile */
+		on_canary_reply(p, p->canary.fd); /* a reply may wait, if the agent was suspended */
 		break;
 	case PROBER_AWAITS_NODE:
 		end_node_step(p);

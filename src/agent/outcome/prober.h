@@ -5,8 +5,8 @@
  * (docs/design/outcomes.md). A round has three steps:
  *
  * 1. The canary, if there is one, sends its probes.
- * 2. The node sends the same, if there is no canary or one of them has failed.
- * 3. The checks in core/outcome take the results.
+ * 2. The node sends the same probes, if there is no canary or a probe has failed.
+ * 3. The checks in core/outcome evaluate the results.
  *
  * Meanwhile a child evaluates the firewall for the paths that no probe can take. */
 
@@ -46,17 +46,19 @@ struct prober {
 	} step;
 	struct loop_watch *timer, *readable;
 	uint64_t began_ms;
-	bool has_new_service; /* was found during this round */
+	bool has_new_service; /* a Service was found during this round */
 	struct round of_canary, of_node;
 	struct outside_route route;
 	struct socket_round sockets;
 	struct canary_client canary;
 	struct firewall_check firewall;
-	struct ip canary_ip;   /* as the planner knows it */
-	uint32_t kubelet;      /* identifies the last kubelet that was seen; 0 = none */
-	uint64_t renewed_ms;   /* when the canary was last told to renew its sandbox; 0 = never */
-	uint64_t suspected_ms; /* since when its resolv.conf may be the cause of a fault; 0 = not */
-	/* After kubelet's restart, rounds follow quickly until then, to reach the new canary. */
+	struct ip canary_ip; /* as the planner knows it */
+	uint32_t kubelet;    /* identifies the last kubelet that was seen; 0 = none */
+	uint64_t renewed_ms; /* when the canary was last told to renew its sandbox; 0 = never */
+	/* Since when the canary's resolv.conf is suspected to cause a fault; 0 = it is not. */
+	uint64_t suspected_ms;
+	/* Until this time, rounds follow quickly, to reach the new canary after kubelet's
+	 * restart. */
 	uint64_t renewal_until_ms;
 };
 

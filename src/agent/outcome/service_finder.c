@@ -4,7 +4,8 @@
 #include "core/outcome/service_suspect.h"
 #include "os/probe/kube_proxy.h"
 
-#define SEARCH_EVERY_MS (OBSERVATION_EVERY_MS - 5000) /* each regular round, but no retry */
+/* Due in each regular round, but not in a retry. */
+#define SEARCH_EVERY_MS (OBSERVATION_EVERY_MS - 5000)
 
 static void on_found(void *arg, const struct probed_service *service)
 {
@@ -33,7 +34,7 @@ void service_finder_look_up(struct service_finder *f)
 
 static bool is_due(const struct service_finder *f)
 {
-	/* A check that is in doubt has a lookup after each probe. */
+	/* Skip a failing check, because it already gets a lookup after each probe. */
 	return f->check.service.state != SERVICE_FOUND && !service_check_is_failing(&f->check) &&
 	       loop_now_ms(f->loop) >= f->due_ms;
 }

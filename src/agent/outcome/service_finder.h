@@ -7,10 +7,11 @@
 #include "core/outcome/node_pods.h"
 #include "core/outcome/service_check.h"
 
-/* Is called after each lookup. `is_new`: the Service was not known before. */
+/* Called after each lookup. `is_new` is true if the Service was not known before. */
 typedef void service_finder_fn(void *arg, bool is_new);
 
-/* The caller sets the first members, which are borrowed, `check.id` and `check.worked`. */
+/* The caller sets the first members, which are borrowed. It also sets `check.id` and
+ * `check.worked`. */
 struct service_finder {
 	struct loop *loop;
 	const struct source_ops *source_ops;
@@ -27,8 +28,9 @@ struct service_finder {
 void service_finder_look_up(struct service_finder *f);
 /* Looks up a Service that is not known, if that is due. */
 void service_finder_seek(struct service_finder *f);
-/* The same for SERVICE_SUSPECT, which it first chooses from conntrack. `api` is the ClusterIP of
- * the Service kubernetes, and `network` the pod network of that family. */
+/* Like service_finder_seek(), for SERVICE_SUSPECT. It first chooses the suspect from conntrack.
+ * `api` is the ClusterIP of the Service kubernetes, and `network` the pod network of that
+ * family. */
 void service_finder_seek_suspect(struct service_finder *f, const struct ip *api,
 				 const struct cidr *network, const struct node_pods *pods);
 

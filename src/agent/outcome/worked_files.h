@@ -2,8 +2,8 @@
 #ifndef AGENT_OUTCOME_WORKED_FILES_H
 #define AGENT_OUTCOME_WORKED_FILES_H
 /* Keeps `struct worked` in files, so that neither a restart nor a reboot hides an outage. The file
- * in the run directory counts, and users delete it after an intended change. A copy in the state
- * directory follows it, and restores it after a reboot. */
+ * in the run directory is authoritative, and users delete it after an intended change. A copy in
+ * the state directory mirrors it, and restores it after a reboot. */
 
 #include "model/health/worked.h"
 
@@ -13,7 +13,7 @@ struct worked_files {
 };
 
 void worked_files_open(struct worked_files *w, const char *run_dir, const char *state_dir);
-/* Records that something `works` now, and reads whether it has worked. */
+/* Sets worked.has[id] if the outcome `works` now or its file exists, and updates the files. */
 void worked_files_update(struct worked_files *w, enum worked_id id, bool works);
 
 #endif
