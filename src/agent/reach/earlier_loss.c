@@ -8,7 +8,8 @@
 
 /* syscalls: access faccessat unlink unlinkat */
 
-/* A node that is off, or ignores probes, gives no result. */
+/* The earlier loss expires after this time, because a node that is off, or ignores probes, gives no
+ * result. */
 #define INHERITED_MS (2ull * REACH_EVERY_MS)
 
 struct earlier_loss earlier_loss_load(const char *run_dir)

@@ -16,7 +16,8 @@ struct earlier_loss {
 };
 
 struct earlier_loss earlier_loss_load(const char *run_dir);
-/* Adds the condition while it holds, and keeps the file up to date. */
+/* Adds a condition while the earlier loss is neither confirmed nor refuted, and keeps the file up
+ * to date. */
 void earlier_loss_update(struct earlier_loss *e, struct status *s);
 
 #endif

@@ -7,7 +7,7 @@
 #include "os/kernel/kernel.h"
 #include "os/nft/fw_eval.h"
 
-#define READ_MAX 1024 /* packets of others, in one go */
+#define READ_MAX 1024 /* the most packets read at once, because others can send some */
 
 static void look(struct forward_probe_agent *a)
 {
@@ -92,7 +92,9 @@ static void report_results(struct forward_probe_agent *a, bool must_send)
 		      &(struct event){.type = EVENT_FORWARD_PROBE, .forward_probe = &a->told});
 }
 
-/* No try goes on while the planner sets something up: it would show nothing about others. */
+/* Prepares the interface for the probes, and returns whether any can be sent. Tests are abandoned
+ * while the planner sets something up, because a loss would then say nothing about other
+ * programs. */
 static bool can_send(struct forward_probe_agent *a)
 {
 	uint32_t links[IPV__COUNT];
@@ -114,7 +116,8 @@ static bool can_send(struct forward_probe_agent *a)
 	return false;
 }
 
-/* A change of backend may move the route during a round. Nobody watches the other link. */
+/* Abandons a test whose route has moved to another interface, as during a change of backend. The
+ * probes are not watched there. */
 static void follow_routes(struct forward_probe_agent *a)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {

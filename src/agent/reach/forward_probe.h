@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_REACH_FORWARD_PROBE_H
 #define AGENT_REACH_FORWARD_PROBE_H
-/* Sends the packets that take a pod's way (core/reach/forward_probe.h), and tells the planner what
- * follows. Its timer fires only while these get lost. */
+/* Sends probes along the forwarding path of pod traffic (core/reach/forward_probe.h), and reports
+ * the results to the planner. Its timer fires only while probes get lost. */
 
 #include "agent/reach/reach.h"
 #include "core/reach/forward_probe.h"
@@ -21,10 +21,10 @@ struct forward_probe_agent {
 	struct reach_pods told;
 };
 
-/* The caller has set the first members. */
+/* The caller must have set the members before "Private". */
 void forward_probe_agent_open(struct forward_probe_agent *a);
 void forward_probe_agent_close(struct forward_probe_agent *a);
-/* A round of core/reach/reach.h has begun. */
+/* Sends the probes if they are due. Call it when a round of core/reach/reach.h has begun. */
 void forward_probe_agent_round(struct forward_probe_agent *a, const struct reach *r);
 
 #endif

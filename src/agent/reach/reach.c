@@ -30,12 +30,12 @@ struct reach_agent {
 	struct forward_probe_agent forward_probe;
 	struct loop_watch *timer, *echoes[IPV__COUNT];
 	uint64_t sent_us;
-	uint64_t peers_version;	  /* when the peers were chosen */
+	uint64_t peers_version;	  /* planner_peers_version() when the peers were chosen */
 	uint32_t uplink;	  /* its index */
-	unsigned n_hurried;	  /* rounds that come early */
+	unsigned n_hurried;	  /* the number of remaining rounds that come early */
 	uint64_t n_arp_overflows; /* at the last round */
-	bool changes_backend;	  /* so each echo is read at once */
-	bool ends_early;	  /* this round, because a silent peer is back */
+	bool changes_backend;	  /* the backend is changing, so each echo is read at once */
+	bool ends_early;	  /* this round ends early, because a silent peer is back */
 };
 
 /* Probes a silent peer that shows a sign of life, and ends the round early. The node would
@@ -173,12 +173,13 @@ static void seek_duplicate(struct reach_agent *p, uint64_t now_ms)
 			duplicate_is_due(d, &uplink->ip[IPV4], p->reach.peers, p->reach.n, now_ms);
 	if (!p->awaits_arp)
 		return;
-	(void)arp_probe_read(p->arp_fd, replies); /* older ones */
+	(void)arp_probe_read(p->arp_fd, replies); /* discard older replies */
 	arp_probe_send(p->arp_fd, uplink->ifindex, &d->own);
 	arp_probe_send(p->arp_fd, uplink->ifindex, &d->peer);
 }
 
-/* Returns a table that is nearly full, or zero. Only new overflows of the ARP table count. */
+/* Returns the usage of the conntrack or neighbour table if it is nearly full, or else a zeroed
+ * struct. Only overflows of the ARP table since the last round count. */
 static struct shortage find_shortage(struct reach_agent *p)
 {
 	const struct shortage conntrack = table_use_conntrack();
@@ -296,7 +297,7 @@ struct reach_agent *reach_agent_new(struct loop *loop, const struct reach_agent_
 	return p;
 }
 
-#define HURRIED_ROUNDS 5 /* the peer may move a little later than this node */
+#define HURRIED_ROUNDS 5 /* the peer may change its path a little later than this node */
 
 void reach_agent_hurry(struct reach_agent *p)
 {

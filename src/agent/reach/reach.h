@@ -18,9 +18,9 @@ typedef void reach_agent_fn(void *arg, const struct event *ev);
 /* Returns the name of the node with this address; "" = unknown. */
 typedef const char *reach_agent_name_fn(void *arg, const struct ip *node);
 
-/* They are opened before the sandbox. */
+/* Sockets that must be opened before the sandbox is entered. */
 struct reach_agent_sockets {
-	struct ping *ping; /* it is taken over */
+	struct ping *ping; /* the reach agent takes ownership */
 	struct probe_veth *probe_veth;
 	int arp_fd;
 };
@@ -29,8 +29,8 @@ struct reach_agent_sockets {
 struct reach_agent *reach_agent_new(struct loop *loop, const struct reach_agent_sockets *sockets,
 				    struct planner *planner, reach_agent_fn *fn,
 				    reach_agent_name_fn *name, void *arg);
-/* During a change of backend, these send echo requests, and turn on reading each echo as soon as it
- * arrives. `p` may be NULL. */
+/* These are used during a change of backend. reach_agent_ask() sends echo requests.
+ * reach_agent_listen() sets whether each echo is read as soon as it arrives. `p` may be NULL. */
 void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n);
 void reach_agent_listen(struct reach_agent *p, bool on);
 /* NULL is fine. */
