@@ -12,13 +12,13 @@
 #define LINES_MAX    16
 #define BOOT_ID_SIZE 37 /* a UUID without the newline */
 
-/* "" = unknown. */
+/* Returns the kernel's boot id; "" = unknown. */
 static const char *boot_id(char buf[BOOT_ID_SIZE])
 {
 	return file_read("/proc/sys/kernel/random/boot_id", buf, BOOT_ID_SIZE, NULL) < 0 ? "" : buf;
 }
 
-/* NAME='it'\''s': as a shell reads it. */
+/* Appends a line that is quoted for a shell, such as NAME='it'\''s'. */
 static void add_line(struct text *t, const char *name, const char *value)
 {
 	text_add(t, "%s='", name);
@@ -125,7 +125,8 @@ int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err)
 	}
 	ret->key = value_of(lines, "LEASE=");
 	ret->etcd_id = etcd_id_of(lines);
-	/* The key will be deleted in etcd: it must be a lease's, whoever wrote it here. */
+	/* Check that the key is a lease key. It will be deleted in etcd, and anybody may have
+	 * edited this file. */
 	if (r == FILE_LONGER || opts_env(lines, o, &bad) > 0 ||
 	    !ip_parse(value_of(lines, "PUBLIC_IP="), &ret->public_ip) ||
 	    etcd_lease_key_parse((struct pb_bytes){(const uint8_t *)ret->key, strlen(ret->key)}, &l,

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_LEASE_RECORD_H
 #define AGENT_STATE_LEASE_RECORD_H
-/* Which lease this node holds in etcd, and how to reach that etcd. The agent writes it to
+/* Records which lease this node holds in etcd, and how to reach that etcd. The agent writes it to
  * <state-dir>/lease.env, so that `loden uninstall --lease` needs no flags, even after a reboot.
  *
  *	FLANNELD_ETCD_ENDPOINTS='http://10.0.0.1:2379'	the agent's flags
  *	FLANNELD_ETCD_PREFIX='/coreos.com/network'
- *	FLANNELD_ETCD_CAFILE='' …			files of keys and passwords, but no keys
+ *	FLANNELD_ETCD_CAFILE='' …			paths of secrets, but no secrets
  *	LEASE='10.244.7.0-24&fd00:10:244:7::-64'	the key, without <prefix>/subnets/
- *	PUBLIC_IP='192.168.0.7'				what its value says while it is ours
+ *	PUBLIC_IP='192.168.0.7'				the key's address while it is ours
  *	ETCD_LEASE_ID='694d8c1f0a2b3c04'		the etcd lease that the key is attached to
- *	BOOT_ID='0b1e…'					the boot in which that was granted
+ *	BOOT_ID='0b1e…'					the boot in which that lease was granted
  *
  * A shell can source the file. Values without quotes are read, too.
  */
@@ -25,17 +25,17 @@
 void lease_record_save(const struct opts *o, const struct lease *l, int64_t etcd_id);
 
 struct lease_record {
-	char text[4096]; /* `o` may point into it */
+	char text[4096]; /* lease_record_load() may point `o` into this text */
 	const char *key; /* "10.244.7.0-24" */
 	struct ip public_ip;
 	int64_t etcd_id; /* 0 = none, or from another boot */
 };
 
-/* Reads the record in o->state_dir, and sets in `o` what no flag or variable has set. -ENOENT =
- * there is none. */
+/* Reads the record in o->state_dir, and uses it for the options in `o` that no flag or variable has
+ * set. Returns -ENOENT if there is no record. */
 int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err);
-/* The etcd lease that an agent of this node held last; 0 = unknown. Only this boot counts, because
- * a cloned disk has the record, too. */
+/* Returns the etcd lease that an agent of this node held last; 0 = unknown. A record from another
+ * boot is ignored, because a cloned disk has the record, too. */
 int64_t lease_record_etcd_id(const struct opts *o);
 
 #endif

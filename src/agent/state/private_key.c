@@ -97,8 +97,8 @@ static struct wg_key read_copy(const struct opts *o)
 	return strcmp(have, want) == 0 ? key : (struct wg_key){0};
 }
 
-/* Returns whether this key was in use under another Node's name. A key file that the administrator
- * has chosen does not count. */
+/* Returns whether this key was in use under another Node's name. It returns false for a key file
+ * that the administrator has chosen. */
 static bool is_of_other_node(const struct opts *o, const struct wg_key *key)
 {
 	char have[COPY_SIZE], end[COPY_SIZE], host[HOST_SIZE] = "";
@@ -132,7 +132,7 @@ static struct wg_key new_key(void)
 	struct wg_key key;
 
 	if (getrandom(key.b, sizeof(key.b), 0) != sizeof(key.b))
-		abort(); /* the kernel never gives fewer than 256 bytes */
+		abort(); /* getrandom(2) always fills up to 256 bytes */
 	return wg_key_clamped(key);
 }
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_PRIVATE_KEY_H
 #define AGENT_STATE_PRIVATE_KEY_H
-/* The node's private key of WireGuard. Only os/kernel/wireguard.c gets it; core knows the public
- * key.
+/* Loads and saves the node's WireGuard private key. Only os/kernel/wireguard.c gets it; core knows
+ * the public key.
  *
- * It is the first of these that there is:
+ * The key comes from the first of these sources that has one:
  *
  *	1. flannel's file, /run/flannel/wgkey or $WIREGUARD_KEY_FILE
  *	2. the key of the link
@@ -12,9 +12,8 @@
  *	   machine, so that a clone of the disk does not use it
  *	4. a new one
  *
- * If the copy shows that a Node of another name has had the key of flannel's file, the key is
- * rotated: other nodes leave it to that Node.
- */
+ * The key in flannel's file is rotated if the copy shows that it was used under another Node name.
+ * Other nodes would still assign it to that Node. */
 
 #include "agent/options/opts.h"
 #include "model/offer.h"
@@ -24,7 +23,7 @@
 
 struct private_key {
 	struct wg_key key; /* unset = not loaded */
-	char problem[300]; /* with a file; "" = none */
+	char problem[300]; /* the last problem with a key file; "" = none */
 };
 
 /* The path of flannel's file. */

@@ -17,8 +17,8 @@
 /* syscalls: openat close fstat newfstatat pread64 pwrite64 ftruncate rename unlink clock_gettime */
 
 #define SLOTS	 64 /* entries that can still change; each namespace with drops has one */
-#define AT_ONCE	 3  /* so many times an entry is written without a pause */
-#define AT_BYTES 10 /* the time at the begin of a line */
+#define AT_ONCE	 3  /* an entry is written this many times before RECORDER_PAUSE_MS applies */
+#define AT_BYTES 10 /* the timestamp at the start of a line */
 
 enum place {
 	PLACE_NONE, /* not written yet */
@@ -36,7 +36,7 @@ struct slot {
 	bool changed;
 };
 
-/* The log has no place for an argument. */
+/* The state is global, because the log callback takes no context argument. */
 static struct recorder {
 	bool open, failed;
 	char path[FILE_PATH_SIZE], old_path[FILE_PATH_SIZE];
@@ -73,7 +73,7 @@ static int append(struct recorder *r, const char *line, size_t n, off_t *ret_off
 	if (!st.st_size)
 		text_add(&t, HISTORY_FIRST_LINE);
 	else if (pread(fd, &last, 1, st.st_size - 1) == 1 && last != '\n')
-		text_add(&t, "\n"); /* the disk was full, or the power failed */
+		text_add(&t, "\n"); /* complete a line cut by a full disk or power failure */
 	*ret_offset = st.st_size + (off_t)t.len;
 	text_add(&t, "%.*s", (int)n, line);
 	done = pwrite(fd, buf, t.len, st.st_size);
@@ -85,7 +85,7 @@ static int append(struct recorder *r, const char *line, size_t n, off_t *ret_off
 	return code;
 }
 
-/* Writes the begin of a line again, if the line is still there. */
+/* Overwrites the start of a line in the file, if the line is still there. */
 static bool write_head(const char *path, const char *line, off_t offset)
 {
 	_cleanup_(file_close) int fd = open(path, O_RDWR | O_CLOEXEC);
@@ -126,7 +126,7 @@ static void write_slot(struct recorder *r, struct slot *s)
 	}
 	s->changed = false;
 	if (!write_head(s->place == PLACE_OLD ? r->old_path : r->path, line, s->offset))
-		s->kind = NULL; /* somebody has deleted it */
+		s->kind = NULL; /* the line was deleted from the file */
 }
 
 /* ---- entries ---- */
@@ -164,7 +164,8 @@ static void end(struct recorder *r, const struct history_kind *kind, const char 
 	}
 }
 
-/* What has not ended is needed longest. */
+/* Returns whether slot `a` should be reused before `b`: free slots first, then ended entries, and
+ * among equals the oldest. */
 static bool is_needed_less(const struct slot *a, const struct slot *b)
 {
 	if (!a->kind || !b->kind)
@@ -174,7 +175,8 @@ static bool is_needed_less(const struct slot *a, const struct slot *b)
 	return a->last_ms < b->last_ms;
 }
 
-/* The slot of the same thing, or an empty one. */
+/* Returns the slot of an ongoing or recent entry with the same kind and subject. Otherwise it
+ * empties the least needed slot, and returns that. */
 static struct slot *find_slot(struct recorder *r, const struct history_kind *kind, const char *text,
 			      uint64_t now_ms)
 {
@@ -196,7 +198,8 @@ static struct slot *find_slot(struct recorder *r, const struct history_kind *kin
 	return least;
 }
 
-/* A state has another cause now. Returns whether its entry takes that, as it is not written yet. */
+/* Handles a new cause of an ongoing state. If the state's entry is not written yet, replaces its
+ * text and returns true. Otherwise ends the entry. */
 static bool change_cause(struct recorder *r, const struct history_kind *kind, const char *text)
 {
 	for (size_t i = 0; i < SLOTS; i++) {

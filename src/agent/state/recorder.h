@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_RECORDER_H
 #define AGENT_STATE_RECORDER_H
-/* Keeps what happens on this node for `loden history`, in <state-dir>/history. It listens to the
- * log; core/status/history.h says which events are kept, and what the file looks like.
+/* Records events of this node for `loden history`, in <state-dir>/history. It takes them from the
+ * log. core/status/history.h defines which events are kept, and the file's format.
  *
- * A full file becomes history.old, and the older one is deleted: together they have at most
- * 2 * RECORDER_FILE_BYTES. What happens again and again is one line, which is written in its place
- * at most once in RECORDER_PAUSE_MS, so that a storm of repairs keeps no disk busy. Nothing is
- * forced to the disk: after a power failure the last half minute can be missing.
- */
+ * A full file replaces history.old, so both together have at most 2 * RECORDER_FILE_BYTES. A
+ * repeated event is one line. That line is updated in place at most once in RECORDER_PAUSE_MS, so
+ * that a storm of repairs does not keep the disk busy. Nothing is synced to the disk, so after a
+ * power failure the last half minute can be missing. */
 
 #include "base/log.h"
 
@@ -17,14 +16,16 @@
 #define RECORDER_FILE_BYTES (128u << 10)
 #define RECORDER_PAUSE_MS   30000
 
-/* For log_init(): writes the line to standard error, and keeps it once the recorder is open. */
+/* Writes the line to standard error, and records it once the recorder is open. Pass it to
+ * log_init(). */
 void recorder_log(enum log_level level, const char *event, const char *line);
 
-/* Begins with the start of this agent. Only one agent may do so: call it with the lock. */
+/* Opens the history, and records the start of this agent. Only the agent that holds the lock may
+ * call it. */
 void recorder_open(const char *state_dir);
 
-/* Writes what had to wait, if it is time. Call it when the agent is awake anyway, and with `all`
- * when it ends. */
+/* Writes the delayed updates that are due. Call it when the agent is awake anyway, and with `all`
+ * when it exits. */
 void recorder_write(bool all);
 
 #endif

@@ -22,13 +22,14 @@
 /* The delay between a change and its write, ± 20 %. A crash loses what is newer; a cluster that
  * changes all the time makes the agent write this often. */
 #define WRITE_MS   10000
-#define CONFIG_MS  200 /* instead, after a change of the configuration */
+#define CONFIG_MS  200 /* replaces WRITE_MS after a change of the configuration */
 #define RETRY_MS   30000
-#define HURRY_MS   5000 /* the longest that a hanging disk delays the lease */
+#define HURRY_MS   5000 /* the longest that a hanging disk delays publishing the lease */
 #define SOURCE_MAX 4096
 
 enum save_result {
-	SAVE_RUN_DIR = 1, /* written there; err says why not to the state directory */
+	/* Written to the run directory; err says why the state directory failed. */
+	SAVE_RUN_DIR = 1,
 };
 
 struct saved {
@@ -38,8 +39,8 @@ struct saved {
 	struct loop_watch *timer;
 	struct child *child;
 	bool armed;
-	bool has_config;       /* the source has reported one, so the next is a change */
-	loop_fire_fn *hurried; /* waits until the present state is written; NULL = nobody */
+	bool has_config; /* the source has reported a configuration, so the next is a change */
+	loop_fire_fn *hurried; /* called once the current state is written; NULL = none */
 	void *hurried_arg;
 	uint64_t hurried_version, hurried_ms;
 	uint64_t store_id;
@@ -176,7 +177,8 @@ static int check(const struct opts *o, const struct peers_file *f, struct err *e
 	if (!bytes_are(f->machine, conf_machine_id(machine)))
 		return err_set(err, -EXDEV,
 			       "it was written on a machine with another /etc/machine-id");
-	/* Loden wrote subnet.env just before a crash, or flanneld did: pods use that subnet. */
+	/* subnet.env may be newer, if Loden wrote it just before a crash, or flanneld did. Pods use
+	 * its subnet, so the saved state must agree. */
 	conf_previous(o, &now);
 	if (cidr_is_set(&now.subnet) && !cidr_eq(&now.subnet, was))
 		return other_subnet(o, was, &now.subnet, err);
@@ -250,7 +252,8 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 	if (f->second.n &&
 	    conf_decode_network(o, (const char *)f->second.p, f->second.n, &ret->second, &bad) == 0)
 		ret->event.saved.second = &ret->second;
-	/* A clock that was set back says nothing about how much time has passed. */
+	/* If the clock was set back, the elapsed time is unknown, so assume that none has
+	 * passed. */
 	if (f->own_expires_s >= 0 && now_s < f->written_s)
 		ret->event.saved.expires_s = f->own_expires_s - f->written_s;
 	else if (f->own_expires_s >= 0)
@@ -303,8 +306,8 @@ bool saved_load(const struct opts *o, struct saved_state *ret)
 	struct err err = {0};
 	int r = -ENOENT;
 
-	/* There are two if the state directory could not be written for some time: use the later
-	 * one. */
+	/* Use the newer file. Both exist if the state directory could not be written for some
+	 * time. */
 	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
 		if (load(o, dirs[i], &bytes, &f, &err) != 0)
 			continue;
@@ -501,7 +504,8 @@ void saved_event(struct saved *s, const struct event *ev)
 {
 	if (ev->type == EVENT_STORE)
 		s->store_id = ev->store.id;
-	/* After a power cut, the first pods start with the saved configuration. */
+	/* Save a changed configuration early, because after a power cut the first pods start with
+	 * the saved one. */
 	if (ev->type == EVENT_CONFIG && s->has_config && !s->hurried)
 		wake_in(s, CONFIG_MS);
 	s->has_config |= ev->type == EVENT_CONFIG;

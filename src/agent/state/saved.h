@@ -2,17 +2,17 @@
 #ifndef AGENT_STATE_SAVED_H
 #define AGENT_STATE_SAVED_H
 /* The saved state: the last good configuration, all leases and this node's own, on disk, so that
- * the agent can start while etcd or the API server is away.
+ * the agent can start while etcd or the API server is down.
  *
  * The file is <state-dir>/peers (wire/peers_file.h). If it cannot be written there, it is
  * <run-dir>/peers, which does not survive a reboot; the log and `loden status` say so. A child
  * process writes it some seconds after a change (os/child.h), and the agent itself when it ends.
  *
- * A saved state is used only if it was written on this machine (/etc/machine-id), for the same
- * NODE_NAME, or the same --etcd-endpoints and --etcd-prefix, and if subnet.env names the same
- * subnet: pods use that one. Core also checks the node's public address, and, once the source
- * answers, whether it is the same cluster (core/planner/saved.c). Without a saved state the agent
- * waits for its source.
+ * A saved state is used only if it was written on this machine (/etc/machine-id), and for the same
+ * source: the same NODE_NAME, or the same --etcd-endpoints and --etcd-prefix. It must also agree
+ * with subnet.env, because pods use that subnet. Core also checks the node's public address, and,
+ * once the source answers, whether it is the same cluster (core/planner/saved.c). Without a saved
+ * state the agent waits for its source.
  *
  * `loden uninstall --lease` does not read this file, but lease_record.h. */
 
@@ -34,26 +34,27 @@ struct saved_state {
 	char when[32];
 };
 
-/* True: free `ret` with saved_state_free(). False: there is none that can be used; the log says
- * why. */
+/* Reads the saved state. After true, free `ret` with saved_state_free(). Returns false if there is
+ * no usable state; the log says why. */
 bool saved_load(const struct opts *o, struct saved_state *ret);
 void saved_state_free(struct saved_state *f);
 
 struct saved;
 
-/* Borrows all three. */
+/* The arguments are borrowed. */
 struct saved *saved_new(struct loop *loop, const struct opts *o, struct planner *pl);
-/* Writes what has changed since the last write, and waits for the disk. NULL is fine. */
+/* Writes unsaved changes, waits for the disk, and frees `s`, which may be NULL. */
 void saved_free(struct saved *s);
 
-/* The source has reported `ev`. */
+/* Call it for each event of the lease source. It records the store's id, and schedules an early
+ * write after a change of the configuration. */
 void saved_event(struct saved *s, const struct event *ev);
-/* Plans a write if the planner knows something new. O(1). */
+/* Schedules a write if the planner's state has changed. O(1). */
 void saved_look(struct saved *s);
-/* Writes it now, and calls `fn` after that, also after a failure. */
+/* Starts a write now, and calls `fn` afterwards, even if the write fails. */
 void saved_hurry(struct saved *s, loop_fire_fn *fn, void *arg);
 bool saved_hurries(const struct saved *s);
-/* One line if the state cannot be written; "" = it can. */
+/* Returns one line that says why the state cannot be written; "" = no problem. */
 const char *saved_problem(const struct saved *s);
 
 #endif

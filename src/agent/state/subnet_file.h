@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_SUBNET_FILE_H
 #define AGENT_STATE_SUBNET_FILE_H
-/* The subnet file (subnet.env) of an earlier run, until core writes a new one.
+/* Removes the subnet file (subnet.env) of an earlier run if it is wrong, before core writes a new
+ * one.
  *
  * The CNI plugin takes pods' addresses from this file at any time. While the source does not
  * answer, that is right: the node keeps its subnet. As soon as the file is known to belong to
