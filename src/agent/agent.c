@@ -89,7 +89,8 @@ static void on_timer(void *arg)
 
 static void on_kernel(void *arg, int fd)
 {
-	struct os_notice n = {.kinds = OBJECT_ALL, .uplink = true}; /* after a failure: check all */
+	/* After a failure, everything is checked. */
+	struct os_notice n = {.kinds = OBJECT_ALL, .uplink = true};
 	struct agent *a = arg;
 	int r = kernel_watch_read(a->os, fd, &n);
 
@@ -118,9 +119,9 @@ static void on_signal(void *arg, int fd)
 	loop_stop(a->loop);
 }
 
-/* Stops the agent if a mounted directory was removed, or else restores the lock and the socket.
- * Without saved state the next agent needs the lease source, so for the state directory it waits
- * until the source answers. */
+/* Stops the agent if a mounted directory was removed. Otherwise restores the lock and the socket.
+ * For a removed state directory, the stop waits until the lease source is up, because the next
+ * agent has no saved state to start from. */
 static void on_dirs(void *arg, const char *removed)
 {
 	struct agent *a = arg;
@@ -163,7 +164,7 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 	conf_previous(o, &previous);
 	conf.previous = previous.subnet;
 	conf.previous6 = previous.subnet6;
-	/* The saved state wins, because a reboot deletes subnet.env. */
+	/* Prefer the subnets of the saved state, because a reboot deletes subnet.env. */
 	if (own && planner_uplink(a->planner)) {
 		conf.previous = own->half[IPV4].subnet;
 		conf.previous6 = own->half[IPV6].subnet;
@@ -197,7 +198,7 @@ static int start(struct agent *a, struct err *err)
 	struct saved_state found = {0};
 	int r;
 
-	a->hostports_hash = ports.n ? 2 : 0; /* no hash is even */
+	a->hostports_hash = ports.n ? 2 : 0; /* no real hash is 2 */
 	if (ports.n)
 		reconcile_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
 	if (a->opts->kube_subnet_mgr)
@@ -322,8 +323,8 @@ static void agent_close(struct agent *a)
 	iface_flags_fini(&a->iface_flags);
 }
 
-/* Removes what a killed `loden why` has left. A child does it, so that this code takes none of the
- * agent's memory. */
+/* Removes what a killed `loden why` has left behind. It runs in a child process, so that its code
+ * adds nothing to the agent's resident memory. */
 static void sweep_why(void)
 {
 	const pid_t pid = fork();
@@ -404,10 +405,10 @@ int agent_run(const struct opts *o, struct err *err)
 		return AGENT_BAD_OPTION;
 	}
 	sweep_why();
-	open_ping(&a); /* before the sandbox, which drops the capability for it */
+	open_ping(&a); /* before the sandbox drops CAP_NET_RAW */
 	a.fast = fast_agent_new(o, first_level(o), a.probe_veth.fd);
 	confine_agent(o, fast_agent_is_loaded(a.fast));
-	proc_unmap_cold_pages(); /* loading the eBPF programs has mapped some */
+	proc_unmap_cold_pages(); /* loading the eBPF programs has mapped rarely used pages */
 	arena_init(&a.arena, 0);
 	a.loop = loop_new();
 	a.timer = loop_timer(a.loop, on_timer, &a);

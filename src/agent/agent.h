@@ -3,7 +3,7 @@
 #define AGENT_AGENT_H
 /* The agent: connects the lease source and the kernel with the planner, in one loop.
  *
- * It decides nothing. What happens becomes an event, and what the planner asks for is done:
+ * It decides nothing itself. It passes events to the planner, and carries out the updates:
  *
  *	source, probes ──CONFIG, LIST…, LEASE…, OWN, HINTS, MEASURED…──▶ ┐
  *	kernel         ──NOTICE────────────────────────────────────────▶ ├─ step() ─▶ update

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers what others ask a running agent (agent/control/control.h). */
+/* Answers the requests that commands send to a running agent (agent/control/control.h). */
 #include <string.h>
 #include <sys/utsname.h>
 
@@ -106,7 +106,7 @@ static void tell_node_of(void *arg, const struct ip *ip, struct text *facts)
 	planner_node_of(a->planner, ip, facts);
 }
 
-/* Returns a second planner, which wants what this node would need with the configuration `config`.
+/* Returns a second planner, which has this node's desired state for the configuration `config`.
  * After a failure it prints the reason and returns NULL. */
 static struct planner *preview(struct agent *a, struct os *os, const char *config, FILE *out)
 {
@@ -153,8 +153,8 @@ static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 	plan_print_lines("change", "", lines, out);
 }
 
-/* Formats all conditions but the primary ones, which are meaningless for a preview: it has set
- * nothing up. */
+/* Formats all conditions except the primary ones. Those are meaningless for a preview, which has
+ * set nothing up. */
 static void format_conditions(const struct planner *pl, uint64_t now_ms, struct text *t)
 {
 	_cleanup_(status_fini) struct status s = {0};
@@ -210,7 +210,7 @@ static enum control_exit tell_pending(struct agent *a, struct os *os, FILE *out)
 	return n == 0 ? CONTROL_READY : CONTROL_NOT_READY;
 }
 
-/* Opens its own view of the kernel, because it runs in a child. */
+/* Answers `loden plan`. It runs in a child process, so it opens its own netlink sockets. */
 static enum control_exit tell_plan(void *arg, const char *config, FILE *out)
 {
 	enum control_exit code;
@@ -426,7 +426,7 @@ const char *answers_pod_at(void *arg, const struct ip *ip)
 	return "";
 }
 
-/* Replaces an address by the name of its pod, once a lookup has found it. */
+/* Replaces the address in `end` by the name of its pod, once a lookup has found the name. */
 static void name_pod(void *arg, char *end, size_t size)
 {
 	struct ip ip;
@@ -466,9 +466,9 @@ uint64_t answers_subjects(void *arg, const struct netpol_subject *subject)
 	return a->source_ops->ask_subjects(a->source, subject);
 }
 
-/* Answers whether the policies of a new pod are in force. The engine runs at once, so the first
- * answer is nearly always yes. The request's addresses count if the interface is neither a port of
- * our bridge nor a ptp interface. */
+/* Answers whether the policies of a new pod are enforced. The policy engine runs at once, so the
+ * first answer is nearly always yes. The addresses in the request are used if the interface is
+ * neither a port of our bridge nor a ptp interface. */
 static enum control_exit admit(void *arg, const char *request, struct text *why)
 {
 	char namespace[64], name[254], uid[64], link[LINK_NAME_SIZE],
@@ -491,7 +491,7 @@ static enum control_exit admit(void *arg, const char *request, struct text *why)
 	pod.id = netpol_find_pod(
 		np, &(struct netpol_pod_name){namespace, name, strcmp(uid, "-") ? uid : ""});
 	if (netpol_holds_back(np, pod.id)) {
-		/* The source learns from this step that a pod waits. */
+		/* Run a reconcile pass, which notifies the lease source that a pod is waiting. */
 		reconcile_feed(a, (struct event){.type = EVENT_TIMER});
 	} else if (pod.id) {
 		const struct netpol_news news = {

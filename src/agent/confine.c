@@ -89,9 +89,10 @@ static bool holds_cni_files(const char *dir, const struct opts *o, struct arena 
 	return false;
 }
 
-/* Returns the directory whose rule makes `dir` writable; NULL = each would expose CNI files. The
- * parent comes first, so that the agent can recreate a removed directory. Its rule does not cover
- * the target of a symbolic link that leads elsewhere. */
+/* Returns the directory that needs a Landlock rule to make `dir` writable. Returns NULL if such a
+ * rule would make CNI files writable. The parent of `dir` is preferred, so that the agent can
+ * recreate a removed directory. But a rule for the parent does not cover a `dir` that is a symbolic
+ * link to another place. */
 static const char *find_grant(const char *dir, const struct opts *o, struct arena *a)
 {
 	const char *parent = resolve(parent_of(dir, a), a);

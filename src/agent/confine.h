@@ -26,14 +26,14 @@ uint64_t confine_capabilities(const struct opts *o);
 extern const struct sandbox_call confine_calls[];
 extern const size_t confine_calls_n;
 
-/* Restricts this process as `o` says. Logs what is not possible. `attaches` is true if it has
- * loaded the fast path's programs. */
+/* Restricts this process according to the options, and logs each restriction that fails. `attaches`
+ * is true if the process has loaded the fast path's programs. */
 void confine_agent(const struct opts *o, bool attaches);
-/* With --install-cni: gives up write access to all files but the agent's own, above all to the CNI
- * files and their sources. Logs if that is not possible. */
+/* With --install-cni, gives up write access to all files except the agent's own. This protects the
+ * CNI files and the files that they are made from. Logs a failure. */
 void confine_writes(const struct opts *o);
-/* Gives up what only other backends need. Call it once the lease source has reported the
- * backend. */
+/* Forbids the system calls that only other backends need. Call it once the lease source has
+ * reported the backend. */
 void confine_to_backend(const struct netconf *net);
 
 #endif

@@ -8,7 +8,7 @@
 #include "os/dirwatch.h"
 #include "os/file.h"
 
-#define SOON_MS	 100 /* rm removes a directory after its files */
+#define SOON_MS	 100 /* the delay of a check; rm removes a directory after its files */
 #define DIRS_MAX 5
 
 struct dirs {
@@ -50,8 +50,8 @@ static void on_news(void *arg, int fd)
 	d->has_news = true;
 }
 
-/* Adds a directory to watch. It skips a mount that is unusable from the start, because a restart
- * has not helped. */
+/* Adds a directory to watch. Skips a mount that is already unusable at the start, because another
+ * restart would not fix it. */
 static void add(struct dirs *d, const char *path)
 {
 	if (!dirwatch_is_removed(path))
@@ -66,7 +66,8 @@ struct dirs *dirs_new(struct loop *loop, const struct opts *o, dirs_fn *fn, void
 	*d = (struct dirs){loop, (uint64_t)o->audit_interval_s * 1000, fn, arg};
 	text_add(&TEXT(d->subnet_dir), "%.*s", (int)(slash - o->subnet_file), o->subnet_file);
 	if (o->install_cni) {
-		add(d, o->cni_conf_dir); /* first, because the next agent must learn of it */
+		/* First, because its removal must be recorded for the next agent. */
+		add(d, o->cni_conf_dir);
 		add(d, o->cni_bin_dir);
 	}
 	add(d, d->subnet_dir);

@@ -16,14 +16,14 @@
 struct extension {
 	struct plugin *plugin;
 	struct netconf net;
-	struct command command; /* that runs */
+	struct command command; /* the running command */
 	extension_done_fn *done;
 	void *arg;
 };
 
 /* ---- in the keeper ---- */
 
-/* What is missing has the text that flannel gives it. */
+/* Returns "NAME=SUBNET". An unset subnet has the same text as in flannel. */
 static char *subnet_variable(const char *name, const struct cidr *c, bool v6, struct arena *a)
 {
 	char buf[CIDR_STRLEN];
@@ -44,7 +44,8 @@ static char *ip_variable(const char *name, const struct ip *ip, bool v6, struct 
 					  : "0.0.0.0");
 }
 
-/* Ours, and those of the agent that have other names. */
+/* Returns the command's environment: the variables that describe `c`, and then those of the agent's
+ * variables that have other names. */
 static char **environment_of(const struct command *c, struct arena *a)
 {
 	size_t n_agent = 0, n_ours = 0, n;
@@ -126,7 +127,7 @@ struct extension *extension_fix(struct extension *e, const struct netconf *net)
 	return e;
 }
 
-/* The command's own text is left out: it may hold a secret. */
+/* Logs the result of a command. The command line is left out, because it may contain a secret. */
 static void log_run(const struct extension *e, const char *output, size_t n, const char *problem)
 {
 	const struct command *c = &e->command;

@@ -5,7 +5,7 @@
 #include "base/log.h"
 
 #define SUCCESSOR_MS  2000 /* the manifest's grace period is 5 s */
-#define REJECT_METRIC 8193 /* behind flannel's routes, and the leak guard's */
+#define REJECT_METRIC 8193 /* higher than the metrics of flannel and of the leak guard */
 
 /* Our tables with one role. */
 struct found {
@@ -128,11 +128,11 @@ static void on_route(void *arg, const struct object *o)
 	r->first = item;
 }
 
-/* Replaces WireGuard's IPv6 routes by an unreachable route. The kernel refuses an IPv6 onlink route
- * whose gateway is routed through another interface, so they would keep flannel's vxlan backend
- * from adding its own. An unreachable route does not, and keeps the traffic off the default route.
- * It covers the whole pod network: narrower ones would win over the route of flannel's wireguard
- * backend. */
+/* Replaces WireGuard's IPv6 routes by an unreachable route. The old routes would keep flannel's
+ * vxlan backend from adding its own: the kernel refuses an IPv6 onlink route whose gateway is
+ * routed through another interface. An unreachable route has no such effect, and keeps the traffic
+ * off the default route. It covers the whole pod network, because a longer prefix would take
+ * precedence over the route of flannel's wireguard backend. */
 static int withdraw_routes6(const struct handover *h, struct err *err)
 {
 	struct routes routes = {.arena = h->arena};
@@ -207,7 +207,8 @@ void handover_run(struct handover *h)
 
 	if (h->source_ops->ask_successor && successor_matters(h))
 		ask_successor(h);
-	/* An uninstall keeps routes and plugins: what installs the next network may be a pod. */
+	/* Only a rollback changes routes and plugins. An uninstall keeps them, because the
+	 * installer of the next pod network may itself be a pod. */
 	if (h->successor == SUCCESSOR_OLDER) {
 		if (cidr_is_set(&h->network6) && withdraw_routes6(h, &err) < 0)
 			log_warn("wireguard.routes_stay", "why=\"%s\"", err.text);

@@ -33,7 +33,7 @@ struct agent {
 	struct planner_conf conf;
 	struct process process;
 	struct dirs *dirs;
-	const char *removed_dir; /* the loop was stopped for it; NULL = it was not */
+	const char *removed_dir; /* the directory whose removal stopped the loop; NULL = none */
 	struct iface_flags iface_flags;
 	struct loop *loop;
 	struct os *os;
@@ -42,21 +42,21 @@ struct agent {
 	struct source *source;	     /* NULL = not open */
 	struct kube_exec *kube_exec; /* a credential plugin; NULL = none */
 	struct extension *extension; /* NULL = no commands are run */
-	bool backend_known;	     /* the source has reported it, and it stays */
+	bool backend_known;	     /* the source has reported the backend for this run */
 	struct planner *planner;
 	struct control *control;
 	struct saved *saved;
 	struct netpol_agent *netpol;
 	struct loop_watch *policy_sync;
-	uint64_t policy_sync_ms; /* when it fires; 0 = it is not set */
+	uint64_t policy_sync_ms; /* when `policy_sync` fires; 0 = it is not set */
 	struct list_elements policy_list;
-	struct fast_agent *fast;   /* NULL = neither level can be on */
+	struct fast_agent *fast;   /* NULL = eBPF acceleration is not possible */
 	struct flows_agent *flows; /* NULL while flow history is off */
 	struct cni_bridge *cni_bridge;
 	bool no_port_isolation;	   /* for os_names */
 	struct cni_installer *cni; /* NULL without --install-cni */
 	struct ping ping;	   /* until `reach` takes it */
-	char no_ping[200];	   /* why it is closed */
+	char no_ping[200];	   /* why `ping` is closed */
 	struct probe_veth probe_veth;
 	int arp_fd;
 	struct reach_agent *reach;
@@ -67,11 +67,11 @@ struct agent {
 	struct earlier_loss earlier_loss;
 	struct private_key key;
 	struct journal journal;
-	uint64_t hostports_hash; /* of their file */
+	uint64_t hostports_hash; /* of the file with the saved host ports */
 	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];
 	struct arena arena; /* for one event */
 
-	/* What updates have asked for, and what is not done yet. */
+	/* The work that the planner's updates have requested, and that is not done yet. */
 	unsigned todo; /* UPDATE_* */
 	unsigned dump_kinds;
 	const struct command *command;
@@ -81,31 +81,31 @@ struct agent {
 	uint64_t n_restarts[STATUS_RESTART__COUNT], n_unheard;
 };
 
-/* reconcile.c: handles an event and all that follows from it. */
+/* reconcile.c: passes an event to the planner, and does all the work that results. */
 void reconcile_feed(struct agent *a, struct event ev);
-/* Returns the number of ops that have failed. The failures are in a->arena. */
+/* Applies a plan, and returns the number of failed ops. The failures are in a->arena. */
 size_t reconcile_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
 /* netpol/sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
 void netpol_sync_run(void *agent);
-/* Schedules that, if there is work. */
+/* Schedules netpol_sync_run(), if it has work to do. */
 void netpol_sync_follow(struct agent *a);
-/* Tells `os` which link has which role, and how our objects are marked. Call it before each request
- * to the kernel. */
+/* Sets in `os` which link has which role, and how our objects are marked. Call it before each
+ * request to the kernel. */
 void reconcile_names(struct agent *a, struct os *os, const struct planner *pl,
 		     const struct netconf *net);
-/* The same for the agent's own planner and sockets. */
+/* Calls reconcile_names() for the agent's own planner and sockets. */
 void reconcile_own_names(struct agent *a);
 
-/* As unbind_all(), for this node. */
+/* Calls unbind_all() with this node's lease and pod networks. */
 int reconcile_unbind(struct agent *a, bool only_count, size_t *ret_n_outside, struct err *err);
 
 struct reconcile_uplink {
-	struct arena arena; /* of `ifaces`; zero at first, and the caller releases it */
+	struct arena arena; /* holds `ifaces`; the caller zeroes and releases it */
 	struct ifaces ifaces;
 	struct uplink uplink;
 };
 
-/* As planner_choose_uplink(), with the host's interfaces as they are now; or -errno. */
+/* Reads the host's interfaces, and returns the result of planner_choose_uplink(), or -errno. */
 int reconcile_find_uplink(struct agent *a, struct os *os, const struct netconf *net,
 			  struct reconcile_uplink *ret, struct err *err);
 
@@ -113,11 +113,11 @@ int reconcile_find_uplink(struct agent *a, struct os *os, const struct netconf *
 struct control_conf answers_control(struct agent *a);
 /* Returns the name of the node with this lease.node; "" = unknown. */
 const char *answers_name(const struct agent *a, uint64_t node);
-/* The same for the node that sends from this address. */
+/* Returns the name of the node that sends from this address; "" = unknown. */
 const char *answers_node_at(void *arg, const struct ip *ip);
 /* Returns the remote pod that has this address, as kube_lookup_pod() does. */
 const char *answers_pod_at(void *arg, const struct ip *ip);
-/* Gives the source the text of core/netpol/early.h. */
+/* Passes the announcement of new pods (core/netpol/early.h) to the lease source. */
 void answers_new_pods(void *arg, const char *new_pods);
 uint64_t answers_subjects(void *arg, const struct netpol_subject *subject);
 

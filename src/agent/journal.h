@@ -9,22 +9,22 @@
 #include "model/plan.h"
 
 struct journal {
-	struct culprit who;	      /* of the last repair */
-	size_t n_restored, n_removed; /* of host ports */
-	uint16_t removed_port;	      /* the first one */
+	struct culprit who;	      /* the process that caused the last repair */
+	size_t n_restored, n_removed; /* numbers of restored and removed host ports */
+	uint16_t removed_port;	      /* the first removed host port */
 	bool verbose;
 	size_t n_ops;	       /* of the current plan; 0 = there is none */
 	size_t n_repairs;      /* how many of them are repairs */
 	char first[OP_STRLEN]; /* the first op */
 };
 
-/* The plan that begins now contains this repair. */
+/* Logs a repair. Call it when the plan that contains the repair begins. */
 void journal_repair(struct journal *j, const struct repair *r);
-/* Call it before a slice is applied. */
+/* Counts the ops of a slice, and logs them with --v=1. Call it before the slice is applied. */
 void journal_slice(struct journal *j, const struct plan *slice, const struct devmap *devs);
 void journal_failures(const struct plan *slice, const struct devmap *devs,
 		      const struct op_failure *failures, size_t n);
-/* Call it when the current plan is finished; does nothing if there is none. */
+/* Logs the summary of the finished plan. Does nothing if there was no plan. */
 void journal_end(struct journal *j);
 
 #endif

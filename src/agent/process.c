@@ -184,7 +184,8 @@ uint64_t process_rss_peak_kib(void)
 	char text[4096];
 	const char *peak;
 
-	/* The peak of getrusage(2) includes the program that started us: it survives execve(2). */
+	/* getrusage(2) is not used: its peak survives execve(2), so it includes the program that
+	 * started us. */
 	if (file_read("/proc/self/status", text, sizeof(text), NULL) != 0)
 		return 0;
 	peak = strstr(text, "\nVmHWM:");

@@ -48,12 +48,14 @@ int process_signals(struct process *p, struct err *err);
  * and writes last-exit. The next such signal kills the agent at once. */
 void process_stopping(struct process *p);
 /* Logs and records that the agent exits to get a new mount of this directory. `is_conf_in_use` is
- * true if it is the CNI configuration's directory, and the runtime had a network until now. */
+ * true if this is the CNI configuration directory, and the container runtime had a working pod
+ * network until now. */
 void process_remounting(struct process *p, const char *dir, bool is_conf_in_use);
 /* Logs and records that the agent exits to replace this helper process. */
 void process_replacing_helper(struct process *p, const char *name);
 
-/* Sends systemd a state such as "READY=1" or "STATUS=…" (sd_notify(3)), if asked to. */
+/* Sends systemd a state such as "READY=1" or "STATUS=…" (sd_notify(3)). Does nothing unless
+ * NOTIFY_SOCKET is set. */
 void process_notify(const char *state);
 
 /* Returns how often to send "WATCHDOG=1": twice in the time after which systemd would kill the

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives events to the planner, and does what it answers. */
+/* Passes events to the planner, and carries out the updates that it returns. */
 #include <malloc.h>
 #include <string.h>
 
@@ -20,9 +20,9 @@
 
 /* ---- the kernel ---- */
 
-/* Gives the present links the role of the second transport, for the preview of a change. They stay
- * beside the new links at first, and without a role their mark would identify them as the new
- * ones. */
+/* For the preview of a backend change, gives the existing links the role of the second transport.
+ * They stay beside the new links at first. Without a role, they would be mistaken for the new
+ * links, because they carry our mark. */
 static void name_present_links(const struct agent *a, const struct netconf *next,
 			       struct os_names *names)
 {
@@ -104,7 +104,7 @@ size_t reconcile_apply(struct agent *a, const struct plan *plan, const struct op
 	fast_agent_doubt(a->fast);
 	if (r >= 0)
 		return n;
-	/* No op was applied: all have failed, for one reason. */
+	/* No op was applied, so report each op as failed with the same error. */
 	*ret = all = arena_array(&a->arena, struct op_failure, plan->n);
 	for (size_t i = 0; i < plan->n; i++) {
 		all[i] = (struct op_failure){.op = i, .code = r};
@@ -159,8 +159,8 @@ static struct update dump(struct agent *a)
 
 /* ---- the reconcile pass ---- */
 
-/* Passes one event to the planner. The caller must apply a resulting plan at once; all else is left
- * to reconcile_feed(). */
+/* Passes one event to the planner. If the update contains a plan, the caller must apply it at once.
+ * All other work is noted in a->todo for reconcile_feed(). */
 static struct update tell(struct agent *a, struct event ev)
 {
 	struct update u;
@@ -271,8 +271,8 @@ static void count_pod_interfaces(struct agent *a)
 				 loop_now_ms(a->loop));
 }
 
-/* Handles an event and all that follows from it. publish() and relist() can call this again, so
- * they come after everything that this event still needs. */
+/* publish() and relist() can call this function recursively, so they are called only after all
+ * other work for this event. */
 void reconcile_feed(struct agent *a, struct event ev)
 {
 	struct update u = tell(a, ev);
@@ -302,8 +302,7 @@ void reconcile_feed(struct agent *a, struct event ev)
 	}
 	if (a->probe_veth.ifindex && !planner_pods_bridge(a->planner, IPV4) &&
 	    !planner_pods_bridge(a->planner, IPV6))
-		probe_veth_detach(
-			&a->probe_veth); /* as the only port it would give the bridge its MTU */
+		probe_veth_detach(&a->probe_veth); /* else this last port sets the bridge's MTU */
 	arena_reset(&a->arena);
 	if (dumped)
 		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_REPORTED_H
 #define AGENT_REPORTED_H
-/* What a source of leases has reported, so that it reports nothing twice: whether it answers, its
- * configuration, and how many of its entries are malformed.
+/* Remembers what a lease source has reported, so that it reports nothing twice: whether it is up,
+ * its configuration, and how many of its entries are malformed.
  *
- * reported_up() and reported_down() return whether this is news. If it is, the caller logs it in
- * its own words and calls reported_send_source().
- */
+ * reported_up() and reported_down() return whether the state has changed. If so, the caller logs
+ * the change and calls reported_send_source(). */
 
 #include "agent/source.h"
 #include "os/net/dial.h"
@@ -15,11 +14,11 @@
 #define REPORTED_PROBLEM_SIZE	 600
 #define REPORTED_COMPLAINTS_SIZE 2000
 
-/* Zero, with conf and kind set, is ready to use. */
+/* To initialize it, set `conf` and `kind`, and zero the rest. */
 struct reported {
 	const struct source_conf *conf; /* borrowed */
-	const char *kind;		/* "etcd": its name while it does not answer */
-	bool by_ipv4;			/* its leases need IPv4: IPv6 alone is refused */
+	const char *kind;		/* "etcd"; used as the name while it is down */
+	bool by_ipv4; /* its leases need IPv4, so an IPv6-only network is refused */
 	bool up;
 	char name[REPORTED_NAME_SIZE];
 	char problem[REPORTED_PROBLEM_SIZE]; /* "" = up, or nothing reported yet */
@@ -35,25 +34,26 @@ struct reported {
 	unsigned n_malformed_logged;
 };
 
-/* Sends any event; sets its time. */
+/* Sets the time of an event, and sends it to the agent. */
 void reported_send(struct reported *r, struct event *ev);
 
 bool reported_up(struct reported *r, const char *name);
 bool reported_down(struct reported *r, const char *problem);
-/* Sends what the last of these two calls said. */
+/* Sends EVENT_SOURCE with the state from the last reported_up() or reported_down(). */
 void reported_send_source(struct reported *r);
 
-/* Sends them if they are other ones. The receiver may call the source. */
+/* Sends the hints if they have changed. The receiver may call back into the source. */
 void reported_hints(struct reported *r, const struct uplink_hints *hints);
 
-/* Decodes a configuration. Sends it if it is another one, or else what is wrong with it. `trouble`:
- * why it could not be read; NULL = `json` has it. `where` stands in front of complaints. Returns
- * the configuration, borrowed until the next call; NULL = it is not valid. */
+/* Decodes a configuration, and sends it if it has changed. If it is invalid, sends the problem
+ * instead, with `where` as a prefix. `trouble` is the reason why it could not be read; NULL = it is
+ * in `json`. Returns the configuration, borrowed until the next call; NULL = it is invalid. */
 const struct netconf *reported_config(struct reported *r, const char *json, size_t n,
 				      const char *trouble, const char *where);
 void reported_config_problem(struct reported *r, const char *problem);
 
-/* Counts a malformed entry. True: log it; of all in one minute that are the first ten. */
+/* Counts a malformed entry. Returns whether to log it, which is true for the first ten in a
+ * minute. */
 bool reported_malformed(struct reported *r);
 
 #endif

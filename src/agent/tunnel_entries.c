@@ -12,9 +12,9 @@
 #include "core/planner/questions.h"
 #include "os/kernel/conntrack.h"
 
-#define CLEAN_PEERS  16 /* a check ends after so many in a row */
+#define CLEAN_PEERS  16 /* a check ends after this many unaffected peers in a row */
 #define SAMPLE_PORTS 4
-#define NEWS_MS	     (10 * 60 * 1000) /* how long the status names deleted entries */
+#define NEWS_MS	     (10 * 60 * 1000) /* how long the status reports deleted entries */
 #define RETRY_MS     (60 * 60 * 1000) /* after an error, as on a kernel without ctnetlink */
 
 struct tunnel_entries {
@@ -22,7 +22,7 @@ struct tunnel_entries {
 	const struct planner *planner;
 	struct loop_watch *timer;
 	uint64_t interval_ms, due_ms;
-	size_t n_checks, next_peer, n_peers_left; /* peers: the wanted FDB entries */
+	size_t n_checks, next_peer, n_peers_left; /* a peer is a desired FDB entry */
 	uint64_t n_deleted, deleted_ms;
 };
 
@@ -34,7 +34,8 @@ static bool is_altered(const struct nl_ct *ct)
 	return ct->mark || has_dnat || !ip_eq(&ct->from, &ct->leaves_from);
 }
 
-/* Of both directions, with this source port. Returns how many it has deleted, or -errno. */
+/* Deletes the altered conntrack entries with one source port, in both directions. Returns their
+ * number, or -errno. */
 static int clear_port(struct nlsock *s, const struct link_vxlan *link, const struct ip *peer,
 		      size_t port_index)
 {
@@ -58,7 +59,8 @@ static int clear_port(struct nlsock *s, const struct link_vxlan *link, const str
 	return n;
 }
 
-/* Returns as clear_port(). */
+/* Checks a few source ports of a peer, and all ports if one is affected. Returns the number of
+ * deleted entries, or -errno. */
 static int clear_peer(const struct tunnel_entries *t, struct nlsock *s, const struct fdb *peer)
 {
 	const struct link_vxlan *link = planner_vxlan(t->planner, peer->dev);
@@ -76,7 +78,8 @@ static int clear_peer(const struct tunnel_entries *t, struct nlsock *s, const st
 	return n;
 }
 
-/* Goes on until a peer has had such entries. Returns as clear_port(). */
+/* Checks the next peers, and stops after the first one with altered entries. Returns the number of
+ * deleted entries, or -errno. */
 static int clear_next_peers(struct tunnel_entries *t, struct nlsock *s)
 {
 	const struct netstate *want = planner_want(t->planner);
@@ -141,7 +144,7 @@ struct tunnel_entries *tunnel_entries_new(struct loop *loop, const struct planne
 {
 	struct tunnel_entries *t = MUST(calloc(1, sizeof(*t)));
 
-	/* Resyncs come up to a fifth early. */
+	/* The interval is shorter than resync_ms, because resyncs come up to a fifth early. */
 	*t = (struct tunnel_entries){loop, planner, .interval_ms = resync_ms * 3 / 4};
 	t->due_ms = loop_now_ms(loop) + t->interval_ms;
 	t->timer = loop_timer(loop, check, t);
