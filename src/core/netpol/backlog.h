@@ -7,11 +7,12 @@
 #include "core/netpol/elements.h"
 #include "core/netpol/local_pods.h"
 
-/* All zero = there is none. */
+/* All zero = no backlog. */
 struct backlog {
 	bool exists;
-	struct map keys;       /* addresses, interface names and port sets, as struct nft_value */
-	struct map namespaces; /* of the pods that have changed themselves, not only their peers */
+	struct map keys; /* addresses, interface names and port sets, as struct nft_value */
+	/* The namespaces of the pods that have changed themselves, and not only their peers. */
+	struct map namespaces;
 };
 
 /* Records all remaining ops as the backlog. `own` is the snapshot that they implement. */

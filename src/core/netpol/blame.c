@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/blame.h"
 
-#define SAMPLE_LINKS 100000 /* count_classes() samples this many links, to limit its time */
+#define SAMPLE_LINKS 100000 /* the most links that count_classes() reads, to limit its time */
 
 struct tenant {
 	struct store_key key;
-	uint64_t hash; /* of its matchers in the current class */
+	uint64_t hash; /* of the namespace's matchers in the current class */
 	uint64_t n_classes, cost;
 	const struct netpol_item *worst;
 	uint64_t worst_cost;

@@ -29,8 +29,8 @@ bool blocks_next(const struct netpol_peer *block, struct blocks_cursor *c, struc
 	if (!c->begun)
 		*c = (struct blocks_cursor){.begun = true, .prefix = block->block};
 	while (!c->ended) {
-		/* struct ip cannot tell ::ffff:0:0/96 from IPv4, and no packet has such an
-		 * address. */
+		/* Prefixes in ::ffff:0:0/96 are skipped. struct ip cannot distinguish them from
+		 * IPv4, and no packet has such an address. */
 		const bool is_mapped = ip_is_v4(&c->prefix.ip) != ip_is_v4(&block->block.ip);
 		const bool is_aligned = c->prefix.len && c->prefix.len % BLOCKS_STEP == 0;
 		bool overlaps;
@@ -70,8 +70,8 @@ unsigned blocks_common_bits(const struct ip *a, const struct ip *b)
 	return 8 * i + (unsigned)__builtin_clz((unsigned)(a->b[i] ^ b->b[i]) << 24) - offset;
 }
 
-/* Begins with the prefixes of the whole block. Each exception splits the prefixes that contain it,
- * unless the previous exception has done so, and removes those that it covers. */
+/* The count begins with the prefixes of the whole block. Each exception removes the prefixes that
+ * it covers. It also splits those that contain it, unless the previous exception has split them. */
 size_t blocks_count(const struct netpol_peer *block)
 {
 	const unsigned top = round_up(block->block.len);

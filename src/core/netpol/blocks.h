@@ -12,7 +12,7 @@
 struct blocks_cursor {
 	bool begun, ended;
 	struct cidr prefix;
-	size_t except; /* exceptions before this one end before `prefix` */
+	size_t except; /* the exceptions before this index end before `prefix` */
 };
 
 /* Stores the block's next prefix, in address order, in `ret`. Returns false at the end. */

@@ -2,8 +2,8 @@
 /* Divides the agent's memory limit among the store, the engine and flow history. */
 #include "core/netpol/netpol.h"
 
-#define AGENT_BYTES	(14 << 20)  /* the agent's cgroup, with 5,000 nodes and no policies */
-#define UNLIMITED_BYTES (256 << 20) /* in place of a memory limit */
+#define AGENT_BYTES	(14 << 20)  /* what the cgroup uses with 5,000 nodes and no policies */
+#define UNLIMITED_BYTES (256 << 20) /* assumed if the agent has no memory limit */
 /* The store may exceed the budget by this, until the engine has made room. */
 #define OVERDRAFT_BYTES (2 << 20)
 
@@ -32,8 +32,9 @@ size_t netpol_used_bytes(const struct netpol *np)
 	       (e ? engine_bytes(e) + elements_size(&e->elements).wanted_bytes : 0);
 }
 
-/* Returns the most memory that the elements take before an update can remove them. The wanted ones
- * may still reach the kernel, and moving them between maps takes an extra eighth of their size. */
+/* Returns the peak memory of the elements until an update can remove them. The wanted elements may
+ * still be added to the kernel, and moving them between maps takes an extra eighth of their
+ * size. */
 static size_t elements_peak_bytes(const struct elements *e)
 {
 	const struct elements_size size = elements_size(e);
@@ -41,7 +42,7 @@ static size_t elements_peak_bytes(const struct elements *e)
 	return MAX(size.used_bytes, MAX(size.wanted_bytes, size.applied_bytes) / 8 * 7);
 }
 
-/* Returns the memory that only an update can free, and no eviction. */
+/* Returns the memory that an update can free, but an eviction cannot. */
 static size_t engine_holds_bytes(const struct netpol *np)
 {
 	const struct engine *e = np->engine;

@@ -194,7 +194,7 @@ struct flat {
 	enum netpol_direction d;
 	const struct portset *allowed;
 	const struct portset *for_all; /* allowed to all peers already; NULL = nothing */
-	uint32_t shared;	       /* the number of a port set to write; 0 = the pod's cells */
+	uint32_t shared; /* the number of the port set to write; 0 = write the pod's cells */
 };
 
 static void want_shared(const struct writer *w, uint32_t number, size_t width, uint8_t protocol,
@@ -264,12 +264,12 @@ static bool write_shared(const struct writer *w, const struct flat *f)
 	if (w->wanted ? s && s->hash != hash : !s || !elements_find(w->at->elements, map, element))
 		return false;
 	if (w->at->backlog && backlog_has_portset(w->at->backlog, key.number))
-		elements_overtake(w->at->elements, 0); /* the kernel does not have its pieces yet */
+		elements_overtake(w->at->elements, 0); /* the kernel lacks the port set's pieces */
 	elements_want(w->at->elements, w->wanted, map, element);
 	s = MAP_GET(&w->at->portsets, struct cells_portset, &key);
 	s->hash = hash;
 	s->n_users = w->wanted ? s->n_users + 1 : s->n_users - 1;
-	if (s->n_users == (w->wanted ? 1 : 0)) /* its first user has come, or its last one gone */
+	if (s->n_users == (w->wanted ? 1 : 0)) /* the first user was added, or the last removed */
 		write_pieces(w, &(struct flat){f->d, f->allowed, .shared = key.number});
 	if (!s->n_users)
 		map_remove(&w->at->portsets, s);
@@ -363,8 +363,8 @@ static bool write_rules(struct writer *w, bool (*write)(struct writer *))
 #define WANT(w, set, ...) \
 	elements_want((w)->at->elements, (w)->job == CELLS_ADD, set, ELEMENTS_VALUES(__VA_ARGS__))
 
-/* Writes, for each direction, that the pod is isolated, or else a cell that allows everything. That
- * cell covers the time in which a formerly isolated pod is still in the set `selected`. */
+/* Writes, for each direction, the element that isolates the pod, or else a cell that allows
+ * everything. That cell is needed while a formerly isolated pod is still in the set `selected`. */
 static void write_isolation(const struct writer *w, bool v6)
 {
 	const struct tables_ip *t = &w->at->elements->tables.ip[v6];

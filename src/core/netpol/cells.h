@@ -39,7 +39,7 @@ struct cells {
 	const struct matchers *matchers;
 	const struct classes *classes;
 	bool has_bridge, has_ptp;      /* whether these tables exist */
-	const struct backlog *backlog; /* that this update overtakes; may be NULL */
+	const struct backlog *backlog; /* the backlog that this update overtakes; may be NULL */
 
 	struct map portsets; /* the shared port sets that are in use */
 
@@ -47,9 +47,9 @@ struct cells {
 	unsigned pass;	  /* for each IP family: first all peers, then single classes */
 	bool has_for_all; /* a cell for all peers was written */
 	struct local_pods_cursor rule;
-	size_t slot;			 /* of the rule's matchers */
-	const struct classes_link *link; /* in the matcher's classes */
-	size_t port;			 /* of the rule's ports */
+	size_t slot;			 /* index in the rule's matchers */
+	const struct classes_link *link; /* position in the matcher's classes */
+	size_t port;			 /* index in the rule's ports */
 	/* The cursor for the directions with ClusterNetworkPolicy rules: */
 	unsigned tiered_pass; /* the IP family and the direction */
 	struct tiers_rules *rules;

@@ -122,7 +122,7 @@ struct classes_class *classes_get(struct classes *c, struct matchers_passes *pas
 	uint32_t number = next_valid(normalize(passes));
 	struct classes_class *class;
 
-	/* If two classes get one number, the later one takes the next. */
+	/* If the number belongs to a different class, try the next number. */
 	for (; (class = classes_find(c, number)); number = next_valid(number + 1)) {
 		if (has_passes(class, passes))
 			return class;

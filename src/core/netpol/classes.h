@@ -16,7 +16,7 @@
  * packet's priority can hold either. */
 #define CLASSES_RESERVED 0xf0000000u
 
-/* Links a class into the list of a matcher that it passes. Changed classes come first there. */
+/* An entry in a matcher's list of the classes that pass it. Changed classes come first. */
 struct classes_link {
 	struct matchers_pass pass;
 	struct classes_class *class;
@@ -25,7 +25,7 @@ struct classes_link {
 
 struct classes_class {
 	uint32_t number;
-	bool had_members[IPV__COUNT]; /* before this update, which means that it has cells */
+	bool had_members[IPV__COUNT]; /* before this update; if so, the class has cells */
 	bool changed; /* in this update it has gained its first member, or lost its last one */
 	size_t n_members[IPV__COUNT];
 	struct classes_class *next_changed;

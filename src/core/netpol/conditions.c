@@ -3,7 +3,7 @@
  * (model/health/condition.h). */
 #include "core/netpol/netpol.h"
 
-#define NAMED_MAX  3 /* objects that are named, for each kind of problem */
+#define NAMED_MAX  3 /* the most objects that are named for each kind of problem */
 #define LAG_MAX_MS 10000
 
 /* Returns the severity of a policy problem. In an audit it is only a risk: nothing is dropped. */
@@ -18,7 +18,7 @@ static enum severity severity_of_tiers(const struct netpol *np)
 }
 
 static const struct limit_text {
-	const char *what; /* follows the number */
+	const char *what; /* the text after the number */
 	unsigned most;
 	const char *fix;
 } limit_texts[NETPOL_LIMIT__COUNT] = {
@@ -47,7 +47,7 @@ static const struct limit_text {
 	[NETPOL_OVER_CPU] = {"CPU", 0, "Use fewer selectors and port ranges"},
 };
 
-/* Completes a condition that has named an object with the exceeded limit and the fix. */
+/* Appends the exceeded limit and the fix to a condition whose text already names the object. */
 static void add_limit(struct condition *c, enum netpol_limit over, enum severity severity)
 {
 	const struct limit_text *limit = &limit_texts[over];
@@ -181,7 +181,7 @@ void netpol_lag_condition(const struct netpol *np, uint64_t now_ms, struct condi
 	const bool waits = netpol_missing(np);
 	struct condition *c;
 
-	/* A refusal has a condition of its own. */
+	/* A refused list, a failed op and an overflow have conditions of their own. */
 	if (netpol_lag_ms(np, now_ms) < LAG_MAX_MS || np->refused || np->sync.problem[0] ||
 	    netpol_overflowed(np))
 		return;

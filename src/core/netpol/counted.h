@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_COUNTED_H
 #define CORE_NETPOL_COUNTED_H
-/* Remembers the connections that an audit has counted, so that rechecks count each only once. An
- * audit must not mark them in conntrack. Beyond the limit, only their number is kept, and its
- * growth is counted. */
+/* Remembers the connections that an audit has counted, so that rechecks count each only once. A
+ * conntrack mark cannot be used, because an audit must not set marks. Of the connections beyond the
+ * limit, only the number is kept, and an increase of that number is counted. */
 
 #include "base/index.h"
 #include "model/netpol/netpol.h"
@@ -12,7 +12,7 @@
 
 /* All zero = none. */
 struct counted {
-	struct index now, before; /* this recheck, and the one before */
+	struct index now, before; /* the connections of this recheck, and of the previous one */
 	size_t n_excess, n_excess_before;
 };
 

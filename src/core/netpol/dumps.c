@@ -2,7 +2,7 @@
 /* Reads the policy tables, their counters and the pod interfaces from the planner's dumps. */
 #include "core/netpol/netpol.h"
 
-#define CONTAINERS (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* of elements */
+#define CONTAINERS (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* hold elements */
 
 bool netpol_has(const struct object *o)
 {
@@ -29,8 +29,8 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds)
 		np->next_ports.n = np->next_ports.others = 0;
 }
 
-/* Adds the growth of a chain's counter to the drops. The counter restarts with a rewritten
- * chain. */
+/* Adds the increase of a chain's counter to `n_dropped`. The counter restarts from zero when the
+ * chain is rewritten. */
 static void count(struct netpol *np, const struct nft_chain *c)
 {
 	const enum netpol_drop why = tables_counts(c);

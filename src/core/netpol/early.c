@@ -32,7 +32,7 @@ bool early_hear(struct early *e, const struct store *s, const char *node, struct
 	if (node)
 		told->id = netpol_remote_id(told->id, node);
 	pod = store_find(s, told->id);
-	/* The saved state has only a pod's addresses. Its status comes with the list. */
+	/* A Pod from the saved state has addresses, but no status until the Pods are listed. */
 	if ((pod && (!told->status || pod->status == told->status)) || !store_has_policies(s))
 		return is_news(pod, told);
 	if (!e->kept)
@@ -106,8 +106,9 @@ static bool may_apply(const struct early *e, const struct store *s,
 	return false;
 }
 
-/* Returns whether a policy needs the pod's address: one that selects it as a peer, or any if the
- * pod has moved. A search that takes too long returns true. */
+/* Returns whether a policy needs the pod's address. A policy needs it if it selects the pod as a
+ * peer. Every policy needs it if the pod's address has changed. If the search takes too long, the
+ * result is true. */
 static bool is_needed(const struct early *e, const struct store *s, const struct netpol_item *pod,
 		      struct work *work)
 {
@@ -117,7 +118,7 @@ static bool is_needed(const struct early *e, const struct store *s, const struct
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY) | tiers, &at));) {
-		/* With `denies_pods`, other nodes deny every pod until they know it. */
+		/* With `denies_pods`, other nodes deny a pod until they have its address. */
 		const bool needs_any = has_moved || policy->policy->cluster.denies_pods;
 
 		work->done += work_of_text(policy->policy->spec_bytes);
@@ -129,9 +130,10 @@ static bool is_needed(const struct early *e, const struct store *s, const struct
 	return false;
 }
 
-/* Returns whether the Pod's status lags behind its interface. Of two sandboxes only the newer
- * counts, which comes first. A new sandbox may have the address of the status, after other nodes
- * were told another one. */
+/* Returns whether the pod's address must be announced because the Pod's status lags behind its
+ * interface. Of two sandboxes, only the newer one counts, and it is first in the snapshot. A new
+ * sandbox may have the address in the status, but still needs an entry if another address was
+ * announced before. */
 static bool lags(const struct local_pods *own, const struct local_pod *p)
 {
 	const struct netpol_item *pod = p->pod.item;
@@ -192,7 +194,8 @@ bool early_write(struct early *e, const struct local_pods *own)
 			continue;
 		entry = *p->pod.item;
 		if (!store_find(own->store, entry.id)) {
-			/* The mirror of a static pod comes back. Then its entry must be new. */
+			/* The mirror Pod of a static pod is recreated after a deletion, and its
+			 * entry must then be announced again. */
 			is_new |= find_entry(e->text, entry.id).id != 0;
 			continue;
 		}
@@ -207,7 +210,8 @@ bool early_write(struct early *e, const struct local_pods *own)
 		netpol_early_add(&entry, &t);
 		n++;
 	}
-	/* An entry that names a status must go, because the Pod may get that status again. */
+	/* An obsolete entry that names a status (with '/') must be removed, because the Pod may get
+	 * that status again. */
 	if (!is_new && (!strchr(e->text, '/') || strcmp(e->text, text) == 0))
 		return false;
 	if (!e->text)

@@ -23,26 +23,27 @@
 
 #include "core/netpol/local_pods.h"
 
-#define EARLY_MAX  24  /* entries, of the newest pods; others wait for a place */
-#define EARLY_KEPT 512 /* entries that wait for their Pod; then the oldest goes */
+#define EARLY_MAX  24  /* the most entries in the annotation; the newest pods come first */
+#define EARLY_KEPT 512 /* the most entries that wait for their Pod; the oldest is replaced */
 
 /* All zero = none. */
 struct early {
 	struct arena arena;
-	bool stale; /* early_write() may have something new */
-	char *text; /* for the annotation (model/netpol/netpol.h); NULL = none was made yet */
+	bool stale; /* the annotation may be out of date: call early_write() */
+	char *text; /* the annotation (model/netpol/netpol.h); NULL = not built yet */
 	struct netpol_item *kept;
-	size_t n_kept; /* ever */
-	/* Set by the owner: whether such pods may exist. NULL = always. */
+	size_t n_kept; /* the number of entries ever put into `kept` */
+	/* Returns whether a pod may exist that matches `subject`. The owner of this struct sets the
+	 * callback. NULL = assume that such a pod exists. */
 	bool (*has_subjects)(void *arg, const struct netpol_subject *subject);
 	void *arg;
 };
 
-/* Builds the annotation in `text`, and returns whether it must be written. The first one always
- * must, because an earlier agent may have left its own. */
+/* Builds the annotation in `text`, and returns whether it must be written to the Node. The first
+ * call returns true, because an earlier agent may have left an annotation there. */
 bool early_write(struct early *e, const struct local_pods *own);
-/* Takes in an entry from another node, and returns whether it applies now. It converts the id to
- * the one that a Pod of that node has here, so the entry matches no Pod that is bound elsewhere. */
+/* Processes an entry of another node's annotation, and returns whether it applies now. It converts
+ * the entry's id with netpol_remote_id(), so the entry can match only a Pod of that node. */
 bool early_hear(struct early *e, const struct store *s, const char *node, struct netpol_item *told);
 /* Returns whether a kept entry applies to the item that was just stored, and puts it in `ret`. */
 bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret);

@@ -250,8 +250,8 @@ struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms)
 	return s;
 }
 
-/* A duplicate causes another list: while the kernel resizes its hash table, it lists some elements
- * twice, and omits as many. */
+/* If an element is listed twice, the set must be listed again. While the kernel resizes a set's
+ * hash table, it lists some elements twice, and omits the same number of others. */
 void elements_see(struct elements_set *s, const uint8_t *record)
 {
 	if (map_find(&s->present, record) || map_find(&s->stale, record)) {
@@ -269,7 +269,7 @@ struct planning {
 	struct op *ops;
 	size_t n, room;
 	bool only_urgent;
-	const uint8_t *records[ELEMENTS_SLICE_OPS]; /* of pick() */
+	const uint8_t *records[ELEMENTS_SLICE_OPS]; /* the result of pick() */
 };
 
 /* Collects as many records of the map as the plan has room for, and returns their number. */

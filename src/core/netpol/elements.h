@@ -20,11 +20,11 @@
 struct elements_set {
 	const struct nft_set *set;
 	size_t key_bytes, record_bytes;
-	struct map present, missing; /* wanted, and in the kernel or not yet */
+	struct map present, missing; /* wanted: already in the kernel, and not yet */
 	struct map stale;	     /* in the kernel, but not wanted */
 	struct map urgent;	     /* the keys whose ops overtake a backlog */
 	bool unlisted;		     /* the set must be listed */
-	unsigned n_lists;	     /* in a row */
+	unsigned n_lists;	     /* how often it has been listed in a row */
 	bool doubted;		     /* notifications were lost, and it has not been listed since */
 	bool refused;		     /* its ops wait until it is listed again */
 	uint64_t listed_ms;
@@ -38,13 +38,13 @@ struct elements_change {
 	uint8_t record[NFT_ELEMENT_MAX];
 };
 
-/* It contains pointers to itself, so it must not move. */
+/* The elements of all sets. This struct contains pointers to itself, so it must not move. */
 struct elements {
 	struct arena arena;
 	struct tables tables;
 	struct map sets; /* in the order of tables_filled_sets() */
 	size_t n_wanted;
-	uint64_t n_changes; /* of what is wanted */
+	uint64_t n_changes; /* counts the changes of the wanted elements */
 	size_t urgent_left; /* how many more keys may become urgent; 0 = none is urgent */
 	bool has_rest; /* a Deny or Pass is or was in use, so deleting a member may allow more */
 	struct elements_change batch[ELEMENTS_BATCH];
@@ -81,9 +81,9 @@ void elements_want_none(struct elements *e);
 /* The memory of the elements in the agent and in the kernel, which charges the agent's cgroup. */
 struct elements_size {
 	size_t wanted_bytes, stale_bytes;
-	size_t applied_bytes; /* of those that the kernel has */
-	size_t member_bytes;  /* of the wanted ones: in the maps to classes */
-	size_t used_bytes;    /* now: missing ones take no memory in the kernel yet */
+	size_t applied_bytes; /* of the elements that the kernel has */
+	size_t member_bytes;  /* of the wanted elements in the maps from addresses to classes */
+	size_t used_bytes;    /* in use now; missing elements take no kernel memory yet */
 	size_t n_ops;
 };
 
@@ -91,10 +91,11 @@ struct elements_size elements_size(const struct elements *e);
 
 /* ---- the kernel ---- */
 
-/* Marks the sets that must be listed again, depending on the reason to doubt them. */
+/* Marks the sets that must be listed again. `doubt` is the reason, and decides which sets. */
 void elements_doubt(struct elements *e, enum nft_doubt doubt, uint64_t now_ms);
-/* Returns the next set that must be listed, or NULL, and forgets what the kernel has in it. Pass
- * each listed element to elements_see(), and change nothing else until the list has ended. */
+/* Returns the next set that must be listed, or NULL, and clears the record of its elements in the
+ * kernel. Pass each listed element to elements_see(), and change nothing else until the list
+ * ends. */
 struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms);
 void elements_see(struct elements_set *s, const uint8_t *record);
 

@@ -6,11 +6,11 @@
 #include "core/netpol/blame.h"
 
 #define PREFIX_BYTES  200      /* for a prefix's element and its index entry */
-#define REBUILDS_WORK 12000000 /* beyond this, similar policies are suspended together */
+#define REBUILDS_WORK 12000000 /* after this much work, similar policies are suspended together */
 
 struct suspension {
 	uint64_t id;
-	uint64_t spec_hash; /* a policy that is edited gets another try at once */
+	uint64_t spec_hash; /* the suspension ends when the policy is edited */
 	enum netpol_limit over;
 };
 
@@ -299,7 +299,8 @@ static bool classify(struct engine *e)
 	return done;
 }
 
-/* Writes all elements of a changed pod, or only the cells of changed classes for another pod. */
+/* Writes all elements of a changed pod. For any other pod, it writes only the cells of changed
+ * classes. */
 static bool add_cells(struct engine *e, struct local_pod *p)
 {
 	const size_t n_before = e->elements.n_wanted;

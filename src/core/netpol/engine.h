@@ -61,7 +61,7 @@ enum engine_phase {
 struct engine_input {
 	const struct local_pods_input *own; /* NULL = local pods and policies have not changed */
 	bool reselect;			    /* namespaces, the scope or suspensions have changed */
-	bool has_all_pods;		    /* the saved state is used, so no list is awaited */
+	bool has_all_pods; /* the saved state is used, so no pod waits for a list */
 	/* The update handles only pods whose interface has changed. The next one must reselect. */
 	bool only_new_pods;
 	/* The backlog's pods keep their policies, and a later update must reselect. May be NULL. */
@@ -70,7 +70,7 @@ struct engine_input {
 	 * must follow. 0 = there is no such limit. */
 	size_t large;
 	size_t budget_bytes;
-	bool has_reserve; /* the caller can make room, so no policy is suspended yet */
+	bool has_reserve; /* the caller can free memory, so no policy is suspended yet */
 };
 
 struct engine {
@@ -92,12 +92,12 @@ struct engine {
 	struct local_pods next; /* the new snapshot, if `has_next` */
 	bool has_next, is_rebuild;
 	bool has_left_large; /* it has postponed a pod because of `in.large` */
-	size_t pod;	     /* this and `rule` are the cursor of the phase */
+	size_t pod;	     /* `pod` and `rule` are the cursor of the phase */
 	struct local_pods_cursor rule;
 	struct members members;
 	struct cells cells;
 	struct work work;
-	uint64_t total_work; /* of its earlier phases and rebuilds */
+	uint64_t total_work; /* of the update's earlier phases and rebuilds */
 };
 
 /* Creates an engine, and never returns NULL. engine_free() accepts NULL. */
@@ -115,7 +115,7 @@ bool engine_compute(struct engine *e, uint64_t slice);
 /* Ends the update, and makes its snapshot the current one. */
 void engine_commit(struct engine *e);
 
-/* Gives suspended policies another try. The next update must reselect. */
+/* Ends all suspensions, so that the policies are tried again. The next update must reselect. */
 void engine_resume_policies(struct engine *e);
 /* Returns the memory that the engine uses, without the elements. */
 size_t engine_bytes(const struct engine *e);

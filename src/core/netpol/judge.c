@@ -111,7 +111,8 @@ static enum judge_match match_subject(const struct netpol_policy *p, const struc
 	return MIN(space, own);
 }
 
-/* Returns whether evaluation can reach the policy. A NetworkPolicy hides the tier Baseline. */
+/* Returns whether the policy is evaluated for the pod. The tier Baseline is skipped if a
+ * NetworkPolicy isolates the pod. */
 static bool is_reached(const struct judge_pod *pod, const struct netpol_policy *p,
 		       enum netpol_direction d)
 {
@@ -136,8 +137,8 @@ static void enforce(struct judge_pod *pod, const struct netpol_policy *p)
 	}
 }
 
-/* Adds the ClusterNetworkPolicies that select the pod. If it is not known whether one with a Deny
- * or a Pass does, the pod is marked as over a limit, and gets no allow rules. */
+/* Adds the ClusterNetworkPolicies that select the pod. If it is unknown whether a policy with a
+ * Deny or a Pass selects the pod, the pod is marked as over a limit, and gets no allow rules. */
 static void add_tiers(struct judge_pod *pod, const struct judge_policies *all, size_t *room,
 		      struct arena *a)
 {
@@ -282,15 +283,15 @@ static enum judge_verdict judge_rule(const struct netpol_rule *r, const char *na
 
 #define MISSED_MAX 9
 
-/* How much a pod lacks to match a rule's selectors. It serves only to explain a denial. */
+/* How far a pod is from matching a rule's selectors. It is used only to explain a denial. */
 struct gap {
-	const struct netpol_peer
-		*peer;	   /* the closest; NULL = none selects pods, or the peer is no pod */
+	/* The rule's closest peer; NULL = it selects no pods, or the other end is not a pod. */
+	const struct netpol_peer *peer;
 	unsigned n_missed; /* selector terms that fail; a wrong namespace counts as one */
 	bool alike;	   /* the pod has at least one label that the selectors require */
 };
 
-/* Adds the terms of a selector to the gap. A term that holds makes the pod alike only if no earlier
+/* Counts the failing terms of a selector in `g`. A matching term sets `alike` only if no earlier
  * selector has failed. */
 static void add_terms(const char *selector, const char *labels, struct gap *g)
 {
@@ -302,8 +303,8 @@ static void add_terms(const char *selector, const char *labels, struct gap *g)
 	}
 }
 
-/* Finds the rule's peer that the pod comes closest to matching. Being in the right namespace does
- * not make a pod alike if its labels are wrong. */
+/* Finds the rule's peer that the pod comes closest to matching. A matching namespace does not set
+ * `alike` if the pod's labels do not match. */
 static struct gap gap_to(const struct netpol_rule *r, const char *namespace,
 			 const struct judge_peer *peer)
 {

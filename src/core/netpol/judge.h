@@ -13,12 +13,15 @@ struct judge_pod {
 	const struct netpol_item **policies; /* ClusterNetworkPolicies last, in their order */
 	size_t n_policies;
 	bool isolated[NETPOL_DIRECTION__COUNT]; /* by a NetworkPolicy, or by a Deny */
-	bool has_empty_rule
-		[NETPOL_DIRECTION__COUNT]; /* without peers, ports, or a Deny before it */
-	enum netpol_limit over;		   /* then its policies isolate it, but allow nothing */
-	const struct netpol_item *culprit; /* the policy over the limit; NULL = it is the Pod */
+	/* A rule allows all peers and ports, and no Deny precedes it. */
+	bool has_empty_rule[NETPOL_DIRECTION__COUNT];
+	/* The exceeded limit, if any. The policies then isolate the pod, but allow nothing. */
+	enum netpol_limit over;
+	/* The policy that is over the limit; NULL = the Pod itself is. */
+	const struct netpol_item *culprit;
 	bool by_namespace[NETPOL_DIRECTION__COUNT]; /* a NetworkPolicy isolates it */
-	bool tiered[NETPOL_DIRECTION__COUNT]; /* it is isolated, and rules of the tiers count */
+	/* It is isolated, and has ClusterNetworkPolicy rules that must be evaluated. */
+	bool tiered[NETPOL_DIRECTION__COUNT];
 	bool audits; /* ClusterNetworkPolicies select it, but are not enforced */
 };
 
@@ -55,10 +58,10 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 /* The other end of a connection. */
 struct judge_peer {
 	struct ip ip;
-	const struct netpol_profile *profile; /* NULL = it is no pod */
-	const char *namespace_labels;	      /* NULL = not known: only "all" selects it */
-	const struct netpol_profile *node;    /* NULL = it is no address of a Node */
-	/* It is in the pod network, and its labels are not known. So it may be any pod. */
+	const struct netpol_profile *profile; /* NULL = the peer is not a pod */
+	const char *namespace_labels;	      /* NULL = unknown: only an empty selector matches */
+	const struct netpol_profile *node;    /* NULL = `ip` is not the address of a Node */
+	/* The address is in the pod network, and its labels are unknown. It may be any pod. */
 	bool unknown;
 };
 
@@ -83,7 +86,7 @@ struct judge_reason {
 		/* All others deny. */
 		JUDGE_OTHER_PORT, /* `rule` allows the peer, but on other ports */
 		JUDGE_OTHER_PEER, /* `rule` allows the port, but to other peers */
-		JUDGE_NO_RULE,	  /* no rule allows either; `rule` may have a peer that is near */
+		JUDGE_NO_RULE, /* no rule allows the peer or the port; `rule` may be the closest */
 		JUDGE_UNKNOWN_POD,
 		JUDGE_TOO_LARGE,
 		JUDGE_NO_NAMESPACE,
@@ -92,19 +95,19 @@ struct judge_reason {
 
 	const struct netpol_item *policy;
 	size_t rule;			/* from 0 */
-	const struct netpol_peer *near; /* of `rule`: the selectors that the pod misses least */
-	/* What is easily overlooked: */
-	uint8_t other_protocol; /* for which `rule` has the port's number; 0 = none */
+	const struct netpol_peer *near; /* the peer of `rule` that comes closest to matching */
+	/* Hints for explaining a denial: */
+	uint8_t other_protocol; /* `rule` has the port number for this protocol; 0 = none */
 	bool other_family;	/* `rule` has blocks, but none of the peer's family */
-	bool no_rules;		/* the pod has none in this direction */
+	bool no_rules;		/* the pod has no rules in this direction */
 	bool unknown_peer;	/* `rule` denies it only because the peer may be any pod */
 	/* The policy whose Pass in the tier Admin has matched; NULL = none. */
 	const struct netpol_item *passed_by;
 	size_t pass_rule;
 };
 
-/* A rule may match if that depends on something unknown. It then counts only if that allows
- * less. */
+/* JUDGE_MAY_MATCH means that the result depends on something unknown, such as missing labels. Such
+ * a rule is applied only if that allows less traffic. */
 enum judge_match {
 	JUDGE_MISSES,
 	JUDGE_MAY_MATCH,
@@ -125,8 +128,9 @@ static inline bool judge_denies(const struct judge_reason *r)
 	return r->verdict > JUDGE_ALLOWED;
 }
 
-/* Judges a connection at one of its ends. It needs both NETPOL_OUT at its source and NETPOL_IN at
- * its destination. The caller handles the exception that a node always reaches its own pods. */
+/* Judges a connection at one of its ends. A connection must be allowed both for NETPOL_OUT at its
+ * source and for NETPOL_IN at its destination. The caller handles the exception that a node always
+ * reaches its own pods. */
 struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_direction d,
 			       const struct judge_peer *peer, const struct netpol_flow *flow);
 

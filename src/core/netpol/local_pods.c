@@ -5,12 +5,12 @@
 
 #define FEW_BINDINGS 1000 /* a namespace may always have this many; they need little memory */
 
-/* What the snapshot fixes for a namespace. The store changes between the slices of an update, but
- * the values that limit the snapshot's memory must not. */
+/* The snapshot's own record of a namespace. The store changes between the slices of an update, but
+ * these values limit the snapshot's memory, and must stay constant. */
 struct namespace_entry {
 	struct store_key key;
 	size_t n_pods;
-	/* All pods share the list that the first one got, even if the store has a newer one. */
+	/* All pods of the namespace share this list, even if the store has a newer one by now. */
 	struct store_policies *policies;
 };
 

@@ -18,19 +18,21 @@ struct local_pod {
 	struct judge_pod pod;
 	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
 	uint32_t ifindex;	  /* of the node's end of its veth; 0 = none */
-	uint32_t netns;		  /* struct port */
+	uint32_t netns;		  /* as in struct port */
 	char port_name[LINK_NAME_SIZE];
 	bool ptp;			 /* its veth is not a port of the bridge */
-	bool routes;			 /* it may use other addresses than its own */
+	bool routes;			 /* it may use addresses other than its own */
 	struct store_policies *policies; /* of its namespace; `pod` points into them */
 	struct store_policies *tiers;	 /* the same for ClusterNetworkPolicies */
 	/* A sandbox with several interfaces has an entry for each, and they form a ring. */
 	struct local_pod *sibling; /* NULL = it has only one */
-	bool secondary;		   /* it is not the oldest of them */
+	bool secondary;		   /* this is not the sandbox's oldest interface */
 	/* For core/netpol/engine.h: */
-	bool deferred;	 /* it keeps its earlier policies until a list of Pods or a backlog ends */
-	bool unchanged;	 /* it has the same elements before and after the update */
-	int32_t n_cells; /* roughly: a shared port set counts for the pod that adds or removes it */
+	bool deferred;	/* it keeps its old policies until a Pod list or a backlog ends */
+	bool unchanged; /* it has the same elements before and after the update */
+	/* The approximate number of its cells. A shared port set counts for the pod that adds or
+	 * removes the set. */
+	int32_t n_cells;
 };
 
 /* Returns the next interface of p's sandbox, or NULL after the last. `at` begins as `p`. */
@@ -42,11 +44,11 @@ static inline const struct local_pod *local_pods_next_link(const struct local_po
 
 struct local_pods_input {
 	const struct store *store;
-	const struct store *left; /* deleted Pods that still have a link */
+	const struct store *left; /* deleted Pods that still have an interface */
 	const struct port *ports;
 	size_t n_ports;
 	struct cidr subnet[IPV__COUNT];
-	const char *routers; /* struct netpol_news */
+	const char *routers; /* as in struct netpol_news */
 	bool all_links;
 	/* A binding is a pair of a pod and a policy that selects it. Beyond this number, the pods
 	 * of namespaces with many bindings are over the limit. 0 = no limit. */
@@ -61,8 +63,8 @@ struct local_pods {
 	size_t n;
 	struct index by_address, by_id;
 	struct map namespaces;	      /* of these pods */
-	struct store_policies *tiers; /* all pods share one list, like that of a namespace */
-	bool all_links;		      /* the pod of each link on the bridge is known */
+	struct store_policies *tiers; /* the ClusterNetworkPolicies; all pods share this list */
+	bool all_links;		      /* the pod of each bridge port is known */
 	size_t n_bindings, most_bindings;
 };
 

@@ -6,7 +6,7 @@
 #include "core/netpol/copy.h"
 
 #define FEW_CHANGED 32 /* candidates; with more, the index is faster than trying each one */
-#define AHEAD	    8  /* prefixes whose cache misses overlap */
+#define AHEAD	    8  /* prefixes to prefetch, so that their cache misses overlap */
 
 struct hash_entry {
 	uint64_t hash;
@@ -76,7 +76,7 @@ static void buckets_fini(struct map *buckets)
 	map_fini(buckets);
 }
 
-/* ---- matchers come and go ---- */
+/* ---- creating and freeing matchers ---- */
 
 /* Returns the memory of a matcher, including its entries in buckets. */
 static size_t bytes_of(const struct matcher *m)
@@ -259,8 +259,9 @@ static uint64_t hash_label(uint64_t namespace, const char *key, const char *valu
 			  strcspn(value, "\n"));
 }
 
-/* Returns the index key of a candidate. It covers the namespace, if the peer is limited to the
- * policy's own, and the first label for which the selector accepts exactly one value, if any. */
+/* Returns the index key of a candidate. The key includes the namespace if the peer is limited to
+ * the policy's namespace. It also includes the first label for which the selector accepts exactly
+ * one value, if there is such a label. */
 static uint64_t label_of(const struct matchers_candidate *c)
 {
 	const struct netpol_peer *p = peer_of(c);

@@ -19,19 +19,19 @@ enum {
 
 struct matcher {
 	uint64_t hash;
-	size_t n_users;	  /* rules, counted for each pod */
-	size_t n_denials; /* those of them that are a Deny or a Pass */
+	size_t n_users;	  /* the rules that use it, counted once for each pod */
+	size_t n_denials; /* how many of these rules are a Deny or a Pass */
 	bool is_blocks;
 	bool any_peer[IPV__COUNT]; /* the rule matches all peers, so it needs no prefixes */
 	bool indexed;
 	bool touched; /* it is in one of the update's lists in struct matchers */
 	struct matcher *next_touched;
-	const char *namespace; /* of its first rule */
+	const char *namespace; /* of the first rule that used it */
 	const char *port;      /* the name of the port; "" = it tests `peers` instead */
 	const struct netpol_peer *peers;
 	size_t n_prefixes;
 	uint64_t work;		      /* spent on this matcher, for core/netpol/blame.h */
-	struct classes_link *classes; /* that pass it (core/netpol/classes.h) */
+	struct classes_link *classes; /* the classes that pass it (core/netpol/classes.h) */
 	size_t n_classes;
 	size_t n_candidates;
 
@@ -56,26 +56,26 @@ struct matchers_passes {
 /* Caches the last search for enclosing prefixes, because the next one is usually close by. */
 struct matchers_trail {
 	struct ip ip;
-	uint64_t absent; /* the lengths at which `ip` has no bucket, a bit for each step */
+	uint64_t absent; /* prefix lengths at which `ip` has no bucket; a bit per BLOCKS_STEP */
 };
 
 /* All zero = none. */
 struct matchers {
 	struct map by_hash;
-	struct map by_label, by_prefix; /* candidates */
-	uint64_t lengths[IPV__COUNT];	/* of prefixes, a bit for each step */
+	struct map by_label, by_prefix; /* the index: buckets of candidates */
+	uint64_t lengths[IPV__COUNT];	/* the prefix lengths in use; a bit per BLOCKS_STEP */
 	size_t bytes;
-	uint64_t n_prefixes;   /* also of those that are not indexed yet */
+	uint64_t n_prefixes;   /* includes the prefixes that are not indexed yet */
 	uint64_t denials_hash; /* of the matchers that a Deny or a Pass uses; 0 = there are none */
-	size_t n_pod_denials;  /* such rules that need Pods */
+	size_t n_pod_denials;  /* Deny and Pass rules that need Pods */
 
-	/* Of the update that is under way: */
-	struct matcher *touched; /* they have gained their first user, or lost their last one */
+	/* The state of the running update: */
+	struct matcher *touched; /* matchers that got their first user, or lost their last */
 	struct matcher *changed; /* selectors and ports that were added or removed */
 	struct matcher *changed_blocks;
 	size_t n_changed; /* candidates in `changed` */
 	uint64_t changed_lengths;
-	size_t candidate; /* this and `block` are the cursor of matchers_index() */
+	size_t candidate; /* `candidate` and `block` are the cursor of matchers_index() */
 	struct blocks_cursor block;
 	struct matchers_trail trail;
 };
@@ -106,8 +106,8 @@ bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
 bool matchers_affect_prefix(struct matchers *ms, const struct cidr *prefix);
 /* Iterates, like map_previous(), over the prefixes that this update has added or removed. */
 bool matchers_changed_prefix(struct matchers *ms, size_t *at, struct cidr *ret);
-/* Prefetches a prefix that this iteration reaches soon, and returns it, or NULL. The pointer is
- * valid until the iteration continues. */
+/* Prefetches a prefix that matchers_changed_prefix() will return soon. Returns that prefix, or
+ * NULL. The pointer is valid until the iteration continues. */
 const struct cidr *matchers_prefetch_prefix(const struct matchers *ms, size_t at);
 /* Forgets what this update has changed, and frees the matchers that nothing needs. */
 void matchers_end_update(struct matchers *ms);

@@ -8,7 +8,7 @@
 
 struct profile {
 	uint32_t serial;
-	bool asked, affected;		    /* matchers_affect_pod() */
+	bool asked, affected;		    /* matchers_affect_pod() was called; its result */
 	const struct matchers_pass *passes; /* NULL = not tried yet */
 	size_t n_passes;
 };
@@ -146,8 +146,8 @@ static void examine_pod(struct members *m, const struct ip ip[IPV__COUNT], struc
 
 /* ---- the steps: each call handles one more peer, and returns false if none is left ---- */
 
-/* Examines an existing member if it lies inside an added or removed prefix. With `todo.all` it
- * examines every address, because its pod may be gone. */
+/* Examines the next existing member if it lies inside an added or removed prefix. With `todo.all`,
+ * it also examines each member that is a single address, because its pod may have been deleted. */
 static bool next_element(struct members *m, struct work *work)
 {
 	const bool is_missing = m->map % 2 == 0;

@@ -27,7 +27,7 @@ struct members {
 	const struct local_pods *own;
 	struct members_todo todo;
 
-	size_t step, at; /* with `map`, the cursor; `at` begins as MAP_END */
+	size_t step, at; /* the cursor, together with `map`; `at` begins as MAP_END */
 	size_t map;
 	struct map profiles; /* caches the matchers that each profile passes */
 	struct arena profiles_arena;

@@ -101,7 +101,8 @@ unsigned netpol_missing(const struct netpol *np)
 	       (lacks_pods ? REMOTE_PODS : 0);
 }
 
-/* Refused ClusterNetworkPolicies do not count: a waiting pod may be their CRD's webhook. */
+/* A refused list of ClusterNetworkPolicies does not count as stale. A pod that would wait for the
+ * list may be the webhook of their CRD. */
 unsigned netpol_stale(const struct netpol *np)
 {
 	const bool awaits_tiers = np->cluster_mode == NETPOL_ON && !np->cluster_refusal[0];
@@ -155,7 +156,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 	if (item->kind == NETPOL_POD || item->kind == NETPOL_NODE) {
 		if (np->engine)
 			members_todo_add(&np->engine->todo, item->ip);
-		np->dirty |= store_is_flawed(item); /* for its condition */
+		np->dirty |= store_is_flawed(item); /* to update its condition */
 		return;
 	}
 	netpol_changed(np);
@@ -222,7 +223,7 @@ static void put_item(struct netpol *np, const struct netpol_item *item)
 	np->dirty |=
 		now->kind == NETPOL_OWN_POD && (now->status != old.status || now->told != old.told);
 	if (shared_refs(old.policy ? (const void *)old.policy : old.profile) == 1)
-		np->store.held_bytes = held_bytes; /* only this function has held it */
+		np->store.held_bytes = held_bytes; /* only this function had a reference */
 	store_release(&old);
 }
 
@@ -289,7 +290,8 @@ static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 		np->refused &= ~bit;
 		return;
 	}
-	/* If several kinds are refused, the message does not change with each retry. */
+	/* If several kinds are refused, keep the first message, so that retries do not change
+	 * it. */
 	if (!(np->refused & NETPOL_BIT(np->refusal_kind)))
 		np->refusal_kind = news->kind;
 	if (np->refusal_kind == news->kind)
@@ -410,7 +412,8 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	item.told = true;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
 
-	/* The newest Pod owns an address, so a pod that its node announces counts as the newest. */
+	/* The newest Pod owns an address. So raise the creation time to make this Pod the
+	 * newest. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct netpol_item *holder =
@@ -480,7 +483,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 
 	switch (news->type) {
 	case NETPOL_NEWS_DENIED:
-		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* they have the counters */
+		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* the chains have the counters */
 	case NETPOL_NEWS_MODE:
 		learn_mode(np, news);
 		break;
@@ -510,7 +513,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_refusal(np, news);
 		break;
 	case NETPOL_NEWS_SAVED:
-		np->saved = news->kinds | TIERS; /* if none were saved, none were enforced */
+		np->saved = news->kinds | TIERS; /* if no tiers were saved, none were enforced */
 		np->has_saved_tiers = true;
 		begin_list(np, &(struct netpol_news){.kind = NETPOL_OWN_POD});
 		netpol_changed(np);
@@ -562,13 +565,14 @@ void netpol_source_is_away(struct netpol *np)
 	np->source_was_away = true;
 }
 
-/* ---- wanting ---- */
+/* ---- the desired state ---- */
 
 static void list_liveness_routes(const struct netpol *np, struct map *ret)
 {
 	const struct local_pods *own = &np->engine->own;
-	/* A Pod without an interface gets only the marker, unless an unassigned bridge port may be
-	 * its own. With ptp it gets none, because the rules then cover other plugins' pods. */
+	/* A Pod without an interface gets only the marker route. It gets none if a bridge port
+	 * without a known owner may be its interface. With ptp it gets none either, because the
+	 * rules then also cover the pods of other plugins. */
 	const bool marks_all = own->all_links && !np->conf.ptp;
 
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
@@ -668,7 +672,7 @@ static void end_period(struct netpol *np)
 	forget_pods_out_of_scope(np);
 }
 
-/* Gives evicted and suspended objects another try. The interval doubles while they do not fit. */
+/* Retries evicted and suspended objects. The interval doubles while they do not fit. */
 static void retry_limits(struct netpol *np, uint64_t now_ms)
 {
 	const bool any = np->quota.evictions.n || netpol_overflowed(np) ||
@@ -733,7 +737,7 @@ unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t
 		configure(np, *conf);
 	if (np->engine)
 		follow_engine(np, now_ms);
-	if (netpol_overflowed(np)) /* no update runs */
+	if (netpol_overflowed(np)) /* no update runs during an overflow */
 		retry_limits(np, now_ms);
 	if (netpol_is_known(np) && !netpol_has_policies(np) && np->dirty) {
 		np->dirty = false;
@@ -781,6 +785,6 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 bool netpol_may_sweep(const struct netpol *np)
 {
 	if (np->engine && np->rules_stale)
-		return false; /* its elements come before their rules */
+		return false; /* the engine adds elements before their rules are wanted */
 	return np->built || (is_off(np) && !netpol_lacks_mode(np));
 }

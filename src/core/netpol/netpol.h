@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_NETPOL_H
 #define CORE_NETPOL_NETPOL_H
-/* The interface of core/netpol to the planner: it records changes, decides what to watch, and tells
- * whether policies are in force. Read core/netpol/overview.h first.
+/* The interface of core/netpol to the planner: it records changes, decides what to watch, and
+ * reports whether policies are in force. Read core/netpol/overview.h first.
  *
  * The tables change only when all needed lists and the pod interfaces are known. The saved state
- * counts as complete, but is used only if the tables are gone or the API server is unreachable,
- * because the kernel's state may be newer. It admits pods only in the second case. */
+ * counts as complete, but the kernel's state may be newer. So it is used only if the tables are
+ * gone or the API server is unreachable. Only in the second case can it let new pods start. */
 
 #include "core/netpol/early.h"
 #include "core/netpol/quota.h"
@@ -22,7 +22,7 @@
 /* After a pod has started, other work waits this long, because its plugin is still busy. */
 #define NETPOL_START_MS 10
 
-/* The kinds of kernel objects that policies have, or need to see. */
+/* The kinds of kernel objects that this module maintains or reads. */
 #define NETPOL_KINDS                                                                      \
 	(OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_LIVENESS_ROUTE) | OBJECT_BIT(OBJECT_LINK) | \
 	 OBJECT_BIT(OBJECT_PORT))
@@ -31,7 +31,7 @@ struct netpol_ports {
 	struct arena arena;
 	struct port *v; /* sorted by ifindex; only those that have an owner */
 	size_t n, room;
-	bool others; /* the bridge has more ports */
+	bool others; /* the bridge also has ports that are not in `v` */
 };
 
 /* All zero = off. */
@@ -44,31 +44,31 @@ struct netpol {
 	 * `mode` is NETPOL_ON, too. */
 	enum netpol_mode cluster_mode;
 	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
-	bool stopped;	      /* the audit lacks memory, and behaves like NETPOL_OFF */
-	bool audit_stopped;   /* of ClusterNetworkPolicies: see netpol_stop_audit() */
+	bool stopped;	      /* the audit has run out of memory, and behaves like NETPOL_OFF */
+	bool audit_stopped;   /* for ClusterNetworkPolicies: see netpol_stop_audit() */
 	char routers[NETPOL_ROUTERS_SIZE];
-	bool has_mode; /* a valid one was read, or had been saved */
+	bool has_mode; /* a valid mode was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
-	enum netpol_kind refusal_kind; /* that `refusal` is about */
-	char cluster_refusal[400];     /* no pod waits for this one */
+	enum netpol_kind refusal_kind; /* the kind that `refusal` is about */
+	char cluster_refusal[400];     /* for ClusterNetworkPolicies; it delays no pod */
 	struct refusals refused_pods;
 	struct support support;
 	struct store store;
-	struct store left;	  /* deleted Pods that still have a link */
-	unsigned listed, refused; /* kinds */
-	unsigned forbidden;	  /* of the refused ones: for lack of permission */
-	unsigned interrupted;	  /* kinds whose changes do not arrive */
-	unsigned stalled;	  /* of these: although the API server is reachable */
-	unsigned saved;		  /* kinds that the store has as they were saved */
-	bool has_saved_tiers;	  /* unlike `saved`, it outlasts the lists of other kinds */
+	struct store left;	  /* deleted Pods that still have an interface */
+	unsigned listed, refused; /* kinds whose list has ended; kinds whose list was refused */
+	unsigned forbidden;	  /* kinds that were refused for lack of permission */
+	unsigned interrupted;	  /* kinds whose watch is interrupted */
+	unsigned stalled;	  /* kinds that are interrupted although the server is reachable */
+	unsigned saved;		  /* kinds whose items come from the saved state */
+	bool has_saved_tiers;	  /* unlike `saved`, it stays set when other kinds are listed */
 	bool use_saved;
-	bool source_was_away; /* so the saved state is the best there is, also for new pods */
+	bool source_was_away; /* the API server has failed, so the saved state admits new pods */
 	bool has_news;	      /* the API server has replaced or changed the saved state */
 	struct scope scope;
 	uint64_t period_ms; /* when the scope's period ends */
-	bool pod_waits;	    /* for a list of Pods */
+	bool pod_waits;	    /* a new pod is waiting for a list */
 	struct quota quota;
-	uint64_t retry_ms, retry_wait_ms; /* for what is evicted or suspended */
+	uint64_t retry_ms, retry_wait_ms; /* for retrying evicted or suspended objects */
 	uint64_t n_relists[NETPOL_KIND__COUNT];
 	struct netpol_ports ports, next_ports;
 	bool ports_known;
@@ -80,10 +80,10 @@ struct netpol {
 	struct engine *engine; /* NULL = no policy exists, or `conf` is not known yet */
 	struct sync sync;
 	bool dirty;    /* local pods or policies have changed since the last update began */
-	bool reselect; /* struct engine_input */
-	/* Since when a change waits for an update, or for the end of one; 0 = none does. */
+	bool reselect; /* as in struct engine_input */
+	/* The times of the oldest change that waits, and of the oldest being applied; 0 = none. */
 	uint64_t changed_ms, updating_ms;
-	uint64_t n_relevant; /* of the engine, as last seen */
+	uint64_t n_relevant; /* the last value read from engine.n_relevant */
 
 	struct tables_conf conf;
 	bool rules_stale; /* the rules are older than `conf`; they change after the elements */
@@ -91,17 +91,17 @@ struct netpol {
 	uint64_t due_ms;
 	bool build;	 /* the next netpol_want() builds the rules */
 	bool built;	 /* until the first build, the kernel's tables are left alone */
-	bool has_tables; /* in the desired state */
+	bool has_tables; /* the desired state has the tables */
 	struct map liveness_routes;
 	struct arena rules_arena;
 	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
 	size_t n_isolated;
-	struct conditions limits; /* what is over a limit, or not understood */
+	struct conditions limits; /* objects that are over a limit, or not understood */
 
-	unsigned unverified; /* kinds of objects that no dump has shown as wanted */
+	unsigned unverified; /* kinds of objects that no dump has yet shown to be correct */
 	bool changed;	     /* the kernel's tables have changed since they were last verified */
-	uint64_t version;    /* counts changes of what is saved */
-	uint64_t relevant_version; /* of these, the ones that matter after a reboot */
+	uint64_t version;    /* counts changes of the state to save */
+	uint64_t relevant_version; /* counts only the changes that matter after a reboot */
 	uint64_t n_rechecks;	   /* counts the times that connections had to be judged again */
 	uint64_t n_dropped[NETPOL_DROP__COUNT], counters[NETPOL_DROP__COUNT][FW__COUNT];
 	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* to subtract from an audit's next counts */
@@ -110,13 +110,13 @@ struct netpol {
 
 void netpol_fini(struct netpol *np);
 
-/* ---- learning ---- */
+/* ---- events ---- */
 
-/* Takes in one event about policies. Returns the kinds of kernel objects to dump now. */
+/* Handles one event about policies. Returns the kinds of kernel objects to dump now. */
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news);
 /* Returns whether the event is a Pod of a first list, which has no effect until the list ends. */
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
-/* Builds the tables from the saved state. The second function also lets it admit pods. */
+/* Both allow building the tables from the saved state. The second also lets it admit pods. */
 void netpol_use_saved(struct netpol *np);
 void netpol_source_is_away(struct netpol *np);
 /* Returns whether the policies, Namespaces, local pods and their interfaces are known. */
@@ -131,16 +131,16 @@ unsigned netpol_missing(const struct netpol *np);
 unsigned netpol_stale(const struct netpol *np);
 /* Fills in what to watch. The pointers in `ret` are valid until the planner's next step. */
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
-/* Returns whether no valid mode was ever known. The tables then stay, and no pod starts. */
+/* Returns whether no valid mode was ever read. The tables then do not change, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
 /* Returns whether ClusterNetworkPolicies drop packets. */
 bool netpol_enforces_tiers(const struct netpol *np);
 /* Returns whether ClusterNetworkPolicies exist that are audited, and so not in the kernel. */
 bool netpol_audits_tiers(const struct netpol *np);
-/* Returns whether the store has items that only this audit needs. */
+/* Returns whether the store has items that only the audit of ClusterNetworkPolicies needs. */
 bool netpol_audit_has_items(const struct netpol *np);
-/* Frees these items, and ends the audit until a mode changes. It comes before any eviction or
- * suspension, because an audit must not cause drops. */
+/* Ends the audit of ClusterNetworkPolicies until a mode changes, and frees its items. Call it
+ * before any eviction or suspension, because an audit must not cause drops. */
 void netpol_stop_audit(struct netpol *np);
 /* Returns the needed kinds whose items do not fit into memory. The tables then stay as they are. */
 unsigned netpol_overflowed(const struct netpol *np);
@@ -164,11 +164,11 @@ bool netpol_has_no_room(const struct netpol *np);
 
 /* Returns whether the object is a liveness route, or belongs to a policy table. */
 bool netpol_has(const struct object *o);
-/* Returns whether policies are in force only after this op. They work without the log, the bridge
- * table, and a missing liveness route. */
+/* Returns whether this op must be applied before policies are in force. That is false for the
+ * optional chains, such as logging, for the bridge table, and for adding a liveness route. */
 bool netpol_depends_on(const struct op *op);
 void netpol_dump_begin(struct netpol *np, unsigned kinds);
-/* Takes in one object of a dump. */
+/* Processes one object of a dump. */
 void netpol_see(struct netpol *np, const struct object *have);
 /* Ends a dump. `differ` has the kinds in which an object that policies need is not as wanted. */
 void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms);
@@ -184,9 +184,9 @@ bool netpol_add_port(struct netpol *np, const struct port *port);
 /* Replaces `ports` by `next_ports`, at the end of a dump. */
 void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 
-/* ---- wanting ---- */
+/* ---- the desired state ---- */
 
-/* Returns when netpol_take() has something new, or UINT64_MAX if nothing is pending. */
+/* Returns the time at which netpol_take() has a change, or UINT64_MAX if none is pending. */
 uint64_t netpol_due_ms(const struct netpol *np);
 /* Returns the kinds of kernel objects whose desired state has changed. It also creates the engine.
  * The fields `audit`, `bridge_mac` and `ptp` of `conf` are ignored. */
@@ -212,7 +212,7 @@ uint64_t netpol_lag_ms(const struct netpol *np, uint64_t now_ms);
 
 struct netpol_pod_name {
 	const char *namespace, *name;
-	const char *uid; /* "" = the runtime does not say */
+	const char *uid; /* "" = the runtime has not passed it */
 };
 
 /* Returns the mode that subnet.env gives to the CNI plugin. It is off while no policy exists. */
@@ -233,8 +233,8 @@ const char *netpol_announce(struct netpol *np);
 uint64_t netpol_version(const struct netpol *np);
 /* Iterates over the items to save, like store_next(). It skips remote pods without a class. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
-/* Iterates over the running local pods. Their file is in memory that is charged to the agent. So it
- * skips bulky pods, whose changes count in `relevant_version` instead. */
+/* Iterates over the running local pods, for a file in memory that is charged to the agent. To keep
+ * that file small, it skips bulky pods. Their changes count in `relevant_version` instead. */
 const struct netpol_item *netpol_next_running(const struct netpol *np, size_t *at);
 
 void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret);

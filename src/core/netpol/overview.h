@@ -83,8 +83,7 @@
  *         ports: [{port: 5432}]
  *
  * 1. Store. wire/kube/netpol.c decodes it into a struct netpol_policy (model/netpol/netpol.h) with
- * one
- *    ingress rule, which has two peers and one port. netpol_learn() puts it into the store, and
+ *    one ingress rule, which has two peers and one port. netpol_learn() puts it into the store, and
  *    requests an update.
  *
  * 2. Selection. judge_pod() finds that the policy selects a1, and isolates it for ingress. The rule
@@ -237,11 +236,10 @@
  *
  *   - Results are cached for each profile. So if the test reads another property of a pod, add that
  *     to model/netpol/netpol.h:netpol_profile, to the store, and to the saved state
- * (wire/netpol_file.h).
+ *     (wire/netpol_file.h).
  *
  *   - tests/quick/model/policies.c compares the engine with a naive evaluator on random policies.
- * Add the
- *     new kind to both, in tests/quick/model/policy_world.c.
+ *     Add the new kind to both, in tests/quick/model/policy_world.c.
  *
  * A peer that is only a fixed list of addresses needs none of this. Decode it into blocks, as
  * wire/kube/netpol_cluster.c:read_networks does.

@@ -19,8 +19,9 @@ bool packets_may_send(const struct local_pod *p, const struct netpol_flow *flow)
 bool packets_may_receive(const struct local_pod *p, const struct cidr subnet[IPV__COUNT],
 			 const struct netpol_flow *flow);
 
-/* An established connection as the policies judge it: `flow`, or its reverse if `flow` is allowed
- * and conntrack may have mistaken the server for the client (local_pods_is_answer()). */
+/* An established connection with its verdict. `flow` is the connection as conntrack has it, or the
+ * reverse. It is the reverse if the tracked direction is allowed, but conntrack may have mistaken
+ * the server for the client (local_pods_is_answer()). */
 struct packets_connection {
 	struct netpol_flow flow;
 	struct local_pods_verdict verdict;

@@ -87,8 +87,8 @@ static uint64_t guess_owner(const struct netpol *np, const struct port *p)
 	return before ? before->owner : 0;
 }
 
-/* Gives each dumped interface its owner. Removes those without one, which their plugin is about to
- * report. */
+/* Sets the owner of each dumped interface. Interfaces without an owner are removed from the list,
+ * because their CNI plugin is about to report them. */
 static void assign_owners(const struct netpol *np, struct netpol_ports *dumped)
 {
 	size_t n_kept = 0;

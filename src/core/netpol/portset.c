@@ -17,10 +17,11 @@ struct portset_range portset_range(uint8_t protocol, unsigned first, unsigned la
 	return (struct portset_range){i * PORTSET_PORTS + first, last - first + 1};
 }
 
-/* A range is a run of whole words, with a part of a word before and after it. */
+/* A run of words with the same mask. A range consists of up to three runs: a partial word, whole
+ * words, and another partial word. */
 struct run {
-	uint32_t first, end; /* words */
-	uint64_t mask;	     /* of each of them */
+	uint32_t first, end; /* word indexes */
+	uint64_t mask;	     /* the bits of each word that are in the range */
 };
 
 /* Removes the next run from the range, and stores it in `ret`. Returns false if the range is
@@ -89,7 +90,7 @@ bool portset_exceeds(const struct portset *s, struct portset_range r, const stru
 	return false;
 }
 
-/* Most words equal the one before, so only the changes are hashed. */
+/* Hashes only the words that differ from the previous word, because most words do not. */
 uint64_t portset_hash(const struct portset *s)
 {
 	struct change {

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers the agent's questions: whether a pod may start, whether policies are in force, and what
- * to save. */
+/* The agent's queries: whether a pod may start, whether policies are in force, and what to save. */
 #include <string.h>
 
 #include "core/netpol/netpol.h"
@@ -76,8 +75,8 @@ static void say_missing(const struct netpol *np, struct text *t)
 		text_add(t, "the kernel does not have the rules yet");
 }
 
-/* Returns whether the pod was committed with its newest interface. Later changes do not delay
- * it. */
+/* Returns whether the last committed snapshot has the pod with its newest interface. Changes after
+ * that commit do not delay the pod. */
 static bool is_committed(const struct netpol *np, uint64_t id)
 {
 	const struct netpol_item *item = store_find(&np->store, id);
@@ -108,13 +107,14 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
 	const unsigned policies = NETPOL_BIT(NETPOL_POLICY);
 	const unsigned tiers = NETPOL_BIT(NETPOL_CLUSTER_POLICY);
-	/* Pods wait for a failing server, which will recover. They wait for a missing permission
-	 * only if the tables of an earlier agent show that policies exist. */
+	/* If a list fails, pods wait, because the API server will recover. If a list is forbidden,
+	 * they wait only if the tables of an earlier agent show that policies exist. */
 	const bool had_policies = np->tables_seen && !(np->listed & policies);
 	const unsigned forbidden = had_policies ? 0 : np->refused & np->forbidden;
 	const unsigned enforced = np->cluster_mode == NETPOL_ON ? policies | tiers : policies;
 	const unsigned unknown = enforced & ~(np->listed | (np->source_was_away ? np->saved : 0));
-	/* Without a policy no Pod is known, so an unreachable server would stop old pods, too. */
+	/* An unreachable server does not count here. Without a policy, no Pod is in the store, so
+	 * pods that have run before would be blocked, too. */
 	const unsigned stalled = netpol_stale(np) & (np->stalled | np->refused);
 	const bool may_have = (unknown | stalled | netpol_overflowed(np)) & ~forbidden;
 
@@ -236,6 +236,6 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 		.n_cluster_policies = np->store.n_of[NETPOL_CLUSTER_POLICY],
 		.n_audited = np->n_audited,
 	};
-	if (np->mode == np->configured_mode) /* else they were not dropped */
+	if (np->mode == np->configured_mode) /* otherwise the counted packets were only audited */
 		memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
 }

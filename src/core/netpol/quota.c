@@ -5,9 +5,10 @@
 
 #include "core/netpol/copy.h"
 
-#define LOCAL_BYTES	 (2 << 20) /* that an evicted namespace may still use for local pods */
-#define FEW_LABELS_BYTES 1024	   /* a Namespace or a Node always keeps this many */
-/* With its deny-all policy, an eviction takes about 1 KiB. All may take an eighth of the budget. */
+#define LOCAL_BYTES	 (2 << 20) /* what an evicted namespace may still use for local pods */
+#define FEW_LABELS_BYTES 1024	   /* Namespace or Node labels up to this size are never cut */
+/* The number of evictions is limited to the budget divided by this. An eviction takes about 1 KiB
+ * with its deny-all policy, so all evictions together take at most an eighth of the budget. */
 #define EVICTION_BYTES	 (8 << 10)
 
 /* The protobuf encoding of `policyTypes: [Ingress, Egress]`, for the saved state. */
@@ -92,7 +93,7 @@ static void evict_guests(struct quota *q, struct store *s)
 }
 
 /* Evicts the policies or the Pods of the namespace that uses the most memory. `largest` is the
- * candidate to beat, with `most_bytes`, and may be empty. Returns false if nothing is left to
+ * initial candidate, which uses `most_bytes`, and may be empty. Returns false if nothing is left to
  * evict. */
 static bool evict_largest(struct quota *q, struct store *s, struct quota_key largest,
 			  size_t most_bytes)
@@ -121,8 +122,8 @@ static bool evict_largest(struct quota *q, struct store *s, struct quota_key lar
 	return largest.namespace.name[0];
 }
 
-/* Returns the usage of the item's namespace if it were stored. A pod is small, so only its number
- * counts. */
+/* Returns the usage that the item's namespace would have if the item were stored. A pod is small,
+ * so it is only counted, and its bytes are not added. */
 static struct store_usage usage_with(const struct store *s, const struct netpol_item *item)
 {
 	struct store_usage u = *store_usage(s, item->profile->namespace);
@@ -221,8 +222,9 @@ static enum quota_answer admit_evicted(struct quota *q, struct store *s,
 	const struct store_usage *u = store_usage(s, item->profile->namespace);
 	const struct netpol_item *old = store_find(s, item->id);
 
+	/* Store the deny-all policy again, or the end of a list would delete it. */
 	if (e->key.policies)
-		put_deny_all(s, item->profile->namespace, e->over); /* so that a list keeps it */
+		put_deny_all(s, item->profile->namespace, e->over);
 	if (item->kind != NETPOL_OWN_POD)
 		return QUOTA_REFUSED;
 	/* Running pods are always stored, because kubelet limits their number. */
@@ -284,8 +286,8 @@ void quota_watches(const struct quota *q, struct netpol_watches *ret)
 	}
 }
 
-/* Returns whether the list can end an overflow. For remote Pods that includes the list of a single
- * namespace, because there may be no other. */
+/* Returns whether the list can end an overflow. A cluster-wide list can. For remote Pods, so can
+ * the list of one namespace, because they may have no cluster-wide list. */
 static bool is_main_list(const struct netpol_news *news)
 {
 	return !news->namespace || news->kind == NETPOL_POD;

@@ -20,35 +20,36 @@
 #include "core/netpol/store.h"
 #include "model/netpol/netpol_news.h"
 
-#define QUOTA_POLICY_NAME "-" /* no object of Kubernetes has it */
+#define QUOTA_POLICY_NAME "-" /* no Kubernetes object can have this name */
 
 struct quota_eviction {
 	struct quota_key {
 		struct store_key namespace;
-		bool policies; /* else pods */
+		bool policies; /* true = the policies are evicted; false = the Pods */
 	} key;
 
 	enum netpol_limit over;
-	bool retried; /* items are accepted again; the eviction ends when their list does */
+	bool retried; /* items are accepted again; the eviction ends with their next list */
 };
 
 /* All zero = none. */
 struct quota {
 	struct map evictions;
-	uint64_t n_evicted; /* ever */
-	bool too_small;	    /* the budget was exceeded, although no namespace stands out */
-	bool has_guests;    /* evicted namespaces have got local pods that do not run yet */
-	unsigned overflowed, fitting; /* kinds; `fitting`: their running list fits so far */
+	uint64_t n_evicted; /* the number of evictions so far */
+	bool too_small;	    /* the budget was exceeded, but not because of one large namespace */
+	bool has_guests;    /* evicted namespaces have local Pods stored that do not run yet */
+	/* The kinds that have overflowed, and the kinds whose running list fits so far. */
+	unsigned overflowed, fitting;
 };
 
 struct quota_budget {
 	size_t bytes;
-	size_t now_bytes; /* less while the engine holds more than its share */
+	size_t now_bytes; /* less than `bytes` while the engine exceeds its share */
 };
 
 enum quota_answer {
 	QUOTA_REFUSED,
-	QUOTA_CUT, /* as store_cut() */
+	QUOTA_CUT, /* store it without labels and named ports (store_cut()) */
 	QUOTA_WHOLE,
 };
 

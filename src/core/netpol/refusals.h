@@ -11,7 +11,7 @@
 
 struct refusals {
 	struct refusal {
-		uint64_t id; /* of its namespace and name; 0 = free */
+		uint64_t id; /* netpol_id() of the pod's namespace and name; 0 = free */
 		uint64_t first_ms, last_ms;
 		char pod[130], why[130];
 	} v[REFUSALS_MAX];

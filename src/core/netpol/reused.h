@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_REUSED_H
 #define CORE_NETPOL_REUSED_H
-/* Remembers the addresses that local pods have had recently.
+/* Remembers the addresses of local pods that have ended recently.
  *
- * The kernel still tracks the connections of such a pod, and their packets pass without a verdict.
- * So they must be deleted before a new pod starts at the address. That needs a dump of all
- * connections, which takes longer than the rest of a CNI ADD. Other addresses skip it: a recheck
- * judges any connections of theirs a moment later. */
+ * conntrack still has the connections of such a pod, and their packets pass without a verdict. So
+ * these entries must be deleted before a new pod starts with the same address. That needs a dump of
+ * all connections, which takes longer than the rest of a CNI ADD. A pod with any other address
+ * starts without the dump, and a recheck judges that address's connections a moment later. */
 
 #include "base/arena.h"
 #include "model/ip.h"
 
-/* Linux forgets all but established connections within 120 s. */
+/* How long an address is remembered. conntrack expires all but established connections within 120
+ * s. */
 #define REUSED_MS 300000
 
 /* All zero = none. */
@@ -24,7 +25,9 @@ struct reused {
 	} *v;
 
 	size_t n, room;
-	uint64_t all_until_ms; /* pods may have ended while no agent ran */
+	/* Until this time, every address counts as reused, because pods may have ended while no
+	 * agent ran. */
+	uint64_t all_until_ms;
 };
 
 void reused_add(struct reused *r, const struct ip ip[IPV__COUNT], uint64_t now_ms);

@@ -9,7 +9,7 @@
 #include "model/faults/shared.h"
 
 #define NAME_SIZE 400
-#define GAP_SIZE  1000 /* of the lines about missing labels */
+#define GAP_SIZE  1000 /* for the lines about missing labels */
 
 static const enum netpol_direction path_order[] = {NETPOL_OUT, NETPOL_IN};
 
@@ -56,7 +56,7 @@ static bool port_passes(struct review *r, const struct netpol_item *item,
 	const struct local_pod pod = {
 		.pod = *review_pod(r, item),
 		.ip = {item->ip[IPV4], item->ip[IPV6]},
-		.ifindex = 1, /* any: it is on the bridge */
+		.ifindex = 1, /* any nonzero value: the pod is on the bridge */
 		.routes = item->routes && text_has_line(r->routers, namespace, strlen(namespace)),
 	};
 
@@ -115,7 +115,7 @@ static bool is_of_tier(const struct judge_reason *r)
 	return r->policy && r->policy->kind == NETPOL_CLUSTER_POLICY;
 }
 
-/* Writes whether a NetworkPolicy can override the ClusterNetworkPolicy that denies it. */
+/* Writes whether a NetworkPolicy can override the ClusterNetworkPolicy that denies the flow. */
 static void add_tier_hint(const struct review_verdict *v, struct text *t)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {

@@ -13,13 +13,13 @@ struct review {
 	const struct store *store; /* must not change meanwhile */
 	struct arena *a;
 	struct judge_policies policies;
-	struct judge_pod *pods; /* by the number of their profile; item NULL = not yet made */
-	review_node_fn *node;	/* for rows; may be NULL */
+	struct judge_pod *pods; /* indexed by profile number; item NULL = not computed yet */
+	review_node_fn *node;	/* names the nodes in rows; may be NULL */
 	void *arg;
 	/* For the address check and multicast (core/netpol/packets.h): */
-	bool any_policy;		/* in the cluster */
+	bool any_policy;		/* the cluster has a policy */
 	struct cidr subnet[IPV__COUNT]; /* of this node */
-	const char *routers;		/* struct netpol_news */
+	const char *routers;		/* as in struct netpol_news */
 };
 
 struct review review_begin(const struct store *s, struct arena *a);
@@ -28,13 +28,14 @@ const struct judge_pod *review_pod(struct review *r, const struct netpol_item *i
 
 struct review_flow {
 	struct netpol_flow flow;
-	bool from_node;	    /* from the node of its target, which always reaches its pods */
+	bool from_node;	    /* it comes from the target's node, which always reaches its pods */
 	size_t n;	    /* connections of this kind; 0 = only packets that were denied */
-	bool passed;	    /* they were answered, though policies are enforced */
-	size_t n_fast;	    /* those of them that take the fast path */
-	struct ip snat;	    /* the source that the target's node sees, if that is another one */
+	bool passed;	    /* the connections got replies, although policies are enforced */
+	size_t n_fast;	    /* how many of the connections take the fast path */
+	struct ip snat;	    /* the source address after SNAT; unset = no SNAT */
 	uint16_t back_port; /* the source port, if local_pods_is_answer() */
-	/* The local pod that sends it (NETPOL_OUT) or gets it, if that end is not its address. */
+	/* The local pod that sends (NETPOL_OUT) or receives (NETPOL_IN) the packet. It is set only
+	 * if the packet's address at that end is not the pod's own. */
 	struct ip via[NETPOL_DIRECTION__COUNT];
 };
 
@@ -47,9 +48,10 @@ static inline bool review_has_via(const struct review_flow *f)
 struct review_verdict {
 	bool denied;
 	bool audited; /* it would be denied if ClusterNetworkPolicies were enforced */
-	const struct netpol_item *pod[NETPOL_DIRECTION__COUNT]; /* NULL = it is no pod */
+	const struct netpol_item *pod[NETPOL_DIRECTION__COUNT]; /* NULL = this end is not a pod */
 	struct judge_reason reason[NETPOL_DIRECTION__COUNT];
-	/* The pod whose bridge port drops it, and the address that is not its own; NULL = none. */
+	/* The pod whose bridge port drops the packet (NULL = none), and the packet's address that
+	 * does not belong to this pod. */
 	const struct netpol_item *port_of;
 	struct ip foreign;
 };
@@ -70,15 +72,15 @@ void review_summarize(struct review *r, const struct review_flow *f, struct text
  * the tier Admin admits it to its destination. Returns NULL if there is none. */
 const char *review_cluster_policy(struct review *r, const struct review_flow *f);
 
-/* A line of `loden flows`. Connections between the same names and to the same port are one. */
+/* A line of `loden flows`. Connections with the same names and the same port share a line. */
 struct review_row {
 	const char *from, *to, *port;
 	size_t n, n_fast;
 	bool denied;
-	bool ended; /* they are denied now, and had passed before */
+	bool ended; /* the connections are denied now, but had passed before */
 	const char *why;
 	const struct review_flow *first;
-	bool audited; /* struct review_verdict */
+	bool audited; /* as in struct review_verdict */
 };
 
 /* Groups flows into rows sorted by name, and returns their number. It leaves out flows that have no

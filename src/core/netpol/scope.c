@@ -3,12 +3,13 @@
 
 #include <string.h>
 
-/* The work allowed for the namespace selectors of one pod. Beyond it, they count as selecting
- * all. */
+/* The most work for evaluating the namespace selectors of one pod. Beyond it, a selector counts as
+ * selecting all namespaces. */
 #define WORK_MAX (10 * (uint64_t)WORK_SLICE)
 
-/* The rules of one namespace cannot take all watches. Those of others would then have to wait for
- * the cluster-wide list, which large clusters spread over minutes. */
+/* The most watches that the rules of one namespace may take. If they took all, the rules of other
+ * namespaces would have to wait for the cluster-wide list, which large clusters spread over
+ * minutes. */
 #define WATCHES_PER_OWNER (NETPOL_WATCHES_MAX * 3 / 4)
 
 struct entry {
@@ -95,7 +96,7 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 	/* A named egress port is resolved at the destination, which may then be any pod. */
 	const bool has_any_target = d == NETPOL_OUT && (!r->n_peers || r->blocks_hash);
 
-	/* A pod that is not watched would count as one that the rule may match. */
+	/* Such a Deny or Pass needs all Pods: an unwatched pod would count as a possible match. */
 	if (r->action != NETPOL_ACCEPT && r->needs_pods) {
 		require_all(q);
 		return;
@@ -125,7 +126,7 @@ bool scope_require(struct scope *s, const struct store *store, const struct loca
 		require_rule(&q, r, at.direction);
 		work->done++;
 	}
-	for (size_t i = 0; is_audited && i < p->pod.n_policies; i++) /* no pod waits for these */
+	for (size_t i = 0; is_audited && i < p->pod.n_policies; i++) /* no pod waits for an audit */
 		s->all_audited |= p->pod.policies[i]->policy->cluster.needs_pods;
 	s->all_enforced |= needs_all(s, store);
 	if (!s->all && (s->all_enforced || s->all_audited)) {

@@ -20,8 +20,8 @@
 struct scope {
 	struct map namespaces;
 	bool all, all_listed;
-	bool all_enforced; /* else only an audit of ClusterNetworkPolicies needs `all` */
-	/* In this period, by a rule that can select any namespace: */
+	bool all_enforced; /* false = only an audit of ClusterNetworkPolicies needs `all` */
+	/* In this period, an enforced or an audited rule has needed the Pods of all namespaces. */
 	bool all_used, all_audited;
 	uint64_t version;
 };

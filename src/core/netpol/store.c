@@ -7,9 +7,9 @@
 #include "core/netpol/copy.h"
 
 #define ITEM_BYTES    (sizeof(struct netpol_item) + 48) /* with its slots in three indexes */
-#define PROFILE_BYTES 40				/* in the map of profiles */
+#define PROFILE_BYTES 40				/* a profile's entry in the map */
 #define LOCAL_BYTES   640 /* of a local pod, in the engine's two snapshots */
-#define LISTED_BYTES  (2 * (sizeof(struct netpol_item) + 8)) /* of a policy, in their lists */
+#define LISTED_BYTES  (2 * (sizeof(struct netpol_item) + 8)) /* a policy in store_policies */
 #define BULKY_BYTES   4096
 
 struct profile {
@@ -19,7 +19,7 @@ struct profile {
 };
 
 struct profile_entry {
-	uint64_t key; /* the hash of its texts, or the next one that is free */
+	uint64_t key; /* the hash of its texts; after a collision, the next free value */
 	struct profile *profile;
 };
 
@@ -188,7 +188,7 @@ void store_release(const struct netpol_item *item)
 	shared_unref(item->profile);
 }
 
-/* The name decides between equal priorities, so that all nodes agree. */
+/* Policies with equal priorities are sorted by name, so that all nodes use the same order. */
 int store_compare_policies(const void *a, const void *b)
 {
 	const struct netpol_item *x = *(const struct netpol_item *const *)a,
@@ -308,7 +308,7 @@ static const struct netpol_profile *share(struct store *s, const struct netpol_p
 	return &entry->profile->profile;
 }
 
-/* Removes a profile from the map. The last one takes its place, and therefore its number. */
+/* Removes a profile from the map. The last profile takes its place, and therefore its number. */
 static void forget_profile(struct store *s, uint32_t number)
 {
 	const struct profile_entry *last = map_at(&s->profiles, --s->n_profiles);

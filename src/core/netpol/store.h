@@ -29,9 +29,9 @@ struct store_usage {
 	struct store_key key;
 	size_t n_of[NETPOL_KIND__COUNT];
 	size_t bytes, policy_bytes; /* of memory: all, and the policies' share */
-	size_t cluster_bytes;	    /* the share of its Namespace */
+	size_t cluster_bytes;	    /* the share of the Namespace object */
 	size_t selector_bytes, label_bytes;
-	struct store_policies *policies; /* NULL = not asked for since they have changed */
+	struct store_policies *policies; /* NULL = not requested since the last change */
 };
 
 /* All zero = empty. */
@@ -46,12 +46,12 @@ struct store {
 	 * store reduces it. */
 	size_t held_bytes;
 	size_t n_flawed;     /* items of which store_is_flawed() is true */
-	uint32_t serial;     /* of the last profile */
-	size_t n_need_nodes; /* ClusterNetworkPolicies that do */
+	uint32_t serial;     /* the serial number of the newest profile */
+	size_t n_need_nodes; /* the number of ClusterNetworkPolicies that need Nodes */
 
 	/* Set by the owner, for the verdicts of ClusterNetworkPolicies: */
-	struct cidr network[IPV__COUNT]; /* of all pods */
-	bool audits_tiers;		 /* they are not enforced */
+	struct cidr network[IPV__COUNT]; /* the pod network */
+	bool audits_tiers;		 /* ClusterNetworkPolicies are not enforced */
 };
 
 void store_fini(struct store *s);
@@ -61,9 +61,9 @@ size_t store_bytes(const struct store *s);
  * other kinds and NULL. */
 size_t store_cluster_bytes(const struct netpol_item *item);
 
-/* These add or replace an item, and delete one. They return whether the store has changed. A pod
- * keeps its addresses if `item` has none, or if they were `told` and its status has not changed
- * since. Its creation time never decreases. */
+/* store_put() adds or replaces an item, and store_delete() deletes one. Both return whether the
+ * store has changed. A replaced pod keeps its addresses if `item` has none. It also keeps addresses
+ * that are marked `told`, until its status changes. Its creation time never decreases. */
 bool store_put(struct store *s, const struct netpol_item *item);
 bool store_delete(struct store *s, uint64_t id);
 /* Returns whether a mirror Pod has the id of another object. Its id comes from an annotation, in
@@ -73,7 +73,7 @@ bool store_is_impostor(const struct store *s, const struct netpol_item *item);
 
 /* Returns the item with this id, or NULL. */
 const struct netpol_item *store_find(const struct store *s, uint64_t id);
-/* Returns the Pod with this address, or NULL. If several have it, the newest wins. */
+/* Returns the Pod with this address, or NULL. If several have it, it returns the newest. */
 const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip);
 const struct netpol_item *store_node_at(const struct store *s, const struct ip *ip);
 /* Returns the labels of a namespace, or NULL if it is not known. */

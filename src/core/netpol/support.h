@@ -8,7 +8,7 @@
 #include "model/netpol/netpol.h"
 #include "model/netstate.h"
 
-/* The kernel's last reasons. All zero = none. */
+/* The kernel's last errors for the IP tables and for the bridge table. All zero = none. */
 struct support {
 	char ip[OP_WHY_SIZE], bridge[OP_WHY_SIZE];
 };

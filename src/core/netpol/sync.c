@@ -6,12 +6,13 @@
 #include "core/netpol/netpol.h"
 
 #define AFTER_DUMP_MS	 2
-#define BINDINGS_SHARE	 16 /* of the budget, for each of two snapshots */
-/* The thresholds scale with the slice. Remaining ops become a backlog if they outnumber its units
- * of work, and an update overtakes them only with fewer ops than that. */
+#define BINDINGS_SHARE	 16 /* each of the two snapshots may use 1/16 of the budget */
+/* These thresholds scale with `slice`, the units of work in one slice. Remaining ops become a
+ * backlog if there are more than `slice` of them. An update overtakes a backlog only if it has
+ * fewer ops than that. */
 #define BACKLOG_WORK	 200 /* slice / this = the jobs that a backlog gets between updates */
 #define LARGE_WORK	 10  /* slice / this = the elements that make a pod's change large */
-#define LONG_UPDATE_JOBS 250 /* about as many ms */
+#define LONG_UPDATE_JOBS 250 /* an update with more jobs is long; a job takes about 1 ms */
 
 void sync_fini(struct sync *s)
 {
@@ -102,7 +103,8 @@ static void commit(struct netpol *np, uint64_t now_ms)
 
 	if (e->has_left_large) {
 		np->sync.large_is_next = np->dirty = np->reselect = true;
-		np->sync.freed_bytes = 0; /* its pods still hold their old policies */
+		/* The postponed pods still reference their old policies. */
+		np->sync.freed_bytes = 0;
 	}
 	engine_commit(e);
 	elements_overtake(&e->elements, 0);
@@ -219,8 +221,8 @@ void sync_listed(struct netpol *np, const char *problem, uint64_t now_ms)
 		fail(&np->sync, problem, now_ms);
 }
 
-/* Returns whether the error means that the kernel lacks the bridge family. The planner reports
- * it. */
+/* Returns whether the error means that the kernel lacks the bridge family. The planner reports that
+ * problem. */
 static bool lacks_family(const struct nft_set *set, int code)
 {
 	return set->table.family == FW_BRIDGE && (code == -EOPNOTSUPP || code == -EAFNOSUPPORT);
@@ -251,8 +253,8 @@ bool sync_applied(struct netpol *np, const struct plan *plan, const struct op_fa
 	return s->wait_ms <= now_ms;
 }
 
-/* Returns whether sets must be listed again now. Without a known change or a failure, that waits
- * for a pause between updates. */
+/* Returns whether sets must be listed again now. The check waits for a pause between updates,
+ * unless another program has changed the tables or an op has failed. */
 static bool is_check_due(const struct netpol *np, uint64_t now_ms)
 {
 	const struct sync *s = &np->sync;

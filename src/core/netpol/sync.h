@@ -21,19 +21,19 @@
 struct netpol;
 
 struct sync {
-	bool busy;	  /* sync_next() has not answered SYNC_IDLE since its last job */
+	bool busy;	  /* the last job of sync_next() was not SYNC_IDLE */
 	uint64_t wait_ms; /* no job runs before this time */
 	bool applied;	  /* ops were applied since the last commit */
 	struct elements_set *listing;
 	struct backlog backlog;
-	uint64_t rest_hash; /* of struct tiers, when the kernel last had all elements */
-	size_t n_jobs;	    /* since the last update began, or since the backlog's turn did */
+	uint64_t rest_hash; /* tiers.rest_hash when the kernel last had all elements */
+	size_t n_jobs;	    /* jobs since the last update or the backlog's turn began */
 	size_t freed_bytes; /* the part of the store's `held_bytes` that the commit frees */
 	bool large_is_next; /* an update has left large changes to the next one */
 	bool pod_attached;  /* a CNI ADD came since the last update began */
 
-	bool checks;	   /* sets are listed again as `doubt` says, */
-	uint64_t check_ms; /* but not before this */
+	bool checks;	   /* a check is pending: `doubt` decides which sets are listed */
+	uint64_t check_ms; /* the check does not begin before this time */
 	enum nft_doubt doubt;
 	bool suspect;  /* another program has changed the tables, and that is not repaired yet */
 	bool repairs;  /* the next plan is a repair */
@@ -47,7 +47,7 @@ struct sync {
 struct sync_job {
 	enum sync_job_type {
 		SYNC_IDLE,     /* nothing to do until sync_due_ms() */
-		SYNC_COMPUTED, /* a slice was computed; just ask for the next job */
+		SYNC_COMPUTED, /* a slice was computed; call sync_next() again */
 		SYNC_LIST,     /* list `set` into elements_see(), then call sync_listed() */
 		SYNC_APPLY,    /* apply `plan`, and call sync_applied() */
 	} type;
@@ -55,7 +55,7 @@ struct sync_job {
 	struct elements_set *set;
 	bool continues; /* it continues the list of the previous job */
 	struct plan plan;
-	size_t n_repairs; /* the plan begins a repair of this many elements */
+	size_t n_repairs; /* if the plan begins a repair: the number of elements to repair */
 };
 
 /* Returns when sync_next() has a job, or UINT64_MAX if it has none. The engine must exist. */

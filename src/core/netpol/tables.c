@@ -8,14 +8,14 @@
 #include "core/want/own_rules.h"
 #include "model/firewall/own_traffic.h"
 
-/* These run after DNAT in all modes of kube-proxy, and before SNAT. IPVS hooks into input at 99. */
+/* The first two run after DNAT in all kube-proxy modes, and before SNAT. IPVS is at input 99. */
 #define PRIORITY_POST	95
 #define PRIORITY_INPUT	101
 #define PRIORITY_BRIDGE (-200) /* before br_netfilter */
-#define PRIORITY_DETOUR 10     /* after it */
+#define PRIORITY_DETOUR 10     /* after br_netfilter */
 #define PRIORITY_PTP	(-450) /* before conntrack joins the fragments of different senders */
 
-#define GONE 1 /* in place of a class, after the last lookup */
+#define GONE 1 /* in the packet's priority after the last lookup: the pod's interface is gone */
 
 #define LOGS_PER_S	  50
 #define SOURCE_LOGS_PER_S 4
@@ -150,7 +150,8 @@ static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
 			ret[n++] = &t->ports[d][i];
 		ret[n++] = &t->portsets[d];
 	}
-	/* Long prefixes are added first and deleted last, or a shorter one would briefly apply. */
+	/* Longer prefixes are added first and deleted last, so a shorter one never applies
+	 * instead. */
 	for (size_t i = TABLES_PEER_MAPS; i-- > 0;) {
 		if (t->peers[i].name)
 			ret[n++] = &t->peers[i];
@@ -207,7 +208,7 @@ bool tables_prefix(const struct tables *t, const struct nft_element *e, struct c
 struct writer {
 	const struct tables_conf *conf;
 	struct nft_table table;
-	struct nft_chain *chains, *chain; /* all, and the last one */
+	struct nft_chain *chains, *chain; /* all chains, and the last one */
 	size_t n_chains, room_chains;
 	struct arena *a;
 	struct netstate *ret;
@@ -285,7 +286,7 @@ static struct nft_match is_family(const struct writer *w, bool v6)
 					    : is_byte(NFT_FIELD_FAMILY, FAMILY_IP(v6));
 }
 
-/* Accepts these ICMPv6 types with this hop limit. No router forwards them, so they are local. */
+/* Adds a rule that accepts these ICMPv6 types with this hop limit, which no router forwards. */
 static void accept_icmp6(struct writer *w, uint8_t hop_limit, uint8_t first, uint8_t last)
 {
 	const struct nft_match all[] = {
@@ -353,7 +354,7 @@ static void return_unless_bridged(struct writer *w, struct end pod)
 
 	RULE(w, NFT_MATCHES(nft_match_not(no_link), nft_match_not(nft_match_is(pod.link, bridge))),
 	     .action = NFT_DO_RETURN, .comment = "only pods on the bridge have a witness");
-	RULE(w, /* br_netfilter says only where a packet goes */
+	RULE(w, /* br_netfilter sets only the output interface */
 	     NFT_MATCHES(no_link, nft_match_not(nft_match_is(NFT_FIELD_OIF, bridge))),
 	     .action = NFT_DO_RETURN);
 }
@@ -366,7 +367,7 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 
 	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, LIVENESS_ROUTE_HEAD_BYTES(v6));
 	begin_optional_chain(w, pod.gone); /* some kernels let no user namespace change packets */
-	if (!w->conf->ptp) /* with ptp, only pods whose link is known have a marker */
+	if (!w->conf->ptp) /* with ptp, only pods with a known interface have a marker */
 		return_unless_bridged(w, pod);
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{LIVENESS_ROUTE_HEAD(v6)}});
 	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(LIVENESS_ROUTE_GONE(v6)))),
@@ -432,7 +433,7 @@ static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_d
 	allow_other_protocols(w, NFT_MATCH_IN(t->others[d].name, pod, class));
 }
 
-/* Adds the lookups of shared port sets. Without one, the priority stays a class, and all miss. */
+/* Adds the lookups of shared port sets. If the class has no port set, none of them matches. */
 static void try_portset(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
 			enum nft_field pod, enum nft_field port)
 {
@@ -447,7 +448,7 @@ static void try_portset(struct writer *w, const struct tables_ip *t, enum netpol
 	allow_other_protocols(w, NFT_MATCH_IN(t->shared_others.name, number));
 }
 
-/* Adds the chain that judges one direction. With `answer`, the packet counts as the server's. */
+/* Adds the chain that judges one direction. With `answer`, the sender counts as the server. */
 static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
 		      bool answer, bool v6)
 {
@@ -465,7 +466,7 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	try_class(w, t, d, pod.address, server.port);
 	RULE(w, .action = NFT_DO_JUMP, .chain = peer.second_class);
 	try_class(w, t, d, pod.address, server.port);
-	find_class(w, t, n_peer_maps(v6) - 1, peer, v6); /* again, if the second was CLASSES_ANY */
+	find_class(w, t, n_peer_maps(v6) - 1, peer, v6); /* attempt 2 may have set CLASSES_ANY */
 	try_portset(w, t, d, pod.address, server.port);
 	set_class(w, 0);
 	if (tables_has_liveness_routes(w->conf, v6)) {
@@ -516,8 +517,8 @@ static void jump_if_answer(struct writer *w, bool v6)
 	     .action = NFT_DO_JUMP, .chain = "answer");
 }
 
-/* Adds a chain that logs each address pair only now and then, so that a flood hides no other. An
- * audit also logs repeated packets, because the agent corrects their count (agent/netpol/log.h). */
+/* Adds a chain that rate-limits the log for each address pair, so that a flood hides no other pair.
+ * An audit also logs repeats, because the agent corrects their count (agent/netpol/log.h). */
 static void want_logging(struct writer *w, const char *chain, struct nft_match logged)
 {
 	const struct nft_match rate = {.test = NFT_TEST_RATE,
@@ -548,7 +549,7 @@ static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 	}
 }
 
-/* Adds a base chain. Every packet passes it, so it has the two rules that accept nearly all. */
+/* Adds a base chain. Every packet passes it, so its first two rules accept nearly all packets. */
 static void want_hook(struct writer *w, const char *name, enum fw_hook hook, int32_t priority,
 		      bool v6)
 {
@@ -574,7 +575,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 	begin_table(w, sets, n);
 	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
 	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
-	begin_optional_chain(w, "repeated_probe"); /* which no nat chain sees */
+	begin_optional_chain(w, "repeated_probe"); /* no nat chain sees such a probe */
 	own_rules_keep_hops(w->chain, &w->conf->subnet[v6], w->a);
 	begin_chain(w, "judge");
 	if (!w->conf->audit)
@@ -615,7 +616,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 static void want_detour(struct writer *w, const struct tables_bridge *t)
 {
 	begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
-	if (w->conf->has_realms) /* br_netfilter has handled a packet that has a route */
+	if (w->conf->has_realms) /* a route shows that br_netfilter has handled the packet */
 		RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
 	RULE(w, NFT_MATCHES(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
@@ -652,7 +653,7 @@ static const struct nft_match to_group = {
 
 static const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast6 = {{{0xff}}, 8};
 
-/* Matches mDNS and SSDP over IPv6. ICMPv6 is left out, because it has router advertisements. */
+/* Matches link-local UDP, such as mDNS and SSDP. ICMPv6 would include router advertisements. */
 #define LINK_LOCAL_UDP(w) \
 	is_family(w, true), nft_match_saddr(&link_local), is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
 

@@ -51,8 +51,8 @@
 /* The sets of the source address check. */
 struct tables_sources {
 	struct nft_set own[IPV__COUNT]; /* a pod interface and its address */
-	struct nft_set ports;		/* the interfaces that may use only these */
-	struct nft_set link_local;	/* those that may send link-local UDP */
+	struct nft_set ports;	   /* the interfaces that are limited to their addresses in `own` */
+	struct nft_set link_local; /* the interfaces that may send link-local UDP */
 };
 
 struct tables {
@@ -77,7 +77,8 @@ struct tables {
 	 * the table's rules (wire/nft/ops.c:put_set). Do not reuse the names own4, own6, ports and
 	 * unicast, which a released version has. */
 	struct tables_bridge {
-		struct nft_set isolated[IPV__COUNT]; /* addresses, in either direction */
+		/* Pods that are isolated in either direction. */
+		struct nft_set isolated[IPV__COUNT];
 		struct tables_sources sources;
 		struct nft_set unicast; /* ports whose ingress is restricted */
 		struct nft_set logged;	/* senders and groups of multicast */
@@ -94,7 +95,7 @@ struct tables_conf {
 	char bridge[LINK_NAME_SIZE];
 	bool has_realms;		 /* the kernel can match NFT_FIELD_REALM */
 	bool ptp;			 /* the node has had a ptp pod */
-	struct cidr network[IPV__COUNT]; /* of all pods; no rule depends on it */
+	struct cidr network[IPV__COUNT]; /* the pod network; no rule depends on it */
 };
 
 /* Describes all sets in `t`. Their names are allocated in `a`. */

@@ -8,16 +8,17 @@
 #define NETWORK_HASH 0x9e3779b97f4a7c15u
 #define KNOWN_HASH   0xc2b2ae3d27d4eb4fu
 
-#define ANY_PEER_HASH 0xd6e8feb86659fd93u /* in the index, for rules that need no matcher */
+#define ANY_PEER_HASH 0xd6e8feb86659fd93u /* the index key of rules that need no matcher */
 
-#define IF_KNOWN "-any DoesNotExist\n" /* a selector for all labels that are known */
+#define IF_KNOWN "-any DoesNotExist\n" /* a selector that matches any known labels */
 
 #define BITS_PER_WORK 16384
 #define FLATTEN_WORK  50 /* for clearing the sets, and for reading the result */
 
 /* ---- the three matchers ---- */
 
-/* Acquires or releases the matcher `rest`. Unlike a rule for all addresses, it gets prefixes. */
+/* Acquires or releases the matcher `rest`. Its blocks are split into prefixes, unlike those of an
+ * ordinary rule for all addresses. */
 static void use_rest(struct matchers *ms, uint64_t hash, bool comes)
 {
 	const struct netpol_peer all[] = {
@@ -83,7 +84,7 @@ struct tiers_rules {
 	enum netpol_direction d;
 	bool v6;
 	struct arena arena;
-	const struct netpol_rule **v; /* those of the tier Admin, and then those of the next one */
+	const struct netpol_rule **v; /* the rules of the tier Admin, then those of the next tier */
 	size_t n, n_admin, room;
 	struct map by_matcher;
 	struct portset for_all;
@@ -99,7 +100,7 @@ struct flattening {
 	const struct classes_class *class;
 	bool unknown; /* a peer may be any pod */
 	struct work *work;
-	struct portset *allowed;    /* by the rules after the current one */
+	struct portset *allowed;    /* the ports that the rules after the current one allow */
 	const struct portset *next; /* allowed by the later tiers; NULL = everything */
 };
 
@@ -136,8 +137,8 @@ static enum judge_match match_port(const struct flattening *f, const struct netp
 	return f->unknown ? JUDGE_MAY_MATCH : JUDGE_MISSES;
 }
 
-/* Applies a rule's action to a range of ports. A rule that only may match can deny ports, but never
- * allows any. */
+/* Applies a rule's action to a range of ports. With JUDGE_MAY_MATCH, the rule can deny ports, but
+ * never allows any. */
 static void decide(const struct flattening *f, enum netpol_action action, enum judge_match match,
 		   struct portset_range range)
 {
@@ -232,7 +233,7 @@ static void choose_rules(struct tiers_rules *t, const struct flattening *f)
 		qsort(t->chosen, t->n_chosen, sizeof(*t->chosen), by_place);
 }
 
-/* Returns whether the class may contain any pod. NULL, for all peers, does. */
+/* Returns whether the class may contain any pod. That is true for NULL, which means all peers. */
 static bool is_unknown(const struct classes_class *class)
 {
 	return !class || (classes_pass(class, NETWORK_HASH) && !classes_pass(class, KNOWN_HASH));

@@ -24,7 +24,7 @@
 /* Which of these matchers are in use. All zero = none. */
 struct tiers {
 	uint64_t rest_hash;
-	bool has_known; /* and `network` */
+	bool has_known; /* the matchers `known` and `network` are in use */
 };
 
 /* Acquires or releases the three matchers, as the rules in use require. Call it after all rules of
@@ -43,8 +43,8 @@ void tiers_rules_free(struct tiers_rules *t);
 
 /* Returns the ports that the rules allow to all peers, whichever classes exist. */
 const struct portset *tiers_for_all(const struct tiers_rules *t);
-/* Returns the ports that they allow to each member of the class, or with NULL to all peers. The
- * result is valid until the next call. */
+/* Returns the ports that the rules allow to each member of the class, or to all peers if `class` is
+ * NULL. The result is valid until the next call. */
 const struct portset *tiers_flatten(struct tiers_rules *t, const struct classes_class *class,
 				    struct work *work);
 
