@@ -13,7 +13,7 @@ struct tries {
 	unsigned n_failures;
 	struct backoff backoff;
 	uint64_t next_ms;
-	char *problem; /* of PROBLEM_SIZE, since the first failure */
+	char *problem; /* the last error, in PROBLEM_SIZE bytes; allocated by the first failure */
 };
 
 struct side {
@@ -24,9 +24,9 @@ struct side {
 /* One subnet of another node. */
 struct entry {
 	struct cidr subnet; /* key */
-	struct side want;   /* by its lease */
-	struct side have;   /* for which ADD was run */
-	bool added;	    /* and has succeeded */
+	struct side want;   /* the values in its lease */
+	struct side have;   /* the values with which ADD was run */
+	bool added;	    /* that ADD has succeeded */
 	struct tries tries;
 };
 
@@ -48,7 +48,7 @@ struct commands {
 	bool running;
 	struct command run;
 	struct cidr run_subnet;
-	uint64_t wake_ms; /* of the next search in entries[] */
+	uint64_t wake_ms; /* when to search entries[] again */
 };
 
 static bool has(const struct commands *c, enum command_kind kind)
@@ -162,7 +162,7 @@ static void learn_peers(struct commands *c, const struct commands_input *in)
 	c->wake_ms = 0;
 }
 
-/* COMMAND__COUNT = none. */
+/* Returns the command that the entry needs next; COMMAND__COUNT = none. */
 static enum command_kind needs(const struct commands *c, const struct entry *e)
 {
 	if (e->have.data && !side_eq(&e->have, &e->want))
@@ -185,7 +185,8 @@ static void finish(struct entry *e, enum command_kind kind)
 		e->have.data = NULL;
 }
 
-/* First what has not failed yet; and a removal first, because subnets may overlap. */
+/* Puts the next ADD or REMOVE into c->run, and returns false if none is due. The command with the
+ * fewest failures goes first. Among equals, REMOVE goes before ADD, because subnets may overlap. */
 static bool next_for_peers(struct commands *c, uint64_t now_ms)
 {
 	struct entry *best = NULL;
@@ -289,7 +290,8 @@ void commands_done(struct commands *c, const char *problem, uint64_t now_ms, uin
 		c->tries = (struct tries){.problem = c->problem};
 		return;
 	}
-	e = MUST(find(c->entries, c->n, &c->run_subnet)); /* they stay while a command runs */
+	/* The entry still exists, because entries[] does not change while a command runs. */
+	e = MUST(find(c->entries, c->n, &c->run_subnet));
 	if (!problem || (kind == COMMAND_REMOVE &&
 			 (e->want.data || e->tries.n_failures + 1 == COMMANDS_REMOVE_TRIES))) {
 		finish(e, kind);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_PLANNER_CONF_H
 #define CORE_PLANNER_CONF_H
-/* What the agent's flags mean for the planner. */
+/* The planner's settings, which come from the agent's flags. */
 
 #include "model/firewall/fw.h"
 #include "model/health/round.h"
 #include "model/link.h"
 
-/* Does not change while the agent runs, except the names of bridges. */
+/* These settings do not change while the agent runs, except for the names of the bridges. */
 struct planner_conf {
 	uint64_t seed;	   /* for random waits and MAC addresses */
 	char instance[24]; /* "" = the default one; part of marks and names (core/want/names.h) */
@@ -19,10 +19,11 @@ struct planner_conf {
 	bool no_nf_tables;		/* the kernel has no nf_tables */
 	bool has_realms;		/* the kernel has routing realms */
 	bool probes;			/* the agent can send echo requests */
-	bool kubernetes;		/* leases come from its API */
-	struct round_outside outside;	/* what the probes of outcomes ask for */
+	bool kubernetes;		/* leases come from the Kubernetes API */
+	struct round_outside outside;	/* the outside targets of the outcome probes */
 	bool allow_commands;
-	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
+	/* The names of our bridge and of our previous bridge. */
+	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE];
 	char socket[108];	     /* the path of the agent's socket, for the plugin */
 	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
 	uint32_t spread_threshold;   /* with more peers, routes have different scopes */

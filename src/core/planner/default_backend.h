@@ -26,16 +26,17 @@ struct default_backend {
 
 struct planner;
 
-/* Gives a configuration without Backend this one, if it can have it. Turns IPv6 off if the backend
- * has none. */
+/* Sets the backend of a configuration without Backend, unless that backend cannot be its default.
+ * Turns IPv6 off if the backend does not support it. */
 void default_backend_set(struct netconf *net, uint8_t backend);
-/* Returns `net`. If that has no Backend, it gets the one that the planner uses. */
+/* Returns a copy of `net`. If `net` has no Backend, the copy gets the planner's current backend. */
 struct netconf default_backend_apply(const struct planner *pl, const struct netconf *net);
-/* The planner has accepted this configuration. */
+/* Records that the planner has accepted this configuration. */
 void default_backend_follow(struct planner *pl, const struct netconf *net);
-/* Chooses, if that is due. True: `ret` is the configuration to use from now on. */
+/* Chooses the backend once the leases and the uplink are known. Returns true if that changes the
+ * configuration, and then `ret` is the one to use. */
 bool default_backend_choose(struct planner *pl, struct netconf *ret);
-/* Says which backend was chosen, and why. */
+/* Adds a condition that names the chosen backend and the reason. */
 void default_backend_conditions(const struct planner *pl, struct conditions *ret);
 
 #endif

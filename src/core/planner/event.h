@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_PLANNER_EVENT_H
 #define CORE_PLANNER_EVENT_H
-/* Everything that the agent can learn. step() (core/planner/step.h) takes one event at a time. */
+/* The events, which are the planner's only input. step() (core/planner/step.h) takes one at a
+ * time. */
 
 #include "model/firewall/fw_exempt.h"
 #include "model/health/status.h"
@@ -13,7 +14,7 @@
 #include "model/shortage.h"
 
 enum event_type {
-	EVENT_CONFIG,	     /* a configuration was read, or cannot be */
+	EVENT_CONFIG,	     /* a configuration was read, or could not be read */
 	EVENT_UPLINK,	     /* the uplink was chosen, or there is none */
 	EVENT_LIST_BEGIN,    /* a complete list of leases begins; each follows as LEASE_PUT */
 	EVENT_LIST_END,	     /* leases that were not in the list are gone */
@@ -21,12 +22,12 @@ enum event_type {
 	EVENT_LEASE_SAME,    /* a lease in the list cannot be read: it stays as it was */
 	EVENT_LEASE_GONE,    /* a lease was deleted */
 	EVENT_OWN,	     /* this node's own lease */
-	EVENT_SOURCE,	     /* the source answers, or does not */
-	EVENT_STORE,	     /* which store the source is; before anything that comes from it */
-	EVENT_HINTS,	     /* what the source says about this node's addresses */
+	EVENT_SOURCE,	     /* the lease source has become reachable or unreachable */
+	EVENT_STORE,	     /* the id of the source's store; it precedes the store's data */
+	EVENT_HINTS,	     /* the source has reported this node's addresses */
 	EVENT_NODE_READY,    /* the readiness of one of planner_reference_nodes() */
 	EVENT_BRIDGE,	     /* the bridge name in the CNI configuration */
-	EVENT_SAVED,	     /* the saved state; counts only before all other events */
+	EVENT_SAVED,	     /* the saved state; ignored once the source has sent data */
 	EVENT_NOTICE,	     /* something has changed in the kernel */
 	EVENT_DUMP_BEGIN,    /* the answer to UPDATE_DUMP begins */
 	EVENT_OBJECT,	     /* one object of ours as it is in the kernel */
@@ -34,12 +35,12 @@ enum event_type {
 	EVENT_APPLIED,	     /* the plan was applied */
 	EVENT_MEASURED,	     /* a round of probes has ended */
 	EVENT_FORWARD_PROBE, /* the probes along a pod's path have ended */
-	EVENT_ECHO,	     /* an echo of a change has come */
+	EVENT_ECHO,	     /* an echo request or reply of a backend change has arrived */
 	EVENT_UNBOUND,	     /* the answer to UPDATE_UNBIND */
 	EVENT_COMMAND,	     /* the command of UPDATE_COMMAND has ended */
 	EVENT_KEY,	     /* this node has a new private key */
-	EVENT_NETPOL,	     /* news about NetworkPolicies, and what they select */
-	EVENT_FLOW_HISTORY,  /* its key in the ConfigMap was read */
+	EVENT_NETPOL,	     /* an event about NetworkPolicies or the objects that they select */
+	EVENT_FLOW_HISTORY,  /* the ConfigMap key for flow history was read */
 	EVENT_CANARY,	     /* this node's canary has another address */
 	EVENT_TIMER,	     /* wake_ms has come */
 	EVENT__COUNT,
@@ -48,7 +49,7 @@ enum event_type {
 enum own_state {
 	OWN_HELD,  /* acquired, renewed or confirmed */
 	OWN_TAKEN, /* another node has our subnet: pods keep it, and the node is not ready */
-	OWN_LOST,  /* deleted, or none is free; the source tries to get one */
+	OWN_LOST,  /* the lease was deleted, or no subnet is free; the source tries to get one */
 };
 
 struct event {
@@ -63,7 +64,8 @@ struct event {
 
 		struct {
 			const struct uplink *uplink; /* NULL: see problem */
-			/* Why there is none, or why it lacks a family; NULL = it lacks nothing. */
+			/* Why there is no uplink, or why it lacks an IP family; NULL = no
+			 * problem. */
 			const char *problem;
 			uint32_t n_unfiltered_ports; /* model/uplink.h */
 			const struct ifaces *ifaces; /* NULL = as before */
@@ -101,12 +103,12 @@ struct event {
 
 		struct {
 			uint64_t id;  /* 0 = not known */
-			bool of_node; /* it is that of our Node: a new Node has another one */
+			bool of_node; /* `id` is that of our Node, and changes if it is recreated */
 		} store;
 
 		struct {
 			const char *name; /* NULL or "" = none: the name stays */
-			bool used;	  /* some CNI configuration puts pods on it */
+			bool used;	  /* some CNI configuration puts pods on this bridge */
 		} bridge;
 
 		/* See core/planner/saved.c. */
@@ -117,15 +119,15 @@ struct event {
 			const struct lease *own;
 			const struct ip *given; /* see struct uplink_hints; NULL = none */
 			int64_t expires_s;	/* from now; 0 = it has expired; -1 = never */
-			uint64_t store_id;	/* where it came from */
-			const char *when;	/* it was saved, for the status */
+			uint64_t store_id;	/* the store that it came from */
+			const char *when;	/* the time of saving, for the status */
 			const struct offer *const *offers; /* of `leases`; NULL = none */
 			const struct netconf *second;	   /* core/change/change.h; NULL = none */
 			uint32_t pods_mtu_bytes;
 		} saved;
 
 		struct {
-			unsigned kinds; /* that may have changed; 0 = it only reports `who` */
+			unsigned kinds; /* kinds that may have changed; 0 = only `who` is new */
 			bool uplink;	/* links, addresses or routes of the host changed, too */
 			bool host;	/* addresses of the host's other links changed */
 			const struct culprit *who;	       /* NULL = not known */
@@ -145,12 +147,13 @@ struct event {
 		struct {
 			int code; /* 0, or why the dump is not complete and cannot be used */
 			const char *problem;
-			const struct devmap *devs;	/* the links, during this dump */
-			const struct culprit *flanneld; /* one that runs here; NULL = none */
-			const struct fw_exemptions *exemptions; /* NULL = not looked for */
+			const struct devmap *devs;	/* the links at the time of this dump */
+			const struct culprit *flanneld; /* a flanneld on this node; NULL = none */
+			const struct fw_exemptions *exemptions; /* NULL = not searched for */
 			unsigned enforcers; /* a set of fw_enforcers, with OBJECT_FW_CHAIN */
 			enum nft_doubt policy_doubt;
-			bool hostports_ahead; /* the dump may be ahead of the notices */
+			/* The dump may show host port changes before their notices. */
+			bool hostports_ahead;
 		} dump_end;
 
 		struct {
@@ -171,7 +174,7 @@ struct event {
 
 		struct {
 			const char *problem; /* "ended with code 1"; NULL = it has succeeded */
-			const char *data;    /* to publish; NULL = it gives none */
+			const char *data;    /* the output to publish; NULL = none */
 		} command;
 
 		struct {

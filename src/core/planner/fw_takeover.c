@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* For each family: flannel's chains, and then its table. */
+/* Each IP family has a bit for each of flannel's chains, and then one for flannel's table. */
 #define PER_FAMILY (FW_FLANNEL_CHAINS + 1)
 #define TABLE_BITS (1u << FW_FLANNEL_CHAINS | 1u << (PER_FAMILY + FW_FLANNEL_CHAINS))
 
@@ -30,7 +30,7 @@ void fw_takeover_dumped(struct fw_takeover *s, unsigned kinds, uint64_t now_ms)
 				(kinds & OBJECT_BIT(OBJECT_FW_CHAIN) ? ~TABLE_BITS : 0);
 
 	if (s->seen & s->absent) {
-		/* One run of flannel makes its chains one after the other. */
+		/* flannel creates its chains one by one, so returns within 1 s count as one. */
 		if (fw_takeover_is_contested(s, now_ms) && now_ms > s->back_ms + 1000)
 			s->hold_ms = now_ms + FW_TAKEOVER_HOLD_MS;
 		s->back_ms = now_ms;
@@ -49,7 +49,8 @@ bool fw_takeover_holds(const struct fw_takeover *s, const struct object *have, u
 
 /* ---- exemptions ---- */
 
-/* If the rule names no address, any --no-masq is taken as the answer to it. */
+/* Returns whether --no-masq covers the exemption, or masquerading is off. If the exemption names no
+ * address, any --no-masq of its IP family covers it. */
 static bool is_answered(const struct fw_exemption *e, const struct planner_conf *conf)
 {
 	for (size_t i = 0; i < conf->n_no_masq; i++) {

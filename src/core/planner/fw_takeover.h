@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_PLANNER_FW_TAKEOVER_H
 #define CORE_PLANNER_FW_TAKEOVER_H
-/* Our firewall replaces flannel's. Two things can speak against deleting flannel's rules.
+/* Decides when flannel's firewall rules must stay, although ours replace them. There are two cases.
  *
- * They come back. Then a flannel runs that no search of processes finds: k3s has one built in, and
- * an agent in a pod sees no other process. Nothing says when it ends. So after the second time its
- * rules stay for FW_TAKEOVER_HOLD_MS, and are then deleted again, to see whether they come back.
+ * The rules come back after we delete them. Then a flannel is running that the process search
+ * cannot find: k3s has one built in, and an agent in a pod sees no other processes. No event
+ * reports when that flannel exits. So once the rules have come back twice, they stay for
+ * FW_TAKEOVER_HOLD_MS. Then they are deleted again, to test whether they still come back.
  *
- * Others have put a rule into them that exempts pods from masquerading
- * (model/firewall/fw_exempt.h). That chain stays until --no-masq says the same.
- */
+ * Somebody has added a rule to flannel's chain that exempts pods from masquerading
+ * (model/firewall/fw_exempt.h). That chain stays until --no-masq has the same exemption. */
 
 #include "core/planner/conf.h"
 #include "model/firewall/fw_exempt.h"
@@ -21,23 +21,23 @@
 
 struct fw_takeover {
 	/* Bits for flannel's chains and tables in nf_tables. */
-	unsigned seen, absent;		/* in this dump; in the last one that had their kind */
-	uint64_t back_ms;		/* when some last came back; 0 = never */
-	uint64_t hold_ms;		/* they stay until then */
+	unsigned seen, absent;		/* seen in this dump; absent from their kind's last dump */
+	uint64_t back_ms;		/* when deleted rules last came back; 0 = never */
+	uint64_t hold_ms;		/* flannel's rules stay until this time */
 	bool has_exemption[IPV__COUNT]; /* in flannel's own chain */
-	struct conditions conditions;	/* of exemptions */
+	struct conditions conditions;	/* about exemptions that --no-masq lacks */
 };
 
-/* An object of flannel's firewall in a dump, and the end of that dump. */
+/* These record an object of flannel's firewall in a dump, and the end of that dump. */
 void fw_takeover_see(struct fw_takeover *s, const struct object *have);
 void fw_takeover_dumped(struct fw_takeover *s, unsigned kinds, uint64_t now_ms);
-/* The exemptions that a dump has found. */
+/* Records the exemptions that a dump has found, and reports those that --no-masq lacks. */
 void fw_takeover_exemptions(struct fw_takeover *s, const struct fw_exemptions *all,
 			    const struct planner_conf *conf);
 
-/* Have flannel's rules come back, and may they do so again? */
+/* Returns whether flannel's rules have come back so recently that they may come back again. */
 bool fw_takeover_is_contested(const struct fw_takeover *s, uint64_t now_ms);
-/* Must this object of flannel's firewall stay? */
+/* Returns whether this object of flannel's firewall must stay. */
 bool fw_takeover_holds(const struct fw_takeover *s, const struct object *have, uint64_t now_ms);
 
 #endif

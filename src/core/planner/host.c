@@ -46,7 +46,7 @@ static uint32_t count_ports(const struct ifaces *f, const char *bridge)
 	return n;
 }
 
-/* A link's name may contain control characters, which must not reach a terminal. */
+/* Copies a link name with '?' for unprintable characters, which must not reach a terminal. */
 static void copy_name(char ret[LINK_NAME_SIZE], const char *name)
 {
 	size_t i = 0;
@@ -159,7 +159,7 @@ bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 	return !same;
 }
 
-/* The first address in `range`; with `up` only on a link that is up. */
+/* Returns the first address in `range`, or NULL. With `up`, it skips links that are down. */
 static const struct host_addr *find(const struct host *h, const struct cidr *range, bool up)
 {
 	size_t low = 0, high = h->n;
@@ -180,7 +180,8 @@ static const struct host_addr *find(const struct host *h, const struct cidr *ran
 	return NULL;
 }
 
-/* The first address of our subnet on lo is ours (DEV_LOOP), and so is the gateway of ptp pods. */
+/* Returns whether the address is ours: the first address of our subnet on lo (DEV_LOOP), or the
+ * gateway address of ptp pods. */
 static bool is_our_address(const struct host *h, const struct host_addr *a,
 			   const struct cidr *subnet)
 {
@@ -217,7 +218,8 @@ const char *host_link_in(const struct host *h, const struct cidr *subnet)
 	return a ? h->links[a->link] : NULL;
 }
 
-/* The kernel keeps packets to the host's own addresses, also while their link is down. */
+/* Adds a condition, and returns true, if the peer's public address is also on this host. The kernel
+ * delivers packets to the host's own addresses locally, even while their link is down. */
 static bool note_address(const struct host *h, const struct lease_half *half,
 			 struct conditions *ret)
 {

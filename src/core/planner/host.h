@@ -16,14 +16,14 @@
 
 struct host_addr {
 	struct cidr cidr;
-	uint16_t link; /* in links[] */
+	uint16_t link; /* index in links[] */
 	bool up, on_veth, on_bridge;
 };
 
-/* A route to a part of Network, not through our links. */
+/* A route to a part of Network that does not use one of our links. */
 struct host_inner {
 	struct cidr dst;
-	bool connected; /* to the network of one of the host's addresses */
+	bool connected; /* `dst` is the network of one of the host's addresses */
 };
 
 struct host {
@@ -31,30 +31,32 @@ struct host {
 	/* Sorted by address; without those of our bridge and of links of the overlay. */
 	struct host_addr *addrs;
 	size_t n;
-	char (*links)[LINK_NAME_SIZE]; /* printable */
+	char (*links)[LINK_NAME_SIZE]; /* the link names, with only printable characters */
 	struct host_inner *inner;      /* the connected ones first */
 	size_t n_inner;
-	uint32_t n_ports; /* of our bridge */
+	uint32_t n_ports; /* the number of ports of our bridge */
 };
 
 void host_init(struct host *h);
 void host_fini(struct host *h);
-/* `bridge`: the name of ours, "" = none. `networks`: those of both families, to keep the routes
- * into them; NULL = none. Returns whether anything has changed. */
+/* Updates `h` from the host's interfaces, and returns whether anything has changed. `bridge` is the
+ * name of our bridge; "" = none. `networks` has the IPv4 and IPv6 pod networks, and routes into
+ * them are stored in `inner`; NULL = none. */
 bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 		const struct cidr *networks);
 
-/* The name of a foreign link that is up and has an address in `subnet`; NULL = none. */
+/* Returns the name of a foreign link that is up and has an address in `subnet`; NULL = none. */
 const char *host_link_in(const struct host *h, const struct cidr *subnet);
 /* Returns whether a foreign link of this name has an address. */
 bool host_has_link(const struct host *h, const char *name);
 
-/* Adds a line if a foreign link has an address in our own `subnet`. `yields`: our bridge has no
- * ports, and has left the subnet to that link. */
+/* Adds a condition if a foreign link has an address in our own `subnet`. `yields` means that our
+ * bridge has no ports, and has left the subnet to that link. */
 void host_note_own(const struct host *h, const struct cidr *subnet, const char *bridge, bool yields,
 		   struct conditions *ret);
-/* Adds a line for each of the first few peers that are in conflict, and says how many more.
- * `relayed`: a relay leads to a peer that has an address of this host. */
+/* Adds a condition for each of the first few peers that conflict with this host, and one that
+ * counts the rest. With `relayed`, a peer may have an address of this host, because a relay reaches
+ * it. */
 void host_conditions(const struct host *h, const struct peer *peers, size_t n, bool relayed,
 		     struct conditions *ret);
 

@@ -139,7 +139,7 @@ static bool share_identity(const struct leases *t, const struct lease *l, const 
 	return false;
 }
 
-/* Makes the lease younger than all whose MAC address or key it takes with this change. */
+/* Makes the lease younger than each lease whose MAC address or key it gets with this change. */
 static void rank(struct leases *t, const struct peer *before, const struct offer *offer,
 		 struct lease *l)
 {
@@ -264,7 +264,7 @@ void leases_settle(struct leases *t)
 	tail_apply(t);
 	while (t->n + t->n_tail > t->room)
 		t->peers = arena_room(&t->arena, t->peers, t->room, &t->room, sizeof(*t->peers));
-	/* From the end, so that no lease is overwritten before it has moved. */
+	/* Merge from the end, so that no lease is overwritten before it has moved. */
 	from = t->n;
 	to = t->n + t->n_tail;
 	t->n = to;

@@ -9,8 +9,9 @@
  * A complete list comes as single changes, too, between leases_list_begin() and leases_list_end().
  * At its end, leases that were not in it are removed. So there is never a second table.
  *
- * A node can publish any MAC address or key. If the table has seen it in another lease first, the
- * later one counts as the younger, whichever was created first. The saved state keeps that order.
+ * A node can publish any MAC address or key. If two leases have the same one, the lease in which
+ * the table saw it later counts as the younger, even if that lease was created first. The saved
+ * state keeps that order.
  */
 
 #include "base/arena.h"
@@ -34,13 +35,13 @@ struct leases {
 	size_t n_tail;
 	struct arena offer_arena;
 	struct offers offers;
-	size_t tidy_bytes; /* of `offers`, when those of earlier leases were last removed */
-	size_t n_before;   /* leases when the last list began */
-	/* A list does not show which of its new leases came first. Those that are known from before
-	 * it have a `since` below this. */
+	size_t tidy_bytes; /* the size of `offers` after unused ones were last freed */
+	size_t n_before;   /* the number of leases when the last list began */
+	/* Leases that were known before the running list have a `since` below this. Only they are
+	 * ranked as first, because a list does not show which of its new leases came first. */
 	uint64_t known_below;
 	uint64_t n_judgments; /* calls of leases_judge() */
-	bool any_gone;	      /* since the last leases_take_new() */
+	bool any_gone;	      /* a lease was removed since the last leases_take_new() */
 };
 
 void leases_init(struct leases *t);
@@ -50,7 +51,8 @@ void leases_fini(struct leases *t);
  * leases_list_end() returns how many leases there were at the beginning. O(n). */
 void leases_list_begin(struct leases *t);
 size_t leases_list_end(struct leases *t);
-/* Takes a complete list at once. Of equal keys the last one counts. `offers` may be NULL. */
+/* Replaces the table with a complete list. If leases have equal keys, the last one is used.
+ * `offers` may be NULL. */
 void leases_replace(struct leases *t, const struct lease *leases, const struct offer *const *offers,
 		    size_t n);
 /* Add or remove a lease. Both return whether the table has changed; a renewed lease is no change.
@@ -62,47 +64,48 @@ void leases_same(struct leases *t, const struct lease *key);
 /* Merges the tail. Call it before you read peers[] or n. */
 void leases_settle(struct leases *t);
 
-/* This node, as far as it decides which leases are peers. */
+/* The properties of this node that decide which leases are peers. */
 struct leases_self {
 	const struct netconf *net;
 	const struct netconf *second; /* core/change/change.h; NULL = none */
 	const struct lease *own;      /* NULL = none yet */
 	const struct uplink *uplink;
-	struct mac mac[IPV__COUNT]; /* of our links of the overlay */
+	struct mac mac[IPV__COUNT]; /* of our overlay links */
 	const struct offer *offer;  /* ours; NULL = none */
 	bool leads6;		    /* netconf_leads6() of the configuration as it was read */
-	struct ip source; /* of the leases; no peer's route may take it. Unset = unknown */
+	/* The lease source's address, which no peer's route may cover; unset = unknown. */
+	struct ip source;
 };
 
-/* Counts leases, not halves. */
+/* The result of leases_judge(). The numbers count whole leases, unless they say otherwise. */
 struct leases_verdict {
 	size_t n_ok, n_refused;
-	size_t n_all_refused; /* in the leading family, if it has no peer at all; else 0 */
-	size_t n_overwritten[IPV__COUNT]; /* peers with public-ip-overwrite; these are halves */
+	size_t n_all_refused; /* refused in the leading family, if none is accepted; else 0 */
+	size_t n_overwritten[IPV__COUNT]; /* halves of peers with public-ip-overwrite */
 	struct ip key_twin;    /* of a node that has published our key first; unset = none */
 	struct ip overwritten; /* this node's IPv4 address, if an operator has set it */
 };
 
-/* Sets the states of all leases, for each family by itself. All nodes must decide alike:
+/* Sets the state of each lease, separately for each family. All nodes must reach the same result:
  *
  * - PEER_OURS: the lease has our subnet or our public address, in the leading family.
- * - The main transport leads to a node that publishes it, or also accepts it, and to a flannel
- *   with another VNI. During a change, peer.second is set before (core/change/change.h).
+ * - The main transport is used for a node that publishes or also accepts it, and for a flannel
+ *   node with another VNI. During a change, the caller sets peer.second (core/change/change.h).
  * - PEER_OTHER: no transport leads there.
  * - PEER_REFUSED: lease_check() or the backend refuses it; its subnet overlaps ours, or contains
  *   our address; it has our MAC address, or our public IPv6 address; its public address lies in a
  *   subnet of pods.
- * - Of overlapping subnets one stays: the one of the usual length, which is SubnetLen, or that of
- *   our own subnet where Kubernetes chooses subnets. Else the first in order stays, and of equal
- *   subnets the oldest.
- * - Of leases with one key the oldest stays. In etcd, those of one public address are of one
- *   node, so the newest stays.
- * - Of leases with one MAC address and different public addresses the oldest stays, else the first
- *   in order: an FDB entry has one destination.
- * - Of leases with the relay's address, one whose Node confirms it is the relay.
+ * - If subnets overlap, the one of the usual length is accepted. That length is SubnetLen, or that
+ *   of our own subnet if Kubernetes assigns subnets. Otherwise the first in sort order is accepted,
+ *   and the oldest if the subnets are equal.
+ * - If leases have the same WireGuard key, the oldest is accepted. But in etcd, leases with the
+ *   same public address belong to one node, so the newest of those is accepted.
+ * - If leases have the same MAC address and different public addresses, only one is accepted,
+ *   because an FDB entry has one destination. That is the oldest, or in a tie the first in order.
+ * - If several leases have the relay's address, one whose Node has that address is the relay.
  *
- * Adds a line to `notes` for each of the first few refused leases, and says how many more. O(n log
- * n); takes 12 bytes of `scratch` for each lease, 36 with IPv6. */
+ * Adds a condition for each of the first few refused leases, and one that counts the rest.
+ * O(n log n); takes 12 bytes of `scratch` for each lease, 36 with IPv6. */
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
 		  struct conditions *conditions, struct leases_verdict *ret_verdict);
 
@@ -111,9 +114,9 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
 		    bool v6, struct text *note);
 
-/* Copies the peers that are new since the last call, and returns how many. Copies none if there are
- * more than LEASES_TAIL, or if others are gone: a new one may have the subnet of one of these.
- * O(n). */
+/* Copies the peers that are new since the last call, and returns their number. It copies none if
+ * there are more than LEASES_TAIL. It also copies none if a peer was removed, because a new peer
+ * may have that peer's subnet. O(n). */
 size_t leases_take_new(struct leases *t, struct arena *a, struct peer **ret);
 
 /* Returns our lease of an earlier run, for its MAC address, or NULL. If leases belong to Nodes, it

@@ -8,7 +8,7 @@ void mass_delete_init(struct mass_delete *s)
 				  .pause_ms = MASS_DELETE_NEVER};
 }
 
-/* One lease alone does not count. */
+/* Returns whether more than half of the leases, and at least two, have disappeared. */
 static bool is_shrunk(size_t from, size_t to)
 {
 	return to + 2 <= from && to * 2 < from;

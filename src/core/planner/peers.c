@@ -14,12 +14,12 @@ struct judge {
 	struct conditions *conditions;
 	bool v6;		      /* the family that is judged */
 	bool by_key;		      /* identities are keys, and not MAC addresses */
-	size_t n_refused;	      /* halves */
+	size_t n_refused;	      /* the number of refused halves */
 	size_t n_shared;	      /* leases with our public address but not our subnet */
 	const struct peer *twin;      /* the oldest lease of another node with our key */
 	const struct peer *published; /* our lease in the table; NULL = none */
-	bool encrypted;		      /* either transport */
-	struct ip relay;	      /* of that transport; unset = none */
+	bool encrypted;		      /* the main or the second transport encrypts */
+	struct ip relay;	      /* the encrypting transport's relay; unset = none */
 };
 
 static bool is_ok(const struct judge *j, const struct peer *p)
@@ -107,8 +107,8 @@ static bool may_share_address(const struct judge *j, const struct peer *p)
 	return ip_is_set(&local) && !ip_eq(&local, &self->uplink->ip[IPV4]);
 }
 
-/* Returns whether the whole lease is ours or of another backend, and then stores its state in
- * `ret`. The leading family decides. */
+/* Returns whether the whole lease is ours or has another backend, and then stores its state in
+ * `ret`. The half of the leading family decides whether it is ours. */
 static bool judge_whole(struct judge *j, const struct peer *p, const struct netconf *net,
 			enum peer_state *ret)
 {
@@ -149,7 +149,8 @@ static int check_peer(const struct judge *j, const struct peer *p, const struct 
 					  &offer->half[j->v6], j->v6, err);
 }
 
-/* Returns our public key. Until a dump has shown the link's key, that of our lease counts. */
+/* Returns our public key. Until a dump has shown the link's key, it returns the one in our
+ * lease. */
 static const struct wg_key *own_key(const struct judge *j, bool v6)
 {
 	const struct wg_key *key = &(j->self->offer ?: &offer_none)->half[v6].key;
@@ -192,7 +193,8 @@ static void judge_alone(struct judge *j, struct peer *p)
 	if (!cidr_is_set(&half->subnet)) {
 		p->state[j->v6] = PEER_ABSENT;
 	} else if (check_peer(j, p, net, &err) < 0) {
-		/* That may be why the configuration was changed. */
+		/* A failure on the second transport is not reported: it may be the reason for the
+		 * backend change. */
 		if (p->second)
 			p->state[j->v6] = PEER_OTHER;
 		else
@@ -222,7 +224,8 @@ static void judge_alone(struct judge *j, struct peer *p)
 	}
 }
 
-/* The sorts are of pointers, because the agent takes most memory while it judges. */
+/* Compares peers by their position in the table. This file sorts pointers instead of copies,
+ * because the agent's memory use is highest while it judges leases. */
 static int by_place(const struct peer *a, const struct peer *b)
 {
 	return (a > b) - (a < b);
@@ -377,8 +380,8 @@ static int by_identity(const void *a, const void *b, void *j)
 	return c ? c : by_place(x, y);
 }
 
-/* Resolves a conflict of two leases with the same MAC address or key. Returns the one that
- * stays. */
+/* Resolves a conflict between two leases with the same MAC address or key. Returns the lease that
+ * is accepted. */
 static struct peer *judge_pair(struct judge *j, struct peer *older, struct peer *younger)
 {
 	const bool one_address = share_address(j, &older->lease, &younger->lease);
@@ -444,8 +447,8 @@ static bool publishes_relay_address(const struct judge *j, const struct peer *p)
 	       ip_eq(&p->lease.half[IPV4].public_ip, &j->relay);
 }
 
-/* Prefers a relay that its Node confirms, and then the lower key, so that all nodes choose
- * alike. */
+/* Returns whether `p` is a better relay than `other`. It prefers a relay that its Node confirms,
+ * and then the lower key, so that all nodes make the same choice. */
 static bool is_better_relay(const struct judge *j, const struct peer *p, const struct peer *other)
 {
 	if (p->lease.relay_confirmed != other->lease.relay_confirmed)
@@ -496,7 +499,7 @@ static void judge_relay(struct judge *j)
 enum stranger {
 	STRANGER_LEFT_OUT,
 	STRANGER_AHEAD, /* it also accepts our backend */
-	STRANGER_VNI,	/* flannel ignores the VNI, so nothing else explains their silence */
+	STRANGER_VNI, /* flannel ignores the VNI, so nothing else would explain the lost packets */
 	STRANGER__COUNT,
 };
 

@@ -59,7 +59,7 @@ void planner_free(struct planner *pl)
 	conditions_clear(&pl->chain_conditions);
 	conditions_clear(&pl->addr_conditions);
 	conditions_clear(&pl->host_conditions);
-	arena = pl->arena; /* it contains `pl` */
+	arena = pl->arena; /* copied, because the arena contains `pl` */
 	arena_fini(&arena);
 }
 
@@ -437,7 +437,8 @@ uint64_t planner_snapshot_version(const struct planner *pl)
 	const struct learnt *l = &pl->learnt;
 	bool told = l->have_config && !l->config_problem[0] && l->listed &&
 		    !mass_delete_holds(&l->mass_delete);
-	/* A change is saved before it is published, so before the source confirms the lease. */
+	/* A backend change must be saved before it is published, so it does not wait until the
+	 * source confirms the lease. */
 	bool held =
 		l->have_own && (!l->saved.own || change_is_on(&l->change)) && !l->own_problem[0];
 

@@ -27,21 +27,22 @@
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
 	 OBJECT_BIT(OBJECT_PORT) | (OBJECT_PEER_KINDS & ~OBJECT_NFT_KINDS))
 
-/* What follows from `struct learnt`. */
+/* The wanted state, and all else that is derived from `struct learnt`. */
 struct wanted {
 	struct arena arena;
 	struct netstate state;
 	bool stale;	    /* build it again before the next dump */
-	bool only_policies; /* by wanted_build_policies() */
+	bool only_policies; /* wanted_build_policies() has built it */
 	struct adopt rule;
-	struct adopt urgent; /* the same while the list of leases may be incomplete */
+	struct adopt urgent; /* replaces `rule` while the list of leases may be incomplete */
 	struct leases_verdict verdict;
-	struct conditions conditions; /* peers that are left out */
+	struct conditions conditions; /* about peers that get no route */
 	struct leak_guard_layout leak_guard;
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
-	/* Of our links; unset = not chosen yet. Decided: a dump has shown whether there was a link
-	 * whose MAC address we keep. By planner_mac_role(). */
+	/* The MAC addresses of our links, indexed by planner_mac_role(); unset = not chosen yet.
+	 * `mac_decided` is set once a dump has shown whether an existing link has an address to
+	 * keep. */
 	struct mac mac[DEV__COUNT];
 	bool mac_decided[DEV__COUNT];
 	struct offer offer;	 /* of this node, as far as it is known */
@@ -59,8 +60,8 @@ struct planner {
 	struct resync resync;
 	enum pass_state pass_state;
 	struct pass pass;
-	/* Objects that the kernel refused: those that the node needs, IPv6 objects with dual-stack,
-	 * and those that we can do without. */
+	/* Objects that the kernel refused: required objects, IPv6 objects of a dual-stack node, and
+	 * optional objects. */
 	struct retry retry, retry6, tolerated;
 	struct contest contest;
 	struct wg_health wg_health;
@@ -71,43 +72,45 @@ struct planner {
 	struct backoff dump_backoff;
 	char dump_problem[240];
 
-	/* Kinds of which something new is wanted, or was applied, and no dump has shown yet that it
-	 * is right; and kinds of which the last dump showed differences that have to wait. The
-	 * state is verified when both are empty. */
+	/* `changed` has the kinds with a new wanted state or an applied op that no dump has
+	 * confirmed yet. `bad` has the kinds in which the last dump showed differences that must
+	 * wait. The state is verified when both are empty. */
 	unsigned changed, bad[FAMILY__COUNT];
-	/* Something is wrong: more than a new peer that is being set up. */
+	/* The kernel's state is wrong, and not only because a new peer is being set up. */
 	bool fault[FAMILY__COUNT];
 	/* The last time that the state was verified; IPv6 does not count with dual-stack. */
 	uint64_t verified_generation, verified_ms;
-	unsigned main_lacks; /* kinds in which the main transport is not set up, in a change */
+	unsigned main_lacks; /* in a change: kinds in which the main transport is not set up */
 	bool stood6;	     /* dual-stack IPv6 was verified since it was enabled */
 	bool swept;	     /* no links of an earlier configuration are left */
 	size_t n_bad_peers[FAMILY__COUNT][OBJECT__COUNT];
-	char difference[OP_STRLEN]; /* the first one in the last dump that showed any */
+	char difference[OP_STRLEN]; /* the first difference of the last dump that had any */
 
 	/* Packets that the port guard has dropped, and when their number last grew. */
 	struct guard_count {
 		bool seen;
 		uint64_t n_dropped, more_ms;
 	} guard[GUARD__COUNT][IPV__COUNT],
-		clear[IPV__COUNT]; /* the same of the leak guard's chain "in" */
+		clear[IPV__COUNT]; /* the same for the leak guard's chain "in" */
 
-	/* Of LEAK_GUARD_KINDS, those whose last dump showed the leak guard; and the packets that it
-	 * has dropped. The kernel's counter restarts when a chain is written. */
+	/* `sealed` has those of LEAK_GUARD_KINDS whose last dump showed the leak guard.
+	 * `n_held_back` counts its drops. The kernel's counters restart when a chain is written. */
 	unsigned sealed;
-	uint64_t sealed_ms; /* since when, if that came with a change */
+	uint64_t sealed_ms; /* when the last backend change ended; 0 = none has */
 	uint64_t n_held_back, leak_guard_counters[LEAK_GUARD__COUNT][IPV__COUNT];
 
 	struct chain_notes input_notes, forward_notes;
-	/* What the last dump of each has shown. */
+	/* The conditions from the last dump of tables, chains, addresses and host interfaces. */
 	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
 
 	struct link_vxlan vxlan[DEV__COUNT]; /* as the last dump of each link has shown it */
 
-	/* Of the last foreign address on the bridge, while that or a pod in it is there. */
+	/* The subnet of the last foreign address on the bridge. It stays set while that address or
+	 * a pod in that subnet exists. */
 	struct cidr foreign_subnet;
-	/* The own subnet, once no pod had another address of the Network. An earlier subnet leaves
-	 * no trace on the bridge, so the pods are checked after each start and each change. */
+	/* This node's subnet, once a check has found no pod with another address in Network. An
+	 * earlier subnet leaves no trace on the bridge, so the pods are checked after each start of
+	 * the agent and each change of the subnet. */
 	struct cidr checked_subnet;
 
 	struct claim published;
@@ -135,8 +138,8 @@ bool planner_second(const struct planner *pl, struct netconf *ret);
 enum dev planner_mac_role(enum dev dev);
 /* Returns the overlay's MAC address; unset = no transport uses one. */
 struct mac planner_mac(const struct planner *pl, bool v6);
-/* Returns whether the policy tables are kept. Pods outlive an uplink, a lease and an agent, so that
- * does not wait for PHASE_RUN: the pods' subnet is enough. */
+/* Returns whether the planner maintains the policy tables now. That needs only the pods' subnet,
+ * and not PHASE_RUN, because pods keep running without an uplink, a lease or an agent. */
 bool planner_follows_policies(const struct planner *pl);
 /* Return the kinds of objects that the agent manages in the current phase: without those that only
  * policies need, and with them. */
@@ -148,8 +151,8 @@ void planner_change_now(struct planner *pl, unsigned kinds);
 /* Notes that a lease or the path to a peer has changed. The dump waits a moment for more
  * changes. */
 void planner_lease_changed(struct planner *pl);
-/* Exempts the lease source's address from our routes and rules, once it has been unreachable at an
- * address in Network: they may be the cause. */
+/* Exempts the lease source's address from our routes and rules if that address is in Network and
+ * has been unreachable. Our routes and rules may be the cause. */
 void planner_exempt_source(struct planner *pl);
 /* Returns whether the leak guard is wanted. */
 bool planner_has_leak_guard(const struct planner *pl);
@@ -157,11 +160,12 @@ bool planner_has_leak_guard(const struct planner *pl);
  * changes. */
 void planner_note_host(struct planner *pl);
 
-/* Stores a problem as one line, also if it has several. */
+/* Stores a problem in `field` as one line. If `problem` is NULL or "", it stores `otherwise`. */
 void planner_say(char *field, size_t size_bytes, const char *problem, const char *otherwise);
 #define SAY(field, problem, otherwise) planner_say(field, sizeof(field), problem, otherwise)
 
-/* uplink_follow.c: handles the choice in EVENT_UPLINK; moves once that choice is stable. */
+/* uplink_follow.c: handles the uplink in EVENT_UPLINK, and moves to it once that choice is
+ * stable. */
 void uplink_follow_choice(struct planner *pl, const struct event *ev);
 void uplink_follow_timer(struct planner *pl);
 /* Requests a new choice of uplink if all peers are silent. Call it after each round of probes. */
@@ -172,25 +176,26 @@ const struct uplink *uplink_follow_stay(const struct planner *pl);
 /* want/bridge_choose.c: gives our bridge the name in the CNI configuration once it has no ports,
  * and decides whether it yields to another link. */
 void bridge_choose(struct planner *pl);
-/* Chooses the MTU of new pods, and returns whether subnet.env changes. They get the old MTU while
- * old pods run, because pods on one bridge lose large packets unless they have the same MTU. */
+/* Chooses the MTU of new pods, and returns whether subnet.env changes. New pods get the old MTU
+ * while old pods run, because pods on one bridge lose large packets unless they have the same
+ * MTU. */
 bool bridge_choose_mtu(struct planner *pl);
 /* Returns whether pods got two MTUs from subnet.env, because they started while it changed. */
 bool bridge_choose_has_two_mtus(const struct planner *pl);
 
-/* saved.c: starts from the saved state; drops it if it belongs to another node (once the uplink is
- * known) or to another store. */
+/* saved.c: starts from the saved state. The two checks drop that state if it belongs to another
+ * node (once the uplink is known) or to another store. */
 void saved_start(struct planner *pl, const struct event *ev);
 void saved_check_node(struct planner *pl);
 void saved_check_store(struct planner *pl, uint64_t id, bool of_node);
 
-/* wanted.c: first decides which leases are peers; then builds the wanted state, or only the part of
- * it that belongs to peers that are new since the last call. */
+/* wanted.c: wanted_judge() decides which leases are peers. Then wanted_build() builds the wanted
+ * state. wanted_new_peers() builds only the objects of peers that are new since its last call. */
 void wanted_judge(struct planner *pl);
 void wanted_explain(struct planner *pl, const struct peer *p, bool v6,
-		    struct text *t); /* leases.h */
+		    struct text *t); /* see leases_explain() */
 void wanted_build(struct planner *pl);
-void wanted_build_policies(struct planner *pl); /* while nothing else is kept */
+void wanted_build_policies(struct planner *pl); /* for phases that maintain only policies */
 void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret);
 /* Finds the layout of the leak guard again. Returns whether it has changed. */
 bool wanted_leak_guard(struct planner *pl);
@@ -202,12 +207,12 @@ void wanted_fw_takeover(struct planner *pl);
 /* publish.c */
 void publish_lease(struct planner *pl, struct update *ret);
 
-/* seen.c: learns from an object of a dump, before it is compared. */
+/* seen.c: records what an object of a dump shows, before the object is compared. */
 void seen_object(struct planner *pl, const struct object *have);
 
-/* core/status has planner_status(), planner_facts() and planner_node_of().
- * status_judge() adds the conditions that are checked after each event. All that make the node
- * unready are among them. */
+/* core/status has planner_status(), planner_facts() and planner_node_of(). status_judge() adds the
+ * conditions that are checked after each event. They include all conditions that make the node
+ * unready. */
 void status_judge(const struct planner *pl, struct conditions *ret);
 void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
 		   struct losses *ret);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides what this node tells the others about itself, and when. */
+/* Decides what this node publishes about itself, and when. */
 #include "core/change/derived.h"
 #include "core/planner/planner.h"
 
-/* Can other nodes send to this one? If there is an overlay, its link must be right first. During a
- * change, change_claim() says so. */
+/* Returns whether other nodes can send to this node. If the backend has an overlay, its link must
+ * be set up first. During a backend change, change_claim() decides that instead. */
 static bool is_reachable(const struct planner *pl)
 {
 	const struct learnt *l = &pl->learnt;
@@ -15,7 +15,7 @@ static bool is_reachable(const struct planner *pl)
 	if (!planner_network_kinds(pl) || !ip_is_set(&l->uplink.public_ip[leader]))
 		return false;
 	if (l->default_backend.origin == DEFAULT_BACKEND_PENDING)
-		return false; /* the choice needs our lease as it is */
+		return false; /* the choice of the backend reads our old lease */
 	if (backend_find(l->net.backend)->commands)
 		return pl->commands && commands_may_publish(pl->commands);
 	return !dev || l->change.moves ||
@@ -27,8 +27,9 @@ static bool has_kind(const struct lease *l, enum link_kind kind)
 	return backend_kind(l->backend) == kind || backend_kind(l->also) == kind;
 }
 
-/* etcd leases an IPv6 subnet only for a published half, and the link for IPv6 is made only with a
- * subnet. It will have the key of the link for IPv4. */
+/* Offers IPv6 before the IPv6 WireGuard link exists, with the IPv4 link's key, which the new link
+ * will get. Otherwise neither could begin: etcd leases an IPv6 subnet only for a published half,
+ * and the link is created only with a subnet. */
 static void promise_link6(const struct planner *pl, struct offer *offer)
 {
 	const struct netconf *net = planner_config_of(pl, LINK_WIREGUARD);
@@ -40,7 +41,7 @@ static void promise_link6(const struct planner *pl, struct offer *offer)
 							backend_transport(net).port[IPV6]};
 }
 
-/* Leaves out a half that cannot be published. */
+/* Fills in one IP family of the claim, or clears that half if it cannot be published. */
 static void fill_half(const struct planner *pl, bool v6, struct claim *c)
 {
 	const struct learnt *l = &pl->learnt;
@@ -61,7 +62,8 @@ static void fill_half(const struct planner *pl, bool v6, struct claim *c)
 	*offer = (struct offer_half){0};
 }
 
-/* Both halves together, once the leading family is reachable: nodes are known by that. */
+/* Requests UPDATE_PUBLISH if the claim has changed. Both halves are published together, once this
+ * node is reachable in the leading family, which identifies nodes. */
 void publish_lease(struct planner *pl, struct update *ret)
 {
 	struct claim mine = {.offer = pl->wanted.offer};
@@ -79,7 +81,7 @@ void publish_lease(struct planner *pl, struct update *ret)
 	ret->flags |= UPDATE_PUBLISH;
 	if (!change_is_on(&pl->learnt.change))
 		return;
-	/* After a reboot the node must hear and send what its lease says. */
+	/* Save first: after a reboot, the node must accept and send what its lease promises. */
 	ret->flags |= UPDATE_SAVE;
 	pl->learnt.version++;
 	own->backend = mine.lease.backend;

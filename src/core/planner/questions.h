@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_PLANNER_QUESTIONS_H
 #define CORE_PLANNER_QUESTIONS_H
-/* What others may ask the planner. What is borrowed is valid until the next step(). */
+/* Queries of the planner's state. Returned pointers are valid until the next step(). */
 
 #include "core/choose/uplink.h"
 #include "core/planner/event.h"
@@ -12,15 +12,15 @@ struct planner;
 struct netpol;
 struct peer;
 
-/* A start goes through these phases; with a saved state the first one is PHASE_RUN, once there is
- * an uplink. Objects that a phase does not keep yet stay as an earlier run or flannel left them, so
+/* The phases of the agent's start. With a saved state, the agent enters PHASE_RUN as soon as it has
+ * an uplink. Objects that a phase does not maintain stay as an earlier run or flannel left them, so
  * pods keep their network. */
 enum phase {
-	PHASE_WAIT_CONFIG, /* for the configuration; keeps nothing */
-	PHASE_WAIT_UPLINK, /* for an interface to other nodes; keeps only policies */
-	PHASE_WAIT_LEASES, /* for a complete list of leases; keeps only policies */
-	PHASE_WAIT_LEASE,  /* for our own; also the links whose MAC addresses are part of it */
-	PHASE_RUN,	   /* keeps everything */
+	PHASE_WAIT_CONFIG, /* for the configuration; maintains nothing */
+	PHASE_WAIT_UPLINK, /* for an interface to other nodes; maintains only policies */
+	PHASE_WAIT_LEASES, /* for a complete list of leases; maintains only policies */
+	PHASE_WAIT_LEASE,  /* for our lease; also maintains links, whose MAC addresses it needs */
+	PHASE_RUN,	   /* maintains all objects */
 	PHASE__COUNT,
 };
 
@@ -35,15 +35,15 @@ struct cidr planner_foreign_subnet(const struct planner *pl);
 struct cidr planner_unchecked_network(const struct planner *pl);
 /* Writes the facts for `loden doctor`. A fact is "none" if there is nothing to report. */
 void planner_facts(const struct planner *pl, uint64_t now_ms, struct text *facts);
-/* Writes facts about the node with this address (backend/node_of.h), or if it is NULL, the
- * peers. */
+/* Writes facts about the node with this address (backend/node_of.h). If `ip` is NULL, it writes
+ * facts about the peers. */
 void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts);
 /* Returns the wanted state. */
 const struct netstate *planner_want(const struct planner *pl);
 /* Returns the VXLAN settings of this link as last seen; all zero if it is no VXLAN link. */
 const struct link_vxlan *planner_vxlan(const struct planner *pl, enum dev dev);
-/* Returns the rule for which unwanted objects may be deleted now. NULL = none may, because the list
- * of leases may be incomplete. */
+/* Returns the rule that decides which unwanted objects may be deleted now. NULL = none may be
+ * deleted, because the list of leases may be incomplete. */
 const struct adopt *planner_sweep(const struct planner *pl);
 /* Writes the name of the link for each role, as soon as it is known; "" = none. */
 void planner_names(const struct planner *pl, char ret_names[DEV__COUNT][LINK_NAME_SIZE]);
@@ -56,11 +56,11 @@ void planner_busiest(const struct planner *pl, struct netconf *ret);
 bool planner_source_is_up(const struct planner *pl);
 /* Returns whether a backend change is waiting for EVENT_ECHO. */
 bool planner_is_asking(const struct planner *pl);
-/* Returns whether the configured backend is known from the source. After that, only a restart
- * brings a backend with a thread or commands. */
+/* Returns whether the source has sent the configuration, and the backend is chosen. After that, a
+ * change to a backend with a thread or commands needs a restart. */
 bool planner_backend_stays(const struct planner *pl);
-/* Calls uplink_choose() with what the planner knows about this node's addresses. `flags` has only
- * what the flags say, and `pods`. `net` NULL = no configuration is known yet. */
+/* Calls uplink_choose() with the planner's information about this node's addresses. In `flags`, set
+ * only `pods` and the command-line flags. `net` is NULL if no configuration is known yet. */
 int planner_choose_uplink(const struct planner *pl, const struct netconf *net,
 			  const struct uplink_flags *flags, const struct ifaces *ifaces,
 			  struct uplink *ret, struct err *err);
@@ -113,7 +113,7 @@ struct netpol *planner_netpol(struct planner *pl);
 /* Returns what this node publishes. */
 const struct claim *planner_claim(const struct planner *pl);
 
-/* What the saved state holds. */
+/* The contents of the saved state. */
 struct planner_snapshot {
 	const struct netconf *conf;
 	const struct netconf *second; /* core/change/change.h; NULL = none */

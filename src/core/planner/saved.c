@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Starting from the saved state: configuration, leases and own lease as an earlier run last knew
- * them.
+/* Starts from the saved state: the configuration, the leases and this node's lease, as an earlier
+ * run last had them.
  *
- * Each of the three is used until the source says the same or something newer. So pods have their
- * network before etcd or the API server can be reached.
+ * Each of the three is used until the source confirms or replaces it. So pods have their network
+ * before etcd or the API server can be reached.
  *
- * While the leases are from the saved state, nothing is deleted: the kernel's objects may be newer.
- * The own lease is used even after its end. A running agent keeps its pods then, too, and nobody
- * can take the subnet while the source is away.
+ * While the leases are from the saved state, nothing is deleted, because the kernel's objects may
+ * be newer. This node's lease is used even after it has expired. A running agent does the same, and
+ * no other node can take the subnet while the source is down.
  *
- * All of it is dropped if it belongs to another node or to another cluster. Another node has
- * another public address: the disk was cloned. Another cluster has another id: there is a new one
- * behind the same addresses.
- */
+ * The whole saved state is dropped if it belongs to another node or cluster. Another public address
+ * shows another node, as after cloning a disk. Another store id shows another cluster, such as a
+ * new one behind the same addresses. */
 #include <string.h>
 
 #include "backend/backend.h"
@@ -47,7 +46,7 @@ void saved_start(struct planner *pl, const struct event *ev)
 	struct saved_use *s = &l->saved;
 	int64_t expires_s = ev->saved.expires_s;
 
-	/* The source was faster, or the saved state is not complete. */
+	/* Ignore the saved state if the source has already sent data, or if it is incomplete. */
 	if (l->have_config || l->listed || l->have_own || !net || !ev->saved.own ||
 	    !backend_find(net->backend))
 		return;

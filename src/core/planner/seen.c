@@ -74,7 +74,7 @@ static void adopt_key(struct planner *pl, const struct link *have)
 		if (t.dev[v6] != have->dev)
 			continue;
 		if (!wg_key_eq(&ours->key,
-			       &have->wireguard.public_key)) /* a peer may have it, too */
+			       &have->wireguard.public_key)) /* a peer may have the same key */
 			planner_change_now(pl,
 					   OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_WG_PEER));
 		*ours = (struct offer_half){have->wireguard.public_key, t.port[v6]};

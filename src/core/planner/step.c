@@ -8,7 +8,8 @@
 #include "core/planner/planner.h"
 #include "core/status/local_cause.h"
 
-/* kube-proxy in IPVS mode adds an address for each Service, one by one: wait for more. */
+/* How long to wait before reading the host's addresses after a change. kube-proxy in IPVS mode adds
+ * an address for each Service, one by one. */
 #define HOST_MS 1000
 
 /* ---- learning from events ---- */
@@ -54,7 +55,7 @@ static void use_config(struct planner *pl, struct netconf net, struct update *re
 	planner_change_now(pl, OBJECT_ALL);
 }
 
-/* Applies, postpones or refuses a valid configuration. `read` is as the source has it. */
+/* Applies, postpones or refuses a valid configuration. `read` is unchanged from the source. */
 static void on_valid_config(struct planner *pl, const struct netconf *read, struct update *ret)
 {
 	struct netconf used = default_backend_apply(pl, read);
@@ -65,8 +66,8 @@ static void on_valid_config(struct planner *pl, const struct netconf *read, stru
 	bool loses;
 
 	assert(backend_find(net->backend)); /* the decoder refuses others */
-	/* Some backends cannot run beside each other. Then the operator decides when a node changes
-	 * over, by restarting its agent, as with flannel. */
+	/* A running agent cannot migrate between some backends. The operator then switches each
+	 * node by restarting its agent, as with flannel. */
 	if (l->have_config && !l->saved.conf && net->backend != l->net.backend &&
 	    !backend_moves(net, &l->net)) {
 		l->next_backend = net->backend;
@@ -92,10 +93,10 @@ static void on_valid_config(struct planner *pl, const struct netconf *read, stru
 		return;
 	}
 	if (loses) {
-		l->have_own = l->saved.own = false; /* the source will tell which one it is */
+		l->have_own = l->saved.own = false; /* the source will send the right lease */
 		planner_change_now(pl, OBJECT_ALL);
 	}
-	if (l->foreign_config) /* changes since then were ignored */
+	if (l->foreign_config) /* lease changes were ignored meanwhile */
 		ret->flags |= UPDATE_RELIST;
 	l->foreign_config = false;
 	l->config_problem[0] = '\0';
@@ -269,7 +270,7 @@ static void on_held(struct planner *pl, const struct event *ev, struct update *r
 		return;
 	}
 	if (derived_see_own(pl, &own))
-		ret->flags |= UPDATE_SAVE; /* for a reboot while the API server is away */
+		ret->flags |= UPDATE_SAVE; /* needed after a reboot while the API server is down */
 	if (pods_use)
 		keep_ipv6(l, &own);
 	other = !l->have_own || !own_eq(&l->own, &own);
@@ -299,8 +300,8 @@ static void on_notice(struct planner *pl, const struct event *ev)
 	unsigned kinds = ev->notice.kinds;
 	bool uplink = ev->notice.uplink;
 
-	/* The kernel has what the plugin wants: so no kind counts as changed, and what another
-	 * program does at the same time is still a repair. */
+	/* The kernel already has the host ports that the plugin wants. So no kind is marked as
+	 * changed, and undoing another program's simultaneous change still counts as a repair. */
 	if (ports) {
 		uplink |= hostports_learn_news(&l->hostports, ports);
 		planner_changed(pl, 0);
@@ -352,7 +353,7 @@ static void on_measured(struct planner *pl, const struct event *ev, struct updat
 	l->losses.duplicate = ev->measured.duplicate;
 	local_cause_record_shortage(pl, &ev->measured.shortage);
 	uplink_follow_probes(pl, ret);
-	/* Answers by a plain route do not come to the overlay's port. */
+	/* A reply over a direct route does not show that the overlay's port is open. */
 	chain_notes_take_round(&pl->input_notes,
 			       l->losses.all_answer && !backend_transport(&l->net).by_routes);
 	if (reach_needs_eq(&l->needs, ev->measured.needs))
@@ -517,8 +518,8 @@ static void plan_audit(struct planner *pl)
 		pl->now_ms + backoff_interval_ms(pl->conf.audit_ms, planner_random(pl));
 }
 
-/* Returns the kinds for the periodic resync. It leaves out those dumped recently, unless they have
- * objects of pods: proxy entries and liveness routes disappear without a notification. */
+/* Returns the kinds for the periodic resync. It leaves out recently dumped kinds, except those with
+ * proxy entries or liveness routes, which disappear without a notification. */
 static unsigned audit_kinds(const struct planner *pl)
 {
 	unsigned recent;
@@ -644,15 +645,15 @@ static uint64_t next_wake(const struct planner *pl)
 		wake = MIN(wake, pl->carry.end_ms);
 	wake = MIN(wake, change_wake_ms(&l->change, pl->now_ms));
 	if (pl->pass_state != PASS_IDLE)
-		return wake; /* the answer to the last update comes by itself */
+		return wake; /* the running dump or plan ends with an event */
 	if (planner_follows_policies(pl))
 		wake = MIN(wake, netpol_due_ms(&l->netpol));
-	/* While nothing is kept yet, only the periodic resync needs a timer. */
+	/* While no kind is maintained yet, only the periodic resync needs a timer. */
 	return MIN(wake, planner_kinds(pl) ? resync_next_ms(&pl->resync) : pl->resync.audit_ms);
 }
 
-/* Returns whether the next dump must wait for EVENT_UPLINK, and requests that after a change of the
- * uplink. Otherwise we would try to restore routes whose addresses are gone. */
+/* Returns whether the next dump must wait for EVENT_UPLINK. It requests that event if the uplink
+ * has changed. Otherwise the planner would try to restore routes whose addresses are gone. */
 static bool facts_first(struct planner *pl, struct update *ret)
 {
 	if (pl->learnt.facts_ms != RESYNC_NEVER && resync_next_ms(&pl->resync) <= pl->now_ms) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_PLANNER_STEP_H
 #define CORE_PLANNER_STEP_H
-/* Everything that the agent can decide. What it can learn is in core/planner/event.h.
+/* The planner's entry point, and the updates that it returns. core/planner/event.h has its input.
  *
  * step(planner, event) → update is a pure function: it opens nothing, reads no clock, and keeps its
  * memory in the planner's arenas. The agent (agent/reconcile.c) turns what happens into events, and
@@ -15,7 +15,8 @@
  *	                                   ├─▶ no difference: verified, ready
  *	                                   └─▶ UPDATE_PLAN ─▶ APPLIED ─▶ UPDATE_DUMP (verify) …
  *
- * A notice says when to look, and who changed something. Only a dump says what is true.
+ * A notice only triggers a dump, and names the process behind a change. The planner takes the
+ * kernel's state only from dumps.
  */
 
 #include "core/planner/conf.h"
@@ -43,18 +44,19 @@ struct update {
 	unsigned dump_kinds;
 	uint64_t wake_ms; /* when to send EVENT_TIMER; UINT64_MAX = never. Always set */
 	const struct command *command; /* borrowed until EVENT_COMMAND */
-	const struct change_ask *asks; /* to send; borrowed */
+	const struct change_ask *asks; /* echo requests to send; borrowed */
 	size_t n_asks;
-	bool remeasure; /* peers have moved or are down, so the losses may no longer count */
+	/* Probe again: peers have moved or are down, so the losses may be outdated. */
+	bool remeasure;
 	/* What this plan repairs, and who changed it, for the log; NULL = it repairs nothing. */
 	const struct repair *repair;
 	/* Why the saved state is dropped in this step, for the log; NULL = it is not. */
 	const char *dropped;
-	/* Its lease, if it is dropped because it belongs to another cluster; else NULL. */
+	/* The saved state's lease, if that state is dropped as another cluster's; else NULL. */
 	const struct lease *other_store;
 };
 
-/* Never NULL. planner_free(NULL) is fine. */
+/* Creates a planner, and never returns NULL. planner_free() accepts NULL. */
 struct planner *planner_new(const struct planner_conf *conf);
 void planner_free(struct planner *pl);
 

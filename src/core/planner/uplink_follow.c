@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides when a running agent moves to another interface or address.
  *
- * It follows the routes to another interface only if its own has lost its carrier or address, or if
- * all peers are silent. If they are silent after the move, it moves back, and does not try that
- * interface again. */
+ * The agent follows the routes to another interface only if its uplink has lost its carrier or
+ * address, or if all peers are silent. If the peers are silent after the move, the agent moves
+ * back, and does not try that interface again. */
 #include <string.h>
 
 #include "core/planner/planner.h"
 
-#define UPLINK_STABLE_MS 3000  /* a link that is restarted is back by then */
+#define UPLINK_STABLE_MS 3000  /* a restarted link is up again within this time */
 #define MOVE_JUDGED_MS	 45000 /* peers learn the address, and two rounds of probes pass */
 
 static void adopt_uplink(struct planner *pl, const struct uplink *u)
@@ -25,10 +25,10 @@ static void adopt_uplink(struct planner *pl, const struct uplink *u)
 	saved_check_node(pl);
 }
 
-/* Keeps the last address of a family that has lost it, so that its objects stay as they are.
+/* Keeps the last address of a family that has lost it, so that the family's objects do not change.
  *
- * A link that had an advertised route stays in the list, too: its route disappears if somebody else
- * makes the host a router before us, and the link must still be prepared for that. */
+ * It also keeps each link in `advertised`. A link's advertised route disappears if another program
+ * enables IPv6 forwarding before we do, and that link still needs its accept_ra setting. */
 static void keep_what_is_gone(const struct learnt *l, struct uplink *u)
 {
 	const struct uplink *old = &l->uplink;
@@ -68,7 +68,7 @@ static bool keeps_family(const struct learnt *l, const struct uplink *u, bool v6
 				       keeps_address(&l->uplink.public_ip[v6], &u->public_ip[v6]));
 }
 
-/* Returns whether no other node has been told the address that we use now. */
+/* Returns whether this node has not published an address yet, and has no lease. */
 static bool is_unpublished(const struct planner *pl)
 {
 	return !ip_is_set(&pl->published.lease.half[IPV4].public_ip) &&

@@ -6,8 +6,8 @@
 #include "core/want/names.h"
 #include "core/want/want.h"
 
-/* Returns whether to spread routes over scopes. Each change rewrites all routes. So that one
- * flapping peer does not cause that, they stay spread down to half of the threshold. */
+/* Returns whether to spread the routes over scopes. Switching rewrites all routes. So they stay
+ * spread down to half of the threshold, and one flapping peer cannot cause repeated switches. */
 static bool choose_spread(const struct planner *pl)
 {
 	size_t n = pl->wanted.verdict.n_ok;
@@ -73,7 +73,7 @@ static void judge(struct planner *pl, const struct netconf *net, const struct ne
 	change_choose(pl);
 	leases_judge(&l->leases, &self, &pl->pass.arena, &w->conditions, &w->verdict);
 	change_count(pl);
-	if (!ip_eq(&overwritten, &w->verdict.overwritten)) /* it may be the relay now */
+	if (!ip_eq(&overwritten, &w->verdict.overwritten)) /* this node may be the relay now */
 		pl->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
 	if (key_was_taken != ip_is_set(&w->verdict.key_twin))
 		pl->changed |= OBJECT_BIT(OBJECT_WG_PEER);
@@ -84,8 +84,8 @@ static void judge(struct planner *pl, const struct netconf *net, const struct ne
 	for (int v6 = 0; v6 < 2; v6++) {
 		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
 
-		/* The port guard depends on leases only in this: there is none while a sender is
-		 * unknown. */
+		/* The port guard is off while any node sends from an unknown address. So its tables
+		 * change when the first such node appears, or the last one disappears. */
 		if (!n != !w->n_unknown_senders[v6])
 			pl->changed |= OBJECT_NFT_KINDS;
 		w->n_unknown_senders[v6] = n;
@@ -107,9 +107,9 @@ static void use_networks(struct adopt *rule, const struct planner *pl)
 	}
 }
 
-/* Decides whether we replace the firewall rules and routes that flanneld left. We do not while it
- * runs here, as it would restore them. A route may belong to a lease that only flanneld can
- * read. */
+/* Decides whether we replace the firewall rules and routes that flanneld left. We do not while
+ * flanneld runs here, because it would restore them. Its routes also stay while a lease is
+ * malformed or refused, because they may belong to a lease that only flanneld can read. */
 void wanted_fw_takeover(struct planner *pl)
 {
 	bool heir = pl->learnt.have_own && !pl->learnt.flanneld.pid;
@@ -141,7 +141,8 @@ void wanted_netpol(struct planner *pl)
 	conf.has_realms = pl->conf.has_realms;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct cidr subnet = planner_pod_subnet(pl, v6);
-		/* Pods keep their addresses while a family has no uplink, or waits for others. */
+		/* Pods keep their addresses while a family has no uplink, or IPv6 waits for other
+		 * nodes. */
 		const bool is_configured = pl->learnt.net.enabled[v6] || pl->learnt.ipv6_waits;
 		const bool is_used =
 			net.enabled[v6] || (is_configured && netpol_has_family(np, v6));
@@ -262,7 +263,7 @@ void wanted_build_policies(struct planner *pl)
 
 	arena_reset(&w->arena);
 	want_build_policies(&pl->learnt.netpol, &w->arena, &w->state);
-	w->rule.n_sealed = 0; /* they were in the arena */
+	w->rule.n_sealed = 0; /* the subnets were in the arena */
 	w->urgent = (struct adopt){
 		.only_urgent = true,
 		.keeps_policies = !netpol_may_sweep(&pl->learnt.netpol),

@@ -6,22 +6,22 @@
 #define KEEPALIVE_BYTES 32
 
 #define AGAIN_MS   5000
-#define IDLE_BYTES 8192 /* between two audits: keepalives, handshakes and our own probes */
+#define IDLE_BYTES 8192 /* between two resyncs: keepalives, handshakes and our own probes */
 #define QUIET_MS   10000
 #define DOUBLINGS  4
 
 struct wg_health_peer {
-	uint64_t key; /* the link, and the first bytes of the public key: it sorts as they do */
-	uint64_t heard_ms;	     /* when rx_bytes was first seen; 0 = never */
+	uint64_t key; /* the link and the public key's first bytes, so it sorts like the peers */
+	uint64_t heard_ms;	     /* when this value of rx_bytes was first seen; 0 = never */
 	uint32_t rx_bytes, tx_bytes; /* at that time */
-	uint32_t asked_ms;	     /* after heard_ms: since when an answer is due; 0 = none is */
-	uint32_t endpoint;	     /* a hash of the wanted one */
-	uint32_t path_ms;	     /* when it has got its way; it wraps. 0 = not seen yet */
+	uint32_t asked_ms;	     /* from heard_ms until an answer became due; 0 = none is */
+	uint32_t endpoint;	     /* a hash of the wanted endpoint */
+	uint32_t path_ms;	     /* when it got its path; wraps around; 0 = not seen yet */
 	enum wg_path path;
-	uint8_t n_tries;  /* of the other ways, since it was last heard on a direct one */
-	enum wg_need due; /* at the next dump */
+	uint8_t n_tries;  /* retries of the other paths since it last answered on a direct one */
+	enum wg_need due; /* the action to take at the next dump */
 	bool unanswered, greeted;
-	bool was_heard; /* its endpoint may be learnt, although its counters are new */
+	bool was_heard; /* its endpoint may be a learned one, although its counters were reset */
 };
 
 static uint64_t peer_id(const struct wg_peer *p)
@@ -58,7 +58,9 @@ void wg_health_follow(struct wg_health *s, struct netstate *want)
 				p->path = p->path_ms = p->n_tries = 0;
 			}
 		} else if (old.n && n_new++ < WG_GREET_MAX) {
-			wanted[i].greet = true; /* a node has a new key, also in a large cluster */
+			/* A peer that appears later, as after a key change, gets a handshake even
+			 * in a large cluster. */
+			wanted[i].greet = true;
 		}
 		p->key = key;
 		p->endpoint = endpoint;
@@ -80,15 +82,15 @@ static void hear(struct wg_health_peer *p, const struct wg_peer *have, uint64_t 
 	p->greeted = have->handshake_s != 0;
 	if (p->heard_ms && p->rx_bytes == have->rx_bytes && p->tx_bytes <= have->tx_bytes)
 		return;
-	p->unanswered = p->unanswered && !have->rx_bytes; /* else it was only made anew */
+	p->unanswered = p->unanswered && !have->rx_bytes; /* a reset counter is no answer */
 	p->heard_ms = now_ms;
 	p->rx_bytes = have->rx_bytes;
 	p->tx_bytes = have->tx_bytes;
 	p->asked_ms = 0;
 }
 
-/* Has the kernel sent something that needs an answer? Keepalives need none. Anything else ends in
- * requests for a handshake if it gets none. */
+/* Returns whether the kernel has sent the peer something that needs an answer. Keepalives need
+ * none. Any other packet without an answer leads to handshake requests, which tx_bytes shows. */
 static bool has_asked(const struct wg_health_peer *p, const struct wg_peer *have, uint64_t quiet_ms)
 {
 	const uint64_t n_keepalives =
@@ -98,7 +100,8 @@ static bool has_asked(const struct wg_health_peer *p, const struct wg_peer *have
 	       2ull * WG_REQUEST_BYTES + n_keepalives * KEEPALIVE_BYTES;
 }
 
-/* What would help? A peer that was made anew, and has not been heard since, needs nothing. */
+/* Returns the action that the peer needs. A recreated peer that has sent nothing since needs
+ * none. */
 static enum wg_need remedy(const struct wg_health_peer *p, const struct wg_peer *want,
 			   const struct wg_peer *have, uint64_t quiet_ms)
 {
@@ -109,9 +112,10 @@ static enum wg_need remedy(const struct wg_health_peer *p, const struct wg_peer 
 	return has_memory && quiet_ms >= WG_HEALTH_IDLE_MS ? WG_NEED_RESET : WG_NEED_NOTHING;
 }
 
-/* ---- ways ---- */
+/* ---- paths ---- */
 
-/* A peer that does not answer stays on this way, and the kernel goes on asking there. */
+/* Returns whether the peer is on the path where it stays if no path works. The kernel keeps sending
+ * handshake requests there. */
 static bool is_resting(const struct wg_health_peer *p, const struct wg_peer *want)
 {
 	return p->path == (want->relay ? WG_PATH_RELAY : WG_PATH_HOUSE);
@@ -119,29 +123,30 @@ static bool is_resting(const struct wg_health_peer *p, const struct wg_peer *wan
 
 static void next_path(struct wg_health_peer *p, const struct wg_peer *want)
 {
-	if (!wg_peer_has_path(want, p->path)) /* so it has had the published one */
+	if (!wg_peer_has_path(want, p->path)) /* it has used the published endpoint instead */
 		p->path = WG_PATH_PUBLISHED;
 	do
 		p->path = (p->path + 1) % WG_PATH__COUNT;
 	while (!wg_peer_has_path(want, p->path));
 }
 
-/* A peer may not know this node yet when its first request comes. So the first way lasts until
- * the kernel has asked again. A pair that goes to the relay too early stays there while it is
- * busy. */
+/* Returns how long to wait for an answer on the current path. The first path lasts until the kernel
+ * has repeated its request, because the peer may not know this node when the first one arrives. Two
+ * nodes that switch to the relay too early stay there while they have traffic. */
 static uint32_t patience_ms(const struct wg_health_peer *p)
 {
 	return !p->path && !p->n_tries ? WG_HEALTH_FIRST_PATH_MS : WG_HEALTH_PATH_MS;
 }
 
-/* Call it before hear(). */
+/* Returns whether the peer has had almost no traffic for QUIET_MS or more. Call it before
+ * hear(). */
 static bool is_idle(const struct wg_health_peer *p, const struct wg_peer *have, uint64_t now_ms)
 {
 	return p->heard_ms && now_ms - p->heard_ms >= QUIET_MS &&
 	       have->rx_bytes - p->rx_bytes + have->tx_bytes - p->tx_bytes < IDLE_BYTES;
 }
 
-/* Returns whether the peer must be made anew, with p->way. */
+/* Returns whether the peer must be recreated, with the path in p->path. */
 static bool choose_path(struct wg_health_peer *p, const struct wg_peer *want,
 			const struct wg_peer *have, uint64_t now_ms)
 {
@@ -149,11 +154,10 @@ static bool choose_path(struct wg_health_peer *p, const struct wg_peer *want,
 	const bool relayed = want->relay && wg_peer_is_relay_address(&have->endpoint);
 
 	if (have->rx_bytes && !relayed) {
-		p->path = p->n_tries =
-			0; /* if it falls silent, the ways are tried from the first */
+		p->path = p->n_tries = 0; /* after a silence, begin with the first path */
 		return false;
 	}
-	if (p->due == WG_NEED_ENDPOINT) /* its lease has changed, so it begins anew */
+	if (p->due == WG_NEED_ENDPOINT) /* its lease has changed, so start again */
 		return true;
 	if (have->rx_bytes)
 		p->path = WG_PATH_RELAY;
@@ -201,7 +205,7 @@ uint64_t wg_health_see(struct wg_health *s, struct netstate *want, const struct 
 		return now_ms + AGAIN_MS;
 	}
 	if (p->due == WG_NEED_ENDPOINT && wg_peer_same_endpoint(wanted, have))
-		p->due = WG_NEED_NOTHING; /* its packets were faster than its lease */
+		p->due = WG_NEED_NOTHING; /* the kernel has learned the new endpoint already */
 	if (p->due != WG_NEED_NOTHING)
 		wanted->need = wanted->need == WG_NEED_NOTHING ? p->due : WG_NEED_ALL;
 	p->due = WG_NEED_NOTHING;
