@@ -84,9 +84,9 @@ static bool route_may_go(const struct adopt *rule, const struct route *r)
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
 	if (r->type == ROUTE_UNREACHABLE && r->proto == ROUTE_PROTO_LODEN &&
 	    cidr_eq(&r->dst, &rule->earlier[!ip_is_v4(&r->dst.ip)]))
-		return true; /* the leak guard of the Network before a change */
-	/* On a foreign link only the mark shows that it is ours. Another instance has the same
-	 * mark, but another Network. */
+		return true; /* the leak guard's route for the previous Network */
+	/* On a foreign link, only the mark shows that a route is ours. Another Loden instance has
+	 * the same mark, but another Network. */
 	return r->proto == ROUTE_PROTO_LODEN && in_network(rule, &r->dst);
 }
 
@@ -148,7 +148,8 @@ bool adopt_is_flannel_firewall(const struct object *have)
 		 fw_flannel_chain(have->fw_chain->table, have->fw_chain->chain)));
 }
 
-/* Release 0.3.0 and flanneld leave routes to all of Network. */
+/* Returns whether the object belongs to policies, or is a route that may cut off the lease source.
+ * That includes the routes to all of Network that release 0.3.0 and flanneld leave. */
 static bool is_urgent(const struct adopt *rule, const struct object *have)
 {
 	const struct cidr *dst;

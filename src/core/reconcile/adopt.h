@@ -1,85 +1,86 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_RECONCILE_ADOPT_H
 #define CORE_RECONCILE_ADOPT_H
-/* Which objects may be deleted.
+/* Decides which unwanted kernel objects may be deleted.
  *
- * Decoders hand over only objects that lie on our links, carry our mark, or stand in the slot of a
- * wanted route. If nobody wants such an object, this list decides:
+ * A dump has only objects that are on our links, carry our mark, or occupy the slot of a wanted
+ * route. If such an object is not wanted, it is deleted in these cases:
  *
  *	link		our earlier bridge (DEV_SPARE) once it has no ports; links that an earlier
- *			configuration left (DEV_SECOND); the overlay's on uninstall; the bridge on
- *			uninstall, if asked for
+ *			configuration left (DEV_SECOND); overlay links on uninstall; the bridge on
+ *			uninstall, if requested
  *	sysctl		never
- *	addr		on links of the overlay all but IPv6 link-local ones: a foreign address
- *			there can become the source of packets into the tunnel. On the bridge those
- *			inside Network: they are earlier gateways. On lo the first of our subnet,
- *			once an overlay has it again. Others are an administrator's
+ *	addr		on overlay links, all but IPv6 link-local ones: a foreign address there
+ *			can become the source of packets into the tunnel. On the bridge, those
+ *			inside Network: they are earlier gateways. On lo, the first address of our
+ *			subnet, once an overlay has it again. Others belong to an administrator
  *	port		never: there is a pod behind it
- *	neigh		on links of the overlay permanent ones inside Network, or inside the Network
- *			before a change, and IPv6 link-local ones: they belong to peers. Others are
- *			an administrator's. The kernel itself removes those that are not permanent.
- *			On the bridge proxy entries with the agent's mark
+ *	neigh		on overlay links, permanent entries for IPv6 link-local addresses, and for
+ *			addresses in Network or the previous Network: they belong to peers. Others
+ *			belong to an administrator. The kernel itself removes entries that are not
+ *			permanent. On the bridge, proxy entries with the agent's mark
  *	fdb		permanent ones with the MAC address of a neighbour that is deleted or
  *			changed: an FDB entry does not show who made it (core/reconcile/diff.c)
  *	wg_peer		those with an address inside Network, and those without any: flanneld leaves
  *			them when a node has a new key. Others are an administrator's
- *	route		on links of the overlay those inside Network and those with our mark, but
- *			not the kernel's own. On other links those inside Network with our mark,
- *			and those with flannel's if they lead through a gateway to a whole subnet.
- *			With a backend that encrypts, all to the subnet of a peer: they would take
- *			its packets away from the link. Others are an administrator's, on our links,
- *			too
- *	nft_table	our own, and flannel's if we have rules for the same
+ *	route		on overlay links, routes into Network and routes with our mark, but not
+ *			the kernel's own. On other links, routes into Network with our mark, and
+ *			with flannel's mark if they lead through a gateway to a whole subnet. If the
+ *			backend encrypts, every route to a peer's subnet: its packets would bypass
+ *			the encryption. Others belong to an administrator, even on our links
+ *	nft_table	our own, and flannel's if our rules replace it
  *	nft_set, nft_element, nft_chain
- *			all: only those in our own tables are dumped. But the plugin portmap has
- *			made those for host ports: there only elements of pods that are gone, and
- *			addresses that no Service has any more
- *	fw_chain	our accept rules in iptables' FORWARD, but not the chain. In native chains
- *			an administrator has put them there, on our advice (core/want/fw.h).
- *			flannel's chains and the jumps to them, if we have rules for the same
+ *			all: only those in our own tables are dumped. The tables for host ports
+ *			are an exception, because the plugin portmap creates them. There, only the
+ *			elements of deleted pods, and addresses that no Service has any more
+ *	fw_chain	our accept rules in iptables' FORWARD, but not the chain. Such rules in
+ *			native nftables chains stay: an administrator has added them on our advice
+ *			(core/want/fw.h). flannel's chains and the jumps to them, if our rules
+ *			replace them
  *	envfile		on uninstall
  *
- * A foreign route in a wanted slot is another matter: it is always deleted (core/reconcile/diff.h).
+ * A foreign route in a wanted slot is always deleted (core/reconcile/diff.h).
  */
 
 #include "core/want/hostports.h"
 #include "model/lease.h"
 
 struct adopt {
-	struct cidr network[IPV__COUNT];    /* the cluster's; unset = none */
-	struct cidr earlier[IPV__COUNT];    /* the same before the configuration changed */
-	struct ip loop_address[IPV__COUNT]; /* ours, which lo need not keep; unset = none */
-	/* Of the subnets to which flanneld may have left routes; 0 = its routes stay. */
+	struct cidr network[IPV__COUNT];    /* the pod network; unset = none */
+	struct cidr earlier[IPV__COUNT];    /* the pod network of the previous configuration */
+	struct ip loop_address[IPV__COUNT]; /* our address that may be deleted from lo, if set */
+	/* The prefix length of the routes that flanneld may have left; 0 = its routes stay. */
 	uint8_t flannel_subnet_len[IPV__COUNT];
 	/* The family is enabled, but has no uplink or subnet now. None of its objects is deleted,
 	 * except those of policies. */
 	bool hold[FAMILY__COUNT];
-	/* Subnets of peers that only an encrypting link may lead to; sorted. */
+	/* The subnets of peers that may be routed only through an encrypting link; sorted. */
 	struct cidr *sealed;
 	size_t n_sealed;
 	const struct hostports_memory *hostports; /* NULL = none */
-	bool keeps_policies;			  /* it is not known which are wanted */
-	/* The list of leases may be incomplete. Only what cannot wait for it is deleted: objects
-	 * of policies, and routes that may keep the list from coming. */
+	bool keeps_policies;			  /* the wanted policy objects are not known yet */
+	/* The list of leases may be incomplete. Only objects that cannot wait for it are deleted:
+	 * objects of policies, and routes that may block the connection to the lease source. */
 	bool only_urgent;
-	struct ip source; /* of the leases; unset = unknown */
+	struct ip source; /* the lease source's address; unset = unknown */
 	bool uninstall;
 	bool uninstall_bridge;
-	/* We have rules that masquerade, or accept, and no flanneld runs here: flannel's rules for
-	 * the same may be deleted. */
+	/* We have masquerade rules, or accept rules, and no flanneld runs here. So flannel's rules
+	 * of the same sort may be deleted. */
 	bool masquerades, accepts;
 };
 
 /* Sets rule->sealed, after leases_judge(). */
 void adopt_leak_guard(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a);
 
-/* May `have`, which is not wanted, be deleted? */
+/* Returns whether the unwanted object `have` may be deleted. */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);
-/* The same for an FDB entry, on which no rule has an effect. */
+/* Does the same for an FDB entry, where the result does not depend on a struct adopt. */
 bool adopt_may_delete_fdb(const struct fdb *have);
 
-/* Does it belong to flannel's firewall? Such objects are deleted only after a dump has shown that
- * our own rules are in force. One plan cannot do both: if an op fails, the next ones still run. */
+/* Returns whether the object belongs to flannel's firewall. Such objects are deleted only after a
+ * dump has shown that our own rules are in force. One plan cannot both add our rules and delete
+ * flannel's, because later ops still run if an op fails. */
 bool adopt_is_flannel_firewall(const struct object *have);
 
 #endif

@@ -37,8 +37,8 @@ uint64_t contest_held(const struct contest *c, const struct object *o, uint64_t 
 	return until;
 }
 
-/* The entry of this key. If there is none: a new one in the place of a free, a
- * quiet or the oldest one. */
+/* Returns the entry for this key. If there is none, a new entry replaces a free one, a quiet one or
+ * the oldest one. */
 static struct contest_entry *entry_for(struct contest *c, enum object_kind kind, uint64_t key,
 				       uint64_t now_ms)
 {
@@ -61,7 +61,8 @@ static struct contest_entry *entry_for(struct contest *c, enum object_kind kind,
 	return oldest;
 }
 
-/* "route 10.244.1.0/24"; of a crowd "each route"; "table ip loden" for all that is in it */
+/* Writes the object's name to e->what, such as "route 10.244.1.0/24", or "each route" for a whole
+ * kind. All objects in an nftables table get the table's name, such as "table ip loden". */
 static void name(struct contest_entry *e, const struct op *op, const struct devmap *devs)
 {
 	const struct nft_table *table = object_nft_table(&op->object);

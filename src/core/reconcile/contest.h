@@ -30,7 +30,7 @@ struct contest_entry {
 	unsigned next;
 	uint64_t last_ms;
 	uint64_t until_ms; /* the next repair waits until then; 0 = not contested */
-	unsigned level;	   /* of the waits */
+	unsigned level;	   /* how often the wait has been doubled */
 	uint64_t pass;	   /* of the last repair */
 	char what[96];
 	struct culprit who;
@@ -43,16 +43,18 @@ struct contest {
 };
 
 void contest_init(struct contest *c);
-/* A new dump is compared. What is repaired in this pass may have to wait in the next one. */
+/* Begins the pass of a new dump. An object repaired in this pass may have to wait in the next
+ * one. */
 void contest_begin(struct contest *c);
-/* Until when must the repair of this object wait? 0 = it need not. */
+/* Returns the time until which the repair of this object must wait; 0 = it need not wait. */
 uint64_t contest_held(const struct contest *c, const struct object *o, uint64_t now_ms);
-/* `op` repairs an object. `crowd`: it stands for its whole kind. */
+/* Records that `op` repairs an object. With `crowd`, the repair counts for the object's whole
+ * kind. */
 void contest_repaired(struct contest *c, const struct op *op, bool crowd, const struct devmap *devs,
 		      const struct culprit *who, uint64_t now_ms);
 /* Counts the contested objects of each kind. */
 void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT_LABELS]);
-/* Adds a line for each contested object. */
+/* Adds a condition for each contested object. */
 void contest_conditions(const struct contest *c, uint64_t now_ms, struct conditions *ret);
 
 #endif

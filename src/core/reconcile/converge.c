@@ -52,7 +52,7 @@
 
 /* ---- dump ---- */
 
-/* Returns the kinds of this pass of which all objects count, not only those of policies. */
+/* Returns the kinds of this pass in which all objects are compared, not only those of policies. */
 static unsigned network_kinds(const struct planner *pl)
 {
 	return pl->pass.kinds & planner_network_kinds(pl);
@@ -117,7 +117,7 @@ static unsigned repair_kinds(const struct planner *pl)
 	unsigned kinds = ~pl->changed;
 
 	if ((pl->sealed & LEAK_GUARD_KINDS) !=
-	    LEAK_GUARD_KINDS) /* subnet.env may have waited for that */
+	    LEAK_GUARD_KINDS) /* subnet.env may have waited for the leak guard */
 		kinds &= ~OBJECT_BIT(OBJECT_ENVFILE);
 	for (size_t i = 0; pl->pass.verifying && i < OBJECT__COUNT; i++) {
 		if (pl->resync.who_ms[i])
@@ -126,19 +126,19 @@ static unsigned repair_kinds(const struct planner *pl)
 	return kinds;
 }
 
-/* Returns whether the link may be broken, because the other transport of a change carries
- * packets. */
+/* Returns whether a failure of this link is tolerated, because the other transport of a backend
+ * change carries the packets. */
 static bool is_spare(const struct planner *pl, enum dev dev)
 {
 	return dev_is_second(dev) || dev == DEV_LOOP ||
 	       (dev_is_overlay(dev) && pl->learnt.change.moves && !pl->learnt.change.drained);
 }
 
-/* Returns the list that holds the kernel's refusals of this op. Besides optional chains, policies
- * and the overlays during a change (core/change/change.h), two sorts of ops are optional. Packets
- * get through without some sysctls, and /proc/sys is read-only in many containers. And flannel's
- * firewall may stay: the kernel refuses to delete a chain that a rule of an administrator jumps
- * to. */
+/* Returns the list that holds the kernel's refusals of this op. Refusals are tolerated for optional
+ * chains, policies, the overlays during a change (core/change/change.h), and two more cases. One is
+ * the sysctls that packets do not need, because /proc/sys is read-only in many containers. The
+ * other is flannel's firewall, because the kernel refuses to delete a chain that an administrator's
+ * rule jumps to. */
 static struct retry *retry_of(struct planner *pl, const struct op *op)
 {
 	const struct object *o = &op->object;
@@ -156,7 +156,7 @@ static struct retry *retry_of(struct planner *pl, const struct op *op)
 static bool is_repair(struct planner *pl, const struct op *op)
 {
 	if (op->object.kind == OBJECT_WG_PEER && op->object.wg_peer->need != WG_NEED_NOTHING)
-		return false; /* nobody has changed it */
+		return false; /* wg_health has requested this op; nobody has changed the peer */
 	return (pl->pass.repair_kinds & OBJECT_BIT(op->object.kind)) &&
 	       !retry_until(retry_of(pl, op), &op->object);
 }
@@ -167,9 +167,8 @@ static bool is_vital(const struct op *op)
 	return op->object.kind == OBJECT_LINK && (op->verb != OP_SET || !op->old.link->up);
 }
 
-/* Returns whether this op would make the host an IPv6 router too early. Links then lose the routes
- * that routers have advertised, unless other sysctls are set first. The next dump shows whether
- * they are. */
+/* Returns whether this op would enable IPv6 forwarding too early. Links then lose their advertised
+ * routes, unless their accept_ra is set first. The next dump shows whether it is set. */
 static bool is_unguarded(const struct pass *p, const struct op *op)
 {
 	return p->unguarded && op->object.kind == OBJECT_SYSCTL &&
@@ -204,8 +203,8 @@ static bool may_run(struct planner *pl, const struct op *op)
 	return false;
 }
 
-/* Returns whether this op would delete flannel's firewall while a flannel runs here, or others need
- * it (core/planner/fw_takeover.h). */
+/* Returns whether this op would delete flannel's firewall while a flannel runs here, or while it
+ * has an exemption from masquerading (core/planner/fw_takeover.h). */
 static bool is_in_use(const struct planner *pl, const struct op *op)
 {
 	return op->verb == OP_DEL && adopt_is_flannel_firewall(&op->object) &&
@@ -247,7 +246,7 @@ static bool is_carried(struct planner *pl, const struct op *op)
 struct survey {
 	unsigned run[FAMILY__COUNT], wait[FAMILY__COUNT]; /* kinds */
 	size_t n_repairs;
-	unsigned repaired, labels; /* their kinds, and their bits for core/reconcile/repairs.h */
+	unsigned repaired, labels; /* the repairs' kinds, and their bits for repairs_add() */
 	struct op first_repair;
 };
 
@@ -270,8 +269,8 @@ static void survey_begin(struct planner *pl, struct survey *ret)
 	}
 }
 
-/* Returns the verdict on a difference; nothing else decides that. Call it in the order of the plan:
- * a link that has to wait blocks later ops on this link. */
+/* Returns the verdict on a difference. No other function decides that. Call it in the order of the
+ * plan, because a link that has to wait blocks later ops on that link. */
 static enum verdict judge_op(struct planner *pl, const struct op *op)
 {
 	bool optional = retry_of(pl, op) == &pl->tolerated;
@@ -439,7 +438,7 @@ static void settle(struct planner *pl, const unsigned waiting[FAMILY__COUNT])
 
 	pl->pass_state = PASS_IDLE;
 	arena_reset(&pl->pass.arena);
-	if (!pl->wanted.stale) /* else the next dump has to show what is wanted now */
+	if (!pl->wanted.stale) /* otherwise the next dump must confirm the new wanted state */
 		pl->changed &= ~kinds;
 	pl->swept = pl->swept || ((kinds & OBJECT_BIT(OBJECT_LINK)) && planner_sweep(pl) &&
 				  !pl->wanted.stale && !carry_is_busy(&pl->carry));
@@ -475,7 +474,8 @@ static void learn_ports(struct planner *pl)
 	use->looked = true;
 	if (pl->learnt.net.enabled[IPV6] && use->ports.any_isolated != pl->pass.ports.any_isolated)
 		planner_change_now(pl, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
-	if (!use->ports.n_ptp != !pl->pass.ports.n_ptp) /* chains see other interfaces */
+	/* With ptp pods, foreign chains see other interfaces than the bridge. */
+	if (!use->ports.n_ptp != !pl->pass.ports.n_ptp)
 		planner_change_now(pl, OBJECT_BIT(OBJECT_FW_CHAIN));
 	use->ports = pl->pass.ports;
 	if (proxies_end(&pl->learnt.proxies, &use->ports))
@@ -493,7 +493,7 @@ static void learn_ports(struct planner *pl)
 	bridge_choose(pl);
 }
 
-/* Records whether flanneld runs here. Nothing announces its end, so this polls while it runs. */
+/* Records whether flanneld runs here. No event reports its exit, so this polls while it runs. */
 static void learn_flanneld(struct planner *pl, const struct culprit *who)
 {
 	struct culprit *known = &pl->learnt.flanneld;
@@ -505,7 +505,8 @@ static void learn_flanneld(struct planner *pl, const struct culprit *who)
 	if (who) {
 		resync_later(&pl->resync, FIREWALL_KINDS & planner_kinds(pl),
 			     pl->now_ms + FLANNELD_MS);
-		/* It is known who makes the rules, and when that ends. */
+		/* fw_takeover need not guess: the process is known, and polling detects its
+		 * exit. */
 		pl->fw_takeover.absent = 0;
 		pl->fw_takeover.back_ms = pl->fw_takeover.hold_ms = 0;
 	}
@@ -561,7 +562,7 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 	if (pl->pass_state != PASS_DUMP)
 		return;
 	if (!(p->kinds & planner_kinds(pl))) {
-		pl->pass_state = PASS_IDLE; /* the uplink is gone: nothing is changed */
+		pl->pass_state = PASS_IDLE; /* the uplink is gone, so change nothing */
 		return;
 	}
 	if (ev->dump_end.code) {
@@ -576,7 +577,8 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 		pl->enforcers = ev->dump_end.enforcers;
 	p->devs = *ev->dump_end.devs;
 	if (planner_network_kinds(pl) && !p->devs.dev[DEV_UPLINK].ifindex) {
-		/* The overlay's link refers to the uplink, so it would look wrong. */
+		/* The overlay link refers to the uplink, so it would wrongly be seen as
+		 * different. */
 		dump_failed(pl, "the uplink is not there");
 		ret->flags |= UPDATE_UPLINK;
 		return;
@@ -601,8 +603,8 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 	retry_settle(&pl->tolerated, p->kinds);
 	p->repair = (struct repair){0};
 	if (s.n_repairs) {
-		/* Objects that vanish with a link have no culprit of their own. Notices of
-		 * nf_tables are exact. */
+		/* For objects that vanish with a link, no process is recorded, so all dumped kinds
+		 * are searched. nf_tables notices name the process for each kind. */
 		record(pl, &s,
 		       resync_who(&pl->resync,
 				  s.repaired & ~OBJECT_NFT_KINDS ? p->kinds : s.repaired));
@@ -610,7 +612,7 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 	}
 	resync_forget_who(&pl->resync, p->kinds & ~p->put_off);
 	if (p->put_off) {
-		planner_changed(pl, 0); /* so this dump verifies nothing */
+		planner_changed(pl, 0); /* so that this dump verifies nothing */
 		resync_later(&pl->resync, p->put_off, pl->now_ms + RESYNC_BURST_MS);
 	}
 	run = s.run[FAMILY_BOTH] | s.run[FAMILY_V4] | s.run[FAMILY_V6];
@@ -690,8 +692,8 @@ void converge_applied(struct planner *pl, const struct op_failure *failures, siz
 
 /* ---- start ---- */
 
-/* Plans the objects of new peers before any dump: in a large cluster a new node would have to wait
- * for it. The dump after the plan shows all other differences. It plans nothing unless the last
+/* Plans the objects of new peers before any dump, because a dump would delay a new node in a large
+ * cluster. The dump after the plan shows all other differences. It plans nothing unless the last
  * dump showed no difference, and no object of an earlier peer can conflict. */
 static bool plan_new_peers(struct planner *pl, struct update *ret)
 {
@@ -723,7 +725,7 @@ void converge_start(struct planner *pl, unsigned kinds, struct update *ret)
 	} else if (pl->wanted.stale || pl->wanted.only_policies) {
 		wanted_judge(pl);
 		if (plan_new_peers(pl, ret)) {
-			resync_now(&pl->resync, kinds, pl->now_ms); /* after the plan */
+			resync_now(&pl->resync, kinds, pl->now_ms); /* dump them after the plan */
 			return;
 		}
 		wanted_build(pl);
@@ -735,7 +737,7 @@ void converge_start(struct planner *pl, unsigned kinds, struct update *ret)
 		kinds |= FIREWALL_KINDS;
 	if (pl->bad[FAMILY_BOTH] & OBJECT_BIT(OBJECT_ENVFILE) && kinds & LEAK_GUARD_KINDS)
 		kinds |= LEAK_GUARD_KINDS |
-			 OBJECT_BIT(OBJECT_ENVFILE); /* it may wait for the leak guard */
+			 OBJECT_BIT(OBJECT_ENVFILE); /* subnet.env may wait for the leak guard */
 	kinds &= planner_kinds(pl);
 	pl->pass.kinds = kinds;
 	pl->pass_state = PASS_DUMP;

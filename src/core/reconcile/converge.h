@@ -7,7 +7,7 @@
 #include "core/planner/step.h"
 #include "core/reconcile/diff.h"
 
-/* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
+/* The most ops in one slice of a plan. They fill a batch for the kernel, and take 20 kB. */
 #define SLICE_OPS 512
 
 enum pass_state {
@@ -16,7 +16,7 @@ enum pass_state {
 	PASS_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
 };
 
-/* What becomes of a difference; see converge.c. */
+/* How a difference is handled; see converge.c. */
 enum _packed_ verdict {
 	VERDICT_RUN,
 	VERDICT_REPAIR,

@@ -135,8 +135,8 @@ static ptrdiff_t find(struct diff *d, const struct object *have)
  *	X Y W	del X, del Y	in the order of the slot: the kernel deletes the first route that
  *				matches, and X could match the description of Y
  *
- * Of other kinds there is only one with a key. If one is fed again, the last counts: the kernel had
- * interrupted the dump, and it was repeated. */
+ * Other kinds have only one object for each key. If such an object is fed again, the last version
+ * counts: the kernel had interrupted the dump, and the dump was repeated. */
 static void feed_different(struct diff *d, const struct object *have, size_t i)
 {
 	uint8_t *seen = &d->seen[have->kind][i];
@@ -169,8 +169,9 @@ static void feed_equal(struct diff *d, enum object_kind kind, size_t i)
 }
 
 /* Returns whether an unwanted object may be deleted. An FDB entry does not show who made it, so it
- * is deleted together with the last neighbour entry that has its MAC address. That also holds
- * without a sweep, because a replaced neighbour entry leaves no proof for a later one. */
+ * is deleted together with the last neighbour entry that has its MAC address. That happens even
+ * without a sweep: once the neighbour entry is replaced, a later sweep could not identify the FDB
+ * entry. */
 static bool may_go(struct diff *d, const struct object *have)
 {
 	const struct fdb *f = have->fdb;
@@ -293,7 +294,7 @@ static bool make_op(const struct diff *d, struct order_stage stage, size_t i, st
 	return true;
 }
 
-/* Makes the next op of a stage about wanted objects. Returns false if none is left. */
+/* Makes the next op of a stage that creates or changes wanted objects. Returns false at its end. */
 static bool next_wanted(struct diff *d, struct order_stage stage, struct op *ret)
 {
 	while (d->index < d->want->of[stage.kind].n) {
@@ -310,7 +311,7 @@ static bool is_due(const struct diff_extra *e, enum order_what what)
 	return what == (e->in_the_way ? ORDER_IN_THE_WAY : ORDER_REMOVE);
 }
 
-/* Does the same for objects to delete, and for ports. */
+/* Makes the next op of a stage that deletes objects or changes ports. Returns false at its end. */
 static bool next_extra(struct diff *d, struct order_stage stage, struct op *ret)
 {
 	if (!d->index++)

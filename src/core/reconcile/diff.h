@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_RECONCILE_DIFF_H
 #define CORE_RECONCILE_DIFF_H
-/* Compares the wanted state with the kernel's objects: the only place that knows what a difference
- * is.
+/* Compares the wanted state with the kernel's objects. No other module decides what counts as a
+ * difference.
  *
  *	diff_begin(want)	once
  *	diff_feed(have)		for each object of a dump
@@ -13,8 +13,8 @@
  * slices, because 20,000 ops would take 800 kB.
  *
  * The agent applies the plan, `loden plan` prints it, `loden uninstall` compares with an empty
- * state. tests/quick/model holds these laws: diff(x, x) is empty; apply(diff(w, h), h) = w; and if
- * only the first k ops of a plan are applied, for any k, the next plan still leads to w.
+ * state. tests/quick/model checks these invariants: diff(x, x) is empty; apply(diff(w, h), h) = w;
+ * and if only the first k ops of a plan are applied, for any k, the next plan still leads to w.
  */
 
 #include "base/arena.h"
@@ -22,7 +22,7 @@
 #include "core/reconcile/order.h"
 #include "model/plan.h"
 
-/* Which of the objects that are not wanted may be deleted (core/reconcile/adopt.h). */
+/* The rule for which unwanted objects may be deleted (core/reconcile/adopt.h). */
 struct adopt;
 
 enum diff_seen {
@@ -31,7 +31,7 @@ enum diff_seen {
 	DIFF_DIFFERENT,
 };
 
-/* An object to delete, or a port to put back. */
+/* An object to delete, or a bridge port to reattach or correct. */
 struct diff_extra {
 	struct diff_extra *next;
 	const void *have;
@@ -50,33 +50,36 @@ struct diff {
 	const void **differs[OBJECT__COUNT]; /* NULL until the first difference */
 	struct diff_extra *extra[OBJECT__COUNT], **extra_end[OBJECT__COUNT];
 
-	/* To find wanted objects fast: the one after the last that was found, and short keys. */
+	/* These speed up the search for a wanted object: the position after the last match, and
+	 * packed keys. */
 	size_t cursor[OBJECT__COUNT];
 	uint64_t *packed[OBJECT__COUNT]; /* NULL = none */
-	unsigned pack_tried;		 /* kinds */
+	unsigned pack_tried;		 /* kinds for which packing was tried */
 
-	struct macs stale;  /* of neighbours that go or change: their FDB entries may be deleted */
+	/* The MAC addresses of deleted or changed neighbours. Their FDB entries may be deleted. */
+	struct macs stale;
 	struct macs kept;   /* of neighbours that stay although they are not wanted */
 	unsigned lost_devs; /* bits of enum dev: links that will be recreated */
 
-	/* Where diff_next() goes on. */
+	/* The position of diff_next(). */
 	size_t stage, index;
 	const struct diff_extra *stage_extra;
 };
 
-/* With `sweep` NULL nothing is deleted that is merely not wanted: for when the list of
- * peers may be incomplete. */
+/* Begins a comparison. If `sweep` is NULL, no object is deleted just because it is not wanted. Use
+ * that while the list of peers may be incomplete. */
 void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
 		const struct adopt *sweep, struct arena *a);
-/* Feed neighbours before FDB entries. O(log n). */
+/* Compares one object of a dump, in O(log n). Feed neighbours before FDB entries. */
 void diff_feed(struct diff *d, const struct object *have);
-/* Writes the next ops, in the order of core/reconcile/order.h, and returns how many. Fewer than
- * `room`: these were the last. */
+/* Writes the next ops, in the order of core/reconcile/order.h, and returns their number. A number
+ * below `room` means that no more follow. */
 size_t diff_next(struct diff *d, struct op *ops, size_t room);
-/* Was every wanted object of this kind fed, and right? A foreign chain or a file of the kernel may
- * also be absent. False if the kind is not compared. */
+/* Returns whether every wanted object of this kind was fed, and was correct. Objects that we cannot
+ * create, such as foreign chains and sysctls, may also be absent. Returns false if the kind is not
+ * compared. */
 bool diff_stands(const struct diff *d, enum object_kind kind);
-/* diff_next() starts again with the first op. */
+/* Makes diff_next() start again with the first op. */
 void diff_rewind(struct diff *d);
 
 #endif

@@ -29,7 +29,7 @@ struct order_stage {
 
 #define ORDER_STAGES (OBJECT__COUNT + 1 + OBJECT__COUNT + OBJECT__COUNT)
 
-/* The i-th stage, i < ORDER_STAGES. */
+/* Returns the i-th stage. `i` must be less than ORDER_STAGES. */
 struct order_stage order_stage(size_t i);
 
 #endif

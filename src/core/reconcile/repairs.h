@@ -13,12 +13,12 @@
 
 struct repairs {
 	size_t n;
-	/* First one entry of each kind, for unknown processes. */
+	/* The first OBJECT_LABELS entries, one for each label, count unknown processes. */
 	struct status_heals of[STATUS_HEALS_MAX];
 };
 
 void repairs_init(struct repairs *r);
-/* One repair in which objects with these labels differed: a bit for each of object_labels. */
+/* Counts one repair. `labels` has a bit for each of object_labels in which an object differed. */
 void repairs_add(struct repairs *r, unsigned labels, const struct culprit *who);
 
 #endif

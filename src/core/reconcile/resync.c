@@ -25,7 +25,7 @@ void resync_notice(struct resync *l, unsigned kinds, const struct culprit *who, 
 		l->soon_ms = RESYNC_NEVER;
 	}
 	l->soon_kinds |= kinds;
-	if (l->soon_ms >= now_ms) /* if it is overdue, it stays as it is */
+	if (l->soon_ms >= now_ms) /* an overdue dump is not postponed */
 		l->soon_ms = MIN(l->burst_ms + RESYNC_BURST_MS, now_ms + RESYNC_SOON_MS);
 }
 

@@ -9,9 +9,9 @@
  * object is tried again. And at each periodic resync (audit_ms) all kinds are due, because the
  * kernel does not announce every change. The resync interval varies by ± 20 %.
  *
- * A dump of RESYNC_ANNOUNCED_KINDS walks the objects of all peers, and a notice follows each damage
- * to these (wire/nl/watch.h). So in a large cluster the resync leaves them out while their last
- * dump is recent: for one interval per RESYNC_PEERS peers, and for RESYNC_INTERVALS_MAX at most.
+ * A dump of RESYNC_ANNOUNCED_KINDS reads the objects of all peers, and the kernel sends a notice
+ * for any damage to them (wire/nl/watch.h). So in a large cluster, the resync skips these kinds
+ * after a dump: for one interval per RESYNC_PEERS peers, and for RESYNC_INTERVALS_MAX at most.
  */
 
 #include "model/health/status.h"
@@ -27,12 +27,12 @@
 	 OBJECT_BIT(OBJECT_LIVENESS_ROUTE))
 
 struct resync {
-	unsigned soon_kinds; /* after notices */
+	unsigned soon_kinds; /* the kinds that notices have requested */
 	uint64_t soon_ms, burst_ms;
 	uint64_t later_ms[OBJECT__COUNT];
 	uint64_t audit_ms;
 	uint64_t dumped_ms[OBJECT__COUNT]; /* 0 = never */
-	/* Who changed a kind last, since it was last dumped; who_ms 0 = not known. */
+	/* The last process that changed each kind since its last dump; who_ms 0 = not known. */
 	struct culprit who[OBJECT__COUNT];
 	uint64_t who_ms[OBJECT__COUNT];
 };

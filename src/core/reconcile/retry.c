@@ -20,7 +20,7 @@ static const struct retry_entry *find_key(const struct retry *r, enum object_kin
 	return NULL;
 }
 
-/* The object's own entry, else the shared one of its kind. */
+/* Returns the object's own entry, or else the shared entry of its kind, or else NULL. */
 static const struct retry_entry *find(const struct retry *r, const struct object *o)
 {
 	const struct retry_entry *e;
@@ -31,7 +31,7 @@ static const struct retry_entry *find(const struct retry *r, const struct object
 	return e ? e : find_key(r, o->kind, 0);
 }
 
-/* The last OBJECT__COUNT entries are the shared ones. */
+/* Creates an entry in the first free place. The last OBJECT__COUNT places hold shared entries. */
 static struct retry_entry *make(struct retry *r, enum object_kind kind, uint64_t key)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(r->entries); i++) {
@@ -73,7 +73,7 @@ void retry_refused(struct retry *r, const struct op *op, const struct devmap *de
 
 	if (!e)
 		e = make(r, op->object.kind, object_key_hash(&op->object));
-	if (e->until_ms <= now_ms) /* a shared entry waits longer once a pass, not once an op */
+	if (e->until_ms <= now_ms) /* a shared entry backs off once per pass, not per op */
 		wait_for(r, e, now_ms, random);
 	op_format_brief(op, devs, &t);
 	text_add(&t, ": ");

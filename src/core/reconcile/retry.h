@@ -15,7 +15,7 @@
 struct retry_entry {
 	uint64_t key;	       /* object_key_hash; 0 = all other refused objects of the kind */
 	enum object_kind kind; /* OBJECT__COUNT = free */
-	bool still;	       /* the current dump shows that it is still different */
+	bool still;	       /* the current dump shows that the object still differs */
 	struct backoff backoff;
 	uint64_t refused_ms, until_ms;
 };
@@ -27,14 +27,15 @@ struct retry {
 };
 
 void retry_init(struct retry *r);
-/* The kernel refused the op, with the message `why`. `random`: 64 new random bits. */
+/* Records that the kernel refused the op, with the message `why`. `random` has 64 new random
+ * bits. */
 void retry_refused(struct retry *r, const struct op *op, const struct devmap *devs, const char *why,
 		   uint64_t now_ms, uint64_t random);
-/* When the object may be tried again; 0 = the kernel has not refused it. */
+/* Returns when the object may be tried again; 0 = the kernel has not refused it. */
 uint64_t retry_until(const struct retry *r, const struct object *o);
-/* The current dump shows that the object is still different. */
+/* Records that the object still differs in the current dump. */
 void retry_still(struct retry *r, const struct object *o);
-/* A dump of `kinds` is complete: forgets refused objects that are no longer different. */
+/* Forgets the refused objects that no longer differ. Call it after a complete dump of `kinds`. */
 void retry_settle(struct retry *r, unsigned kinds);
 
 #endif
