@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_BRIDGE_H
 #define CORE_WANT_BRIDGE_H
-/* The bridge that pods connect to, and its addresses: the first one of each of our subnets.
+/* Builds the bridge that pods connect to. It has the gateway address of each of our subnets.
  *
- * Its MTU is the smallest of its ports. The kernel keeps it so by itself until somebody sets the
- * MTU of the bridge; from then on we do. */
+ * Its MTU is the smallest MTU of its ports. The kernel maintains that until somebody sets the
+ * bridge's MTU. From then on, the agent maintains it. */
 
 #include "core/want/input.h"
 
 /* Adds a port to the summary, which begins as zero. */
 void bridge_see_port(struct port_summary *all, const struct port *have);
 
-/* Appended to `ret`, unsorted. */
+/* Appends the bridge and its addresses to `ret`, unsorted. */
 void bridge_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
 #endif

@@ -10,8 +10,8 @@
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
 	 OBJECT_BIT(OBJECT_PORT))
 
-/* Takes the name in the CNI configuration. The link of that name has another MAC address and
- * other ports. */
+/* Switches to the bridge name in the CNI configuration. That is another link, so the known MAC
+ * address and ports no longer apply. */
 static void follow(struct planner *pl)
 {
 	struct bridge_use *use = &pl->learnt.bridge;
@@ -43,7 +43,8 @@ void bridge_choose(struct planner *pl)
 	}
 }
 
-/* An MTU that subnet.env never had is one pod's own, as from the plugin tuning. */
+/* Returns whether subnet.env had this MTU earlier. An MTU that it never had was set for a single
+ * pod, for example by the plugin tuning. */
 static bool is_earlier_mtu(const struct planner *pl, uint32_t bytes)
 {
 	const struct bridge_use *use = &pl->learnt.bridge;
@@ -83,7 +84,7 @@ bool bridge_choose_mtu(struct planner *pl)
 	kept = is_earlier_mtu(pl, running) ? running : 0;
 	if (!use->looked || kept == use->pods_mtu_bytes)
 		return false;
-	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read it */
+	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read the old MTU */
 		use->last_backend_mtu_bytes = use->pods_mtu_bytes;
 	use->pods_mtu_bytes = kept;
 	l->version++;

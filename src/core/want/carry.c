@@ -64,7 +64,8 @@ static void want_snat(const struct want_input *in, const struct nft_table *table
 		ADD(c, a, NFT_MATCHES(unmarked, nft_match_saddr(network)), .action = NFT_DO_RETURN);
 	else
 		ADD(c, a, NFT_MATCHES(unmarked), .action = NFT_DO_RETURN);
-	/* As kube-proxy does. Else it would masquerade the overlay's outer packet, too. */
+	/* Clear the mark, as kube-proxy does. Otherwise kube-proxy would also masquerade the
+	 * overlay's outer packet. */
 	ADD(c, a, NFT_MATCHES(marked), .action = NFT_DO_CLEAR, .field = NFT_FIELD_MARK,
 	    .value = nft_value_number(FW_KUBE_MARK));
 	ADD(c, a, .action = NFT_DO_SNAT, .field = NFT_FIELD_SADDR(v6),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/want/envfile.h"
 
-/* FLANNEL_SUBNET is the gateway, not the address of the subnet. */
+/* Writes the lines of one IP family. FLANNEL_SUBNET has the gateway, not the subnet's address. */
 static void write_family(const char *prefix, const struct cidr *network, const struct cidr *subnet,
 			 struct text *t)
 {

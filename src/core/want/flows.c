@@ -68,8 +68,8 @@ static struct nft_match is_protocol(uint8_t protocol)
 	return nft_match_is(NFT_FIELD_PROTO, nft_value_byte(protocol));
 }
 
-/* Adds a chain that counts connections. The lookup is negated, because since Linux 5.7 one that
- * matches also counts the packet. */
+/* Adds a chain that counts connections. Its first lookup is negated, because since Linux 5.7 a
+ * lookup that matches also counts the packet. */
 static void want_counting(struct writer *w, const char *name, bool has_port)
 {
 	struct nft_match known =
@@ -120,7 +120,7 @@ static void want_family(struct writer *w, const struct cidr *subnet)
 	begin_chain(w, "sort");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "probes");
 	RULE(w, NFT_MATCHES(tcp, syn), GOTO("with_port"));
-	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT); /* it may be the server's packet */
+	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT); /* no SYN: may be from the server */
 	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_UDP)), GOTO("with_port"));
 	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_SCTP)), GOTO("with_port"));
 	RULE(w, GOTO("without_port"));

@@ -11,8 +11,8 @@
 
 #define FLOWS_TIMEOUT_S	   60	/* after the last connection of an element */
 #define FLOWS_ELEMENTS_MAX 8192 /* in each set */
-#define FLOWS_NEW_PER_S	   20	/* elements of one source, after a burst (NFT_KEY_BURST_S) */
-/* Its rule counts the connections that have got no element. */
+#define FLOWS_NEW_PER_S	   20	/* new elements per source, after a burst (NFT_KEY_BURST_S) */
+/* The chain that counts the connections for which no element could be added. */
 #define FLOWS_CHAIN_MISSED "missed"
 
 struct flows_conf {
@@ -20,14 +20,15 @@ struct flows_conf {
 	char table[FW_NAME_SIZE];
 	struct cidr subnet[IPV__COUNT]; /* unset = the family has no table */
 	struct cidr network[IPV__COUNT];
-	bool pods_share_bridge; /* they talk without the node's routing */
+	bool pods_share_bridge; /* pods reach each other without the node's routing */
 };
 
-/* The set of source, destination, protocol and port. Each element has a counter. */
+/* Returns the set whose key is source, destination, protocol and port. Each element has a
+ * counter. */
 struct nft_set flows_set(const struct flows_conf *conf, bool v6);
 struct netpol_flow flows_of_element(const struct nft_set *set, const uint8_t *bytes);
 
-/* Appended to `ret`, unsorted. */
+/* Appends the tables, sets and chains to `ret`, unsorted. */
 void flows_want(const struct flows_conf *conf, struct arena *a, struct netstate *ret);
 
 #endif

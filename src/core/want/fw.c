@@ -8,7 +8,7 @@
 #include "core/want/own_rules.h"
 #include "model/firewall/fw_fix.h"
 
-/* srcnat (100) + 10: behind kube-proxy's chains, as flannel's rules are. */
+/* srcnat (100) + 10: the chain runs after kube-proxy's chains, as flannel's rules do. */
 #define POSTROUTING_PRIORITY 110
 #define COMMENT_MASQ	     "flanneld masq" /* flannel's; other tools search for it */
 
@@ -70,7 +70,7 @@ static void add_postrouting(const struct side *s, const struct planner_conf *con
 		struct nft_rule rule = {NFT_MATCHES(from, nft_match_daddr(net)),
 					.action = NFT_DO_RETURN};
 
-		rule.n_matches -= net->len == 0; /* that is no condition */
+		rule.n_matches -= net->len == 0; /* a /0 needs no destination match */
 		if (ip_is_v4(&net->ip) == (s->table.family == FW_IP))
 			add_rules(s, c, "--no-masq", &rule, 1);
 	}
@@ -97,8 +97,8 @@ static void add_input(const struct side *s, const struct planner_conf *conf)
 }
 
 /* Adds the accept rules to iptables' own chain FORWARD. They have a form that iptables can express,
- * which includes a counter: other forms change in `iptables-save | iptables-restore`. In a chain of
- * our own they would only cost time, because an accept ends no other chain. */
+ * with a counter, because `iptables-save | iptables-restore` would change other forms. In a chain
+ * of our own they would only cost time, because other chains can still drop an accepted packet. */
 static void add_accepts(const struct side *s, const struct planner_conf *conf, bool relays)
 {
 	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
@@ -120,7 +120,8 @@ static void add_accepts(const struct side *s, const struct planner_conf *conf, b
 	}
 }
 
-/* Returns whether Loden's own connections get labels. That alone must not turn conntrack on. */
+/* Returns whether Loden's own connections get conntrack labels. They do only if another feature
+ * needs conntrack, because the labels alone must not turn it on. */
 static bool labels_probes(const struct want_input *in, bool v6)
 {
 	const bool judges = in->netpol && in->netpol->mode != NETPOL_OFF;
@@ -276,7 +277,7 @@ static void explain_input(const struct fw_chain *have, const struct netconf *net
 	if (t.protocol != TRANSPORT_UDP) {
 		text_add(&TEXT(protocol), "%u", t.protocol);
 		text_add(&TEXT(packets), "IP protocol %u", t.protocol);
-	} else if (v6 && v6 != x.port) { /* only a table of inet sees both */
+	} else if (v6 && v6 != x.port) { /* only an inet table sees both ports */
 		text_add(&TEXT(packets), "UDP ports %u and %u", v4, v6);
 	} else {
 		text_add(&TEXT(packets), "UDP port %u", x.port);

@@ -12,8 +12,8 @@ bool guard_is_possible(const struct planner_conf *conf, const struct uplink *upl
 	return conf->vxlan_guard && ip_eq(uplink_source(uplink, v6), &uplink->public_ip[v6]);
 }
 
-/* Also nodes with another backend: one that changes to ours sends packets before we know
- * of the change. */
+/* Returns whether the node's address belongs in the set. That includes nodes with another backend,
+ * because a node that changes to our backend sends packets before we see its new lease. */
 static bool is_wanted(const struct peer *p, bool v6)
 {
 	bool changes = p->state[v6] == PEER_OTHER && p->lease.backend != BACKEND_NONE;
@@ -81,15 +81,16 @@ static void add_chain(const struct side *s, const char *name, enum fw_hook hook,
 #define ADD_CHAIN(s, which, hook, rules) \
 	add_chain(s, guard_chain_names[which], hook, rules, ARRAY_SIZE(rules))
 
-/* Other VXLAN networks may share the port, so a rule accepts their packets. It is a rule of its own
- * because fragments of IPv6 can pass here one by one. If a first fragment ends before the VNI, that
- * rule does not match, and the next one drops the fragment. */
+/* Adds the chains for VXLAN. Other VXLAN networks may share the port, so a rule accepts packets
+ * with another VNI. That is a separate rule because IPv6 fragments can pass here one by one. If a
+ * first fragment ends before the VNI, that rule does not match, and the next one drops the
+ * fragment. */
 static void want_by_vni(const struct side *s)
 {
 	const struct nft_match udp = s->protocol, port = s->port, peer = s->from_peer;
 	const struct nft_match other_vni =
 		nft_match_not(nft_match_is(NFT_FIELD_VNI, nft_value_vni(s->transport.vni)));
-	/* Release 0.2.0 knows its rules by this comment, and leaves them as they are. */
+	/* Release 0.2.0 recognizes its rules by this comment, and then leaves them unchanged. */
 	const char *comment = arena_printf(s->a, "loden guard %u vni %u 3",
 					   s->transport.port[s->v6], s->transport.vni);
 	const struct nft_rule input[] = {
@@ -112,14 +113,16 @@ static void want_by_vni(const struct side *s)
 	ADD_CHAIN(s, GUARD_PODS, FW_HOOK_POSTROUTING, leaving);
 }
 
-/* The priority of a packet outlasts the end of a tunnel, as its mark does. But other programs use
- * all bits of the mark, and only queues for sending read the priority. */
+/* The tag for packets from unknown senders, stored in the packet's priority. The priority survives
+ * decapsulation, as the mark does. But other programs use all bits of the mark, and only transmit
+ * queues read the priority. */
 #define TAG 0x4c440004
 
 #define STRANGERS "only nodes may send through the overlay"
 
-/* The overlay takes packets only at the address of its node. So pods may send the same sort to all
- * other machines. */
+/* Adds the chain that drops pods' packets to a node with the overlay's protocol and port. Pods may
+ * send such packets to all other addresses, because the overlay receives only at a node's
+ * address. */
 static void want_pods(const struct side *s)
 {
 	const struct nft_match all[] = {s->protocol, nft_match_not(nft_match_saddr(&s->self)),
@@ -144,10 +147,11 @@ static void want_by_port(const struct side *s)
 	want_pods(s);
 }
 
-/* A protocol without ports is shared with all other tunnels of the host, and only the kernel knows
- * whose a packet is. So the packets of strangers get a tag, and are dropped if they come out of our
- * link. That link also gets the packets of tunnels that name neither end, such as Calico's tunl0,
- * and those of load balancers. They pass unless, before DNAT, they have the address of a pod. */
+/* Adds the chains for a protocol without ports. All tunnels of the host share that protocol, and
+ * only the kernel can assign a packet to one. So packets from unknown senders get a tag, and are
+ * dropped if they come out of our link. That link also gets the packets of load balancers, and of
+ * tunnels without a fixed local or remote address, such as Calico's tunl0. These pass unless they
+ * have a pod's address before DNAT. */
 static void want_by_link(const struct side *s)
 {
 	const struct nft_rule tag[] = {

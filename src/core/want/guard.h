@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_GUARD_H
 #define CORE_WANT_GUARD_H
-/* The port guard: the overlay takes packets from known nodes only.
+/* The port guard: the overlay accepts packets only from known nodes.
  *
  * An overlay that does not encrypt has no authentication: whoever can send to its UDP port, or with
  * its protocol, can send packets to pods. With the guard such packets must come from the published
@@ -9,17 +9,17 @@
  * and a chain that drops and counts all other packets.
  *
  * A pod's packet gets its node's address when it is masqueraded, and would then pass the guard of
- * any peer. So a second chain drops packets of pods that a peer would take for the overlay's.
+ * any peer. So a second chain drops packets of pods that a peer would treat as overlay packets.
  *
  * The second transport (core/change/change.h) has the same chains, with a "2" at the end of their
  * names.
  *
  * Order: a peer's address enters the set before we send anything to the peer, and before the rules
- * are made. Removal goes the other way. */
+ * are added. Removal uses the reverse order. */
 
 #include "core/want/input.h"
 
-/* The last rule of each counts what it drops. */
+/* The chains of the port guard. The last rule of each chain counts its drops. */
 enum guard_chain {
 	GUARD_INPUT,
 	GUARD_PODS,
@@ -28,11 +28,13 @@ enum guard_chain {
 
 extern const char *const guard_chain_names[GUARD__COUNT];
 
-/* Can this node have a guard? Not if it publishes an address that it does not send from
- * (--public-ip behind NAT): then peers do not know its packets, and it does not know theirs. */
+/* Returns whether this node can have a port guard. It cannot if it publishes an address that it
+ * does not send from (--public-ip behind NAT). Then neither it nor its peers can recognize each
+ * other's packets. */
 bool guard_is_possible(const struct planner_conf *conf, const struct uplink *uplink, bool v6);
 
-/* Appended to `ret`, unsorted. Nothing for a family in which some node is an unknown sender. */
+/* Appends the port guard's objects to `ret`, unsorted. It skips a family in which some node sends
+ * from an unknown address. */
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
 #endif

@@ -10,11 +10,12 @@
 struct hostports_kept {
 	struct hostport_table table; /* what is wanted */
 	struct hostports needless;
-	struct hostports found, still; /* by this dump: new ones, and needless ones */
-	/* The next dump shows what is wanted of it, unless somebody has deleted it whole. */
+	struct hostports found, still; /* elements in this dump: new ones, and needless ones */
+	/* Notifications were lost. So the table's contents in the next dump become the wanted ones,
+	 * unless the whole table has been deleted. */
 	bool in_doubt;
-	bool relearns; /* this dump does */
-	bool saved;    /* it is from the last agent, and its pods were not looked for yet */
+	bool relearns; /* the running dump decides the wanted contents */
+	bool saved;    /* the previous agent saved it, and its pods were not checked yet */
 };
 
 bool hostports_has(const struct object *o)
@@ -33,7 +34,8 @@ static struct hostports_kept *find(const struct hostports_memory *m, const struc
 	return NULL;
 }
 
-/* NULL: there are too many, or it only has such a name. */
+/* Finds or adds the entry for a table. Returns NULL if there are too many tables, or if the table
+ * only has a name like that of a host port table. */
 static struct hostports_kept *keep(struct hostports_memory *m, const struct nft_table *table,
 				   bool relearns)
 {
@@ -63,7 +65,7 @@ static struct hostports copy(const struct hostports *list, struct arena *a)
 	return to;
 }
 
-/* Moves all into a new arena: so nothing stays borrowed, and no earlier list takes memory. */
+/* Copies all data into a new arena, so that no pointer stays borrowed and old lists are freed. */
 static void compact(struct hostports_memory *m)
 {
 	struct hostports_memory to = {.n = m->n, .room = m->n, .localnet = m->localnet};
@@ -115,7 +117,7 @@ bool hostports_learn_news(struct hostports_memory *m, const struct hostport_news
 	return rules;
 }
 
-/* An administrator's element is left alone. */
+/* Returns whether Loden has created the element. An administrator's element is left alone. */
 static bool is_ours(const struct hostport *p)
 {
 	return !ip_is_set(&p->pod) || strstr(p->comment, ", net: ");
@@ -175,7 +177,7 @@ bool hostports_learn_dump(struct hostports_memory *m, unsigned kinds)
 	return new;
 }
 
-/* Without pods and guards a table is neither repaired nor followed. */
+/* Returns whether the table has pods or guards. Other tables are neither repaired nor updated. */
 static bool is_used(const struct hostport_table *t)
 {
 	bool used = t->guards_all;
@@ -185,8 +187,9 @@ static bool is_used(const struct hostport_table *t)
 	return used;
 }
 
-/* Takes out pods that are gone. Adds the guards that release 0.2.0 does not write. Only the plugin
- * takes a guard away, because route_localnet must go first. */
+/* Removes the elements of pods that are gone, and adds the route_localnet guards that release 0.2.0
+ * does not write. Only the plugin removes a guard, because route_localnet must be turned off
+ * first. */
 static void follow_pods(struct hostports_memory *m, struct hostports_kept *k,
 			const struct ifaces *node, const struct cidr *network, const char *bridge)
 {
@@ -204,7 +207,7 @@ static void follow_pods(struct hostports_memory *m, struct hostports_kept *k,
 		const struct iface *link =
 			hostports_needs_localnet(p) ? hostport_link(node, &p->pod) : NULL;
 
-		/* A pod may have thousands of ports. */
+		/* Check each pod only once, because it may have thousands of ports. */
 		if (!last || !ip_eq(&last->pod, &p->pod) || strcmp(last->comment, p->comment) != 0)
 			gone = k->saved ? ip_is_set(&p->pod) && !hostport_lives(p, node)
 					: hostport_is_gone(p, node, network);
@@ -241,7 +244,7 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 		follow_pods(m, k, node, &networks[before.nft.family == FW_IP6], bridge);
 		hostports_follow(&k->table, node, a);
 		out = hostport_minus(&before.elements, &k->table.elements, a);
-		if (!k->saved) /* else it is only not known whether their pods live */
+		if (!k->saved) /* the pods of a saved table are not proven to be gone */
 			k->needless = hostport_merge(&k->needless, &out, a);
 		k->saved = false;
 		changed |= out.n || before.elements.n != k->table.elements.n || before.guards_all;
@@ -250,7 +253,7 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 	return changed || localnet != m->localnet;
 }
 
-/* ---- what follows from it ---- */
+/* ---- the wanted state ---- */
 
 static void want_table(const struct hostport_table *t, struct arena *a, struct netstate *ret)
 {

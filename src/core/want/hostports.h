@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_HOSTPORTS_H
 #define CORE_WANT_HOSTPORTS_H
-/* The host ports in the wanted state. The plugin portmap makes them, also while no agent runs, so
- * the planner remembers them instead of working them out:
+/* Keeps the host ports in the wanted state. The plugin portmap creates them, even while no agent
+ * runs, so the planner remembers them instead of computing them:
  *
- *	- What the plugin adds is wanted, and what it deletes is not. Notifications tell both.
+ *	- What the plugin adds is wanted, and what it deletes is not. Notifications report both.
  *	- A pod's element that a dump shows for the first time is wanted, too.
- *	- So is a lost table of the last agent, with the pods that are still there.
+ *	- A lost table that the previous agent had saved is wanted, for the pods that still exist.
  *	- What anybody else deletes or changes stays wanted, and so is repaired.
- *	- The node's links say which addresses are those of Services, and which pods are gone. Only
+ *	- The node's links show which addresses are those of Services, and which pods are gone. Only
  *	  elements that have become needless in this way may be deleted.
  */
 
@@ -21,27 +21,28 @@ struct hostports_memory {
 	struct arena arena;
 	struct hostports_kept *v;
 	size_t n, room;
-	/* A pod needs route_localnet on our bridge. Not just after news: the plugin is setting
-	 * it. */
+	/* A pod needs route_localnet on our bridge. This is false just after a notification,
+	 * because the plugin is then setting that sysctl itself. */
 	bool localnet;
 };
 
-/* Does the object lie in a table for host ports? */
+/* Returns whether the object belongs to a table for host ports. */
 bool hostports_has(const struct object *o);
 
-/* Returns whether rules are new: hostports_learn_node() should then come before the next dump. */
+/* Records the plugin's changes, and returns whether they include new rules. If so, call
+ * hostports_learn_node() before the next dump. */
 bool hostports_learn_news(struct hostports_memory *m, const struct hostport_news *news);
-/* For each object of a dump that does. */
+/* Records an object of a dump. Call it for each object for which hostports_has() is true. */
 void hostports_learn_object(struct hostports_memory *m, const struct object *have);
-/* At the end of the dump. Returns whether it had anything new: what was wanted is outdated then. */
+/* Ends a dump. Returns whether the dump had anything new, so that the wanted state is outdated. */
 bool hostports_learn_dump(struct hostports_memory *m, unsigned kinds);
-/* `networks`: the cluster's. `bridge`: ours, "" = none. Returns whether something else is
- * wanted. */
+/* Updates the host ports from the node's links, and returns whether the wanted state changes.
+ * `networks` are the pod networks. `bridge` is the name of our bridge; "" = none. */
 bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 			  const struct cidr networks[IPV__COUNT], const char *bridge);
 
 void hostports_want_all(const struct hostports_memory *m, struct arena *a, struct netstate *ret);
-/* Adds a condition if a pod has taken this UDP port, the overlay's. */
+/* Adds a condition if a pod uses `port`, the overlay's UDP port, as a host port. */
 void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct conditions *ret);
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have);
 

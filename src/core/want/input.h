@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_INPUT_H
 #define CORE_WANT_INPUT_H
-/* All that the wanted state depends on. Borrowed. */
+/* All input of the wanted state. The pointers are borrowed. */
 
 #include "backend/backend.h"
 #include "core/planner/step.h"
@@ -13,9 +13,9 @@
 
 struct want_input {
 	const struct planner_conf *conf;
-	/* The families that are enabled have an uplink and a subnet. */
+	/* The configuration, in which only families with an uplink and a subnet are enabled. */
 	const struct netconf *net;
-	const struct netconf *second; /* the same of the second transport; NULL = none */
+	const struct netconf *second; /* the same for the second transport; NULL = none */
 	const struct uplink *uplink;
 	const struct lease *own;     /* NULL = none yet: only the overlay's links are wanted */
 	struct ip published;	     /* the IPv4 address that other nodes send to */
@@ -31,10 +31,10 @@ struct want_input {
 	const struct leak_guard_layout
 		*leak_guard;		/* after leak_guard_update_layout() for these peers */
 	struct mac mac[IPV__COUNT];	/* of the overlay's links */
-	struct mac bridge_mac;		/* of a bridge that was there; unset = derive it */
-	bool bridge_yields[IPV__COUNT]; /* to another link with our subnet: struct bridge_use */
-	bool ports_isolated;		/* on the bridge */
-	uint32_t pods_mtu_bytes;	/* struct bridge_use */
+	struct mac bridge_mac;		/* of an existing bridge; unset = derive it */
+	bool bridge_yields[IPV__COUNT]; /* another link has our subnet: see struct bridge_use */
+	bool ports_isolated;		/* the bridge has isolated ports */
+	uint32_t pods_mtu_bytes;	/* see struct bridge_use */
 	enum carry_state carry;
 	struct reach_needs needs;	  /* what probes have shown */
 	bool spread;			  /* there are many peers: give their routes scopes */

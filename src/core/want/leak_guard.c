@@ -6,13 +6,13 @@
 #include "core/want/input.h"
 #include "core/want/names.h"
 
-#define METRIC	8192 /* behind the routes that people and programs make */
+#define METRIC	8192 /* lower priority than the routes of administrators and other programs */
 #define COMMENT "never in clear"
 #define NODES	"nodes"
 
 #define PRIORITY_RAW	(-300) /* before conntrack (-200) */
 #define PRIORITY_FILTER (-10)
-#define PRIORITY_SNAT	110  /* behind kube-proxy */
+#define PRIORITY_SNAT	110  /* after kube-proxy */
 #define CT_DNAT		0x20 /* IPS_DST_NAT */
 #define CT_REPLY	1    /* IP_CT_DIR_REPLY */
 
@@ -21,8 +21,9 @@ const char *const leak_guard_chain_names[LEAK_GUARD__COUNT] = {
 
 /* ---- leases ---- */
 
-/* Returns whether the leak guard covers this lease's subnet. A peer that is left out has pods, too,
- * but a nonsensical lease must not lock the node out. */
+/* Returns whether the leak guard covers this lease's subnet. A node that gets no route has pods,
+ * too. But its subnet is covered only if it is plausible, so that a bad lease cannot cut this node
+ * off. */
 static bool is_sealed(const struct want_input *in, const struct peer *p, bool v6)
 {
 	const struct cidr *subnet = &p->lease.half[v6].subnet, *own = &in->own->half[v6].subnet;
@@ -208,7 +209,7 @@ static struct nft_match remote(const struct nft_chain *c, const struct cidr *net
 	return c->hook == FW_HOOK_PREROUTING ? nft_match_saddr(net) : nft_match_daddr(net);
 }
 
-/* The same, if the first `len` bits of its address are in the set. */
+/* Matches packets whose remote address, cut to its first `len` bits, is in the set. */
 static struct nft_match remote_in(const struct side *s, const struct nft_chain *c,
 				  const struct nft_set *set, unsigned len)
 {

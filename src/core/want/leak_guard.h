@@ -15,9 +15,9 @@
  * traffic passes unless its other end is in a leased subnet, and no route covers all of Network.
  *
  * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
- * subnet. After a rollback they win over flanneld's single route to Network.
+ * subnet. After a rollback they override flanneld's single route to Network.
  *
- * None of this needs the agent or the link, so it holds while they are gone. */
+ * None of this needs the agent or the link, so it still works while they are gone. */
 
 #include "core/planner/host.h"
 #include "model/netstate.h"
@@ -26,7 +26,7 @@ struct want_input;
 
 #define LEAK_GUARD_KINDS (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_ROUTE))
 
-/* Their rules count what they drop. */
+/* The chains of the leak guard. Their rules count the packets that they drop. */
 enum leak_guard_chain {
 	LEAK_GUARD_OUT,
 	LEAK_GUARD_IN,
@@ -40,24 +40,27 @@ extern const char *const leak_guard_chain_names[LEAK_GUARD__COUNT];
 
 #define LEAK_GUARD_LENGTHS 129 /* of prefixes */
 
-/* What the rules depend on. Otherwise a lease only changes elements of sets. */
+/* The input of the leak guard's rules. Any other change of a lease only changes set elements. */
 struct leak_guard_layout {
-	/* Parts of Network that belong to the host's networks. Pods reach them, too. */
+	/* Gaps are parts of Network that belong to the host's networks. The leak guard exempts
+	 * them, also for pods. */
 	struct cidr gaps[LIMIT_LEAK_GUARD_GAPS];
 	uint32_t n_gaps, n_left_out;
-	bool lengths[IPV__COUNT][LEAK_GUARD_LENGTHS]; /* of leased subnets: each has a set */
-	bool has_nodes[IPV__COUNT];		      /* another node's address is in Network */
+	/* The prefix lengths in use; each has a set. */
+	bool lengths[IPV__COUNT][LEAK_GUARD_LENGTHS];
+	bool has_nodes[IPV__COUNT]; /* another node's address is in Network */
 };
 
-/* A route of the host into Network is a gap if it leads to the network of one of the host's
- * addresses, or to no pods. So is `source`, the address of the lease source; unset = unknown.
- * Returns whether `layout` has changed. */
+/* Updates `layout`, and returns whether it has changed. A host route into Network is a gap if it
+ * leads to the network of one of the host's addresses, or if it overlaps no pod subnet. `source`,
+ * the lease source's address, is a gap, too; unset = unknown. */
 bool leak_guard_update_layout(const struct want_input *in, const struct host *host,
 			      const struct ip *source, struct leak_guard_layout *layout);
 
-/* Appended to `ret`, unsorted. Nothing if the backend does not encrypt, or during a change. */
+/* Appends the leak guard's objects to `ret`, unsorted. It appends nothing if the backend does not
+ * encrypt, or during a backend change. */
 void leak_guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
-/* Is this wanted object needed to hold packets back? */
+/* Returns whether the leak guard needs this wanted object to drop packets. */
 bool leak_guard_needs(const struct object *o);
 
 #endif

@@ -7,13 +7,14 @@
 #include "core/planner/step.h"
 
 void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
-/* "loden[-x]", or with the end "_peers" for the port guard, "_seal", "_policy" or "_flows". An
- * instance has no "_" in its name. */
+/* Writes a table name: "loden[-x]", with the suffix "_peers" (port guard), "_seal" (leak guard),
+ * "_policy" or "_flows" for those roles. The instance name x contains no "_". */
 void names_table(const struct planner_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
-/* "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. Other tools
- * search for "flanneld forward". */
+/* Writes "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. Other
+ * tools search for "flanneld forward". */
 void names_comment(const struct planner_conf *conf, char ret[FW_COMMENT_SIZE]);
-/* "flannel.1", "cni0"; "" if no link has the role. */
+/* Writes the name of the link with this role, such as "flannel.1" or "cni0"; "" = no link has
+ * it. */
 void names_link(const struct planner_conf *conf, const struct netconf *net, enum dev dev,
 		char ret[LINK_NAME_SIZE]);
 

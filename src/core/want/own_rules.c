@@ -7,7 +7,7 @@
 #include "model/firewall/own_traffic.h"
 #include "model/reach.h"
 
-#define PRIORITY (-190) /* before other nat chains, because none runs after a translation */
+#define PRIORITY (-190) /* first among the nat chains, because none runs after a translation */
 
 #define SET_LABEL(c, a, label, ...)                                                      \
 	nft_chain_add(c, a,                                                              \
@@ -60,7 +60,8 @@ static void label_declared(struct nft_chain *c, const struct own_sets *sets, str
 		  NFT_MATCH_IN(sets->test_pods.name, NFT_FIELD_SADDR(v6)));
 }
 
-/* Labels the canary's probes. To declare them would take a transaction every 30 s. */
+/* Labels the canary's probes by their source address. Adding each probe to a set would take a
+ * transaction every 30 s. */
 static void label_canary(struct nft_chain *c, const struct cidr *subnet, const struct ip *canary,
 			 struct arena *a)
 {
@@ -105,8 +106,8 @@ static struct nft_match last_of_subnets(struct nft_match network, const struct c
 	return network;
 }
 
-/* Labels the forwarding probes, on both nodes. One of their ends is an address that no pod has, so
- * a pod that imitates them hides no connection (core/reach/forward_probe.h). */
+/* Labels the forwarding probes, on both nodes. One end of such a probe is an address that no pod
+ * has. So a pod cannot hide a real connection by imitating them (core/reach/forward_probe.h). */
 static void label_forwarding(struct nft_chain *c, const struct want_input *in, struct arena *a)
 {
 	const bool v6 = c->table.family == FW_IP6;

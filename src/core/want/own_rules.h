@@ -13,7 +13,7 @@ void own_rules_want(const struct want_input *in, const struct nft_table *table, 
 
 /* Matches a connection that has any of these labels. */
 struct nft_match own_rules_match(uint8_t labels);
-/* Adds the rule that undoes the decrement of a probe's hop limit. It spares packets to `subnet`,
+/* Adds the rule that undoes the decrement of a probe's hop limit. It skips packets to `subnet`,
  * which have reached their last node. */
 void own_rules_keep_hops(struct nft_chain *c, const struct cidr *subnet, struct arena *a);
 

@@ -44,8 +44,9 @@ bool proxies_end(struct proxies *p, const struct port_summary *ports)
 	       (old.n && memcmp(old.v, p->wanted.v, old.n * sizeof(*old.v)) != 0);
 }
 
-/* IPv4 needs no sysctl. In IPv6 that of the bridge alone would not answer a pod that checks its
- * neighbour by unicast. It has an effect only for addresses with an entry. */
+/* IPv4 needs no sysctl. IPv6 needs proxy_ndp in conf/all: with the bridge's own setting, the kernel
+ * would not answer a pod's unicast neighbour solicitation. The sysctl affects only addresses that
+ * have a proxy entry. */
 void proxies_want(const struct proxies *p, struct arena *a, struct netstate *ret)
 {
 	bool has_ipv6 = false;

@@ -13,7 +13,7 @@ static void add(struct netstate *ret, struct arena *a, const char *path, const c
 	text_copy(s->value, sizeof(s->value), value);
 }
 
-/* `family` is ipv4 or ipv6. */
+/* Adds a sysctl of one link. `family` is "ipv4" or "ipv6". */
 static void add_link(struct netstate *ret, struct arena *a, const char *family, const char *link,
 		     const char *name, const char *value)
 {
@@ -23,11 +23,11 @@ static void add_link(struct netstate *ret, struct arena *a, const char *family, 
 	add(ret, a, path, value);
 }
 
-/* Packets can arrive through another link than answers leave by: a node may send from the address
- * of its uplink, and two nodes can disagree for a moment about whether they use the overlay. Strict
- * reverse path filtering (1) drops such packets. The kernel uses the greater one of this value and
- * that of conf/all, which is often 1. So 0 would have no effect, and 2 (loose) is needed.
- * Where nothing filters, the value stays (model/object/sysctl.c). */
+/* Turns on forwarding and loose reverse path filtering (2) for a link. Strict filtering (1) drops
+ * packets whose replies would leave by another link. That happens if a node sends from its uplink's
+ * address, or if two nodes briefly disagree about using the overlay. 0 would have no effect,
+ * because the kernel uses the greater of this value and that of conf/all, which is often 1. If
+ * filtering is off everywhere, the value is not changed (model/object/sysctl.c). */
 static void accept_from(const char *link, struct arena *a, struct netstate *ret)
 {
 	add_link(ret, a, "ipv4", link, "forwarding", "1");
@@ -76,8 +76,8 @@ static void want6(const struct want_input *in, const char *bridge, struct arena 
 	const struct uplink *u = in->uplink;
 
 	/* Once the host forwards IPv6, the kernel removes routes that routers have advertised,
-	 * except on links with accept_ra = 2. 0 is right, too: then a daemon handles advertisements
-	 * (core/reconcile/diff.c). */
+	 * except on links with accept_ra = 2. An existing value of 0 is kept, because a daemon then
+	 * handles the advertisements (model/object/sysctl.c). */
 	for (size_t i = 0; i < UPLINK_ADVERTISED_MAX && u->advertised[i][0]; i++)
 		add_link(ret, a, "ipv6", u->advertised[i], "accept_ra", "2");
 	add(ret, a, SYSCTLS_FORWARDING6, "1"); /* IPv6 has no such sysctl for one link */

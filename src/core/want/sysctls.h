@@ -9,7 +9,7 @@
  * with accept_ra = 2: see sysctl_guards(). */
 #define SYSCTLS_FORWARDING6 "net/ipv6/conf/all/forwarding"
 
-/* Appended to `ret`, unsorted. */
+/* Appends the sysctls to `ret`, unsorted. */
 void sysctls_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
 #endif

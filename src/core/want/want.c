@@ -10,9 +10,9 @@
 #include "core/want/sysctls.h"
 #include "model/cni.h"
 
-/* Drops packets to addresses of our subnet that no pod has, instead of sending them to the
- * default gateway. It needs a metric, because the bridge's route to the subnet has none, and a
- * slot holds one route. */
+/* The metric of the blackhole route. That route drops packets to unused addresses of our subnet,
+ * which would otherwise go to the default gateway. It needs a metric, because the bridge's route to
+ * the subnet has none, and a slot holds one route. */
 #define BLACKHOLE_METRIC 4096
 
 static void want_blackhole(const struct cidr *subnet, struct arena *a, struct netstate *ret)
@@ -32,7 +32,7 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 	struct envfile *e = netstate_append(ret, OBJECT_ENVFILE, 1, a);
 	struct text t = TEXT(e->text);
 	const uint32_t mtu_bytes = backend_mtu(in->net, in->uplink, false);
-	/* No pod with IPv6 could start with less. */
+	/* Keep the pods' old MTU, unless it is too small for a pod with IPv6 to start. */
 	const bool keeps_mtu =
 		in->pods_mtu_bytes >= (in->net->enabled[IPV6] ? LINK_MTU_MIN6_BYTES : 1);
 

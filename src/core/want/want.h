@@ -7,9 +7,10 @@
 
 /* Fills `ret` with sorted arrays from `a`. */
 void want_build(const struct want_input *in, struct arena *a, struct netstate *ret);
-/* The same without the objects that do not depend on peers, except links and their addresses. */
+/* Like want_build(), but builds only the objects that depend on peers, and the backend's links and
+ * addresses. */
 void want_build_peers(const struct want_input *in, struct arena *a, struct netstate *ret);
-/* The same with only the objects of policies. */
+/* Like want_build(), but builds only the objects of policies. */
 void want_build_policies(struct netpol *np, struct arena *a, struct netstate *ret);
 
 #endif
