@@ -1,23 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Rounds of echo requests during a change (core/change/change.h).
+/* Sends rounds of echo requests during a backend change (core/change/change.h).
  *
- * A peer that hears both transports gets a request of full size by the main one. The answer may
- * come by either. If none comes, a small one shows whether the size is the cause. Each awaited peer
- * also gets a small one by its present route, which shows whether it is there at all. The number of
- * a request names the transport that carries it.
+ * A peer that accepts both transports gets a full-size request over the main transport. The reply
+ * may come over either one. If none comes, a small request shows whether the size is the cause.
+ * Each peer that the change waits for also gets a small request over its current route, which shows
+ * whether the peer is alive. A request's number identifies the transport that carries it.
  *
- * If the old path is broken, no answer returns by it. Then each node sends a receipt for the
- * other's request, by the main transport. The request itself proves only the other direction. */
+ * If the old path is broken, no reply can return over it. Then each node confirms the other's
+ * request with a receipt, over the main transport. Receiving a request proves only the direction
+ * from the peer to this node. */
 #include "backend/node_of.h"
 #include "core/planner/planner.h"
 
-#define SLICE_PEERS 32 /* their answers fit the socket's buffer */
+#define SLICE_PEERS 32 /* peers per slice, so that their replies fit the socket's buffer */
 #define SLICE_MS    50
 #define ROUND_MS    1000
-#define QUICK	    30 /* rounds without progress, until they get slow */
+#define QUICK	    30 /* after this many rounds without progress, they are SLOW_MS apart */
 #define SLOW_MS	    20000
 #define SMALL_BYTES 64
-#define SMALL_AFTER 3 /* rounds without progress */
+#define SMALL_AFTER 3 /* rounds without progress before small requests are sent */
 #define HELD_ROUNDS 3 /* see count_held_silence() */
 #define PEER_ASKS   (2 * IPV__COUNT + 2)
 
@@ -33,13 +34,13 @@ static bool may_move(const struct peer *p)
 	return p->both && p->second;
 }
 
-/* The families, as bits, in which the peer's new path needs proof. */
+/* Returns the families, as bits, in which a probe must prove the peer's new path. */
 static unsigned to_prove(const struct planner *pl, const struct peer *p)
 {
 	if (!may_move(p))
 		return pl->learnt.change.firewall[0] ? 0 : change_holds(pl, p);
 	if (!backend_is_heard(&pl->learnt.net, &pl->published.lease))
-		return 0; /* it could not move yet */
+		return 0; /* our lease does not offer the main transport yet */
 	return (p->state[IPV4] == PEER_OK) << IPV4 | (p->state[IPV6] == PEER_OK) << IPV6;
 }
 
@@ -60,8 +61,9 @@ static void move(struct planner *pl, struct peer *p)
 	planner_lease_changed(pl);
 }
 
-/* A live peer behind a firewall that drops echo requests is silent, too. So silence counts only if
- * the peer has not taken part in this change, or has answered before; and if a peer has moved. */
+/* Returns whether the peer may be given up if it stays silent. A live peer behind a firewall that
+ * drops echo requests is silent, too. So two things are required: the peer has not taken part in
+ * this change or has answered before, and some peer has already moved. */
 static bool may_be_dead(const struct change *c, const struct peer *p)
 {
 	return !may_move(p) && c->count.n_main;
@@ -77,7 +79,8 @@ static void count_silence(struct planner *pl, struct peer *p, uint64_t n_ticks)
 		planner_lease_changed(pl);
 }
 
-/* flannel sends no receipts. If its node answers by neither path, only a move can help. */
+/* Moves a held flannel peer without proof once it has been silent on both paths for more than
+ * HELD_ROUNDS rounds. flannel sends no receipts, so only a move can restore its traffic. */
 static void count_held_silence(struct planner *pl, struct peer *p)
 {
 	if (p->lease.changes)
@@ -100,7 +103,7 @@ static void begin_round(struct planner *pl)
 		struct peer *p = &l->leases.peers[i];
 
 		if (cidr_eq(&p->lease.half[lead].subnet, &l->own.half[lead].subnet))
-			c->at = i; /* so all nodes begin with another peer */
+			c->at = i; /* so that each node begins with a different peer */
 		if (change_holds(pl, p))
 			count_held_silence(pl, p);
 		else if (is_asked(pl, p))
@@ -110,15 +113,17 @@ static void begin_round(struct planner *pl)
 	c->asked_all = ++c->n_idle > QUICK;
 }
 
-/* In IPv6 the first address of a subnet is also the bridge's anycast address. Then the answer may
- * come from the node's own address, and conntrack does not know it. But a node may have no bridge.
- * So the rounds take turns. */
+/* Returns the address to probe in a peer's subnet. In IPv6, the subnet's first address is also the
+ * bridge's anycast address. The reply may then come from the node's own address, and conntrack does
+ * not match it. The gateway address avoids that, but a node may have no bridge. So IPv6 rounds
+ * alternate between the two. */
 static struct ip address_in(const struct change *c, const struct cidr *subnet)
 {
 	return node_of_gateway(subnet, ip_is_v4(&subnet->ip) || c->n_idle % 2);
 }
 
-/* The route that waits behind the present one has the link. */
+/* Builds a full-size request over the main transport, for the link of the peer's standby route.
+ * Returns false if that route or its link does not exist. */
 static bool ask_by_main(const struct planner *pl, const struct cidr *subnet, struct change_ask *ret)
 {
 	const struct route key = {.dst = *subnet, .metric = ROUTE_METRIC_STANDBY};
@@ -134,8 +139,9 @@ static bool ask_by_main(const struct planner *pl, const struct cidr *subnet, str
 		address_in(&l->change, subnet), pl->pass.devs.dev[r->dev].ifindex,
 		r->mtu_bytes ?: backend_mtu(&l->net, &l->uplink, !ip_is_v4(&subnet->ip)),
 		number_of(&l->net)};
-	/* Clouds and rp_filter refuse the source addresses of pods. In IPv6 a source address would
-	 * let the kernel ignore the link (ip6_route_output_flags). */
+	/* On the uplink, send from the pod network, to test whether a cloud or rp_filter refuses
+	 * such sources. IPv6 sets no source, because the kernel could then ignore the link
+	 * (ip6_route_output_flags). */
 	if (r->dev == DEV_UPLINK && ip_is_v4(&subnet->ip))
 		ret->from = l->own.half[IPV4].subnet.ip;
 	return true;
@@ -211,7 +217,7 @@ void change_ask(struct planner *pl, struct update *ret)
 		c->ask_ms = pl->now_ms + (c->asked_all ? SLOW_MS : ROUND_MS);
 }
 
-/* From the peer that was asked last, backwards. */
+/* Returns the peer with this address, or NULL. It searches backwards from the last probed peer. */
 static struct peer *find(struct learnt *l, const struct ip *ip)
 {
 	const size_t n = l->leases.n;
@@ -241,7 +247,8 @@ void change_hear(struct planner *pl, const struct change_echo *e)
 	const uint16_t probe = number_of(&l->net);
 	const unsigned family = 1u << !ip_is_v4(&e->from);
 	const bool is_proof = e->number == (e->request ? probe | CHANGE_RECEIPT : probe);
-	/* The sender of a request takes a long search. That is needless while peers move. */
+	/* Finding the sender of a request takes a long search, so skip it while peers are
+	 * moving. */
 	const bool matters = is_proof || !e->request || l->change.n_idle > SMALL_AFTER;
 	struct peer *p = change_is_probing(&l->change) && matters ? find(l, &e->from) : NULL;
 

@@ -51,7 +51,7 @@ void change_follow(struct planner *pl, const struct netconf *net)
 	l->change.unoffered = was_blocked;
 	leases_settle(&l->leases);
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
-		p->lease.moved = back && !p->lease.moved; /* its packets keep their way */
+		p->lease.moved = back && !p->lease.moved; /* its packets keep their path */
 		p->answered = p->probed = p->alive = p->small = 0;
 		p->n_silent = 0;
 	}
@@ -70,8 +70,9 @@ static bool may_send(const struct netconf *net, const struct lease *l)
 	return backend_is_named(net, l) || (!l->drained && backend_is_heard(net, l));
 }
 
-/* Others keep a transport for as long as our lease says that we may send by it. So the source must
- * have said that before we do, and we stop before it says the opposite. */
+/* Returns whether this node may send over the transport of `net`. Other nodes keep a transport
+ * while our lease says that we may send over it. So both the lease that we publish and the one that
+ * the source has returned must allow it. */
 static bool we_may_send(const struct planner *pl, const struct netconf *net)
 {
 	const struct lease *shown = &pl->learnt.change.own, *told = pl->published.lease.backend
@@ -96,8 +97,9 @@ int change_check(const struct planner *pl, const struct netconf *net, const stru
 	return r;
 }
 
-/* While a third configuration waits, all nodes go to the same one of their two transports: to the
- * one that leases name. Nodes that have skipped a configuration have that one, too. */
+/* Returns whether this node must roll back to its second transport. While a third configuration
+ * waits, all nodes must choose the same one of their two transports. They choose the one that
+ * leases name, because nodes that have skipped a configuration have that transport, too. */
 static bool turns_back(const struct learnt *l)
 {
 	const struct change *c = &l->change;
@@ -106,8 +108,10 @@ static bool turns_back(const struct learnt *l)
 	       (!c->named[0] || backend_path(&c->second) > backend_path(&l->net));
 }
 
-/* If that fails, two nodes in different changes would wait for each other. So the one with the
- * third configuration stops sending, and the other one follows. They meet in the third. */
+/* Returns whether this node stops using the second transport for the node with this lease. If
+ * turns_back() brings no agreement, two nodes in different changes would wait for each other. So
+ * the node with the third configuration stops sending, and then the other one does, too. Their
+ * traffic resumes once both run the third configuration. */
 static bool is_estranged(const struct learnt *l, const struct lease *of)
 {
 	if (!of->changes || !l->change.moves)
@@ -134,7 +138,7 @@ bool change_awaits(const struct planner *pl, const struct peer *p)
 
 struct choice {
 	struct netconf main, second;
-	bool by_main, by_second; /* we may send */
+	bool by_main, by_second; /* this node may send over that transport */
 };
 
 static void choose(const struct planner *pl, const struct choice *c, struct peer *p)
@@ -154,7 +158,7 @@ static void choose(const struct planner *pl, const struct choice *c, struct peer
 	p->second = p->needs_second && (c->by_second || !p->lease.changes);
 	p->withheld =
 		p->lease.changes && !p->both && (p->needs_second ? !c->by_second : !c->by_main);
-	if (p->lease.moved == p->needs_second) /* it gets the other transport */
+	if (p->lease.moved == p->needs_second) /* the peer switches transports */
 		p->lease.held = false;
 	p->lease.moved = !p->needs_second;
 }
@@ -220,7 +224,7 @@ void change_count(struct planner *pl)
 
 /* ---- this node ---- */
 
-/* Does the kernel have what the last leases call for, as far as it ever will? */
+/* Returns whether the kernel has all objects for the latest leases, except those that must wait. */
 static bool is_settled(const struct planner *pl)
 {
 	return planner_sweep(pl) && pl->pass_state == PASS_IDLE && !pl->wanted.stale &&
@@ -280,7 +284,7 @@ bool change_step(struct planner *pl)
 	return false;
 }
 
-/* An end that is due waits for the next look at the kernel. */
+/* An `end_ms` in the past sets no timer: the change then ends after the next dump. */
 uint64_t change_wake_ms(const struct change *c, uint64_t now_ms)
 {
 	return MIN(change_is_probing(c) ? c->ask_ms : UINT64_MAX,

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CHANGE_CHANGE_H
 #define CORE_CHANGE_CHANGE_H
-/* A change of backend or VNI, while packets flow. There is no leader: each node decides by its
- * configuration and by the leases (docs/design/backends.md).
+/* Changes the backend or the VNI while packets flow. There is no leader: each node decides from its
+ * configuration and the leases (docs/design/backends.md).
  *
- * The node has two transports meanwhile. The main one is that of the configuration, and the second
- * one that of the configuration before. Its lease goes through three steps:
+ * During a change, the node has two transports: the main one for the new configuration, and the
+ * second one for the previous configuration. The node's lease goes through three steps:
  *
  *	lease.backend	lease.also	it is published once
- *	old		new		the new link stands
- *	new		old, drained	no packet is sent the old way
- *	new		-		no lease says that its node may send the old way
+ *	old		new		the new link is set up
+ *	new		old, drained	no packet is sent over the old backend
+ *	new		-		no lease says that its node may send over the old backend
  *
- * A peer moves after a probe has reached it by the main transport. The second one ends
- * CHANGE_LINGER_MS after the source has shown the last step. Only a configuration opens a
- * transport, never a lease.
+ * A peer moves to the main transport after a probe has reached it there. The second transport is
+ * removed CHANGE_LINGER_MS after the source has returned our lease with the last step. Only a
+ * configuration can add a transport; a peer's lease never does.
  *
  * A switch of DirectRouting needs no second transport, and nothing is published. Each peer in the
- * segment is held on its path until the same probes have proven the other one.
+ * segment is held: it keeps its old path until the same probes have proven the new one.
  */
 
 #include "backend/backend.h"
@@ -28,27 +28,27 @@
 #define CHANGE_SOON_MS	 100   /* from a new lease to the next round */
 #define CHANGE_TICK_MS	 5000  /* the unit of peer.n_silent */
 #define CHANGE_MUTE	 2     /* ticks without an answer after which a peer is called silent */
-#define CHANGE_GIVE_UP	 120   /* ticks after which nobody waits for a peer: 10 minutes */
+#define CHANGE_GIVE_UP	 120   /* ticks until the change stops waiting for a peer: 10 minutes */
 
-/* Of peers, as last counted. */
+/* Numbers of peers, from the last change_count(). */
 struct change_count {
-	size_t n_main, n_second; /* by the transport that leads there */
-	size_t n_awaited;	 /* they still need the second one */
-	size_t n_unmoved;	 /* of these: only it may lead there */
-	size_t n_both;		 /* they hear both, and have not moved */
-	size_t n_held;		 /* change_holds() */
+	size_t n_main, n_second; /* peers on the main and on the second transport */
+	size_t n_awaited;	 /* peers that still need the second transport */
+	size_t n_unmoved;	 /* awaited peers that the main transport may not carry yet */
+	size_t n_both;		 /* peers that accept both transports, and have not moved */
+	size_t n_held;		 /* peers for which change_holds() is not 0 */
 };
 
 struct change {
 	struct netconf second; /* backend BACKEND_NONE = there is no change */
-	struct netconf third;  /* a later configuration, which waits; the same */
+	struct netconf third;  /* a later configuration that waits; BACKEND_NONE = none */
 	bool moves;	       /* backend_moves() of the two transports */
-	bool unoffered;	       /* the second one was blocked as the main one, so no peer uses it */
+	bool unoffered;	       /* the second transport was blocked before, so no peer uses it */
 	uint64_t begin_ms, progress_ms;
 	uint64_t end_ms; /* 0 = some node may need the second transport */
 	struct change_count count;
-	struct lease own; /* as the source shows it; backend BACKEND_NONE = it does not */
-	bool named[2];	  /* some lease.backend names the main transport; the second one */
+	struct lease own; /* our lease in the source's list; backend BACKEND_NONE = none */
+	bool named[2];	  /* some lease.backend names the main [0] or second [1] transport */
 	/* What to publish, once `decided`. */
 	bool decided, by_second, hears_both, drained;
 
@@ -56,12 +56,12 @@ struct change {
 	char firewall[2 * FW_NAME_SIZE + 10];
 
 	/* Rounds of echo requests. */
-	struct change_ask *asks; /* of the last update */
+	struct change_ask *asks; /* the requests of the last update */
 	uint64_t ask_ms, tick_ms;
-	size_t at, n_left; /* the next peer, and how many this round still has */
+	size_t at, n_left; /* the position in the peers, and how many this round has left */
 	unsigned n_idle;   /* rounds since the last progress */
-	bool any_moved;	   /* since the last update */
-	bool asked_all;	   /* in this round */
+	bool any_moved;	   /* a peer has moved since the last update */
+	bool asked_all;	   /* this round probes all awaited peers */
 };
 
 struct planner;
@@ -77,63 +77,70 @@ static inline bool change_is_probing(const struct change *c)
 	return c->moves || c->count.n_held;
 }
 
-/* False: `is` has a third transport, and must wait. */
+/* Returns whether the configuration may change from `was` to `is` now. It returns false if `is`
+ * needs a third transport, and must wait. */
 bool change_may_follow(const struct change *c, const struct netconf *was, const struct netconf *is);
-/* The main transport is about to become that of `net`. */
+/* Begins or ends a change as needed. Call it just before `net` becomes the main configuration. */
 void change_follow(struct planner *pl, const struct netconf *net);
-/* The same from the saved state, once the main transport is set. */
+/* Resumes a change from the saved state. Call it once the main transport is set. */
 void change_resume(struct planner *pl, const struct netconf *second);
 
-/* Before and after leases_judge(): chooses the transport for each peer; counts them. */
+/* change_choose() chooses the transport for each peer, before leases_judge(). change_count() counts
+ * the peers after it. */
 void change_choose(struct planner *pl);
 void change_count(struct planner *pl);
-/* After each event. True: the node must go back to its second transport. */
+/* Advances the change; call it after each event. Returns true if the node must roll back to its
+ * second transport. */
 bool change_step(struct planner *pl);
 uint64_t change_wake_ms(const struct change *c, uint64_t now_ms);
-/* Sets backends and VNIs. False: it is not known yet what to publish. */
+/* Sets the backends and VNIs of the claim. Returns false if they are not decided yet. */
 bool change_claim(const struct planner *pl, struct claim *ret);
 
-/* Does this peer keep the second transport alive? */
+/* Returns whether the second transport must stay because of this peer. */
 bool change_awaits(const struct planner *pl, const struct peer *p);
-/* Can this transport lead to the peer? 0, or -EINVAL with the reason. */
+/* Checks whether the transport of `net` can reach the peer. Returns 0, or -EINVAL with the
+ * reason. */
 int change_check(const struct planner *pl, const struct netconf *net, const struct peer *p,
 		 struct err *err);
 
-/* direct.c: for change_follow() and change_count(). */
+/* direct.c: the parts of change_follow() and change_count() for a switch of DirectRouting. */
 void change_follow_direct(struct planner *pl, const struct netconf *net);
 size_t change_count_held(struct planner *pl);
-/* The families, as bits, in which this peer waits for proof after a switch of DirectRouting. */
+/* Returns the families, as bits, in which the peer keeps its old path after a DirectRouting
+ * switch. */
 unsigned change_holds(const struct planner *pl, const struct peer *p);
 
 /* check.c: obstacles that this node can see, and no probe shows. */
-/* The address of a node that pods would no longer reach with `net`; NULL = none. */
+/* Returns the address of a node that pods would no longer reach with `net`; NULL = none. */
 const struct ip *change_unmasqueraded(const struct planner *pl, const struct netconf *net);
-/* Would `net` replace ports at once, without probes? Sets the new ones; 0 = it stays. */
+/* Returns whether `net` would change the transport's ports at once, without probes. It stores the
+ * new port of each family in `ret`; 0 = unchanged. */
 bool change_new_ports(const struct planner *pl, const struct netconf *net,
 		      uint16_t ret[IPV__COUNT]);
-/* Sets change.firewall, from a dump. */
+/* Sets change.firewall if this dumped chain would drop the traffic after the change. */
 void change_see_chain(struct planner *pl, const struct fw_chain *have);
-/* Must this node not offer its main transport yet? */
+/* Returns whether this node must not offer its main transport yet. */
 bool change_is_blocked(const struct planner *pl);
-/* May change.third become the configuration now? */
+/* Returns whether change.third may become the configuration now. */
 bool change_third_is_due(const struct planner *pl);
 
-/* ask.c: proves the new way to each peer, and finds peers that are gone. */
+/* ask.c: probes the new path to each peer, and finds peers that are gone. */
 void change_ask(struct planner *pl, struct update *ret);
 void change_hear(struct planner *pl, const struct change_echo *e);
 
 /* say.c */
-/* What firewalls must let through: "UDP port 8472". */
+/* Writes what firewalls must let through, such as "UDP port 8472". */
 void change_say_port(const struct netconf *net, struct text *t);
 void change_status(const struct planner *pl, struct status_change *ret);
-/* Why peers cannot move, if only this node knows it; else nothing. */
+/* Adds a condition if peers cannot move for a reason that only this node can see. */
 void change_problem(const struct planner *pl, struct conditions *ret);
-/* The other conditions of a change. */
+/* Adds the other conditions of a change. */
 void change_conditions(const struct planner *pl, struct conditions *ret);
-/* Adds a line for each thing that a change to `net` would bring. `n_outside`: see EVENT_UNBOUND. */
+/* Writes a line for each effect that a change to `net` would have. `n_outside` is as in
+ * EVENT_UNBOUND. */
 void change_foretell(struct planner *pl, const struct netconf *net, size_t n_outside,
 		     struct text *t);
-/* The same for what that change would wait for. */
+/* Writes a line for each obstacle that a change to `net` would wait for. */
 void change_foretell_obstacles(struct planner *pl, const struct netconf *net, struct text *t);
 
 #endif

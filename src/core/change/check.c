@@ -8,7 +8,8 @@ static bool is_masqueraded(const struct planner_conf *conf, const struct netconf
 	const bool v6 = !ip_is_v4(to);
 	const bool by_leak_guard = cidr_contains(&net->network[v6], to);
 
-	/* The CNI plugin then does it, unless its configuration says otherwise. */
+	/* Without --ip-masq, the CNI plugin masquerades, unless its configuration turns that
+	 * off. */
 	if (!planner_conf_masquerades(conf))
 		return true;
 	for (size_t i = 0; i < conf->n_no_masq && !by_leak_guard; i++) {
@@ -51,7 +52,7 @@ bool change_new_ports(const struct planner *pl, const struct netconf *net, uint1
 	return ret[IPV4] || ret[IPV6];
 }
 
-/* As bits of enum dev. */
+/* Returns the overlay links of `net`, as bits of enum dev. */
 static unsigned overlays_of(const struct netconf *net)
 {
 	const struct transport t = backend_transport(net);
@@ -64,7 +65,8 @@ static unsigned devs_of(const struct netconf *net)
 	return backend_transport(net).by_routes ? 1u << DEV_UPLINK : overlays_of(net);
 }
 
-/* A chain that drops on the old path, too, makes nothing worse. */
+/* A chain that also drops packets on the old path is no obstacle: the change makes nothing
+ * worse. */
 void change_see_chain(struct planner *pl, const struct fw_chain *have)
 {
 	struct learnt *l = &pl->learnt;
@@ -83,8 +85,8 @@ void change_see_chain(struct planner *pl, const struct fw_chain *have)
 			 have->table, have->chain);
 }
 
-/* An offer is never withdrawn: peers may have moved. Nor is it withheld once the others have
- * finished, because then no other path is left. */
+/* The main transport is never blocked once it is offered, because peers may have moved to it. Nor
+ * is it blocked once no peer uses the second transport, because then no other path is left. */
 bool change_is_blocked(const struct planner *pl)
 {
 	const struct learnt *l = &pl->learnt;

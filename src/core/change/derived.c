@@ -9,7 +9,7 @@
 
 /* ---- subnets ---- */
 
-/* Unset = not known yet. */
+/* Returns this node's IPv4 subnet; unset = not known yet. */
 static const struct cidr *own_subnet4(const struct learnt *l)
 {
 	return l->have_own ? &l->own.half[IPV4].subnet : &l->self.hints.pod_cidr[IPV4];
@@ -27,7 +27,8 @@ static bool has_derived(const struct netconf *net, const struct lease *of)
 	return cidr_is_set(&derived) && cidr_eq(&derived, &of->half[IPV6].subnet);
 }
 
-/* Would `net` give this lease another IPv6 subnet, or none, because of the key? */
+/* Returns whether the LodenIPv6FromIPv4 setting of `net` would change or remove this lease's IPv6
+ * subnet. */
 static bool loses_subnet(const struct netconf *net, const struct lease *of)
 {
 	if (!net->enabled[IPV6] || !cidr_is_set(&of->half[IPV6].subnet))
@@ -35,7 +36,7 @@ static bool loses_subnet(const struct netconf *net, const struct lease *of)
 	return netconf_derives_ipv6(net) ? !has_derived(net, of) : of->ipv6_key == LEASE_KEY_USED;
 }
 
-/* Does IPv6Network have a subnet for each podCIDR in Network that is as long as ours? */
+/* Returns whether IPv6Network has a /64 for each podCIDR of our length in Network. */
 static bool has_room(const struct learnt *l, const struct netconf *net, struct text *ret_why)
 {
 	const struct cidr *own = own_subnet4(l);
@@ -53,14 +54,15 @@ static bool has_room(const struct learnt *l, const struct netconf *net, struct t
 /* ---- the other nodes ---- */
 
 struct survey {
-	struct named unaware; /* their agents do not know the key */
-	struct named unread;  /* they do not use a configuration with it yet */
+	struct named unaware; /* nodes whose agents do not support LodenIPv6FromIPv4 */
+	struct named unread;  /* nodes whose configuration does not have that key yet */
 	bool any_on;	      /* some node has its derived subnet */
 	const struct lease *own;
-	const struct lease *rival; /* it has the best right to our subnet among the others */
+	const struct lease *rival; /* the other node with the highest priority for our subnet */
 };
 
-/* Of two nodes with the same derived subnet. */
+/* Returns whether `a` has priority over `b` for the IPv6 subnet that both derive. `b` may be
+ * NULL. */
 static bool goes_before(const struct netconf *net, const struct lease *a, const struct lease *b)
 {
 	if (!b)
@@ -85,7 +87,7 @@ static struct survey survey(const struct learnt *l, const struct netconf *net)
 			continue;
 		}
 		if (!lease_is_of_linux(of))
-			continue; /* it can never have Loden, and keeps IPv4 alone */
+			continue; /* that node can never run Loden, and stays IPv4-only */
 		if (of->ipv6_key == LEASE_KEY_UNKNOWN)
 			named_add(&s.unaware, p);
 		else if (of->ipv6_key == LEASE_KEY_OFF)
@@ -166,7 +168,8 @@ struct netconf derived_release(struct planner *pl)
 {
 	struct netconf net = pl->learnt.net;
 
-	/* It may have been chosen before the list showed the one that peers know. */
+	/* Choose the IPv6 MAC address again. It may have been chosen before the list of leases
+	 * showed the address that peers already use. */
 	if (!pl->wanted.mac_decided[DEV_OVERLAY6])
 		pl->wanted.mac[DEV_OVERLAY6] = (struct mac){0};
 	pl->learnt.ipv6_waits = false;

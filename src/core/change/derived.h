@@ -6,7 +6,7 @@
  *
  * At first the planner uses the configuration without IPv6, and publishes LEASE_KEY_READ. It turns
  * IPv6 on once all other nodes have read the key, or one of them has its derived subnet. So a node
- * that joins later with an older agent holds nobody back. Pods get IPv6 addresses once the source
+ * that joins later with an older agent delays no others. Pods get IPv6 addresses once the source
  * has confirmed the subnet.
  *
  * podCIDRs of different lengths can give the same subnet. Then the node that uses it keeps it, or
@@ -18,28 +18,30 @@
 
 struct planner;
 
-/* False: `net` is refused. If only a subnet from before a reboot is in its way, that is dropped. */
+/* Returns false, and writes the reason, if `net` is refused. If the only conflict is an IPv6 subnet
+ * from before a reboot, it drops that subnet and accepts `net`. */
 bool derived_accept(struct planner *pl, const struct netconf *net, struct text *ret_why);
 /* Sets learnt.ipv6_waits for a new configuration, and turns IPv6 off in it if it has to wait. */
 void derived_hold_back(struct planner *pl, struct netconf *net);
-/* After each event: is the wait over? */
+/* Returns whether IPv6 can be turned on now. Call it after each event. */
 bool derived_is_due(struct planner *pl);
-/* Ends it. Returns the configuration with IPv6. */
+/* Ends the wait, and returns the configuration with IPv6 enabled. */
 struct netconf derived_release(struct planner *pl);
-/* Fills in the key, and the subnet if it is derived. */
+/* Sets `ipv6_key` in the lease to publish, and its IPv6 subnet if that is derived. */
 void derived_claim(const struct planner *pl, struct lease *ret);
-/* Removes an IPv6 podCIDR that the key overrides. Returns whether `own` brings the derived subnet
- * for the first time. */
+/* Removes from `own` an IPv6 podCIDR that LodenIPv6FromIPv4 overrides. Returns whether `own` has
+ * the derived subnet for the first time. */
 bool derived_see_own(const struct planner *pl, struct lease *own);
 
-/* While IPv6 waits: why this node can have no subnet, whatever the others do; else nothing. */
+/* Writes why this node cannot get an IPv6 subnet even once all other nodes are ready, or nothing.
+ * Call it while IPv6 waits. */
 void derived_say_obstacle(const struct planner *pl, struct text *t);
-/* IPv6 is enabled, and this node's lease has no subnet for it. */
+/* Writes why this node's lease has no IPv6 subnet although IPv6 is enabled. */
 void derived_say_no_subnet(const struct planner *pl, struct text *t);
 void derived_conditions(const struct planner *pl, struct conditions *ret);
 
-/* For `loden plan` with the configuration `net`. The first one prepares a new planner and its
- * lease; the others add lines as change_foretell_obstacles() and change_foretell() do. */
+/* These serve `loden plan` with the configuration `net`. The first prepares a new planner and its
+ * lease. The others write lines as change_foretell_obstacles() and change_foretell() do. */
 void derived_preview(const struct planner *now, const struct netconf *net, struct planner *ret,
 		     struct lease *ret_own);
 void derived_foretell_obstacles(struct planner *pl, const struct netconf *net, struct text *t);

@@ -20,7 +20,7 @@ void change_follow_direct(struct planner *pl, const struct netconf *net)
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		const bool by_second = change_is_on(&l->change) && !p->lease.moved;
 
-		/* A peer that was still held has the right path again. */
+		/* If the peer was still held, this second switch makes its old path correct. */
 		if (by_second ? second_switched : main_switched)
 			p->lease.held = !p->lease.held;
 		p->answered = p->probed = p->alive = p->small = 0;

@@ -5,7 +5,7 @@
 
 #include "model/lease.h"
 
-#define NAMED_MAX 3 /* in one line */
+#define NAMED_MAX 3 /* the most nodes that one message names */
 
 struct named {
 	size_t n;
@@ -13,7 +13,8 @@ struct named {
 };
 
 void named_add(struct named *all, const struct peer *p);
-/* "192.168.0.2, 192.168.0.3, 192.168.0.4 and 7 more", in the leading family of `net`. */
+/* Writes a list such as "192.168.0.2, 192.168.0.3, 192.168.0.4 and 7 more", with the addresses of
+ * the leading family of `net`. */
 void named_format(const struct netconf *net, const struct named *all, struct text *t);
 
 #endif

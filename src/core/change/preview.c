@@ -7,11 +7,11 @@
 #include "core/planner/default_backend.h"
 #include "core/planner/planner.h"
 
-/* Longer than each wait that delays a part of the plan. */
+/* The preview advances the clock by this, which is longer than any wait that delays the plan. */
 #define SETTLED_MS 60000
 
-/* A preview does not ask the kernel. Each dump that the planner requests fails at once, so that the
- * planner goes on. */
+/* Passes an event to the planner. A preview does not read the kernel's state, so each dump that the
+ * planner requests fails at once, and the planner continues. */
 static void feed(struct planner *pl, struct event ev)
 {
 	struct update u;
@@ -24,7 +24,8 @@ static void feed(struct planner *pl, struct event ev)
 	}
 }
 
-/* With one policy and no list, the planner leaves the tables for policies as they are. */
+/* Passes the policy mode and one policy to the planner. With a policy but no complete list, the
+ * planner leaves the policy tables unchanged. */
 static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t now_ms)
 {
 	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->configured_mode,
@@ -67,7 +68,7 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	for (size_t i = 0; i < known.n; i++) {
 		struct lease l = known.peers[i].lease;
 
-		/* Its key or MAC is not known before it has the configuration. */
+		/* Skip the node: its key or MAC address is not known until it uses this backend. */
 		if (l.backend != net->backend && (t.encrypted || t.kind == LINK_VXLAN))
 			continue;
 		if (l.backend != 0)
@@ -75,7 +76,7 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 		l.also = BACKEND_NONE;
 		l.held = false;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
-			l.half[v6].vni_mark = 0; /* they get the new one, too */
+			l.half[v6].vni_mark = 0; /* the peers get the new VNI, too */
 		feed(pl,
 		     (struct event){now_ms, EVENT_LEASE_PUT,
 				    .put = {&l, offers_at(known.offers, known.peers[i].offer)}});
@@ -84,13 +85,13 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	if (now && planner_own(now))
 		feed(pl,
 		     (struct event){now_ms, EVENT_OWN, .own = {OWN_HELD, &own, .expires_s = -1}});
-	/* A planner that has just turned IPv6 on asks for the uplink before it goes on. */
+	/* A planner that has just turned IPv6 on waits for another EVENT_UPLINK. */
 	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
 	feed(pl, (struct event){now_ms + SETTLED_MS, EVENT_TIMER});
 	return pl;
 }
 
-/* NULL = `network` covers this node's subnet and those of its peers. */
+/* Returns a half of our lease or a peer's whose subnet is outside `network`; NULL = none. */
 static const struct lease_half *find_uncovered(const struct planner_snapshot *known,
 					       const struct cidr *network, bool v6)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CHANGE_PREVIEW_H
 #define CORE_CHANGE_PREVIEW_H
-/* Shows what an agent would want if the network had another configuration, and all agents had
- * restarted with it. For `loden plan FILE`. */
+/* Computes the wanted state that an agent would have if all agents had restarted with another
+ * configuration. `loden plan FILE` uses it. */
 
 #include "core/planner/step.h"
 

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Says how far a change (core/change/change.h) is, who is waited for, and why. */
+/* Reports the progress of a change (core/change/change.h), which nodes it waits for, and why. */
 #include <string.h>
 
 #include "core/change/named.h"
 #include "core/planner/planner.h"
 #include "core/want/names.h"
 
-#define STUCK_MS 30000 /* WireGuard asks for a handshake each 5 s */
+#define STUCK_MS 30000 /* WireGuard repeats a handshake request every 5 s */
 
 #define NAME_SIZE 32
 
-/* "wireguard", or "VNI 7" if both are vxlan. */
+/* Returns a name that distinguishes `net` from `other`: "wireguard", or "VNI 7" if both are
+ * vxlan. */
 static const char *name_of(const struct netconf *net, const struct netconf *other,
 			   char buf[NAME_SIZE])
 {
@@ -156,7 +157,7 @@ static bool is_stuck(const struct planner *pl)
 	return pl->now_ms - pl->learnt.change.progress_ms >= STUCK_MS;
 }
 
-/* Returns the wait that is a problem; WAIT__COUNT = none is. */
+/* Returns the reason for waiting that is reported as a stuck change; WAIT__COUNT = none. */
 static enum wait problem_of(const struct planner *pl, const struct named waits[WAIT__COUNT])
 {
 	if (!is_stuck(pl) || pl->main_lacks)
@@ -202,7 +203,7 @@ static void add_held(const struct planner *pl, enum fault id, struct conditions 
 #define FIX_MASQUERADE \
 	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
 
-/* Returns whether this node holds the change back. */
+/* Adds a condition, and returns true, if this node's own flags or firewall block the change. */
 static bool add_obstacle(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
@@ -272,8 +273,9 @@ static void say_pods_mtu(const struct planner *pl, const struct netconf *net, ui
 	text_add(t, "Interfaces get it once this node has no pods, as after a reboot\n");
 }
 
-/* Path MTU discovery does not help here. br_netfilter reassembles a pod's IPv6 fragments, and its
- * node fragments them again for the backend's MTU. This node may not make them smaller. */
+/* Writes a warning if the pods' MTU is below the backend's, so that they lose large IPv6 datagrams.
+ * Path MTU discovery does not help: br_netfilter reassembles a pod's IPv6 fragments, and the
+ * sending node fragments them again for the backend's MTU. This node may not make them smaller. */
 static void say_ipv6_loss(const struct planner *pl, const struct netconf *net, uint32_t pods_bytes,
 			  struct text *t)
 {
@@ -353,7 +355,7 @@ void change_status(const struct planner *pl, struct status_change *ret)
 	text_copy(ret->to, sizeof(ret->to), NAME_OF(&l->net, &c->second));
 }
 
-/* ---- beforehand ---- */
+/* ---- before a change, for `loden plan` ---- */
 
 static void foretell_nodes(const struct planner *pl, const struct netconf *net, struct text *t)
 {
@@ -374,7 +376,8 @@ static void foretell_nodes(const struct planner *pl, const struct netconf *net, 
 		 NAME_OF(net, &l->net));
 }
 
-/* Probes end at the peer's node, so they do not show whether it forwards. */
+/* Writes what the new interface needs: its kernel module, and the user's forwarding rules. Probes
+ * end at the peer's node, so they cannot test such rules. */
 static void foretell_link(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const enum dev dev = dev_overlay(netconf_leads6(net));
@@ -393,7 +396,7 @@ static void foretell_link(const struct planner *pl, const struct netconf *net, s
 		 TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
 }
 
-/* The backend stays, and some of its keys change. */
+/* Writes the effects of a configuration that keeps the backend, but changes some of its keys. */
 static void foretell_keys(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const struct transport was = backend_transport(&pl->learnt.net),
