@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The alloc backend: each node gets a subnet. Somebody else makes the routes between nodes. */
+/* The alloc backend: each node gets a subnet. Another program sets up the routes between nodes. */
 #include "backend/backend.h"
 
 static void transport(const struct netconf *net, struct transport *ret)

@@ -106,7 +106,8 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 	}
 }
 
-/* A default is JSON: 8472, true, or a text without escapes. NULL = it is unset. */
+/* Sets a key to its default. A default is JSON: 8472, true, or a string without escapes. A key
+ * whose default is NULL stays unset. */
 static void set_default(struct netconf *net, const struct netconf_key *key)
 {
 	const char *json = key->fallback;
@@ -190,7 +191,8 @@ uint16_t backend_path(const struct netconf *net)
 	return (uint16_t)(net->backend << 7 | backend_vni_mark(net));
 }
 
-/* Only the main transport can have a thread or commands. */
+/* Returns whether the transport consists only of Loden's kernel objects. Only the main transport
+ * can have a thread or commands. */
 static bool is_in_kernel(const struct transport *t)
 {
 	return t->kind != LINK_TUN && !t->unrouted;
@@ -318,10 +320,10 @@ void backend_addr(const struct backend_input *in, bool v6, struct arena *a, stru
 		.dev = in->transport->dev[v6], .cidr = cidr_host(&in->own->half[v6].subnet.ip)};
 }
 
-/* The kernel hashes routes by protocol, scope, preferred source, metric and device, but not by
- * gateway (fib_info_hashfn). With one scope the routes to all nodes are in one chain, and each
- * insertion walks it. Scopes below RT_SCOPE_SITE (200) are free for use, and have the same effect
- * on packets as 0 (docs/design/vxlan.md). */
+/* The number of scopes over which routes are spread. The kernel hashes routes by protocol, scope,
+ * preferred source, metric and device, but not by gateway (fib_info_hashfn). With one scope the
+ * routes to all nodes are in one chain, and each insertion walks it. Scopes below RT_SCOPE_SITE
+ * (200) are free for use, and have the same effect on packets as 0 (docs/design/vxlan.md). */
 #define SCOPES 199
 
 static uint8_t scope(const struct backend_input *in, const struct cidr *subnet, bool v6)

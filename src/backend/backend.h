@@ -33,7 +33,7 @@ enum {
 
 static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
 
-/* The backend of the configurations that Loden comes with, and of a new cluster whose configuration
+/* The backend of the configurations that ship with Loden, and of a new cluster whose configuration
  * has no Backend (core/planner/default_backend.h). */
 #define BACKEND_USUAL BACKEND_VXLAN
 
@@ -42,7 +42,7 @@ static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
 
 /* What other modules need to know about the path between nodes. All zero: plain routes. */
 struct transport {
-	/* Of the overlay's links, and the name of the kernel's module; LINK_OTHER = it has none. */
+	/* The kind of the overlay's links, and the name of their module; LINK_OTHER = none. */
 	enum link_kind kind;
 	/* The link that carries each family; "" = none. Both may have the same. */
 	char link[IPV__COUNT][LINK_NAME_SIZE];
@@ -50,8 +50,8 @@ struct transport {
 	uint32_t overhead_bytes[IPV__COUNT]; /* what the overlay adds to a packet */
 	uint32_t mtu_bytes;		     /* between nodes, as configured; 0 = the uplink's */
 	uint32_t vni;
-	bool gbp;		   /* VXLAN links share a port only if they agree in this */
-	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
+	bool gbp;		   /* VXLAN links can share a port only if their GBP is the same */
+	uint8_t protocol;	   /* the IP protocol of the outer packets; 0 = there are none */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
 	const struct wg_key *psk;  /* in the configuration; NULL = none */
 	struct ip relay;    /* the public address of the node that relays; unset = none does */
@@ -82,8 +82,8 @@ struct backend_input {
 	struct reach_needs needs;	/* what probes have shown */
 	struct link_ports source_ports; /* of a new VXLAN link */
 	bool spread;			/* there are many peers: spread their routes over scopes */
-	bool key_is_taken;		/* another node has published our key first */
-	bool changes;			/* there is another transport, too */
+	bool key_is_taken;		/* another node published our WireGuard key first */
+	bool changes; /* a backend change is running, so another transport exists */
 };
 
 /* One member of BackendData: what other nodes need beside the public address. */
@@ -123,7 +123,7 @@ struct backend {
 			  struct err *err);
 	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. NULL: none. */
 	void (*want)(const struct backend_input *in, struct arena *a, struct netstate *ret);
-	/* Adds a line for each thing that an operator should know. NULL: there are none. */
+	/* Adds a condition for each thing that an operator should know. NULL: there are none. */
 	void (*conditions)(const struct netconf *net, const struct uplink *uplink,
 			   struct conditions *ret);
 };
@@ -134,8 +134,8 @@ const struct backend *backend_find(uint8_t number);
 uint8_t backend_named(const char *name, bool any_case);
 /* Returns the BackendType of a backend's leases; "" = they have none. */
 const char *backend_type(uint8_t number);
-/* Returns the backend of a lease with this BackendType, which may be NULL. Leases without one
- * cannot be told apart: they get the first backend that has such leases. */
+/* Returns the backend of a lease with this BackendType, which may be NULL. Leases without a type
+ * cannot be distinguished, so they get the first backend that is `untyped`. */
 uint8_t backend_of_type(const char *type);
 /* Returns whether the leases of two backends have the same BackendType. */
 bool backend_is_alike(uint8_t a, uint8_t b);
@@ -148,7 +148,8 @@ const char *backend_command_key(const struct netconf *net, enum command_kind kin
 void backend_choose(struct netconf *net, uint8_t number);
 /* Sets one of its keys to a number, or to a boolean. */
 void backend_configure(struct netconf *net, const struct netconf_key *key, uint32_t value);
-/* As check_conf() of its backend, which must exist; also refuses IPv6 if that has none. */
+/* Calls check_conf() of the backend, which must exist. It also refuses IPv6 for a backend that has
+ * only IPv4. */
 int backend_check_conf(const struct netconf *net, struct text *complaints);
 /* Returns the backend's name; "none" for an unknown number. */
 const char *backend_name(uint8_t number);
@@ -164,7 +165,8 @@ bool backend_is_named(const struct netconf *net, const struct lease *l);
 bool backend_is_heard(const struct netconf *net, const struct lease *l);
 /* Returns the backend and backend_vni_mark() as one number of 11 bits. */
 uint16_t backend_path(const struct netconf *net);
-/* Returns whether a node can run both transports, and tell by a lease which one reaches a peer. */
+/* Returns whether a node can run both transports at once, and can decide from a peer's lease which
+ * one reaches that peer. */
 bool backend_runs_beside(const struct netconf *net, const struct netconf *second);
 /* Returns whether a running node can also migrate from one to the other, peer by peer. */
 bool backend_moves(const struct netconf *net, const struct netconf *second);
@@ -191,7 +193,8 @@ extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backen
 
 /* Checks that transport.mtu_bytes leaves room for pod packets. Returns as check_conf() does. */
 int backend_check_mtu(const struct netconf *net, struct text *complaints);
-/* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
+/* Adds the link that carries a family, and returns it. The caller sets the attributes of its
+ * kind. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret);
 /* Adds that link's address, the first one of this node's subnet. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The extension backend: commands of the configuration make the way between nodes
+/* The extension backend: commands from the configuration set up the routes between nodes
  * (core/planner/commands.h). */
 #include "backend/backend.h"
 

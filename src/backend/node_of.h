@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BACKEND_NODE_OF_H
 #define BACKEND_NODE_OF_H
-/* The pods' networks, the peers, and which node has an address, as facts (model/health/facts.h) for
- * doctor and why. The running agent writes them (core/status/facts.c), or else
+/* Writes facts (model/health/facts.h) for doctor and why: the pod networks, the peers, and which
+ * node has an address. The running agent calls this (core/status/facts.c), or else
  * diag/os/node/pod_network.h does.
  *
  *	network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50 module vxlan
@@ -23,17 +23,19 @@
 #define NODE_OF_PEERS	   2048 /* more are not listed */
 #define NODE_OF_FACTS_SIZE (4096 + NODE_OF_PEERS * 140)
 
-/* Is it the address of the node, or of one of its pods? */
+/* Returns whether `ip` is the public address of the lease's node, or is in its pod subnet. */
 bool node_of_has(const struct lease *l, const struct ip *ip);
-/* `l` NULL = no node has the address. */
+/* Writes the fact that says which node has the address. `l` is its lease; NULL = no node has it. */
 void node_of_fact(const struct ip *ip, const struct lease *l, enum peer_state state,
 		  struct text *facts);
-/* The second transport leads to this address, not that of its network (core/change/change.h). */
+/* Writes the fact that the second transport leads to this address, instead of the main transport of
+ * its network (core/change/change.h). */
 void node_of_second(const struct ip *ip, const struct netconf *second, struct text *facts);
-/* The address that a node has in its subnet, and that answers echo requests: with an overlay the
- * first one, which its link has; else that of the pods' bridge. */
+/* Returns the address that a node has in its subnet, and that answers echo requests. With an
+ * overlay that is the first address, on the overlay link. Otherwise it is the address of the pod
+ * bridge. */
 struct ip node_of_gateway(const struct cidr *subnet, bool overlay);
-/* `own` and `uplink` may be NULL. */
+/* Writes the facts about the pod networks. `own` and `uplink` may be NULL. */
 void node_of_network(const struct netconf *net, const struct lease *own,
 		     const struct uplink *uplink, const char *bridge, struct text *facts);
 void node_of_peer(const struct lease_half *peer, struct text *facts);

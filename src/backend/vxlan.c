@@ -174,10 +174,10 @@ static bool is_overlaid(const struct side *s, size_t i)
 	return is_ok(s, i) && (!paths.direct || paths.standby);
 }
 
-/* The gateway of the route to a peer's pods. For IPv4 it is the address of the peer's subnet, as in
- * flannel. For IPv6 it is the link-local address that the kernel gives the peer's link (RFC 4291,
- * appendix A): the kernel refuses a gateway inside the subnet, onlink or not, once another route of
- * the host leads there (ip6_route_check_nh_onlink). */
+/* Returns the gateway of the route to a peer's pods. For IPv4 it is the address of the peer's
+ * subnet, as in flannel. For IPv6 it is the link-local address that the kernel gives the peer's
+ * link (RFC 4291, appendix A). The kernel would refuse an IPv6 gateway inside the subnet, even with
+ * onlink, once another route of the host leads there (ip6_route_check_nh_onlink). */
 static struct ip gateway(const struct lease_half *half)
 {
 	const uint8_t *m = half->mac.b;
@@ -187,8 +187,9 @@ static struct ip gateway(const struct lease_half *half)
 	return (struct ip){{0xfe, 0x80, [8] = m[0] ^ 2, m[1], m[2], 0xff, 0xfe, m[3], m[4], m[5]}};
 }
 
-/* Until its earlier lease expires, a node can hold two subnets with one MAC address. Their entries
- * can be equal, here and in the FDB; netstate_sort() then keeps one of them. */
+/* Adds a neighbour entry for each peer. Until its earlier lease expires, a node can have two
+ * subnets with one MAC address. Their entries can be equal, here and in the FDB; netstate_sort()
+ * then keeps one of them. */
 static void want_neighs(const struct side *s, struct arena *a, struct netstate *ret)
 {
 	struct neigh *neigh = netstate_append(ret, OBJECT_NEIGH, s->n_overlaid, a);

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The wireguard backend: packets between nodes are encrypted by the kernel.
  *
- * Each family has a link of its own, or one link carries both (Mode). A route for each peer
- * leads into the link, and the allowed addresses choose the node. flannel has one route to all of
- * Network, which cuts the node off from other machines with addresses in it.
+ * Each family has a link of its own, or one link carries both (Mode). A route for each peer leads
+ * into the link, and the allowed addresses choose the node. flannel instead has one route to the
+ * whole Network, which cuts the node off from other machines with addresses in that range.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "backend/backend.h"
 
-/* Outer IPv6 40, UDP 8, WireGuard 32. As in flannel also with IPv4, which needs 20 less. */
+/* Outer IPv6 40, UDP 8, WireGuard 32. As in flannel, IPv4 uses the same value, although it needs 20
+ * bytes less. */
 #define OVERHEAD_BYTES 80
 #define KEEPALIVE_S    25 /* routers forget a UDP flow after 30 s at the earliest */
 
@@ -78,7 +79,7 @@ static const struct netconf_key keys[] = {
 	 .values = "\"separate\", \"auto\", \"ipv4\" or \"ipv6\""},
 };
 
-/* As flannel writes it: {"PublicKey":"…","Port":51820}. It ignores the last member. */
+/* As flannel writes it: {"PublicKey":"…","Port":51820}. flannel ignores LodenLocalIP. */
 static const struct backend_member data[] = {
 	{"PublicKey", BACKEND_DATA_KEY, 0},
 	{"Port", BACKEND_DATA_PORT, 0},
@@ -204,8 +205,9 @@ static uint16_t port_of(const struct offer *offer, enum mode mode, bool v6)
 	/* With one link, flanneld publishes ListenPortV6 for IPv6, but does not listen there. */
 	if (!v6 || mode != MODE_SEPARATE)
 		return offer->half[IPV4].port;
-	/* While Mode changes, the peer may have one link. Our two have one key, so that link would
-	 * take our IPv6 link for its endpoint, and send IPv4 traffic there. */
+	/* While Mode changes, the peer may have only one link, and so only one port. Do not send
+	 * IPv6 to that port: our two links share a key, so the peer would take our IPv6 link for
+	 * its endpoint, and send IPv4 traffic there. */
 	return offer->half[IPV6].port == offer->half[IPV4].port ? 0 : offer->half[IPV6].port;
 }
 
@@ -315,7 +317,7 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 			want_relay_address(in, a, ret);
 		want_routes(in, v6, a, ret);
 	}
-	/* A handshake with another node's key would take that node's session. */
+	/* Add no peers if another node has our key: a handshake would take over its session. */
 	if (in->own && !in->key_is_taken)
 		want_peers(in, a, ret);
 }
