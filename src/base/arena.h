@@ -4,9 +4,9 @@
 /* Memory for one pass: allocate as often as needed, release everything at once.
  *
  * The caller of arena_init() owns the arena. Pure layers allocate only from an arena that they are
- * given. Without memory, or above `limit_bytes`, the program aborts: all input was checked against
- * a LIMIT_ before, so this is a bug. The supervisor restarts the agent; the routes in the kernel
- * stay, and pods keep their network.
+ * given. If memory runs out, or `limit_bytes` is exceeded, the program aborts. That is a bug,
+ * because all input is checked against a LIMIT_ first. The supervisor restarts the agent; the
+ * routes in the kernel stay, and pods keep their network.
  */
 
 #include "base/base.h"
@@ -30,12 +30,13 @@ void arena_adopt(struct arena *a, struct arena *other);
 void *arena_calloc(struct arena *a, size_t n, size_t size);
 char *arena_strdup(struct arena *a, const char *s);
 char *arena_printf(struct arena *a, const char *fmt, ...) _printf_(2, 3);
-/* The words with a blank between them. `words` ends with NULL. */
+/* Returns the words, joined by spaces. `words` ends with NULL. */
 char *arena_join(struct arena *a, char *const words[]);
 
-/* For an array that grows by one item at a time. It has *room items, of which `n` are in use; start
- * with NULL and 0. Returns `items`, or if the array is full, a copy with twice the room. A large
- * array that was allocated last grows in place; else the old one stays in the arena until reset. */
+/* Makes room for one more item in an array. The array has *room items, of which `n` are in use;
+ * start with NULL and 0. Returns `items`, or if the array is full, a copy with twice the room. A
+ * large array that was allocated last is reallocated; any other stays in the arena until its
+ * reset. */
 void *arena_room(struct arena *a, void *items, size_t n, size_t *room, size_t item_bytes);
 
 #define arena_new(a, type)	((type *)arena_calloc((a), 1, sizeof(type)))

@@ -21,7 +21,7 @@ uint64_t backoff_next_ms(struct backoff *b, uint64_t random);
 /* After a success: the next wait is the first again. */
 void backoff_reset(struct backoff *b);
 
-/* For what is repeated at an interval: `ms` ± 20 %. `random` is 64 new random bits. */
+/* Returns `ms` ± 20 %, for a periodic task. `random` is 64 new random bits. */
 uint64_t backoff_interval_ms(uint64_t ms, uint64_t random);
 
 /* The next number of a pseudo-random sequence. *state is the seed at first, and must not be 0. */

@@ -33,7 +33,8 @@
 		taken_;            \
 	})
 
-/* Is `p`, the result of an allocation. If it is NULL, the program aborts, as with an arena. */
+/* Evaluates to `p`, the result of an allocation. If it is NULL, the program aborts, as with an
+ * arena. */
 #define MUST(p)                            \
 	({                                 \
 		__auto_type made_ = (p);   \

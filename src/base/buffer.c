@@ -35,7 +35,7 @@ static char *reserve(struct buffer *b, size_t n)
 	return b->text + b->len;
 }
 
-/* Takes the `n` bytes that were written behind the text, and passes on the complete lines. */
+/* Adds the `n` bytes that were written after the text, and passes on the complete lines. */
 static void commit(struct buffer *b, size_t n)
 {
 	char *line = b->text, *from = b->text + b->len, *end = from + n;

@@ -8,8 +8,8 @@
 #define MARK_N (sizeof(MARK) - 1)
 
 /* The first four bytes show the encoding: by a byte-order mark, or by the places of NUL bytes ('0'
- * in `pattern`; 'x' is any other byte). These are known because our files begin with two ASCII
- * characters. UTF-32 comes first: its mark begins with that of UTF-16. */
+ * in `pattern`; 'x' is any other byte). The places are known because our files begin with two ASCII
+ * characters. UTF-32 comes first, because its mark begins with that of UTF-16. */
 static const struct {
 	const char *name, *mark, *pattern;
 	size_t mark_n;
@@ -91,7 +91,7 @@ static uint32_t unit_at(const unsigned char *s, size_t at)
 	return (uint32_t)s[at + little] << 8 | s[at + !little];
 }
 
-/* Half a pair of surrogates becomes three bytes that are no UTF-8, so the reader refuses it. */
+/* An unpaired surrogate becomes three bytes of invalid UTF-8, so the file's decoder refuses it. */
 void encoding_from_utf16(const char **text, size_t *n, struct arena *a)
 {
 	const unsigned char *s = (const unsigned char *)*text;

@@ -14,8 +14,9 @@
 #include "base/arena.h"
 #include "base/err.h"
 
-/* Skips a byte-order mark: moves *text and reduces *n. -EINVAL if the text is UTF-16 or UTF-32,
- * with or without a mark, or ends with a NUL byte; the error names the encoding and the remedy. */
+/* Skips a UTF-8 byte-order mark, by advancing *text and reducing *n. Returns -EINVAL if the text is
+ * UTF-16 or UTF-32, with or without a mark, or ends with a NUL byte. The error names the encoding
+ * and the fix. */
 int encoding_utf8(const char **text, size_t *n, struct err *err);
 
 /* For files that kubectl reads, too: if the text is UTF-16 with a mark, replaces it with UTF-8. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BASE_INDEX_H
 #define BASE_INDEX_H
-/* Finds the numbers that were added with a hash. The caller compares what they stand for: other
- * keys may have the same hash.
+/* A hash index: it maps a hash to the numbers that were added with that hash. Different keys may
+ * have the same hash, so the caller must compare the keys that the numbers stand for.
  *
  *	for (struct index_walk w = index_walk(ix, hash); index_next(&w, &i);)
  */
@@ -25,12 +25,12 @@ struct index_walk {
 };
 
 void index_add(struct index *ix, uint64_t hash, size_t number);
-/* It must have been added. */
+/* Removes a number, which must have been added with this hash. */
 void index_remove(struct index *ix, uint64_t hash, size_t number);
 void index_fini(struct index *ix);
 
-/* A hash for keys that tenants choose. They cannot aim at one slot without knowing the seed, which
- * a program sets once, before it has any index. */
+/* Hashes a key that tenants may choose. They cannot force collisions without the seed. A program
+ * sets the seed once with index_seed(), before it has any index. */
 uint64_t index_hash(uint64_t before, const void *bytes, size_t n);
 void index_seed(uint64_t seed);
 

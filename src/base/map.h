@@ -3,9 +3,9 @@
 #define BASE_MAP_H
 /* A hash map of records that begin with their key. All records of a map have the same size.
  *
- * They lie in an array without gaps: a new one is appended, and the last one takes the place of one
- * that is removed. So pointers are valid until the next change, and a walk from the end may be
- * interrupted by changes without missing a record that stays.
+ * The records are stored in an array without gaps. A new record is appended, and the last record
+ * takes the place of a removed one. So pointers are valid only until the next change. A walk from
+ * the end misses no remaining record, even if the map changes during the walk.
  */
 
 #include "base/index.h"
@@ -27,7 +27,7 @@ void *map_find(const struct map *m, const void *key);
 void *map_get(struct map *m, const void *key, size_t key_bytes, size_t record_bytes);
 void map_remove(struct map *m, void *record);
 
-/* The same, for a key that is used in several maps. `hash` is its map_hash(). */
+/* Variants for a key that is used in several maps. `hash` is its map_hash(). */
 void *map_find_hashed(const struct map *m, const void *key, uint64_t hash);
 /* The key must be new. The caller fills the record. */
 void *map_add_hashed(struct map *m, uint64_t hash, size_t key_bytes, size_t record_bytes);
@@ -38,7 +38,7 @@ static inline uint64_t map_hash(const void *key, size_t key_bytes)
 	return index_hash(0, key, key_bytes);
 }
 
-/* Makes a search for the key faster that follows soon. */
+/* Prefetches the key's slot, to speed up a search that follows soon. */
 void map_prefetch(const struct map *m, const void *key);
 
 #define MAP_GET(m, type, key) ((type *)map_get(m, key, sizeof(*(key)), sizeof(type)))

@@ -108,9 +108,9 @@ static bool may_be_invisible(const unsigned char *s)
 	}
 }
 
-/* Outside ASCII the check is coarse. It refuses the controls and blanks of Latin-1, all of General
- * Punctuation, because some of it is invisible or changes the direction of the line, the
- * ideographic space, and what begins like the byte-order mark. */
+/* Outside ASCII the check is coarse. It refuses the controls and spaces of Latin-1, the ideographic
+ * space, and characters that begin like the byte-order mark. It also refuses all of General
+ * Punctuation, because some of that is invisible or changes the direction of the line. */
 size_t text_plain_len(const char *text)
 {
 	const unsigned char *s = (const unsigned char *)text;

@@ -21,7 +21,7 @@ struct text text_more(char *buf, size_t size_bytes);
 
 void text_add(struct text *t, const char *fmt, ...) _printf_(2, 3);
 
-/* Appends the lines with an indent, which in the first one holds the label. */
+/* Appends the lines, each indented by `indent` columns. The label fills the first line's indent. */
 void text_add_lines(struct text *t, int indent, const char *label, const char *lines);
 
 /* Appends a duration: "3.5 s", "7 min", "2 h 5 min", "12 d 3 h". */
@@ -38,12 +38,12 @@ const char *text_time(char buf[TEXT_TIME_SIZE], int64_t unix_s);
  * another log line or move the cursor of a terminal. */
 void text_add_escaped(struct text *t, const char *s, size_t n);
 
-/* For paths and other values in which letters of all languages are normal: appends `s` unchanged,
- * or if it is empty or contains blanks or characters to escape, in quotes and escaped. */
+/* Appends a path or another value that may contain non-ASCII letters. `s` is quoted and escaped
+ * only if it is empty, or contains spaces or characters that need escaping. */
 void text_add_value(struct text *t, const char *s);
 
-/* Appends `s` as one word for a shell: whoever pastes it gets these bytes, and runs nothing. What a
- * terminal cannot show is written for printf(1). */
+/* Appends `s` quoted as one shell word. Pasting it into a shell gives exactly these bytes, and runs
+ * no command from them. Bytes that a terminal cannot show are written as escapes for printf(1). */
 void text_add_shell(struct text *t, const char *s);
 
 /* Returns the length of the character at `text` if it can be shown as it is. 0 = a blank, a quote,
@@ -60,7 +60,8 @@ size_t text_visible_len(const char *text);
 #define TEXT_SHOWN_SIZE 300
 #define TEXT_VALUE(s)	text_shown((char[TEXT_SHOWN_SIZE]){0}, (s), text_add_value)
 #define TEXT_ESCAPED(s) text_shown((char[TEXT_SHOWN_SIZE]){0}, (s), text_add_escaped_whole)
-/* For a name in a command. Half a name would be another name, so a long one becomes NAME. */
+/* Quotes a name for a shell command. A name that is too long becomes NAME, because a cut name could
+ * mean something else. */
 #define TEXT_SHELL(s)	text_shell((char[TEXT_SHOWN_SIZE]){0}, (s))
 
 const char *text_shell(char buf[TEXT_SHOWN_SIZE], const char *s);
@@ -97,8 +98,8 @@ bool text_copy(char *dst, size_t size_bytes, const char *s);
 
 /* Returns how many edits turn the `n` bytes at `name` into `meant`: insertions, deletions,
  * substitutions, or swaps of two characters. Ignores case, and the difference between '-' and '_'.
- * SIZE_MAX = the two are not similar: with more than a third of the characters wrong it would be a
- * guess. */
+ * Returns SIZE_MAX if more than a third of the characters are wrong, because a suggestion would
+ * then be a guess. */
 size_t text_distance(const char *name, size_t n, const char *meant);
 
 #endif
