@@ -36,7 +36,8 @@ static unsigned known(const struct address_hints *hints, const struct ip *ip)
 	return 0;
 }
 
-/* Each criterion decides only if all before it are equal. */
+/* Returns a rank for the address; higher is better. A criterion decides only if all earlier ones
+ * are equal. */
 static unsigned rank(const struct iface_addr *a, const struct address_hints *hints)
 {
 	const struct ip *ip = &a->cidr.ip;
@@ -47,7 +48,7 @@ static unsigned rank(const struct iface_addr *a, const struct address_hints *hin
 	       (a->temporary ? 0 : 1u << 0);
 }
 
-/* Was an address with a network of its own in use until now, and does `fits` accept it? */
+/* Returns whether the address in use until now has a network prefix, and `fits` accepts it. */
 static bool last_fits(const struct address_hints *hints, address_fits_fn *fits, void *arg)
 {
 	return is_inside(&hints->last, &hints->last.ip) && fits(arg, &hints->last.ip);

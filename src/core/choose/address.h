@@ -30,9 +30,9 @@ struct address_hints {
 
 typedef bool address_fits_fn(void *arg, const struct ip *ip);
 
-/* NULL: the link has no suitable address of this family. Only addresses that `fits` accepts are
- * suitable; NULL = all. A virtual address is chosen if it is the only one that `fits` accepts,
- * but not in place of the node's own address while that is gone. */
+/* Returns the best address of this family; NULL = the link has no suitable one. Only addresses that
+ * `fits` accepts are suitable; `fits` may be NULL. A virtual address is chosen only if `fits`
+ * accepts no other, and never while the node's own address is temporarily gone. */
 const struct iface_addr *address_choose(const struct iface *link, bool v4,
 					const struct address_hints *hints, address_fits_fn *fits,
 					void *arg);

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CHOOSE_MTU_H
 #define CORE_CHOOSE_MTU_H
-/* How large a packet to another node may be.
+/* Computes the largest size of a packet to another node.
  *
- * It depends only on the host's links and routes. A new peer does not change it, nor does the path
- * MTU that the kernel learns: running pods keep the MTU that they got at their start.
+ * The result depends only on the host's links and routes. Neither a new peer nor a path MTU that
+ * the kernel learns changes it, because running pods keep the MTU that they got at their start.
  *
- * It is the MTU of the link with the node's address, or less if a route through that link has a
- * smaller one: the route to the node's own network, or the default route. If no packet leaves by
- * that link (lo or a dummy link, on nodes with BGP), the widest route decides: the smallest MTU of
- * all its links.
+ * It is the MTU of the link with the node's address. A smaller MTU on that link's default route, or
+ * on its route to the node's own network, lowers it. On nodes with BGP, the address may be on lo or
+ * a dummy link, by which no packet leaves. Then the result is the smallest MTU among the links of
+ * the route with the shortest prefix.
  */
 
 #include "model/uplink.h"

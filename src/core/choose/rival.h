@@ -12,16 +12,16 @@
 
 #define RIVAL_RETRY_MS 300000
 
-/* Zero is ready to use. */
+/* A zeroed struct is ready to use. */
 struct rival {
 	struct ip ours, theirs;
 	bool is_published; /* the Node has `theirs` now */
 	bool is_proven;
-	unsigned n_found;  /* in quick succession */
+	unsigned n_found;  /* how often `theirs` was found in quick succession */
 	uint64_t found_ms; /* the last time */
 };
 
-/* Takes note of the Node's address. Call it for each version of the Node, and when `ours`
+/* Records the address that the Node has. Call it for each version of the Node, and when `ours`
  * changes. */
 void rival_see(struct rival *r, const struct ip *published, uint64_t now_ms);
 /* Returns the time until which this agent must not write to the Node; 0 = it may write. */

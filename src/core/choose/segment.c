@@ -3,13 +3,14 @@
 
 #include <string.h>
 
-/* A link-local or multicast network: every link has one, and no peer publishes such an address. */
+/* Returns whether this is an IPv6 link-local or multicast network. Every link has one, and no peer
+ * publishes such an address. */
 static bool is_nobodys(const struct cidr *dst)
 {
 	return !ip_is_v4(&dst->ip) && dst->len > 0 && !ip_is_global_unicast(&dst->ip);
 }
 
-/* Does the kernel use this route for its destination? */
+/* Returns whether the kernel uses route `i` for its destination. */
 static bool is_in_force(const struct ifaces *f, size_t i)
 {
 	const struct host_route *r = &f->routes[i];
@@ -24,7 +25,7 @@ static bool is_in_force(const struct ifaces *f, size_t i)
 	return true;
 }
 
-/* The narrowest route that has all of `dst`; s->n = none. */
+/* Returns the index of the most specific route that covers `dst`; s->n = none. */
 static size_t find(const struct segment *s, const struct cidr *dst)
 {
 	size_t i = 0;
@@ -34,7 +35,8 @@ static size_t find(const struct segment *s, const struct cidr *dst)
 	return i;
 }
 
-/* Keeps the longest prefix first. The first route to a destination decides `on_link`. */
+/* Inserts a route, sorted by longest prefix first. The first route that is added for a destination
+ * decides `on_link`. */
 static void add(struct segment *s, const struct cidr *dst, bool on_link, bool has_near)
 {
 	size_t at = 0;
@@ -73,7 +75,8 @@ static bool says_near(const struct host_route *r, const struct iface *link)
 				: r->on_link;
 }
 
-/* What is not in table main changes nothing of what that table says, until the kernel is asked. */
+/* Adds a destination from another table or from a rule. Until the kernel is queried, it inherits
+ * `on_link` from the route that covers it. With `of_pods` it is always on-link. */
 static void add_other(struct segment *s, const struct cidr *dst, bool has_near)
 {
 	const size_t outer = find(s, dst);
@@ -81,7 +84,8 @@ static void add_other(struct segment *s, const struct cidr *dst, bool has_near)
 	add(s, dst, s->of_pods || (outer < s->n && s->routes[outer].on_link), has_near);
 }
 
-/* A narrower route inside the near ones leads elsewhere. */
+/* Adds the routes that lie inside a destination with `has_near`. They lead elsewhere, so they are
+ * not on-link. */
 static void add_narrower(struct segment *s, const struct ifaces *f)
 {
 	for (size_t i = 0; i < f->n_routes && !s->cut; i++) {

@@ -23,10 +23,10 @@ void self_prefer(const struct self *s, const struct ifaces *ifaces, struct uplin
 		const struct ip known[ADDRESS_KNOWN_MAX] = {
 			last, s->hints.published[v6], s->saved.half[v6].public_ip,
 			ifaces->tunnel
-				[v6], /* our link of the overlay, or flannel's, sends from it */
+				[v6], /* the source address of our overlay link, or flannel's */
 		};
 
-		/* An address at the Node wins over the flag, as with flannel. */
+		/* An address in the Node's annotation overrides the flag, as in flannel. */
 		if (ip_is_set(&s->hints.given[v6]))
 			p->public_ip[v6] = s->hints.given[v6];
 		for (size_t i = 0; i < ADDRESS_KNOWN_MAX; i++) {

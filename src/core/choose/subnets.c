@@ -32,8 +32,8 @@ static bool wants6(const struct subnets_input *in)
 	return in->net->enabled[IPV6] && ip_is_set(&in->public_ip[IPV6]);
 }
 
-/* Does the key fit the configuration? It may lack IPv6 if we have no IPv6 address now, or if it is
- * a reservation. */
+/* Returns whether the key fits the configuration. It may have no IPv6 subnet if this node has no
+ * IPv6 address now, or if the key is a reservation. */
 static bool fits(const struct subnets_input *in, const struct subnets_entry *e)
 {
 	if (!fits_net(in->net, &e->lease.half[IPV4].subnet, false))
@@ -49,8 +49,9 @@ static bool has_our_address(const struct subnets_input *in, size_t i)
 	       ip_eq(&in->entries[i].lease.half[IPV4].public_ip, &in->public_ip[IPV4]);
 }
 
-/* Every agent writes under an etcd lease of its own. So that proves who wrote a key last, even if
- * the node's address has changed since. A MAC does not: machines with one address share it. */
+/* Returns whether this node wrote the key last. Every agent writes under its own etcd lease, so the
+ * lease id proves that even after an address change. A MAC address would not, because machines with
+ * the same IP address share it. */
 static bool is_written_by_us(const struct subnets_input *in, size_t i)
 {
 	const struct subnets_entry *e = &in->entries[i];
@@ -87,7 +88,8 @@ static void reuse(const struct subnets_input *in, size_t i, struct subnets_choic
 	ret->reservation = in->entries[i].reservation;
 }
 
-/* A new key in place of entry `i`: the same IPv4 subnet, with another IPv6 subnet or none. */
+/* Replaces entry `i` with a new key that has the same IPv4 subnet, and another IPv6 subnet or
+ * none. */
 static void exchange(const struct subnets_input *in, size_t i, struct subnets_choice *ret)
 {
 	ret->verdict = SUBNETS_CREATE;
@@ -96,7 +98,8 @@ static void exchange(const struct subnets_input *in, size_t i, struct subnets_ch
 	ret->stale = i;
 }
 
-/* Does our entry lack an IPv6 subnet that we can have, or has it another one than pods use? */
+/* Returns whether the lease needs a new IPv6 subnet: it has none although this node could use one,
+ * or it has another one than the pods use. */
 static bool lacks6(const struct subnets_input *in, const struct lease *l)
 {
 	if (!wants6(in))
@@ -105,7 +108,7 @@ static bool lacks6(const struct subnets_input *in, const struct lease *l)
 	       (cidr_is_set(&in->held[IPV6]) && !cidr_eq(&l->half[IPV6].subnet, &in->held[IPV6]));
 }
 
-/* Pods use `held`, so it must be this subnet. */
+/* Decides what to do when pods use the subnet `held`, so that no other one can be chosen. */
 static void choose_held(const struct subnets_input *in, struct subnets_choice *ret)
 {
 	size_t holder = find_holder(in, &in->held[IPV4], NO_ENTRY);
@@ -148,9 +151,9 @@ static void choose_held(const struct subnets_input *in, struct subnets_choice *r
 		 cidr_format(&l->half[IPV4].subnet, other));
 }
 
-/* Looks for a lease of this node. If several fit, it is the previous one. One that
- * does not fit is deleted, unless it is a reservation; if its IPv4 subnet fits, the new key
- * has the same. */
+/* Chooses an existing lease of this node, and returns false if there is none. Of several that fit,
+ * it prefers the previous one. A lease that does not fit is deleted, unless it is a reservation. If
+ * its IPv4 subnet fits, the new key keeps that subnet. */
 static bool choose_ours(const struct subnets_input *in, struct subnets_choice *ret)
 {
 	char subnet[CIDR_STRLEN], subnet6[CIDR_STRLEN], ip[IP_STRLEN];
@@ -228,7 +231,8 @@ static struct u128 to_number(const struct ip *ip)
 	return value;
 }
 
-/* The index of the subnet with this address, which is not below the pool. It may be beyond it. */
+/* Returns the index of the subnet with this address. The address must not be below the pool, but
+ * may be above it. */
 static struct u128 index_of(const struct pool *p, const struct ip *ip)
 {
 	return u128_shift_right(u128_sub(to_number(ip), p->min), p->shift);
@@ -310,7 +314,7 @@ static void mark_cidr(const struct pool *p, struct window *w, const struct cidr 
 		mark_range(p, w, &masked.ip, &last);
 }
 
-/* A subnet with the address of a node would draw that node's packets. */
+/* Marks the subnet that contains a node's address. Leasing it would divert that node's packets. */
 static void mark_ip(const struct pool *p, struct window *w, const struct ip *ip)
 {
 	if (ip_is_set(ip) && ip_is_v4(ip) != p->v6)
@@ -381,8 +385,9 @@ static void choose_new(const struct subnets_input *in, size_t stale, struct subn
 	ret->verdict = cidr_is_set(&ret->subnet[IPV4]) ? SUBNETS_CREATE : SUBNETS_FULL;
 }
 
-/* The IPv6 subnet with the number of this IPv4 subnet; unset = it is not free. A key has both. So
- * two nodes that choose one subnet at the same time want the same key, and only one gets it. */
+/* Returns the IPv6 subnet with the same index as this IPv4 subnet; unset = it is not free. A key
+ * has both subnets. So two nodes that choose the same subnet at once want the same key, and only
+ * one of them gets it. */
 static struct cidr twin_of(const struct subnets_input *in, const struct cidr *subnet, size_t stale)
 {
 	const struct pool p4 = pool_of(in->net, false), p = pool_of(in->net, true);
@@ -425,7 +430,7 @@ static void choose6(const struct subnets_input *in, struct subnets_choice *ret)
 	}
 }
 
-/* Is the new key the same as the old one? Then nothing is gained by an exchange. */
+/* Returns whether the new key equals the old one, so that an exchange is useless. */
 static bool is_same_key(const struct lease *l, const struct subnets_choice *c)
 {
 	return cidr_eq(&l->half[IPV4].subnet, &c->subnet[IPV4]) &&

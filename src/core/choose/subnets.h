@@ -3,9 +3,10 @@
 #define CORE_CHOOSE_SUBNETS_H
 /* Chooses the subnet to lease in etcd, as flannel does (docs/design/flannel.md).
  *
- * The differences: a reservation, which is a key without TTL, is never deleted and stays a
- * reservation; a subnet that pods use is never exchanged for another one; a subnet never contains
- * the address of a node. If another node is faster, the caller tries again.
+ * There are three differences. A reservation, which is a key without TTL, is never deleted and
+ * stays a reservation. A subnet that pods use is never exchanged for another one. A subnet never
+ * contains the address of a node. If another node takes the chosen subnet first, the caller tries
+ * again.
  *
  * A key has an IPv4 subnet, and an IPv6 subnet only if the node has an IPv6 address: flannel cannot
  * read a key with an IPv6 subnet and without PublicIPv6. When the node gets an IPv6 address, it
@@ -27,7 +28,7 @@ struct subnets_input {
 	const struct subnets_entry *entries; /* all, also of other backends */
 	size_t n_entries;
 	struct ip public_ip[IPV__COUNT]; /* IPv6 unset: choose no IPv6 subnet */
-	/* Subnets that running pods use, so no other can be chosen; unset = none. */
+	/* The subnets that running pods use. If one is set, no other subnet can be chosen. */
 	struct cidr held[IPV__COUNT];
 	struct cidr previous[IPV__COUNT]; /* preferred if free, from subnet.env; unset = none */
 	int64_t previous_etcd_lease_id;	  /* that this node held before; 0 = unknown */

@@ -438,7 +438,7 @@ static bool try_kept(struct lookup *l, const struct iface *kept)
 	};
 
 	if (!complete(&attempt)) {
-		if (l->routed) /* else the routes have given a reason */
+		if (l->routed) /* otherwise `why` already has the reason why the routes failed */
 			text_add(l->why, "%s", why);
 		return false;
 	}

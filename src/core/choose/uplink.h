@@ -8,9 +8,10 @@
  * default route. Interfaces of the pods' network, ports of bridges and bonds, and interfaces that
  * are down are never chosen, and default routes through them are ignored.
  *
- * Routes change while an agent runs, for example with a VPN. So where routes decide, `stay` comes
- * before them and `last` after them, if that interface has its carrier and its address. At a
- * start, the interface with a `known` address takes the place of `last`.
+ * Routes change while an agent runs, for example with a VPN. So where routes decide, the order of
+ * preference is `stay`, the routes, and `last`. `stay` and `last` count only while their interface
+ * has its carrier and its address. At startup, the interface with a `known` address takes the place
+ * of `last`.
  */
 
 #include "base/err.h"
@@ -40,12 +41,13 @@ struct uplink_flags {
 	bool no_overlay;     /* only direct routes lead to other nodes */
 };
 
-/* One interface carries both families. If none has both, it is one with IPv4, else
- * one with IPv6. */
+/* The outcomes of uplink_choose(). One interface carries both IP families. If no interface has
+ * both, one with IPv4 is chosen, or else one with IPv6. */
 enum {
 	/* There is no suitable interface. `err` says what was looked for, and what there is. */
 	UPLINK_NONE = 1,
-	/* It has only one family. `err` says why it lacks the other. */
+	/* The chosen interface has only one IP family. `err` says why it does not have the
+	 * other. */
 	UPLINK_HALF = 2,
 };
 
