@@ -9,8 +9,9 @@
 #define HASH_BYTES	   6
 #define TICK_NS		   64
 #define QUEUE_PER_SECOND   40 /* a queue holds what is sent in 25 ms, as the reference plugin's */
-/* Runtimes ask for bursts of 512 MB (containerd) and 4 GB (CRI-O). The reference plugin lets as
- * much wait in the queue, and anybody who sends to the pod could fill the host's memory with it. */
+/* Limits how much of a burst may wait in the queue. Runtimes request bursts of 512 MB (containerd)
+ * and 4 GB (CRI-O). The reference plugin queues that much, so anybody who sends to the pod could
+ * fill the host's memory. */
 #define LIMIT_QUEUED_BURST (1u << 20)
 
 void bandwidth_ifb(const char *network, const char *container_id, struct bandwidth_ifb *ret)
@@ -24,7 +25,7 @@ void bandwidth_ifb(const char *network, const char *container_id, struct bandwid
 	text_add(&name, BANDWIDTH_IFB_PREFIX);
 	for (size_t i = 0; i < HASH_BYTES; i++)
 		text_add(&name, "%02x", sum[i]);
-	ret->mac.b[0] = 0x02; /* chosen locally */
+	ret->mac.b[0] = 0x02; /* locally administered */
 	memcpy(ret->mac.b + 1, sum, sizeof(ret->mac.b) - 1);
 	text_add(&alias, "loden:%s/%s", network, container_id);
 }
@@ -44,7 +45,7 @@ struct shaper bandwidth_shaper(uint64_t rate_bits, uint64_t burst_bits)
 
 bool bandwidth_same_burst(const struct shaper *s, uint32_t ticks)
 {
-	/* Less than 2^62. */
+	/* The product is less than 2^62, so it cannot overflow. */
 	const uint64_t want = s->burst_bytes * UINT64_C(1000000000) / s->rate_bytes / TICK_NS;
 	const uint32_t tolerance = 1 + (uint32_t)(want >> 30); /* the kernel's factor has 31 bits */
 

@@ -5,8 +5,8 @@
  *
  * The host's end of the pod's veth pair sends to the pod, so a shaper there limits what the pod
  * receives. What the pod sends is redirected to a link of type ifb, and a shaper limits that. DEL
- * finds the ifb by its name, which is the reference plugin's. GC finds all of a network by their
- * alias.
+ * finds the ifb by its name, which is the reference plugin's. GC finds all ifbs of a network by
+ * their alias.
  */
 
 #include "model/link.h"
@@ -25,8 +25,8 @@ void bandwidth_ifb(const char *network, const char *container_id, struct bandwid
 
 /* The shaper for a rate and a burst in bits. The burst must be less than 4 GB. */
 struct shaper bandwidth_shaper(uint64_t rate_bits, uint64_t burst_bits);
-/* The burst as the kernel returns it: the time that it takes, in units of 64 ns, modulo 2^32. May
- * the kernel have rounded that of `s` to `ticks`? */
+/* Returns whether `ticks` is the burst of `s`, apart from the kernel's rounding. The kernel reports
+ * a burst as the time that sending it takes, in units of 64 ns, modulo 2^32. */
 bool bandwidth_same_burst(const struct shaper *s, uint32_t ticks);
 
 #endif

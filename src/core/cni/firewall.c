@@ -34,7 +34,7 @@ bool firewall_policy_parse(const char *name, enum firewall_policy *ret)
 
 /* ---- what is wanted ---- */
 
-/* With a counter, as iptables writes it. */
+/* Adds a rule, with a counter as iptables would write it. */
 static void add(struct nft_rules *to, const char *chain, struct nft_rule rule, struct arena *a)
 {
 	rule.counter = true;
@@ -45,7 +45,8 @@ static void add(struct nft_rules *to, const char *chain, struct nft_rule rule, s
 #define JUMP(to, why) .action = NFT_DO_JUMP, .chain = (to), .comment = (why)
 #define DROP(why)     .action = NFT_DO_DROP, .comment = (why)
 
-/* The rules that all pods need, or all of a bridge. Each is put in front of the earlier ones. */
+/* Lists the rules that all pods share, or all pods of a bridge. Each is inserted before the earlier
+ * ones. */
 static struct nft_rules list_shared(const struct firewall_pod *pod, struct arena *a)
 {
 	const char *why = pod->policy == FIREWALL_ISOLATED ? COMMENT " (ingressPolicy: isolated)"
@@ -69,7 +70,7 @@ static struct nft_rules list_shared(const struct firewall_pod *pod, struct arena
 	return l;
 }
 
-/* Two for each address. */
+/* Adds two accept rules for each of the pod's addresses. */
 static void add_accepts(const struct firewall_pod *pod, struct nft_rules *to, struct arena *a)
 {
 	const struct nft_match established = {.test = NFT_TEST_XT_ESTABLISHED};
@@ -90,7 +91,7 @@ static void add_accepts(const struct firewall_pod *pod, struct nft_rules *to, st
 
 /* ---- what is there ---- */
 
-/* The one host that the rule asks for as source, or as destination; unset = none. */
+/* Returns the single host that the rule matches as source, or as destination; unset = none. */
 static struct cidr host_of(const struct nft_rule *r, bool source)
 {
 	for (size_t i = 0; i < r->n_matches * 2; i++) {
@@ -111,8 +112,8 @@ static bool is_accept(const struct nft_listed *have)
 	return strcmp(have->chain, PODS) == 0 && have->rule.action == NFT_DO_ACCEPT;
 }
 
-/* An accept is known by its address: the reference's has no comment, and nft may have translated
- * the rest. */
+/* Returns whether `have` is the wanted rule. Accept rules are compared only by their address: the
+ * reference plugin's have no comment, and nft may have translated their other matches. */
 static bool is_same(const struct nft_listed *want, const struct nft_listed *have)
 {
 	const bool source = want->rule.n_matches == 1;
@@ -132,7 +133,7 @@ static bool find(const struct nft_rules *have, const struct nft_listed *want)
 	return false;
 }
 
-/* Is it about one of these addresses? */
+/* Returns whether the rule's source or destination is one of these addresses. */
 static bool is_about(const struct nft_listed *have, const struct cidr *addrs, size_t n)
 {
 	const struct cidr from = host_of(&have->rule, true), to = host_of(&have->rule, false);
@@ -165,7 +166,7 @@ static void add_gone(struct firewall_change *ret, const struct nft_listed *r)
 	const struct cidr from = host_of(&r->rule, true);
 
 	ret->gone[ret->n_gone++] = r->rule.handle;
-	if (cidr_is_set(&from)) /* the other rule of the pair has it, too */
+	if (cidr_is_set(&from)) /* the pair's other rule has the same address */
 		ret->addrs[ret->n_addrs++] = from;
 }
 
@@ -189,7 +190,7 @@ void firewall_plan_add(const struct firewall_pod *pod, const struct nft_rules *h
 	add_accepts(pod, &ret->add, a);
 }
 
-/* Has another attachment got the address since? */
+/* Returns whether another attachment has this address now. */
 static bool is_taken(const struct nft_rules *have, const char *key, const struct cidr *addr)
 {
 	for (size_t i = 0; i < have->n; i++) {

@@ -12,18 +12,18 @@
  *				from the bridge to others: jump CNI-ISOLATION-STAGE-2
  *	CNI-ISOLATION-STAGE-2	to the bridge: drop
  *
- * The chains are those of the reference plugin, which may use them at the same time. The accepts
- * stand in the chain that may drop: an accept in another table would not overrule it. Their comment
- * names the attachment (core/cni/owner.h). DEL deletes them; all other rules stay, because other
- * pods need them.
+ * The chains are those of the reference plugin, which may use them at the same time. The accept
+ * rules are in the same table as the chain that may drop, because an accept in another table would
+ * not overrule the drop. Their comment names the attachment (core/cni/owner.h). DEL deletes the
+ * accept rules; all other rules stay, because other pods need them.
  */
 
 #include "base/arena.h"
 #include "core/cni/plan.h"
 #include "model/firewall/nft.h"
 
-/* The chains to read before planning: for DEL and GC the first, without an ingress policy the first
- * two, with one all. */
+/* The chains to read before planning. DEL and GC need only the first. Other verbs need the first
+ * two, or all of them with an ingress policy. */
 #define FIREWALL_CHAINS 4
 extern const char *const firewall_chains[FIREWALL_CHAINS];
 
@@ -39,7 +39,7 @@ bool firewall_policy_parse(const char *name, enum firewall_policy *ret);
 
 struct firewall_pod {
 	const char *key, *comment; /* of core/cni/owner.h */
-	const struct cidr *addrs;  /* of one family: all that is known */
+	const struct cidr *addrs;  /* all known addresses of one IP family */
 	size_t n_addrs;
 	const char *admin_chain;
 	enum firewall_policy policy;
@@ -47,10 +47,10 @@ struct firewall_pod {
 };
 
 struct firewall_change {
-	struct nft_rules add; /* in this order; accepts go last into their chain, others first */
+	struct nft_rules add; /* in this order; accepts are appended, other rules are prepended */
 	uint64_t *gone;	      /* handles of rules in CNI-FORWARD */
 	size_t n_gone;
-	bool shared; /* `add` has rules that other pods need, too: nobody else may add them now */
+	bool shared; /* `add` has rules that all pods share; nobody else may add them meanwhile */
 	struct cidr *addrs; /* DEL and GC: what the attachments had, as single addresses */
 	size_t n_addrs;
 };
@@ -58,7 +58,7 @@ struct firewall_change {
 /* For ADD. Replaces rules of the same attachment, and of earlier ones with the same address. */
 void firewall_plan_add(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
-/* For DEL. By the addresses in `pod`, it also deletes rules of the reference plugin. */
+/* For DEL. It also deletes the reference plugin's rules for the addresses in `pod`. */
 void firewall_plan_del(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
 /* For GC: deletes the rules of a network's attachments that are not among `keys`. */

@@ -20,12 +20,13 @@
  *	    [2] iifname @guarded ip daddr 127.0.0.0/8 drop
  *	}
  *
- * Rule [1] is there while a port is only for such an address, which other hosts could send to. A
- * rule [2] is there while its set has elements.
+ * Rule [1] exists while a port is bound to a loopback address, because other hosts could send to
+ * that address. A rule [2] exists while its set has elements.
  *
- * The plugin of release 0.2.0 keeps a table that has as many rules as its own: 7, or 6 for IPv6.
- * Else it replaces the rules of these chains. Its agent copies the last rule of prerouting into
- * output. So a table must not have another chain, and without the guard no 7 rules.
+ * The plugin of release 0.2.0 keeps a table that has as many rules as it would write: 7, or 6 for
+ * IPv6. Otherwise it replaces the rules of these chains. The agent of 0.2.0 copies the last rule of
+ * prerouting into output. So a table must not have any other chain, and it must not have 7 rules
+ * unless one is the rule in the chain loopback.
  */
 
 #include "model/hostport.h"
@@ -38,11 +39,11 @@ struct hostport_table hostport_rules_table(const struct hostport_conditions *c, 
 /* Learns `entry` and `guards_all` from one of the table's rules. */
 void hostport_rules_learn(struct hostport_table *t, const char *chain, const struct nft_rule *rule,
 			  struct arena *a);
-/* The chains that the table needs; returns how many. Those with conditions are left out if these
- * are not known. A chain comes before those that jump to it. */
+/* Lists the chains that the table needs, and returns their number. The chains with conditions are
+ * omitted if the conditions are unknown. A chain comes before those that jump to it. */
 size_t hostport_rules_chains(const struct hostport_table *t, struct arena *a,
 			     struct nft_chain ret[HOSTPORT_RULES_CHAINS]);
-/* Has t->rules exactly the rules of this chain? */
+/* Returns whether t->rules has exactly the rules of `c` in that chain. */
 bool hostport_rules_stand(const struct hostport_table *t, const struct nft_chain *c);
 
 #endif

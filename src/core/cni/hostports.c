@@ -45,8 +45,9 @@ struct hostports hostports_want(const struct portmap_conf *c, const struct ip *p
 		p.pod_port = port->pod;
 		hostport_add(&want, &p, a);
 	}
-	/* Without masquerading, the pod would answer itself, answers to 127.0.0.1 would stay in the
-	 * pod, and those to a neighbour would come from the wrong address. */
+	/* Add the elements for masquerading. Without them, the pod would reply to itself, its
+	 * replies to 127.0.0.1 would stay in the pod, and its replies to a neighbour would have the
+	 * wrong source address. */
 	p = base;
 	if (want.n && c->snat && c->masquerade_all) {
 		p.set = HOSTPORT_MASQUERADE;
@@ -79,7 +80,7 @@ void hostports_drop(struct hostport_table *t, const char *key, const char *const
 	t->elements = rest;
 }
 
-/* `new` is all that the set has from now on. */
+/* Replaces all elements of `set` with `new`. */
 static void replace(struct hostport_table *t, enum hostport_set set, struct hostports *new,
 		    struct arena *a)
 {
@@ -141,8 +142,8 @@ struct hostport hostports_own_guard(const char *link)
 	return p;
 }
 
-/* The guards of all links whose route_localnet Loden has set, or is about to. Release 0.2.0 has not
- * noted that: its pods' links count. */
+/* Returns the guards of all links whose route_localnet Loden has set, or is about to set. Release
+ * 0.2.0 did not record that, so with its tables the links of all their pods count. */
 static struct hostports find_own(const struct hostport_table *tables, size_t n_tables,
 				 const struct hostports_route *routes, size_t n_routes,
 				 struct arena *a)
@@ -170,8 +171,8 @@ static struct hostports find_own(const struct hostport_table *tables, size_t n_t
 	return own;
 }
 
-/* Adds the guard that element `p` needs on the link of `r`. The route of a pod that is gone may
- * lead anywhere, so a gateway's link gets no new one. */
+/* Adds the guard that element `p` needs on the link of `r`. A link that reaches the pod through a
+ * gateway gets no new guard, because the route to a pod that is gone may lead anywhere. */
 static void add_guard(const struct hostport_table *t, const struct hostport *p,
 		      const struct hostports_route *r, const struct hostports *own,
 		      struct hostports *to, struct arena *a)

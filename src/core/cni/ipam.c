@@ -223,8 +223,8 @@ static int choose_wanted(const struct ipam_set *s, const struct ipam_facts *f, s
 	return 0;
 }
 
-/* The next address of the set: after the last one of a range comes the first one of
- * the next range. */
+/* Returns the next address of the set. After the end of a range comes the start of the next
+ * range. */
 static struct ip next_in_ring(const struct ipam_set *s, size_t *range, const struct ip *ip)
 {
 	if (!ip_eq(ip, &s->ranges[*range].end))

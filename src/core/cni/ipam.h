@@ -3,7 +3,7 @@
 #define CORE_CNI_IPAM_H
 /* The decisions of the plugin host-local: which ranges are valid, and which address is next.
  *
- * The caller says which addresses are taken (os/reserve.h). The next one is the first free
+ * The caller passes the addresses that are taken (os/reserve.h). The next one is the first free
  * address after the last one that was given out, so an address is unused for as long as possible
  * before it is used again. Error texts are those of the reference plugin, because runtimes and
  * people search for them.
@@ -30,14 +30,15 @@ struct ipam_facts {
 	struct ip last;		/* the last one that was given out; unset = unknown */
 	const struct ip *taken; /* sorted by ip_cmp */
 	size_t n_taken;
-	const struct ip *wanted; /* a certain address; NULL = any */
+	const struct ip *wanted; /* a requested address; NULL = any */
 };
 
-/* Is it certain that the pod has ended? That is so after a reboot, or if its namespace is gone.
- * `now` has the id of this boot. `living` are the inodes of all namespaces; n = 0: unknown. */
+/* Returns whether the pod has certainly ended: the node has rebooted, or the pod's network
+ * namespace is gone. `now` is the id of this boot. `living` has the inodes of all namespaces; n = 0
+ * means that they are unknown. */
 bool ipam_has_ended(const struct ipam_origin *o, const char *now, const uint64_t *living, size_t n);
 
-#define IPAM_NONE 1 /* no address is free, or the wanted one is not */
+#define IPAM_NONE 1 /* no address is free, or the requested one is taken */
 
 /* The next free address of the set, with the prefix length of its subnet; never a gateway. Returns
  * 0, IPAM_NONE or -EINVAL. At worst O(addresses in the set + taken). */

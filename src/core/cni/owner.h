@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CNI_OWNER_H
 #define CORE_CNI_OWNER_H
-/* The comment by which an attachment's rules and elements in nf_tables are known. It is that of the
- * reference plugins' masquerade rules, so that a DEL of theirs finds ours, and the other way
- * round. */
+/* The comment that identifies an attachment's rules and elements in nf_tables. It has the format of
+ * the reference plugins' masquerade rules, so that their DEL finds our rules, and our DEL finds
+ * theirs. */
 
 #include "core/cni/plan.h"
 
@@ -16,10 +16,12 @@ void cni_owner_key(const struct cni_plan_owner *o, char ret[CNI_OWNER_KEY_SIZE])
 void cni_owner_network_key(const char *network, char ret[CNI_OWNER_KEY_SIZE]);
 /* "<key>, net: <network>, if: <interface>, id: <container>"; cut if longer. */
 void cni_owner_comment(const struct cni_plan_owner *o, char ret[CNI_OWNER_COMMENT_SIZE]);
-/* Does this comment belong to the attachment with this key, or to the network? Container and
- * interface are enough to know an attachment: the network can have got another name since. */
+/* Returns whether the comment belongs to the attachment or network with this key. For an
+ * attachment, only container and interface are compared, because the network may have been
+ * renamed. */
 bool cni_owner_has(const char *key, const char *comment);
-/* The same, but not if it belongs to one of the n attachments in `valid`. `comment` may be NULL. */
+/* Like cni_owner_has(), but returns false if the comment belongs to one of the n attachments in
+ * `valid`. `comment` may be NULL. */
 bool cni_owner_ends(const char *key, const char *const *valid, size_t n, const char *comment);
 
 #endif

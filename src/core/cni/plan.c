@@ -34,7 +34,7 @@ static const char *const link_names[] = {
 };
 static_assert(ARRAY_SIZE(link_names) == CNI_PLAN_LINK__COUNT, "a name for each");
 
-/* ---- whose ---- */
+/* ---- owners ---- */
 
 void cni_plan_veth_name(const struct cni_plan_owner *o, unsigned attempt, char ret[LINK_NAME_SIZE])
 {
@@ -149,7 +149,7 @@ void cni_plan_forwarding(struct cni_plan *p, enum cni_plan_link link)
 		cni_plan_sysctl(p, link, CNI_OP_MUST, "1", "net/ipv6/conf/all/forwarding");
 }
 
-/* A route without a gateway goes through the first gateway of its family. */
+/* Returns the route's gateway. A route without one uses the first gateway of its family. */
 static struct ip route_gateway(const struct cni_result *r, const struct cni_route *route)
 {
 	if (ip_is_set(&route->gw))
@@ -170,8 +170,8 @@ static bool same_route(const struct cni_route *a, const struct cni_route *b)
 	       a->has_table == b->has_table && a->table == b->table;
 }
 
-/* A route can come twice: the IPAM plugin's default route without gateway, and that of
- * isDefaultGateway. */
+/* Returns whether the plan has this route already. The default route can occur twice: from the IPAM
+ * plugin without a gateway, and from isDefaultGateway. */
 static bool is_planned(const struct cni_plan *plan, const struct cni_route *route)
 {
 	for (size_t i = 0; i < plan->n; i++) {
@@ -187,7 +187,8 @@ static void plan_route(struct cni_plan *p, const struct cni_route *route)
 		cni_plan_add(p, CNI_OP_ROUTE, CNI_PLAN_POD)->route = *route;
 }
 
-/* A gateway is on the link, even if the rest of its subnet is not. */
+/* Adds an on-link route to a gateway. A gateway is on the link even if the rest of its subnet is
+ * not. */
 static void plan_gateway(struct cni_plan *p, const struct ip *gw)
 {
 	const bool v4 = ip_is_v4(gw); /* IPv6 routes have no scope */
@@ -199,7 +200,7 @@ static void plan_gateway(struct cni_plan *p, const struct ip *gw)
 		      });
 }
 
-/* Routes to the gateway, and through it to the rest of the subnet. */
+/* Adds a route to the gateway, and a route through the gateway to the rest of the subnet. */
 static void plan_local_routes(struct cni_plan *p, const struct cni_ip *ip)
 {
 	const struct cidr gateway = cidr_host(&ip->gateway), subnet = cidr_masked(&ip->address);
@@ -236,7 +237,7 @@ bool cni_plan_needs_neighbour(const struct cni_result *r)
 	return false;
 }
 
-/* Settings that must be there before the link has addresses. */
+/* Adds the sysctls that must be set before the link has addresses. */
 static void plan_sysctls(struct cni_plan *p, const struct cni_plan_pod *how)
 {
 	const enum cni_plan_link pod = CNI_PLAN_POD;

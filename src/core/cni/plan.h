@@ -3,9 +3,9 @@
 #define CORE_CNI_PLAN_H
 /* Plans how to attach a pod, and the result for the runtime.
  *
- * The address is reserved before. The plan is a list of ops in their order, first on the host, then
- * in the pod. If an op fails, the caller deletes the pod's link, and with it all that depends on
- * it, and frees the address.
+ * The address must be reserved already. The plan is a list of ops in their order, first on the
+ * host, then in the pod. If an op fails, the caller deletes the pod's link, which removes all that
+ * depends on the link, and frees the address.
  *
  *	cni_plan_begin(&plan, a, &ipam, 1, sandbox);
  *	cni_plan_add(&plan, …);
@@ -30,7 +30,7 @@ enum cni_plan_link {
 	CNI_PLAN_LINK__COUNT,
 };
 
-/* These identify a veth pair. A DEL may know nothing else. */
+/* These identify a veth pair. They may be all that a DEL is given. */
 struct cni_plan_owner {
 	const char *network, *container_id, *ifname;
 };
@@ -58,7 +58,7 @@ enum cni_op_type {
 	CNI_OP_SYSCTL,	   /* path, value, must; in the namespace of `link` */
 	CNI_OP_VETH,	   /* mac, peer_mac, mtu_bytes */
 	CNI_OP_PORT,	   /* hairpin, isolated, routed, has_vlans; and the alias */
-	CNI_OP_GATEWAY,	   /* mac, peer_mac, mtu_bytes: makes it, or puts it on the bridge again */
+	CNI_OP_GATEWAY,	   /* mac, peer_mac, mtu_bytes: creates or reattaches its veth pair */
 	CNI_OP_VLAN_DEL,   /* vlans, of the port `link` */
 	CNI_OP_VLAN_ADD,   /* vlans, of the port `link` */
 	CNI_OP_MAC_CHECK,  /* mac: drops packets of the pod with another one */
@@ -102,9 +102,9 @@ struct cni_plan {
 	bool v4, v6;		  /* families of the pod's addresses */
 };
 
-/* Begins a plan. The result has the addresses, routes and DNS settings of `ipam` (NULL = none),
- * room for two more routes, and `n_ifaces` links, of which the last one is the pod's, with room for
- * one more. The plan is in `a`, and borrows the strings. */
+/* Begins a plan. Its result gets the addresses, routes and DNS settings of `ipam` (NULL = none),
+ * and `n_ifaces` links, of which the last is the pod's. It has room for two more routes and one
+ * more link. The plan is in `a`, and borrows the strings. */
 void cni_plan_begin(struct cni_plan *p, struct arena *a, const struct cni_result *ipam,
 		    size_t n_ifaces, const char *sandbox);
 /* Adds an op. The caller fills it in before it adds another one. */
@@ -124,12 +124,12 @@ bool cni_plan_needs_neighbour(const struct cni_result *r);
 /* How to configure the pod's link. */
 struct cni_plan_pod {
 	const char *ifname;
-	bool no_dad;	   /* do not look for duplicates of IPv6 addresses, not even link-local */
-	bool dad;	   /* look for them, also for addresses of the result */
+	bool no_dad;	   /* no duplicate address detection (DAD), not even for link-local */
+	bool dad;	   /* DAD also for the IPv6 addresses of the result */
 	bool no_redirects; /* ignore ICMP redirects */
 	bool arp_notify;   /* announce IPv4 addresses when the link goes up */
 	bool ndisc_notify; /* the same for IPv6 */
-	bool via_gateway;  /* the pod's subnet leads through the gateway */
+	bool via_gateway;  /* route the pod's own subnet through the gateway */
 };
 
 /* Adds the ops for the addresses and routes of the result, and sets the link up. */

@@ -6,7 +6,7 @@
 struct planning {
 	const struct cni_plan_input *in;
 	struct cni_plan plan;
-	struct cidr *addrs; /* of the gateway, after the plan */
+	struct cidr *addrs; /* the gateway's addresses once the plan is applied */
 	size_t n_addrs;
 	bool gateway_added;
 	bool routed; /* local traffic is routed: see plan_bridge.h */
@@ -92,8 +92,8 @@ static int add_gateway(struct planning *p, const struct cidr *gw, struct err *er
 
 #define VLAN_DEFAULT 1 /* of packets without a tag */
 
-/* Puts a port into the pod's VLANs: that of packets without a tag, and the first `n_trunk` of the
- * others. */
+/* Puts a port into the pod's VLANs: the native VLAN for untagged packets, and the first `n_trunk`
+ * ranges of the trunk. */
 static void plan_vlans(struct planning *p, enum cni_plan_link port, size_t n_trunk)
 {
 	const struct bridge_conf *conf = p->in->conf;
@@ -106,7 +106,7 @@ static void plan_vlans(struct planning *p, enum cni_plan_link port, size_t n_tru
 			(struct port_vlans){.first = 1, .last = PORT_VLAN_MAX};
 	for (size_t i = 0; i < n_trunk; i++)
 		cni_plan_add(&p->plan, CNI_OP_VLAN_ADD, port)->vlans = conf->trunk[i];
-	/* The last one, because the trunk may contain it, too. */
+	/* Add the native VLAN last, because the trunk may contain it, too. */
 	cni_plan_add(&p->plan, CNI_OP_VLAN_ADD, port)->vlans =
 		(struct port_vlans){.first = native, .last = native, .native = true};
 }
@@ -167,8 +167,9 @@ static void plan_routed(struct planning *p)
 	if (plan->v4 && (is_own || is_bridge_new(p->in)))
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv4/conf/%s/proxy_arp_pvlan", link);
-	/* Only the sysctl for all links answers a neighbour that checks whether a pod is still
-	 * there. Both work only for addresses that have an entry (cni/link/proxy.h). */
+	/* Set proxy_ndp for all links, too: only then does the node answer a neighbour that checks
+	 * whether a pod is still reachable. Both sysctls apply only to addresses with a proxy entry
+	 * (cni/link/proxy.h). */
 	if (plan->v6 && is_own) {
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv6/conf/all/proxy_ndp");
@@ -208,9 +209,9 @@ static int plan_bridge(struct planning *p, struct err *err)
 	r = conf->is_gateway ? plan_gateways(p, err) : 0;
 	if (r < 0)
 		return r;
-	/* Until its MAC address is set, a bridge has the lowest one of its ports. When that
-	 * changes, the neighbour entries of pods become wrong. A bridge without ports has no
-	 * address to keep. */
+	/* Pin the bridge's MAC address. Until it is set, a bridge uses the lowest address of its
+	 * ports, and each change makes the pods' neighbour entries wrong. A bridge without ports
+	 * has no address to keep, so it gets a random one. */
 	if (have->exists && !mac_is_set(&have->mac))
 		mac = p->in->random[CNI_PLAN_BRIDGE];
 	else if (have->exists && p->gateway_added && !conf->vlan)
@@ -224,9 +225,9 @@ static int plan_bridge(struct planning *p, struct err *err)
 	return 0;
 }
 
-/* Returns whether br_netfilter is on for one of the pod's families. After DNAT, it bridges a packet
- * to its new destination instead of routing it. Between isolated ports that would drop the
- * packet. */
+/* Returns whether br_netfilter is on for one of the pod's families. After DNAT, br_netfilter
+ * bridges a packet to its new destination instead of routing it. Between isolated ports, the bridge
+ * would drop that packet. */
 static bool is_partly_filtered(const struct planning *p)
 {
 	return (p->plan.v4 && p->in->bridged_filtered) || (p->plan.v6 && p->in->bridged_filtered6);
@@ -261,9 +262,9 @@ static void plan_veth(struct planning *p)
 		cni_plan_add(&p->plan, CNI_OP_MAC_CHECK, CNI_PLAN_HOST)->mac = mac;
 }
 
-/* Returns whether local traffic is routed. By default it is only if the pod reaches Services
- * through the gateway, if the configuration does not isolate the port anyway, and if no other pod
- * is a gateway. */
+/* Returns whether local traffic is routed. By default it is routed only if br_netfilter is off for
+ * one of the pod's families, the pod reaches Services through the gateway, the configuration does
+ * not isolate the port anyway, and no other pod is a gateway. */
 static bool is_routed(const struct planning *p)
 {
 	const struct cni_plan_input *in = p->in;
@@ -312,10 +313,11 @@ int cni_plan_bridge_attach(const struct cni_plan_input *in, struct arena *a, str
 		plan_port(&p); /* the addresses decide whether it is isolated */
 	else
 		plan_veth(&p);
-	/* For IPv6 the host cannot be told to send no redirects, so the pod ignores them. */
+	/* The host cannot turn off IPv6 redirects, so the pod must ignore them. */
 	how.no_redirects = how.via_gateway = p.routed;
-	/* When the pod's link goes up, the bridge hardly ever forwards yet. Each announcement costs
-	 * all pods on it time, so there is one, when the bridge forwards (pod_announce()). */
+	/* Enable arp_notify only after the link is up, because the bridge rarely forwards yet at
+	 * that moment. Each announcement takes time in all pods on the bridge, so only one is sent,
+	 * once the bridge forwards (pod_announce()). */
 	if (in->ipam) {
 		cni_plan_pod(&p.plan, &how);
 		cni_plan_add(&p.plan, CNI_OP_ARP_NOTIFY, CNI_PLAN_POD);

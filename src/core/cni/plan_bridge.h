@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CNI_PLAN_BRIDGE_H
 #define CORE_CNI_PLAN_BRIDGE_H
-/* Plans how to attach a pod to a bridge. The bridge belongs to the node: it stays after the pod.
+/* Plans how to attach a pod to a bridge. The bridge belongs to the node, and outlives the pod.
  *
- * Local traffic: a pod talks to a Service, and a pod of the same node answers. The answer must pass
- * the host's firewall, which knows the connection. Else the pod gets an answer from an address that
- * it has not asked. But a bridge sends packets between its ports past the firewall, unless
- * br_netfilter is loaded and on. So if it is not, local traffic is routed: the ports are isolated
- * from each other, and in the pod its own subnet leads through the gateway. The addresses in the
- * pod then have no route of their own, and the pod ignores ICMP redirects.
+ * Local traffic: suppose that a pod connects to a Service, and a pod of the same node replies. The
+ * reply must pass the host's netfilter, which undoes the DNAT. Otherwise the pod gets a reply from
+ * an address that it has not connected to. But packets between the ports of a bridge bypass
+ * netfilter, unless br_netfilter is loaded and on. So without br_netfilter, local traffic is
+ * routed: the ports are isolated from each other, and the pod routes its own subnet through the
+ * gateway. The pod's addresses then have no prefix route, and the pod ignores ICMP redirects.
  *
  * The node sends no IPv4 redirects: send_redirects must be off both for the bridge and for all
  * interfaces. IPv6 has no such switch, and a pod that follows a redirect does not reach its
  * neighbour. So accept_redirects is off in the pod.
  *
- * A pod that is a virtual machine does not have these routes, and asks for its neighbours. So the
- * node answers for them, after the kernel's proxy_delay: a port that is not isolated answers first.
- * It does so only in its own subnet, because another bridge may lead to a real network.
+ * A pod that is a virtual machine does not have these routes, and sends ARP and NDP requests for
+ * its neighbours. The node answers these as a proxy. It waits for the kernel's proxy_delay, so a
+ * port that is not isolated answers first. The node does this only in its own subnet, because
+ * another bridge may lead to a real network.
  *
  * VLANs: the bridge is a switch whose ports are in VLANs. The host reaches a VLAN by a port of its
- * own: a veth pair whose other end has the gateway's address. All pods of the VLAN share it, so it
- * belongs to the node, too. It is complete when it is up.
+ * own: a veth pair whose other end has the gateway's address. All pods of the VLAN share that pair,
+ * so it belongs to the node, too. The pair is set up last, so if it is up, it is complete.
  */
 
 #include "core/cni/plan.h"
@@ -40,10 +41,11 @@ struct cni_plan_input {
 	struct cni_plan_owner owner;
 	const char *host_name;	       /* of the veth's end on the bridge */
 	const char *sandbox;	       /* CNI_NETNS as given */
-	const char *subnet_file;       /* if the subnet is from there, and so the node's own */
+	const char *subnet_file;       /* set if the subnet is from it, and so is the node's own */
 	const struct cni_result *ipam; /* NULL = layer 2 only */
-	/* A foreign IPAM plugin is called between two plans. The first one awaits it, and leaves
-	 * the pod's link down. The second one gets the first; NULL = this is not the second. */
+	/* With a foreign IPAM plugin there are two plans, one before its call and one after. The
+	 * first has `awaits_ipam`, and leaves the pod's link down. The second has the first as
+	 * `link_plan`, which is NULL otherwise. */
 	bool awaits_ipam;
 	const struct cni_plan *link_plan;
 	struct cni_plan_bridge bridge;

@@ -51,7 +51,8 @@ struct sbr_plan sbr_plan(const struct sbr_input *in, struct arena *a)
 	}
 	for (size_t i = 0; i < in->n_ips && in->hints; i++)
 		plan.ops[plan.n++] = (struct sbr_op){SBR_HINT, .optional = true, .i = i};
-	/* Gateways first: a route to one can be restored only after that to its subnet. */
+	/* Delete the routes with a gateway first. Such a route can be restored only after the route
+	 * to the gateway's subnet. */
 	for (int with_gw = 1; with_gw >= 0; with_gw--) {
 		for (size_t k = 0; k < in->n_routes; k++) {
 			const struct sbr_route *r = &in->routes[k];

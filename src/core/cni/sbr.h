@@ -5,9 +5,10 @@
  * source address.
  *
  * Each address of the new interface gets a routing table of its own, with the interface's routes,
- * and a rule that leads packets from that address there. In table main, the interface's routes are
- * then in the way of those of other interfaces: they are deleted. With `hints` the routes to its
- * subnets stay, and name a source address, for packets whose sender has not chosen one.
+ * and a rule that selects that table for packets from that address. The interface's routes in the
+ * main table are deleted, because they would conflict with those of other interfaces. With `hints`
+ * the routes to its subnets stay, and name a source address, for packets whose sender has not
+ * chosen one.
  */
 
 #include "base/arena.h"
