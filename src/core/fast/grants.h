@@ -7,16 +7,18 @@
  * Conntrack misses the fast packets, which would break a TCP connection between pods in four ways.
  * tests/root/assume shows the first three.
  *
- * 1. Conntrack calls the next packet invalid, and kube-proxy drops that. So the entry is made
+ * 1. Conntrack marks the next packet as invalid, and kube-proxy drops it. So the entry is made
  *    liberal before the grant: conntrack stops checking its sequence numbers.
- * 2. It has seen data but not its ACK, so an idle connection loses its NAT after 300 s. So that
- *    flag is cleared and the timeout raised: every two seconds during the grant, in case the agent
- *    is killed, and then every minute until the connection ends. Such a flow is `tended`. A timeout
- *    that runs down by itself is not raised, so dead connections expire.
- * 3. After 2 GiB it takes a true RST for an old one. So it forgets the last ACK every 256 MiB.
- * 4. An RST does not match the last ACK that it has seen, so the entry stays established. The
- *    program wakes the agent, which closes the entry if no other packet has followed. An RST on an
- *    interface without the program is missed, and the entry expires like an idle one.
+ * 2. Conntrack has seen data but not its ACK, so an idle connection loses its NAT after 300 s. So
+ *    the agent clears the flag for unacknowledged data, and raises the timeout. It does so every
+ *    two seconds during the grant, in case the agent is killed, and then every minute until the
+ *    connection ends. Such a flow is called `tended`. A timeout that runs down by itself is not
+ *    raised, so dead connections expire.
+ * 3. After 2 GiB, conntrack mistakes a valid RST for an old one. So the agent makes it forget the
+ *    last ACK every 256 MiB.
+ * 4. An RST does not match the last ACK that conntrack has seen, so the entry stays established.
+ *    The program wakes the agent, which closes the entry if no other packet has followed. An RST on
+ *    an interface without the program is missed, and the entry expires like an idle one.
  *
  * A new agent adopts the entries that an earlier one has made liberal. Unlike those that conntrack
  * has picked up in mid-stream, they have a known window scale.
@@ -57,10 +59,10 @@ struct grants_flow {
 /* It is large, and begins as all zero. Memory that no flow needs is not touched. */
 struct grants {
 	struct fast_node node;
-	bool external_on; /* node.external, and no rule is in the way */
+	bool external_on; /* node.external is set, and no firewall rule prevents it */
 	struct grants_timeouts timeouts;
-	size_t n_places, n_flows, n_granted; /* places: of flows[], that were ever used */
-	size_t n_slots;			     /* none beyond was ever used */
+	size_t n_places, n_flows, n_granted; /* n_places: entries of flows[] ever used */
+	size_t n_slots;			     /* no slot from this number on was ever used */
 	uint16_t first_free, by_hash[FAST_FLOWS];
 	uint64_t slot_free_ms[FAST_FLOWS]; /* when each slot may be used again */
 	struct grants_flow flows[LIMIT_GRANTS_TENDED];
@@ -69,7 +71,7 @@ struct grants {
 /* What the caller must do, in this order. */
 struct grants_order {
 	bool remove; /* the slot from the table */
-	bool look;   /* ask conntrack, and call grants_check() */
+	bool look;   /* query conntrack, and call grants_check() */
 	bool adjust;
 	bool put; /* the entry into the slot; if that or adjusting fails, call grants_undo() */
 	struct fast_adjustment how;
@@ -84,8 +86,8 @@ void grants_undo(struct grants *g, size_t flow, uint64_t now_ms);
 /* Takes over an entry that an earlier agent has adjusted. Call it for each entry at the start. */
 void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms);
 
-/* Withdraws the grant of an idle or closed flow, or with `off` of any, and decides whether to read
- * its conntrack entry. `flow` must be less than n_places. */
+/* Withdraws the flow's grant if the flow is idle or closed, or if `off` is set. It also decides
+ * whether to read the flow's conntrack entry. `flow` must be less than n_places. */
 struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,
 				 bool off, uint64_t now_ms);
 /* Decides what follows from the flow's conntrack entry `e`, which is NULL if it is gone. */

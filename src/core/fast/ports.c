@@ -12,8 +12,8 @@ void fast_ports_take(struct fast_traffic *t, struct fast_packets total, uint64_t
 	t->counted_ms = now_ms;
 }
 
-/* Returns whether the pod has received `needed` packets more than at least half of the other pods.
- * Flooded packets reach them all. */
+/* Returns whether the pod has received at least `needed` more packets than half of the other pods.
+ * The comparison discounts flooded packets, which reach all pods. */
 static bool receives_unicast(const struct fast_link *port, const struct fast_link *links, size_t n,
 			     uint64_t needed)
 {

@@ -16,8 +16,8 @@
 
 /* Takes a new reading of a veth's counters. */
 void fast_ports_take(struct fast_traffic *t, struct fast_packets total, uint64_t now_ms);
-/* Decides which ports are busy, once all have a new reading. `least` is the packets in a second
- * that make one busy. Returns whether any `is_busy` has changed. */
+/* Decides which ports are busy. Call it once all have a new reading. `least` is the number of
+ * packets a second that makes a port busy. Returns whether any `is_busy` has changed. */
 bool fast_ports_judge(struct fast_link *links, size_t n, uint32_t least, uint64_t now_ms);
 
 #endif

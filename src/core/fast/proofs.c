@@ -224,7 +224,7 @@ struct ip proofs_echo_target(const struct proof *proof)
 	return node_of_gateway(&proof->peer.subnet, true);
 }
 
-/* It is the last address that a pod of the peer can have. */
+/* Returns the last address that a pod of the peer can have. */
 struct ip proofs_datagram_target(const struct proof *proof)
 {
 	struct ip ip = cidr_last(&proof->peer.subnet);

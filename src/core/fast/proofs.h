@@ -11,9 +11,10 @@
  *     it must for a pod's packets: the outer checksum is computed from the correct inner one. The
  *     peer answers before its firewall sees the datagram.
  *
- * The probes first take the normal path. That gives the permits, and tells a fault of the shortcut
- * from any other. If both are answered, they are sent again on the shortcut. The peer is proven for
- * 40 s if these are answered, too, and the programs have recorded that they took the shortcut.
+ * The probes first take the normal path. That earns the permits, and distinguishes a fault of the
+ * shortcut from any other fault. If both are answered, they are sent again on the shortcut. The
+ * peer is proven for 40 s if the repeated probes are answered, too, and the programs have recorded
+ * that they took the shortcut.
  */
 
 #include "model/fast/fast.h"
@@ -24,9 +25,10 @@
 #define PROOFS_RENEW_MS	  20000
 #define PROOFS_VALID_MS	  40000
 #define PROOFS_GIVE_UP_MS 120000 /* after PROOFS_TRIES with the same bad result */
-#define PROOFS_SILENT_MS  5000	 /* in its place if the normal path fails, too, as in an outage */
+/* Replaces PROOFS_GIVE_UP_MS if the normal path fails, too, as in an outage. */
+#define PROOFS_SILENT_MS  5000
 #define PROOFS_TRIES	  3
-#define LIMIT_PROOFS_OPEN 16 /* at once; their answers must fit into a socket */
+#define LIMIT_PROOFS_OPEN 16 /* attempts at once; their answers must fit into a socket */
 
 /* This node's end, for one IP family. All zero = the shortcut serves no peer. */
 struct proofs_path {
@@ -40,9 +42,9 @@ struct proof {
 	struct lease_half peer; /* no subnet = the entry is free */
 	uint64_t deadline_ms;	/* for the answers; 0 = no probe is under way */
 	uint16_t number;	/* of these probes */
-	bool echoed, expired;	/* their answers */
+	bool echoed, expired;	/* the echo reply and the ICMP "time exceeded" have arrived */
 	enum shortcut_result result;
-	unsigned n_results; /* equal ones in a row */
+	unsigned n_results; /* how often in a row `result` was the same */
 };
 
 /* All zero at first. */
@@ -59,8 +61,8 @@ void proofs_set_path(struct proofs *p, struct shortcut_table *t, bool v6,
 /* Begins to prove a busy peer. Returns the proof whose probes must be sent now, or NULL. */
 const struct proof *proofs_begin(struct proofs *p, struct shortcut_table *t,
 				 const struct lease_half *peer, uint64_t now_ms);
-/* Records the answer to a probe, and returns like proofs_begin(). `to` is the probe's destination,
- * which also tells its kind. */
+/* Records the answer to a probe. Returns the proof whose probes must be sent now, or NULL. `to` is
+ * the probe's destination, which also identifies its kind. */
 const struct proof *proofs_answered(struct proofs *p, struct shortcut_table *t, const struct ip *to,
 				    uint16_t number, uint64_t now_ms);
 /* Ends one attempt that has timed out, and returns its proof, or NULL if there is none. */
