@@ -6,7 +6,8 @@
 #include "model/netpol/netpol.h"
 
 static const char app_keys[] = "app\napp.kubernetes.io/name\n";
-/* Pods that differ in a key with such an ending need different connections. */
+/* Label keys with these endings name a pod's role. Pods with different roles need different
+ * connections. */
 static const char *const role_endings[] = {"component", "role", "tier", "instance"};
 
 struct app_size {

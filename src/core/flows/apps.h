@@ -12,8 +12,9 @@
 bool apps_of(const struct workload *w, struct arena *a, struct workload *ret);
 bool apps_is_app(const struct workload *w);
 
-/* Replaces the pods of each app that has several, except those with `keeps_name`. It removes their
- * entries from `entries`, and returns the number of these. *ret has them with their new keys. */
+/* Replaces the pods of each app that has several pods with that app, except pods with `keeps_name`.
+ * It removes their entries from `entries`, and sums them under their new keys in *ret. Returns the
+ * number of entries in *ret. */
 size_t apps_merge(struct workloads *w, struct map *entries, struct arena *a,
 		  struct flow_entry **ret);
 

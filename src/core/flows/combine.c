@@ -11,7 +11,7 @@
 struct combined_node {
 	const char *name;
 	uint32_t from_s, to_s;
-	bool has_answered; /* completely */
+	bool has_answered; /* its answer was complete */
 };
 
 static void add_gap(struct combine *c, const char *node, enum flow_gap_reason reason,
@@ -185,8 +185,8 @@ static void add(struct flow_entry *sum, struct flow_entry more)
 		flow_entry_add(sum, &more);
 }
 
-/* Merges two entries for the same connections. The larger count wins: either may have missed
- * some. */
+/* Merges two entries for the same connections. It takes the larger count, because either node may
+ * have missed some. */
 static struct flow_entry larger_of(struct flow_entry a, struct flow_entry b)
 {
 	const uint64_t count = MAX(a.count, b.count);
@@ -196,7 +196,7 @@ static struct flow_entry larger_of(struct flow_entry a, struct flow_entry b)
 	return a;
 }
 
-/* Combines what the client's node and the server's node have recorded. Each node knows only the
+/* Combines what the client's node and the server's node have recorded. Each node records only the
  * verdict of its own pod's policies. */
 static struct flow_entry between_nodes(const struct combine *c, const struct flow_key *k,
 				       enum flow_verdict verdict)

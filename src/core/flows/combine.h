@@ -12,13 +12,14 @@
 
 struct combined_node;
 
-/* The caller sets `a` and the four members after it. What they exclude counts towards no limit. */
+/* The caller sets `a` and the four members after it. Records that these members exclude do not
+ * count towards any limit. */
 struct combine {
 	struct arena *a;
 	uint32_t since_s;		  /* Unix time; what was last seen earlier is left out */
 	const struct view_filter *filter; /* NULL = all records */
-	/* Beyond the filter, it keeps what suggested policies depend on: all workloads with pods,
-	 * and the entries without an answer, which reveal a scan. */
+	/* In addition to what the filter selects, keep what suggested policies depend on: all
+	 * workloads with pods, and the unanswered entries, which reveal a scan. */
 	bool keeps_context;
 	bool keeps_pods; /* running pods are not merged into apps, so each can be judged */
 

@@ -7,8 +7,8 @@
 #include "core/flows/apps.h"
 #include "core/flows/one_offs.h"
 
-#define EVICTED_SHARE 10  /* of the entries, at once */
-#define GAP_JOIN_S    120 /* closer gaps with the same reason are one */
+#define EVICTED_SHARE 10  /* one in this many entries is evicted at once */
+#define GAP_JOIN_S    120 /* gaps with the same reason that are closer are merged */
 #define OVER_PERCENT  105 /* the last workload that fits may reach beyond 100 */
 #define LINE_BYTES    100 /* of an entry in the file, roughly */
 #define DAY_MS	      86400000
@@ -35,7 +35,8 @@ static bool is_address(enum flow_end_kind kind)
 	return kind == FLOW_END_OUTSIDE || kind == FLOW_END_POD || kind == FLOW_END_MANY;
 }
 
-/* Returns whose quota of addresses an entry counts against. Unidentified pods share one quota. */
+/* Returns the workload whose quota of addresses the entry counts against. Unidentified pods share
+ * one quota. */
 static struct quota_key workload_of(const struct flow_key *k)
 {
 	if (k->from_kind == FLOW_END_WORKLOAD)
@@ -224,7 +225,7 @@ static void put(struct ledger *l, const struct flow_key *key, const struct flow_
 		return;
 	}
 	evict_one_offs(l, e->answered ? most_entries(l) : kept_entries(l), OVER_PERCENT);
-	/* The last places are for answered connections, so that a scan evicts only one-offs. */
+	/* The last places are reserved for answered connections, so a scan evicts only one-offs. */
 	if (!e->answered && l->entries.n >= kept_entries(l)) {
 		ledger_add_gap(l, FLOW_GAP_EVICTED, e->first_s, e->last_s);
 		return;
@@ -307,7 +308,8 @@ static struct flow_gap joined(const struct flow_gap *a, const struct flow_gap *b
 	return sum;
 }
 
-/* Joins two successive gaps with the same reason: those that hide the least recorded time. */
+/* Merges two successive gaps with the same reason. It chooses the pair whose merged gap covers the
+ * least recorded time. */
 static void join_closest_gaps(struct ledger *l)
 {
 	struct flow_gap *last[FLOW_GAP_REASON__COUNT] = {0}, *first = l->gaps, *second = l->gaps;
@@ -355,7 +357,8 @@ void ledger_remove_gap(struct ledger *l, struct flow_gap *gap)
 	memmove(gap, gap + 1, (size_t)(l->gaps + l->n_gaps - gap) * sizeof(*gap));
 }
 
-/* Merges the pods of each app that have ended. Commands can still select a running one by name. */
+/* Merges the ended pods of each app. Running pods stay separate, so that commands can select them
+ * by name. */
 static void merge_apps(struct ledger *l)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -367,7 +370,7 @@ static void merge_apps(struct ledger *l)
 	if (n)
 		recount(l);
 	for (size_t i = 0; i < n; i++) {
-		if (!lacks_workload(l, &merged[i].key)) /* an earlier one may have evicted it */
+		if (!lacks_workload(l, &merged[i].key)) /* an earlier entry may have evicted it */
 			ledger_add(l, &merged[i]);
 	}
 }

@@ -3,16 +3,16 @@
 #define CORE_FLOWS_LEDGER_H
 /* The flow history of this node: entries, gaps and workloads, within fixed limits.
  *
- * Each source has a quota of entries. Beyond it, its further ports and addresses share an entry.
- * A full ledger forgets one-off workloads first. Only an answered connection can evict other
- * entries. Times are those of the wall clock. */
+ * Each source has a quota of entries. Beyond the quota, the source's further ports and addresses
+ * share an entry. A full ledger forgets one-off workloads first. Only an answered connection can
+ * evict other entries. Times are those of the wall clock. */
 
 #include "core/flows/workloads.h"
 
 #define LIMIT_FLOW_ENTRIES    20000
 #define LIMIT_FLOW_GAPS	      64
 #define FLOW_QUOTA_SOURCE     1000     /* entries with the same source */
-#define FLOW_QUOTA_UNANSWERED 100      /* of those */
+#define FLOW_QUOTA_UNANSWERED 100      /* unanswered entries with the same source */
 #define FLOW_QUOTA_ADDRESSES  200      /* entries between one workload and addresses */
 #define LEDGER_ENTRY_BYTES    110      /* with its share of the index and of the quotas */
 #define LEDGER_DAILY_BYTES    20000000 /* written on average; many nodes have SD cards */
@@ -33,7 +33,7 @@ struct ledger {
 
 void ledger_fini(struct ledger *l);
 
-/* Sets the memory for workloads and for entries. Returns whether it had to forget some. */
+/* Sets the memory limits for workloads and for entries. Returns whether it had to evict any. */
 bool ledger_limit(struct ledger *l, size_t workload_bytes, size_t entry_bytes);
 
 void ledger_put_pod(struct ledger *l, const struct flow_pod *pod, uint32_t now_s);
@@ -44,7 +44,8 @@ bool ledger_refresh(struct ledger *l, const struct flow_key *key, uint32_t now_s
 /* Gives the entry with the key `from` another key, unless it began before `since_s`. */
 void ledger_move(struct ledger *l, const struct flow_key *from, const struct flow_key *to,
 		 uint32_t since_s);
-/* Adds a gap. If the list is full, two others become one, which remembers the time between them. */
+/* Adds a gap. If the list is full, two gaps are merged. The merged gap keeps the time between them
+ * in `recorded_s`. */
 void ledger_add_gap(struct ledger *l, enum flow_gap_reason reason, uint32_t from_s, uint32_t to_s);
 void ledger_remove_gap(struct ledger *l, struct flow_gap *gap);
 /* Forgets what is older than the retention, and merges apps (core/flows/apps.h). */

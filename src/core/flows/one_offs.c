@@ -11,7 +11,7 @@
 struct activity {
 	uint64_t id;
 	uint32_t first_s, last_s;
-	uint32_t n_newer; /* one-offs in its namespace */
+	uint32_t n_newer; /* newer one-offs in its namespace */
 };
 
 struct namespace_count {

@@ -24,7 +24,7 @@ struct stand_in {
 	uintptr_t workload; /* its address is the key */
 	const struct netpol_item *pod;
 	struct judge_pod judged[REVIEWS];
-	const struct stand_in *next; /* a pod of it with other labels; see `judges_all_pods` */
+	const struct stand_in *next; /* another pod of the workload; see `judges_all_pods` */
 };
 
 struct replay {
@@ -78,8 +78,9 @@ static bool may_be_of(const struct netpol_item *pod, const struct workload *w)
 	return true;
 }
 
-/* Returns whether `pod` is more likely than `other` to be of the workload. The pods of "web-canary"
- * or "web-db" may have all labels of "web", but mostly have more, or a longer name. */
+/* Returns whether `pod` is more likely than `other` to belong to the workload. The pods of
+ * "web-canary" or "web-db" may have all labels of "web", but they usually have more labels, or a
+ * longer name. */
 static bool is_closer(const struct netpol_item *pod, const struct netpol_item *other,
 		      const struct workload *w)
 {
@@ -130,7 +131,8 @@ static size_t count_dashes(const char *name)
 	return n;
 }
 
-/* Adds the workload's other pods. Policies may tell them apart, such as a primary from replicas. */
+/* Adds the workload's other pods. Policies may distinguish them, such as a primary from its
+ * replicas. */
 static void add_other_pods(const struct replay *p, const struct workload *w, struct stand_in *first)
 {
 	const struct review *r = p->reviews[0];
@@ -168,8 +170,8 @@ static struct stand_in stand_in_of(struct replay *p, const struct workload *w)
 	return *s;
 }
 
-/* Returns the address that an ipBlock is compared with. A workload gets one of this node's pod
- * subnet, in the family of the other end. */
+/* Returns the address that an ipBlock is compared with. A workload gets an address from this node's
+ * pod subnet, in the family of the other end. */
 static struct ip address_of(const struct review *r, const struct flow_end *end,
 			    const struct flow_end *other)
 {

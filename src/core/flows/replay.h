@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_REPLAY_H
 #define CORE_FLOWS_REPLAY_H
-/* Judges recorded connections by other policies, for `loden policy try` and the report. A workload
- * is judged as one of its pods. If it has none now, its recorded labels count, and it has no named
- * ports. */
+/* Evaluates recorded connections against other policies, for `loden policy try` and the report. One
+ * of its pods represents each workload. For a workload without pods, the recorded labels are used,
+ * and it has no named ports. */
 
 #include "core/netpol/review.h"
 #include "model/flows/flow_history.h"
@@ -14,15 +14,16 @@ const struct netpol_item *replay_pod(const struct store *s, const struct workloa
 
 /* Returns whether an answered connection cannot be judged, because a pod or port is unknown. */
 bool replay_is_unknown(const struct flow_record *r);
-/* Leaves in `h` only the answered connections and the one-way UDP that `after` denies, and that
- * `before` or `unaudited` allows, and sets their `deniers`. The reviews share a store, which has a
- * pod of each profile. */
+/* Keeps in `h` only the connections that a policy change would break, and sets their `deniers`.
+ * These are the answered connections and one-way UDP flows that `after` denies, and that `before`
+ * or `unaudited` allows. The reviews share a store, which has a pod of each profile. */
 void replay_keep_ending(struct flow_history *h, const struct review *before,
 			const struct review *unaudited, const struct review *after);
 
 /* Sets `deniers` of each record that is not FLOW_ALLOWED to the policies that deny it now, such as
- * "ingress: Admin/lan rule 1". The policy that dropped it is not recorded. If none denies it, for
- * any pod of its workloads, it sets `is_allowed_now`. The texts are in the review's arena. */
+ * "ingress: Admin/lan rule 1". The history does not record which policy dropped it. If no policy
+ * denies it for any pod of its workloads, `is_allowed_now` is set. The texts are in the review's
+ * arena. */
 void replay_name_deniers(struct flow_history *h, const struct review *now);
 
 #endif

@@ -29,7 +29,7 @@ static void undo_jump(struct ledger *l, struct flow_gap *jump, uint32_t step_s)
 		ledger_remove_gap(l, jump);
 }
 
-/* Replaces all later times by `now_s`. */
+/* Lowers all times in the ledger that are after `now_s` to `now_s`. */
 static void set_back(struct ledger *l, uint32_t now_s)
 {
 	struct known_workload *known;

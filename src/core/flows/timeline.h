@@ -6,13 +6,13 @@
 
 #include "core/flows/ledger.h"
 
-#define TIMELINE_DOUBT_S 86400 /* a clock that has jumped back is ignored for so long */
+#define TIMELINE_DOUBT_S 86400 /* a backward jump of the clock is ignored for this long */
 
 /* Returns the time for new records. `elapsed_s` is the monotonic time since the ledger's `to_s`.
- * If it accepts an earlier clock, it sets the ledger's later times back. */
+ * When it accepts a backward jump of the clock, it lowers all later times in the ledger. */
 uint32_t timeline_follow(struct ledger *l, uint32_t wall_s, uint32_t elapsed_s);
-/* Returns the time before which records have expired. In a gap that stands for several, it takes
- * the downtime to come last, so that no record expires early. */
+/* Returns the time before which records have expired. In a merged gap, it assumes that the downtime
+ * came last, so that no record expires early. */
 uint32_t timeline_oldest_s(const struct ledger *l, uint32_t retention_s);
 
 #endif

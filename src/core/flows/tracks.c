@@ -11,7 +11,7 @@
 
 #define SLACK_S	    2  /* times are rounded, and a list takes a while */
 #define SETTLE_S    3  /* the status of a new pod can be newer than its first connection */
-#define NAME_WAIT_S 60 /* then a pod is recorded by its address */
+#define NAME_WAIT_S 60 /* after this time, a pod is recorded by its address */
 #define SWEEP_S	    60
 #define MIN_BYTES   (1 << 20)
 #define TRACK_BYTES (sizeof(struct track) + 32) /* with its share of the index */
@@ -28,12 +28,12 @@ struct track {
 	struct track_key key;
 	uint32_t counter;	  /* of the element; it may wrap */
 	uint32_t n_new;		  /* connections that are not in the ledger yet */
-	uint32_t first_s, last_s; /* of those; last_s stays after a commit */
+	uint32_t first_s, last_s; /* of those connections; last_s stays after a commit */
 	uint32_t denied_s;	  /* when an audit last reported it; 0 = never */
 	uint16_t from_port;	  /* of the last dropped packet */
 	bool answered;
 	bool is_listed; /* in this round, the kernel has its element */
-	bool is_open;	/* conntrack has shown it, and the ledger does not know that yet */
+	bool is_open;	/* conntrack has it open, and the ledger is not updated yet */
 	bool is_unseen; /* the kernel has perhaps never counted that open connection */
 };
 
@@ -154,7 +154,7 @@ void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_
 	else if ((uint32_t)counter > track->counter)
 		n_new -= track->counter;
 	else if (last_s <= track->last_s + SLACK_S)
-		n_new = 0; /* else its element has expired, and this is a new one */
+		n_new = 0; /* otherwise the old element has expired, and this is a new one */
 	add_connections(track, n_new, last_s);
 	track->counter = (uint32_t)counter;
 	track->is_listed = true;
@@ -206,7 +206,8 @@ void tracks_see(struct tracks *t, const struct netpol_flow *flow, bool is_open)
 	if (!is_pending(track))
 		track->first_s = t->round.now_s;
 	track->is_open = true;
-	/* At other times it may be the stale entry of an earlier pod with this address. */
+	/* Count a connection that the kernel's sets do not have only in these cases. Otherwise it
+	 * may be the stale conntrack entry of an earlier pod with this address. */
 	track->is_unseen |= !track->is_listed && (t->takes_all || track->denied_s);
 }
 
@@ -270,8 +271,9 @@ static bool unname_end(const struct ledger *l, const struct track *track, bool i
 	return true;
 }
 
-/* Gives the names in `named` to the entries that have this open connection by address, because its
- * Pods were not known in time. An entry that is older than a Pod belongs to an earlier pod. */
+/* Moves this open connection's entries from addresses to the workloads in `named`. Such entries
+ * exist if its Pods were not known in time. An entry that is older than the Pod is not moved,
+ * because it belongs to an earlier pod. */
 static void name_late(struct ledger *l, const struct track *track, struct flow_key named)
 {
 	enum {
@@ -294,7 +296,8 @@ static void name_late(struct ledger *l, const struct track *track, struct flow_k
 	}
 }
 
-/* Adds the entry's connections. Without any, it refreshes the entry of an open connection. */
+/* Adds the entry's connections to the ledger. If it has none, it refreshes the ledger's entry of
+ * the open connection. */
 static void record(struct ledger *l, const struct track *track, struct flow_entry *e)
 {
 	if (track->is_open)
@@ -313,8 +316,9 @@ static bool is_denied_for_lack_of_pod(const struct ledger *l, const struct track
 	       workloads_is_gone(&l->workloads, &track->key.to, track->first_s);
 }
 
-/* Returns whether a host has connected to a pod of `kubectl loden test`. Its NodePort checks look
- * like that, because they lose their label at the node that has the port. */
+/* Returns whether a host has connected to a pod of `kubectl loden test`. The NodePort checks of
+ * that command look like this, because they lose their conntrack label at the node that has the
+ * port. */
 static bool is_node_port_check(const struct ledger *l, const struct flow_key *k)
 {
 	const struct known_workload *to = map_find(&l->workloads.by_id, &k->to.workload);
@@ -378,7 +382,7 @@ void tracks_commit(struct tracks *t, struct ledger *l)
 {
 	const struct tracks_round *r = &t->round;
 
-	/* From the start, so that the earlier connections get the places of a quota. */
+	/* Iterate from the start, so that earlier connections are the first to use a quota. */
 	for (size_t i = 0; i < t->all.n;) {
 		struct track *track = map_at(&t->all, i);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_TRACKS_H
 #define CORE_FLOWS_TRACKS_H
-/* Recent connections by address, until their answer, verdict and workloads are known. They then go
- * into the ledger. A round takes these steps:
+/* A track holds recent connections by their addresses, until their answer, verdict and workloads
+ * are known. They then go into the ledger. A round takes these steps:
  *
  *	tracks_begin()
  *	tracks_count()		for each element of the kernel's sets (core/want/flows.h)
@@ -40,9 +40,9 @@ struct tracks {
 
 void tracks_fini(struct tracks *t);
 
-/* Keeps all of flow history within half of the memory that policies leave, but allows it 1 MiB.
- * The other half is for the kernel's sets, and for a child that exports. What does not fit becomes
- * a gap. Returns whether it had to forget something. O(1) if not. */
+/* Limits flow history to half of the memory that policies leave, but to no less than 1 MiB. The
+ * other half is for the kernel's sets, and for the child process that exports. What does not fit
+ * becomes a gap. Returns whether it had to forget something. If not, it takes O(1). */
 bool tracks_limit(struct tracks *t, struct ledger *l, size_t spare_bytes);
 
 void tracks_begin(struct tracks *t, struct ledger *l, const struct tracks_round *round);
@@ -59,7 +59,7 @@ void tracks_commit(struct tracks *t, struct ledger *l);
 void tracks_deny(struct tracks *t, const struct netpol_packet *packet, bool enforced,
 		 uint32_t now_s);
 
-/* Commits what still waits for names, before the agent ends. */
+/* Commits the tracks that still wait for names. Call it before the agent exits. */
 void tracks_flush(struct tracks *t, struct ledger *l);
 /* Forgets what is older than the retention. Before the first round it does nothing. */
 void tracks_sweep(const struct tracks *t, struct ledger *l);

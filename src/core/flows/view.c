@@ -146,8 +146,9 @@ bool view_parse_port(const char *text, struct view_filter *ret)
 	return false;
 }
 
-/* What controllers append to a workload's name to name a pod: a letter for each word. N is a
- * number, H a hash, and R the five characters of generateName. */
+/* The suffixes that controllers append to a workload's name to name a pod. Each letter of a form
+ * stands for one word: N for a number, H for a hash, and R for the five characters of
+ * generateName. */
 static const struct pod_names {
 	const char *kind, *forms;
 } pod_names[] = {
@@ -197,8 +198,9 @@ static bool is_pod_of(const char *name, const struct workload *w)
 	return false;
 }
 
-/* Returns whether the end selects the app that `w` is or belongs to: by its name, by its label, or
- * as pod/LABEL-SUFFIX, because the history has forgotten the names of its past pods. */
+/* Returns whether the end selects the app that `w` is or belongs to. The end may give the app's
+ * name, its label, or pod/LABEL-SUFFIX. The last form matches any suffix, because the history has
+ * forgotten the names of the app's past pods. */
 static bool has_app(const struct view_end *e, const struct workload *w)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -218,7 +220,7 @@ static bool has_app(const struct view_end *e, const struct workload *w)
 static bool has_workload(const struct view_end *e, const struct workload *w)
 {
 	const bool may_be_pod = !e->kind || strcmp(e->kind, "Pod") == 0;
-	const bool has_runs = w->name[workloads_stem_length(w)]; /* they are named like pods */
+	const bool has_runs = w->name[workloads_stem_length(w)]; /* runs are named like pods */
 
 	if (e->namespace && strcmp(e->namespace, w->namespace) != 0)
 		return false;
@@ -351,7 +353,7 @@ size_t view_rows(const struct flow_history *h, const struct view_filter *f, stru
 	}
 	qsort(all, n, sizeof(*all), by_names);
 	rows = arena_array(a, struct flow_row, n);
-	/* A node has several addresses. */
+	/* Merge equal rows. They occur because a node has several addresses. */
 	for (size_t i = 0; i < n; i++) {
 		if (i && by_names(&all[i - 1], &all[i]) == 0)
 			add_row(&rows[n_rows - 1], &all[i].row);

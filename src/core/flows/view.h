@@ -29,7 +29,7 @@ struct view_filter {
 	const char *namespace; /* of either end; NULL = any */
 	uint16_t port;	       /* 0 = any */
 	uint8_t protocol;      /* 0 = any */
-	bool only_dropped;     /* or would be */
+	bool only_dropped;     /* including those that audit mode would drop */
 };
 
 /* Parses [NAMESPACE/][KIND/]NAME, node/NAME, an address or a network. Returns false otherwise. */

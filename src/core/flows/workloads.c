@@ -6,7 +6,7 @@
 #include "model/firewall/own_traffic.h"
 #include "model/netpol/netpol.h"
 
-#define KEEP_ENDED_S   180	    /* more than a connection waits for its names */
+#define KEEP_ENDED_S   180	    /* longer than a connection waits for its names */
 #define END_SLACK_S    2	    /* times of connections are rounded */
 #define CRON_LATE_S    (30 * 86400) /* from the schedule of a Job to its last pod */
 #define CRON_EARLY_S   3600
@@ -114,8 +114,9 @@ static const char *kind_above(const struct flow_pod *pod, const char *suffix, st
 	return NULL;
 }
 
-/* Returns the name that a Job shares with its other runs: a hash of its pods' labels replaces a
- * generated suffix. A Job without labels keeps its name, by which policies must select it. */
+/* Returns the name that a Job shares with its other runs. In that name, a hash of the pods' labels
+ * replaces the generated suffix. A Job without labels keeps its name, because policies must select
+ * it by that name. */
 static const char *name_of_runs(const struct workload *job, struct arena *a)
 {
 	const char *dash = strrchr(job->name, '-');
@@ -134,7 +135,7 @@ static const char *name_of_runs(const struct workload *job, struct arena *a)
 
 size_t workloads_stem_length(const struct workload *w)
 {
-	return strcspn(w->name, "_"); /* no name in Kubernetes has one */
+	return strcspn(w->name, "_"); /* no Kubernetes name has an underscore */
 }
 
 bool workloads_is_lasting(const struct workload *w)
@@ -152,7 +153,8 @@ struct workload workloads_derive(const struct flow_pod *pod, struct arena *a)
 		w.kind = above;
 		w.name = arena_printf(a, "%.*s", (int)(dash - pod->owner_name), pod->owner_name);
 	} else if (!w.kind[0] || strcmp(w.kind, "Node") == 0 || strcmp(w.kind, "Pod") == 0) {
-		/* A Node owns static pods. A Pod starts pods with other roles than its own. */
+		/* Ignore these owners. A Node owns static pods, and a Pod that starts other pods
+		 * has another role than they do. */
 		w.kind = "Pod";
 		w.name = pod->generate_name[0] ? pod->generate_name : pod->name;
 	}
@@ -191,7 +193,7 @@ bool workloads_are_complete(const struct workloads *w)
 	return !w->is_full && !w->lacks_pods && !w->lacked_pods;
 }
 
-/* Returns whether half of the room is taken. One-offs do not count, because they make room. */
+/* Returns whether half of the room is taken. One-offs do not count, because they can be evicted. */
 static bool is_half_full(const struct workloads *w)
 {
 	const size_t n_staying = w->by_id.n - w->n_one_offs;
@@ -251,7 +253,8 @@ void workloads_shrink(struct workloads *w)
 	struct known_workload *known;
 	struct address *address;
 
-	/* First those without entries and local pods, then those without entries, then any. */
+	/* Forget first the workloads with neither entries nor local pods, then those without
+	 * entries, then any. */
 	for (int most_worth = 0; most_worth < 3; most_worth++) {
 		for (size_t at = MAP_END; workloads_are_many(w, SHRUNK_PERCENT) &&
 					  (known = map_previous(&w->by_id, &at));) {
@@ -438,8 +441,8 @@ bool workloads_is_gone(const struct workloads *w, const struct ip *ip, uint32_t 
 	return address && address->ended_s && at_s + END_SLACK_S >= address->ended_s;
 }
 
-/* Returns whether the workload is listed only if it has connections. A tenant that imitates
- * Loden's pods therefore hides no traffic. */
+/* Returns whether the workload looks like one of Loden's own. Such a workload is listed only if it
+ * has connections. So a tenant that imitates Loden's pods cannot hide any traffic. */
 static bool looks_like_own(const struct workload *w)
 {
 	return own_traffic_is_namespace(w->namespace) || own_traffic_has_canary_label(w->labels);

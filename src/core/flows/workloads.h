@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_WORKLOADS_H
 #define CORE_FLOWS_WORKLOADS_H
-/* Maps pod addresses to workloads. A pod's address stays known for a while after its end, because
- * its last connections are named later. `now_s` is monotonic. */
+/* Maps pod addresses to workloads. An address stays known for a while after its pod has ended,
+ * because the pod's last connections get their names later. `now_s` is monotonic. */
 
 #include "base/arena.h"
 #include "base/map.h"
@@ -14,7 +14,7 @@
 struct known_workload {
 	uint64_t id;
 	struct workload *workload; /* base/shared.h */
-	uint32_t local_s;	   /* by the wall clock: its last pod on this node; 0 = none */
+	uint32_t local_s;	   /* wall-clock time of its last pod on this node; 0 = none */
 	bool has_entries;	   /* set it before workloads_sweep() */
 	bool has_pods;
 	bool is_one_off; /* core/flows/one_offs.h */
@@ -31,7 +31,7 @@ struct workloads {
 	bool is_listed;	  /* a list of all Pods has ended */
 	bool is_full;	  /* a pod was refused since the last sweep */
 	bool lacks_pods;  /* a running pod was refused since the last list began */
-	bool lacked_pods; /* the list under way has to bring such pods */
+	bool lacked_pods; /* the list in progress must deliver pods that were refused earlier */
 };
 
 void workloads_fini(struct workloads *w);
@@ -59,7 +59,8 @@ bool workloads_are_many(const struct workloads *w, unsigned percent);
 bool workloads_exceed(const struct workloads *w, unsigned percent);
 /* Updates `has_pods`. */
 void workloads_mark_pods(struct workloads *w);
-/* Sets `keeps_name` of the workloads that have a running pod, or before the first list of all. */
+/* Sets `keeps_name` of the workloads that have a running pod. Until the first list of Pods has
+ * ended, it sets it for all workloads. */
 void workloads_keep_running_names(struct workloads *w);
 
 struct workloads_move {
