@@ -119,7 +119,7 @@ bool cni_ifname_ok(const char *name)
 	for (; *name; name++) {
 		unsigned char c = (unsigned char)*name;
 
-		/* 0xa0 is a blank, too, to the kernel (lib/ctype.c). */
+		/* The kernel counts 0xa0 as white space, too (lib/ctype.c). */
 		if (c == '/' || c == ':' || c == ' ' || (c >= '\t' && c <= '\r') || c == 0xa0)
 			return false;
 	}

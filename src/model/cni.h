@@ -29,11 +29,12 @@ enum cni_version {
 
 extern const char *const cni_version_names[CNI_VERSION__COUNT];
 #define CNI_VERSION_NEWEST CNI_1_1_0
-/* `text` must be one of the names. False: *ret is unchanged. */
+/* Parses one of cni_version_names. Returns false for any other text, and leaves *ret unchanged. */
 bool cni_version_parse(const char *text, enum cni_version *ret);
-/* Have results of both versions the same form? A plugin accepts only such a prevResult. */
+/* Returns whether results of both versions have the same form. A plugin accepts a prevResult only
+ * if this is true. */
 bool cni_version_same_family(enum cni_version a, enum cni_version b);
-/* Any version, also an unknown one, as a number to compare. Returns 0 or -EINVAL. */
+/* Converts any version, also an unknown one, to a comparable number. Returns 0 or -EINVAL. */
 int cni_version_number(const char *text, uint64_t *ret, struct err *err);
 
 enum cni_verb {
@@ -47,10 +48,10 @@ enum cni_verb {
 };
 
 extern const char *const cni_verb_names[CNI_VERB__COUNT];
-/* `text` must be one of the names. False: *ret is unchanged. */
+/* Parses one of cni_verb_names. Returns false for any other text, and leaves *ret unchanged. */
 bool cni_verb_parse(const char *text, enum cni_verb *ret);
 
-/* The environment. Never NULL; "" = the variable is not set. */
+/* The plugin's environment variables. No pointer is NULL; "" = the variable is not set. */
 struct cni_env {
 	enum cni_verb verb;
 	const char *container_id, *netns, *ifname, *args, *path;
@@ -82,9 +83,10 @@ struct cni_error {
  * cni_fail(e, …)`. */
 int cni_fail(struct cni_error *e, enum cni_code code, const char *fmt, ...) _printf_(3, 4);
 
-/* Container ids and names of networks become file names: [a-zA-Z0-9][a-zA-Z0-9_.-]*. */
+/* Returns whether a container id or network name is safe as a file name. It must match
+ * [a-zA-Z0-9][a-zA-Z0-9_.-]*. */
 bool cni_name_ok(const char *name);
-/* Does the kernel accept it as the name of an interface (dev_valid_name)? */
+/* Returns whether the kernel accepts this interface name (dev_valid_name). */
 bool cni_ifname_ok(const char *name);
 
 struct cni_strings {
@@ -127,7 +129,7 @@ struct cni_result {
 
 /* ---- configurations of the plugins ---- */
 
-/* What the configurations of all plugins have. */
+/* The settings that all plugins have in common. */
 struct cni_conf {
 	const char *name;      /* of the network; checked by cni_name_ok */
 	const char *ipam_type; /* "" = none */
@@ -149,7 +151,7 @@ struct ipam_set {
 	size_t n;
 };
 
-/* When and where the pod of a reserved address began. */
+/* Identifies the boot and the network namespace of the pod that has reserved an address. */
 #define BOOT_ID_SIZE 37
 
 struct ipam_origin {
@@ -183,17 +185,17 @@ struct bridge_conf {
 	bool hairpin, promisc, isolated;
 	enum local_traffic local_traffic;
 	bool disable_iface; /* leave the pod's interface down */
-	bool dad;	    /* look for duplicates of the pod's IPv6 addresses */
-	bool mac_check;	    /* drop packets of the pod with another MAC */
+	bool dad;	    /* run duplicate address detection for IPv6 */
+	bool mac_check;	    /* drop the pod's packets that have another source MAC */
 	bool ip_masq;	    /* masquerade what leaves the subnet */
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	struct mac mac;	    /* of the pod's interface; unset = random */
-	uint16_t vlan;	    /* of the pod's packets without a tag; 0 = the bridge's default */
-	const struct port_vlans *trunk; /* of those with a tag; in order, no ID twice */
+	uint16_t vlan;	    /* of the pod's untagged packets; 0 = the bridge's default */
+	const struct port_vlans *trunk; /* VLANs of tagged packets; sorted, no ID twice */
 	size_t n_trunk;
 	bool keep_default_vlan;
 	bool filter_vlans; /* a new bridge must separate VLANs */
-	/* The link with the gateway's address: the bridge; in a VLAN "<bridge>.<vlan>". */
+	/* The interface with the gateway address: the bridge, or "<bridge>.<vlan>" in a VLAN. */
 	char gateway[LINK_NAME_SIZE];
 	bool has_dns;
 	struct cni_dns dns; /* in place of the IPAM plugin's, if has_dns */
@@ -210,10 +212,12 @@ struct flannel_env {
 	size_t n_networks, n_networks6;
 	struct cidr subnet, subnet6; /* masked; unset = none */
 	uint32_t mtu_bytes;
-	uint32_t route_mtu_bytes; /* less, while pods of an earlier backend run; else 0 */
-	bool ip_masq;		  /* the agent masquerades, so the bridge must not */
-	char policy_socket[108];  /* the agent's, while NetworkPolicies exist; else "" */
-	bool policy_waits;	  /* they are enforced */
+	/* The MTU for a new pod's routes, while pods with the larger MTU of an earlier backend
+	 * still run; else 0. */
+	uint32_t route_mtu_bytes;
+	bool ip_masq;		 /* the agent masquerades, so the bridge must not */
+	char policy_socket[108]; /* the agent's socket; "" = no NetworkPolicies exist */
+	bool policy_waits;	 /* policies are enforced, so ADD waits for the agent */
 };
 
 #endif

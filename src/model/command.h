@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_COMMAND_H
 #define MODEL_COMMAND_H
-/* One run of a command of the configuration. */
+/* One run of a command of the backend `extension`. */
 
 #include "model/offer.h"
 
 enum command_kind {
 	COMMAND_PRE,	/* before this node publishes its lease */
-	COMMAND_POST,	/* when it has the lease */
-	COMMAND_ADD,	/* a peer has come */
-	COMMAND_REMOVE, /* a peer is gone */
+	COMMAND_POST,	/* once this node has its lease */
+	COMMAND_ADD,	/* a peer was added */
+	COMMAND_REMOVE, /* a peer was removed */
 	COMMAND__COUNT,
 };
 

@@ -219,7 +219,8 @@ bool hostport_of(const struct nft_element *e, struct hostport *ret)
 
 /* ---- connections ---- */
 
-/* As the rules do: first the port at this address, then that at all addresses. */
+/* Finds the connection's host port. Like the rules, it prefers an element for the destination
+ * address to one for all addresses. */
 static const struct hostport *port_of(const struct hostports *in, const struct connection *c)
 {
 	struct hostport key = {.set = HOSTPORT_ANY, .proto = c->proto, .port = c->to_port};
@@ -261,7 +262,7 @@ const struct iface *hostport_link(const struct ifaces *node, const struct ip *po
 	for (const struct iface *l = node->ifaces; l < node->ifaces + node->n_ifaces; l++) {
 		if (best && best->on_link && l->ifindex == best->ifindex)
 			found = l;
-		/* `node` has no routes of an agent's own bridge. */
+		/* `node` does not list the routes of Loden's own bridge, so use its addresses. */
 		for (size_t i = 0; l->bridge && l->overlay && i < l->n_addrs; i++) {
 			const struct cidr *subnet = &l->addrs[i].cidr;
 
@@ -272,8 +273,9 @@ const struct iface *hostport_link(const struct ifaces *node, const struct ip *po
 	return found;
 }
 
-/* A veth may have fallen off the bridge, or have lost its route. One with a network is the node's
- * own; that of a ptp pod has single addresses. */
+/* Returns whether the interface may belong to a pod. That includes a veth that was detached from
+ * the bridge, or has lost its route. A veth with a network prefix belongs to the node itself; the
+ * veth of a ptp pod has only /32 or /128 addresses. */
 static bool may_be_of_pod(const struct iface *link, const struct iface *bridge)
 {
 	if (bridge && link->master)
@@ -287,7 +289,8 @@ static bool may_be_of_pod(const struct iface *link, const struct iface *bridge)
 	return link->veth;
 }
 
-/* 0 = the comment does not say it. */
+/* Returns the hash of the container id in the element's comment; 0 = the comment has no usable
+ * id. */
 static uint64_t container_of(const struct hostport *p)
 {
 	const char *id = strstr(p->comment, ", id: ");

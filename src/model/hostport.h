@@ -8,14 +8,16 @@
 #include "model/firewall/nft.h"
 #include "model/uplink.h"
 
-/* Each family has one table, and one more for each set of conditions: this name, "_" and a hash. */
+/* The name of each IP family's main table. Each set of conditions has one more table, whose name is
+ * this name, "_" and a hash. */
 #define HOSTPORT_TABLE	    "loden_hostports"
-#define HOSTPORT_TABLES_MAX 64	      /* others are left alone */
+#define HOSTPORT_TABLES_MAX 64	      /* further tables are left alone */
 #define HOSTPORT_PLUGIN	    "portmap" /* the name of its process */
 
 bool hostport_is_table(enum fw_family family, const char *name);
 
-/* The sets. Which members of struct hostport are the key, and which the data:
+/* The sets of a table. The list shows which members of struct hostport are the key, and which are
+ * the data:
  *
  *	HOSTPORT_ANY		proto, port → pod, pod_port: at each address of the node
  *	HOSTPORT_AT		at, proto, port → pod, pod_port: only at this address
@@ -47,84 +49,85 @@ struct hostport {
 	const char *comment; /* with `pod`: its attachment (core/cni/owner.h) */
 };
 
-/* Of one family, sorted by set and key. */
+/* The elements of one IP family, sorted by set and key. */
 struct hostports {
 	struct hostport *v;
 	size_t n, room;
 };
 
-/* The same element, with the same data and comment? */
+/* Returns whether both elements have the same set, key, data and comment. */
 bool hostport_eq(const struct hostport *a, const struct hostport *b);
 /* Appends an element; its comment is borrowed. hostport_sort() must follow. */
 void hostport_add(struct hostports *to, const struct hostport *p, struct arena *a);
-/* Sorts, and keeps each key once: with the lowest port of the pod. */
+/* Sorts the elements. Of several with the same key, it keeps the one with the lowest pod_port. */
 void hostport_sort(struct hostports *p);
 /* The element with the key of `p`; NULL = none. */
 const struct hostport *hostport_find(const struct hostports *in, const struct hostport *p);
-/* All of `new`, and those of `old` that have other keys. */
+/* Returns all elements of `new`, and the elements of `old` whose keys are not in `new`. */
 struct hostports hostport_merge(const struct hostports *old, const struct hostports *new,
 				struct arena *a);
-/* Those of `all` that `others` does not have, or has with other data. */
+/* Returns the elements of `all` that are missing from `others`, or have other data there. */
 struct hostports hostport_minus(const struct hostports *all, const struct hostports *others,
 				struct arena *a);
 
 struct hostport_table {
 	struct nft_table nft;
 	struct hostports elements;
-	struct nft_rule entry; /* the rule with its conditions; no matches = not known */
+	struct nft_rule entry; /* the rule that has the conditions; no matches = unknown */
 	bool guards_all;       /* drops packets to 127/8 from all interfaces but lo, as 0.2.0 did */
 	struct nft_rules rules; /* have only */
 };
 
-/* What the plugin portmap, or another agent, has done to the tables: in this order. */
+/* The changes that the plugin portmap or another agent has made to the tables, in their order. */
 struct hostport_news {
 	struct hostport_change {
 		struct hostport_table
 			table; /* with the rules and elements that are new; unsorted */
-		bool deleted;  /* instead, these elements were deleted */
+		bool deleted;  /* `table` lists deleted elements instead */
 	} *v;
 
 	size_t n;
-	bool lost;  /* it may have done more */
-	bool saved; /* it is what the last agent has wanted */
+	bool lost;  /* the list may be incomplete */
+	bool saved; /* the list is the saved desired state of the previous agent */
 };
 
-/* The same in the words of model/firewall/nft.h. */
+/* Convert a set and an element to the types of model/firewall/nft.h. */
 struct nft_set hostport_nft_set(const struct nft_table *table, enum hostport_set set);
 struct nft_element hostport_nft_element(const struct nft_set *set, const struct hostport *p,
 					struct arena *a);
-/* Which set has this name? HOSTPORT__COUNT = none. */
+/* Returns the set with this name; HOSTPORT__COUNT = none. */
 enum hostport_set hostport_set_of(const char *name);
-/* False: it is not in a set as we make them. The comment is borrowed. */
+/* Converts an nftables element to a host port, which borrows the comment. Returns false if the
+ * element's set does not have the name and types of one of our sets. */
 bool hostport_of(const struct nft_element *e, struct hostport *ret);
 
 /* A connection that the kernel tracks. */
 struct connection {
 	uint8_t proto;
-	struct ip to, answers; /* where its first packet went, and who has got it after NAT */
+	struct ip to, answers; /* the destination before and after NAT */
 	uint16_t to_port, answers_port;
 };
 
-/* For a connection to an address of this node: is its port among the keys in `changed`, and would a
- * new connection go elsewhere with the elements of `now`? */
+/* Returns whether the conntrack entry of a connection to this node is outdated. That is so if its
+ * port is a key in `changed`, and the elements in `now` would send a new connection elsewhere. */
 bool hostport_misleads(const struct hostports *changed, const struct hostports *now,
 		       const struct connection *c);
 
-/* The link on which this address is a neighbour of the node; NULL = none. */
+/* Returns the interface on which the node reaches `pod` without a router; NULL = none. */
 const struct iface *hostport_link(const struct ifaces *node, const struct ip *pod);
 
-/* Has a link the mark of the element's container? */
+/* Returns whether an interface has the mark of the element's container (model/port.h). */
 bool hostport_lives(const struct hostport *p, const struct ifaces *node);
-/* Do the node's links prove that the element's pod is gone? No link has the mark of its container,
- * and none without a mark can be its link. A pod outside of `network` may also be behind a router:
- * then only its bridge can prove it. */
+/* Returns whether the node's interfaces prove that the element's pod is gone. No interface may have
+ * its container's mark, and no unmarked interface may possibly be the pod's. A pod outside
+ * `network` may be behind a router, so it counts as gone only if its address is on a bridge. */
 bool hostport_is_gone(const struct hostport *p, const struct ifaces *node,
 		      const struct cidr *network);
 
-/* What the plugin portmap is told to do. */
+/* The configuration of the plugin portmap. */
 #define HOSTPORT_CONDITIONS_MAX 16
 
-/* Packets to host ports must meet all. */
+/* The conditions that a packet to a host port must all meet. */
 struct hostport_conditions {
 	struct nft_match v[HOSTPORT_CONDITIONS_MAX];
 	size_t n;

@@ -9,7 +9,7 @@
 #include "base/text.h"
 
 #define V4_OFFSET 12 /* of the four bytes of an IPv4 address in struct ip */
-#define V4_BITS	  96 /* in front of them */
+#define V4_BITS	  96 /* the bits before those four bytes */
 
 static const uint8_t v4_prefix[V4_OFFSET] = {[10] = 0xff, [11] = 0xff};
 
@@ -97,8 +97,8 @@ bool ip_is_global_unicast(const struct ip *ip)
 	       !ip_is_link_local(ip);
 }
 
-/* The first or second half as a number. Addresses are compared thousands of times for each change
- * of a lease, and so this is faster than memcmp(). */
+/* Returns the first or second 8 bytes as a number, which is faster to compare than with memcmp().
+ * Each change of a lease compares addresses thousands of times. */
 static uint64_t half(const struct ip *ip, int i)
 {
 	uint64_t n;
@@ -135,7 +135,8 @@ struct ip ip_add(const struct ip *ip, uint64_t n)
 	return sum;
 }
 
-/* Decimal, at most `max`, no sign, no leading zeroes. Returns what follows, or NULL. */
+/* Parses a decimal number up to `max`, without a sign or leading zeros. Returns the rest of the
+ * text, or NULL. */
 static const char *parse_decimal(const char *s, unsigned max, unsigned *ret)
 {
 	if (s[0] == '0' && s[1] >= '0' && s[1] <= '9')
@@ -157,7 +158,8 @@ static bool parse_v4(const char *s, uint8_t ret[4])
 	return true;
 }
 
-/* RFC 4291 2.2: up to eight groups, one "::", the last four bytes also as in IPv4. */
+/* Parses an IPv6 address (RFC 4291 2.2). It has up to eight groups and at most one "::". The last
+ * four bytes may be written as an IPv4 address. */
 static bool parse_v6(const char *s, uint8_t ret[16])
 {
 	uint8_t b[16] = {0};
@@ -220,8 +222,8 @@ bool ip_parse(const char *text, struct ip *ret_ip)
 	return true;
 }
 
-/* RFC 5952 4.2.3: the longest run of zero groups becomes "::", the first of equals, never one
- * group alone. Without such a run *ret_n is 0. */
+/* Returns the start of the longest run of zero groups, which becomes "::" (RFC 5952 4.2.3). Of
+ * equal runs the first counts, and a single group is no run. Without a run, *ret_n is 0. */
 static size_t longest_zero_run(const uint16_t group[8], size_t *ret_n)
 {
 	size_t start = 0, n = 0;
@@ -269,7 +271,7 @@ const char *ip_format(const struct ip *ip, char buf[IP_STRLEN])
 	return buf;
 }
 
-/* The prefix length in bits of struct ip. */
+/* Returns the prefix length within the 128 bits of struct ip. */
 static unsigned mapped_len(const struct cidr *c)
 {
 	return c->len + (ip_is_v4(&c->ip) ? V4_BITS : 0u);
@@ -373,10 +375,10 @@ bool cidr_parse(const char *text, struct cidr *ret_cidr)
 	address[n] = '\0';
 	if (!ip_parse(address, &c.ip))
 		return false;
-	/* In "::ffff:10.0.0.0/104" the length counts for IPv6. */
+	/* Refuse "::ffff:10.0.0.0/104", whose length is that of an IPv6 prefix. */
 	if (ip_is_v4(&c.ip) && strchr(address, ':'))
 		return false;
-	/* Go takes /08, too. */
+	/* Skip leading zeros, because Go accepts /08, too. */
 	for (slash++; slash[0] == '0' && slash[1]; slash++)
 		;
 	slash = parse_decimal(slash, cidr_max_len(&c), &len);

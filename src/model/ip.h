@@ -45,20 +45,20 @@ const uint8_t *ip_bytes(const struct ip *ip, size_t *ret_n);
 
 bool ip_is_set(const struct ip *ip);
 bool ip_is_v4(const struct ip *ip);
-/* 0.0.0.0 or unset; multicast; loopback; link-local (169.254/16, fe80::/10). */
+/* These test for 0.0.0.0 or unset, multicast, loopback, and link-local (169.254/16, fe80::/10). */
 bool ip_is_any(const struct ip *ip);
 bool ip_is_multicast(const struct ip *ip);
 bool ip_is_loopback(const struct ip *ip);
 bool ip_is_link_local(const struct ip *ip);
-/* Can it be the address of a host? It is none of the above, and not 255.255.255.255. */
+/* Returns whether it can be a host's address: none of the above, and not 255.255.255.255. */
 bool ip_is_global_unicast(const struct ip *ip);
 int ip_cmp(const struct ip *a, const struct ip *b);
 bool ip_eq(const struct ip *a, const struct ip *b);
 /* ip + n. The caller makes sure that this is still an address of the family. */
 struct ip ip_add(const struct ip *ip, uint64_t n);
 
-/* IPv4 without leading zeros, or IPv6 as in RFC 4291 without a zone. False: *ret_ip
- * is unchanged. */
+/* Parses IPv4 without leading zeros, or IPv6 as in RFC 4291 without a zone. On failure, it returns
+ * false and leaves *ret_ip unchanged. */
 bool ip_parse(const char *text, struct ip *ret_ip);
 /* RFC 5952 text; "-" when unset. Returns buf. */
 const char *ip_format(const struct ip *ip, char buf[IP_STRLEN]);
@@ -78,7 +78,7 @@ bool cidr_parse(const char *text, struct cidr *ret_cidr);
 const char *cidr_format(const struct cidr *c, char buf[CIDR_STRLEN]);
 
 bool mac_is_set(const struct mac *m);
-/* Can it be the address of one device? It is not zero, and no group address. */
+/* Returns whether it can be the address of one device: neither zero nor a group address. */
 bool mac_is_unicast(const struct mac *m);
 int mac_cmp(const struct mac *a, const struct mac *b);
 bool mac_eq(const struct mac *a, const struct mac *b);

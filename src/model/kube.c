@@ -80,9 +80,9 @@ static bool is_label(char c)
 	return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
-/* Checks the prefix as flannel does. Its expression is
- * (?:[a-z0-9_-]+\.)+[a-z0-9_-]+/(?:[a-z0-9_-]+-)?$ and has no ^. So before the slash it needs only
- * a label, a dot in front of it, and one character in front of that. */
+/* Checks the prefix as flannel does, with the expression
+ * (?:[a-z0-9_-]+\.)+[a-z0-9_-]+/(?:[a-z0-9_-]+-)?$. That has no ^, so the text before the slash
+ * only has to end in one label character, a dot and a label. */
 static bool prefix_fits(const char *prefix, const char *slash)
 {
 	const char *p = slash;

@@ -4,8 +4,9 @@
 /* The parts of a Kubernetes Node that we need, and flannel's annotations (docs/design/flannel.md).
  *
  * A Node has 13 kB, and we need 300 bytes of it. wire/kube/read.h reads one Node at a time into a
- * struct kube_node, so there is only one of them. Texts are as they came, but not longer than their
- * field; wire/kube/lease.h parses them. Anybody can write them: escape them before you print them.
+ * struct kube_node, so only one such struct exists. Texts are stored unchanged, but cut to the size
+ * of their field; wire/kube/lease.h parses them. Anybody can write them: escape them before you
+ * print them.
  */
 
 #include "base/err.h"
@@ -35,7 +36,7 @@ enum kube_ann {
 	KUBE_ANN_VERSION, /* only Loden's: "0.2.0, commit 0123456789ab" */
 	KUBE_ANN_ALSO,	  /* only Loden's: the other backend during a change, as JSON; else {} */
 	/* Only Loden's, with LodenIPv6FromIPv4: the derived subnet, or KUBE_IPV6_PENDING. It is ""
-	 * once the key is off again. */
+	 * after LodenIPv6FromIPv4 was turned off again. */
 	KUBE_ANN_IPV6_SUBNET,
 	KUBE_ANN__COUNT,
 };
@@ -49,9 +50,9 @@ extern const char *const kube_ann_suffixes[KUBE_ANN__COUNT];
 #define KUBE_ANN_BIT(ann) (1u << (ann))
 #define KUBE_ANN_SIZE	  256 /* of a value; flannel writes up to 80 bytes (wireguard) */
 
-/* Annotations of a Node, or those that ours should have. */
+/* The annotations that a Node has, or those that this node's Node should have. */
 struct kube_anns {
-	unsigned present; /* KUBE_ANN_BIT()s; "" is present, too */
+	unsigned present; /* KUBE_ANN_BIT()s; an empty value counts as present */
 	unsigned cut;	  /* those that are too long: never use them */
 	char value[KUBE_ANN__COUNT][KUBE_ANN_SIZE];
 };
@@ -65,7 +66,8 @@ unsigned kube_anns_differ(const struct kube_anns *want, const struct kube_anns *
 /* Returns a hash of all annotations that are present, including cut ones; never 0. */
 uint64_t kube_anns_hash(const struct kube_anns *a);
 
-/* The condition NetworkUnavailable. Texts that are cut are not ours: ours fit. */
+/* The Node condition NetworkUnavailable. Loden's own texts fit, so a cut text is another
+ * program's. */
 struct kube_condition {
 	bool present;
 	char status[8]; /* "True", "False", "Unknown" */
@@ -73,14 +75,15 @@ struct kube_condition {
 	char message[400];
 };
 
-/* Its reason and message while the network works. Other software expects flannel's words. */
+/* The condition's reason and message while the network works. Other software expects these texts of
+ * flannel. */
 #define KUBE_UP_REASON	"FlannelIsUp"
 #define KUBE_UP_MESSAGE "Flannel is running on this node"
 
 #define KUBE_NAME_SIZE	  254 /* DNS subdomain: 253 (k8s.io/apimachinery validation) */
 #define KUBE_UID_SIZE	  64  /* RFC 4122 text in practice: 36 */
 #define KUBE_VERSION_SIZE 32  /* a decimal uint64 in practice */
-#define KUBE_CIDR_SIZE	  64  /* the longest CIDR has 49; a cut one is none */
+#define KUBE_CIDR_SIZE	  64  /* the longest CIDR has 49; a cut one is invalid */
 
 /* The agent sets this label while its Node has no room for the canary. */
 #define KUBE_NO_CANARY_LABEL "loden-no-canary"
@@ -91,7 +94,7 @@ struct kube_node {
 	char resource_version[KUBE_VERSION_SIZE];
 	int64_t created_s;	       /* since 1970; 0 = unknown */
 	bool metadata_only;	       /* podCIDRs, conditions and addresses were not requested */
-	char pod_cidr[KUBE_CIDR_SIZE]; /* "" = none; spec.podCIDRs wins if it exists */
+	char pod_cidr[KUBE_CIDR_SIZE]; /* "" = none; spec.podCIDRs takes precedence */
 	unsigned n_pod_cidrs;	       /* there may be more than two */
 	char pod_cidrs[2][KUBE_CIDR_SIZE];
 	/* With metadata_only: the podCIDRs in metadata.managedFields, with commas; "" = unknown. */

@@ -69,7 +69,7 @@ static int check_subnet(const struct cidr *c, bool v6, const struct cidr *within
 	if (!cidr_covers(within, c))
 		return err_set(err, -EINVAL, "subnet: outside Network %s: %s",
 			       cidr_format(within, network), cidr_format(c, subnet));
-	/* The peer would get the packets of all nodes. */
+	/* A peer with the whole network would get the packets for all nodes. */
 	if (within->len == c->len)
 		return err_set(err, -EINVAL, "subnet: takes all of Network: %s",
 			       cidr_format(c, subnet));
@@ -95,7 +95,8 @@ static int check_half(const struct lease_half *h, bool v6, const struct cidr *ne
 	return 0;
 }
 
-/* Checks a derived IPv6 subnet. It comes from an annotation, so this node must derive the same. */
+/* Checks a derived IPv6 subnet. It comes from an annotation, so it is accepted only if this node
+ * derives the same subnet. */
 static int check_derived(const struct lease *l, const struct netconf *c, struct err *err)
 {
 	char buf[CIDR_STRLEN];

@@ -20,15 +20,15 @@ struct lease_half {
 	/* An operator has set the public address (public-ip-overwrite), so it is not known which
 	 * address the node sends from. */
 	bool overwritten : 1;
-	/* Of the VNI that the node uses (lease_vni_mark()); 0 = unknown. lease_eq() ignores it. */
+	/* lease_vni_mark() of the node's VNI; 0 = unknown. lease_eq() ignores it. */
 	uint8_t vni_mark : 7;
 };
 
-/* How far a node is with LodenIPv6FromIPv4 (core/change/derived.h). */
+/* A node's progress in turning on the key LodenIPv6FromIPv4 (core/change/derived.h). */
 enum lease_ipv6_key {
-	LEASE_KEY_UNKNOWN, /* to its agent: flanneld, or Loden before 0.4.0 */
-	LEASE_KEY_OFF,	   /* the configuration that its agent uses does not have it */
-	LEASE_KEY_READ,	   /* the node waits, or its IPv6 podCIDR is the derived subnet anyway */
+	LEASE_KEY_UNKNOWN, /* its agent is flanneld, or Loden before 0.4.0 */
+	LEASE_KEY_OFF,	   /* the key is off in its agent's configuration */
+	LEASE_KEY_READ,	   /* on, but the node waits, or its podCIDR is the derived subnet */
 	LEASE_KEY_USED,	   /* the IPv6 subnet is derived, and is no podCIDR */
 };
 
@@ -39,9 +39,9 @@ struct lease {
 	/* The order of creation, which the lease table may raise; 0 = unknown. lease_eq() ignores
 	 * it. */
 	uint64_t since : 41;
-	/* Its IPv4 address is that of the relay, and its Node has that address, too. */
+	/* The lease has the relay's IPv4 address, and the Node object has that address, too. */
 	uint64_t relay_confirmed : 1;
-	uint64_t windows : 1;  /* its Node says so; see lease_is_of_linux() */
+	uint64_t windows : 1;  /* by the Node's label; see lease_is_of_linux() */
 	uint64_t ipv6_key : 2; /* enum lease_ipv6_key */
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
@@ -52,9 +52,9 @@ struct lease {
 	uint64_t also : 4;
 	uint64_t also_mark : 7;
 	uint64_t drained : 1; /* the node sends nothing by `also` */
-	uint64_t changes : 1; /* its agent publishes all this; flannel and Loden 0.2.0 do not */
-	/* This node sends there by its main transport. Only the lease table and the saved state
-	 * have it. lease_eq() ignores it. */
+	uint64_t changes : 1; /* its agent publishes these fields; flannel and Loden 0.2.0 do not */
+	/* This node sends to that node by its main transport. The flag exists only in the lease
+	 * table and the saved state. lease_eq() ignores it. */
 	uint64_t moved : 1;
 	/* The peer keeps the path from before DirectRouting was switched (core/change/change.h). It
 	 * is stored and compared like `moved`. */
@@ -63,8 +63,8 @@ struct lease {
 
 static_assert(sizeof(struct lease) == 96, "a cluster has thousands");
 
-/* Returns a 7-bit mark of the VNI, which itself does not fit. Different marks mean different
- * VNIs. */
+/* Returns a 7-bit mark of the VNI, because the whole VNI does not fit into a lease. Different marks
+ * mean different VNIs. */
 static inline uint8_t lease_vni_mark(uint32_t vni)
 {
 	return (uint8_t)(1 + vni % 127);
@@ -91,8 +91,9 @@ bool claim_eq(const struct claim *a, const struct claim *b);
 int lease_cmp(const struct lease *a, const struct lease *b);
 bool lease_eq(const struct lease *a, const struct lease *b);
 
-/* Returns false for a Windows node, or a device such as a load balancer. Linux gives VXLAN
- * interfaces locally administered MAC addresses, so a vendor's address also reveals those. */
+/* Returns false for a Windows node, or for a device such as a load balancer. Linux gives VXLAN
+ * interfaces locally administered MAC addresses, so a vendor's MAC address also means "not
+ * Linux". */
 bool lease_is_of_linux(const struct lease *l);
 
 /* Checks one half of a lease against the network `c`, for any backend. Returns 0, or -EINVAL with a
@@ -117,21 +118,21 @@ extern const char *const peer_state_names[PEER__COUNT];
 struct peer {
 	struct lease lease;
 	enum peer_state state[IPV__COUNT];
-	uint16_t listed : 1; /* it came since the last list began */
+	uint16_t listed : 1; /* the lease was received since the last list began */
 	uint16_t is_new : 1; /* since the last leases_take_new() */
 	/* During a change (core/change/change.h): */
-	uint16_t needs_second : 1; /* the main transport may not lead there yet */
-	uint16_t second : 1;	   /* the second one does */
-	uint16_t both : 1;	   /* the other one is ready, too */
-	uint16_t withheld : 1;	   /* none does, until our lease allows it */
-	uint16_t answered : 2;	   /* by the main transport; a bit for each family */
-	uint16_t alive : 1;	   /* it has answered in this round */
-	uint16_t n_silent : 7;	   /* for how many CHANGE_TICK_MS it has not */
-	uint32_t small : 1;	   /* the main transport has carried only a small packet */
+	uint16_t needs_second : 1; /* the main transport may not reach the peer yet */
+	uint16_t second : 1;	   /* packets to the peer take the second transport */
+	uint16_t both : 1;	   /* the transport that is not in use is set up, too */
+	uint16_t withheld : 1;	   /* no transport is used until our lease allows it */
+	uint16_t answered : 2; /* a probe by the main transport was answered; a bit per family */
+	uint16_t alive : 1;    /* it has answered in this round */
+	uint16_t n_silent : 7; /* how long it has not answered, in units of CHANGE_TICK_MS */
+	uint32_t small : 1;    /* the main transport has carried only a small packet */
 	uint32_t
-		probed : 2; /* its own probe has come, and needs a receipt; a bit for each family */
+		probed : 2; /* the peer's probe has arrived and needs a receipt; a bit per family */
 	uint32_t in_pods : 2;  /* its public address is in a peer's subnet; a bit for each family */
-	uint32_t is_relay : 1; /* of all that publish the relay's address, it is the chosen one */
+	uint32_t is_relay : 1; /* it is the chosen one of the peers with the relay's address */
 	uint32_t offer : 26;   /* for offers_at(); 0 = none */
 };
 

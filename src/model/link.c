@@ -139,7 +139,7 @@ struct link_ports link_source_ports(uint16_t n, struct link_ports ephemeral)
 	const int preferred = MAX(FIRST_DYNAMIC_PORT, (int)ephemeral.first);
 
 	if (n == 1)
-		n = 2; /* the kernel takes a range with equal ends for none */
+		n = 2; /* the kernel treats a range of one port as no range */
 	if (!n || n >= ephemeral.n)
 		return (struct link_ports){0};
 	return (struct link_ports){(uint16_t)MIN(preferred, ephemeral.first + ephemeral.n - n), n};

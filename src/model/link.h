@@ -22,11 +22,13 @@ enum _packed_ dev {
 	DEV_UPLINK,   /* carries packets between nodes; we never change it */
 	DEV_OVERLAY,  /* flannel.<VNI>, flannel-wg, …; it may carry both families */
 	DEV_OVERLAY6, /* flannel-v6.<VNI>, flannel-wg-v6 */
-	DEV_SECOND,   /* the same two of the second transport (core/change/change.h); */
-	DEV_SECOND6,  /* while there is none, links that it has left */
-	DEV_BRIDGE,   /* cni0 */
-	DEV_SPARE,    /* our earlier bridge, after the CNI configuration has named another one */
-	DEV_LOOP,     /* lo; it keeps the address of an overlay that is gone */
+	/* The same two roles for the second transport (core/change/change.h). While there is no
+	 * second transport, they are the links that it has left behind. */
+	DEV_SECOND,
+	DEV_SECOND6,
+	DEV_BRIDGE, /* cni0 */
+	DEV_SPARE,  /* our earlier bridge, after the CNI configuration has named another one */
+	DEV_LOOP,   /* lo; it keeps the address of an overlay that is gone */
 	DEV__COUNT,
 };
 
@@ -43,7 +45,7 @@ static inline enum dev dev_second(bool v6)
 	return v6 ? DEV_SECOND6 : DEV_SECOND;
 }
 
-/* Of either transport. These roles follow each other. */
+/* Returns whether the role is an overlay of either transport. These enum values are consecutive. */
 static inline bool dev_is_overlay(enum dev dev)
 {
 	return dev >= DEV_OVERLAY && dev <= DEV_SECOND6;
@@ -65,9 +67,9 @@ struct devmap {
 		char name[LINK_NAME_SIZE];
 	} dev[DEV__COUNT];
 };
-/* DEV_NONE = the link has no role. */
+/* Returns the role of the link with this index; DEV_NONE = it has none. */
 enum dev devmap_find(const struct devmap *m, uint32_t ifindex);
-/* The name of the link. Without one, or if `m` is NULL, the name of the role. */
+/* Returns the link's name. If it has none, or `m` is NULL, returns the name of the role. */
 const char *devmap_name(const struct devmap *m, enum dev dev);
 
 enum link_kind {
@@ -82,7 +84,7 @@ enum link_kind {
 
 extern const char *const link_kind_names[LINK__COUNT];
 
-/* Does some backend have links of this kind? */
+/* Returns whether some backend uses links of this kind. */
 static inline bool link_is_overlay(enum link_kind kind)
 {
 	return kind != LINK_OTHER && kind != LINK_BRIDGE;
@@ -94,15 +96,17 @@ struct link_ports {
 	uint16_t first, n;
 };
 
-/* `n` source ports inside the host's ephemeral range, which external firewalls allow already. If
- * possible they begin with IANA's first dynamic port. None, if that range has no more than `n`. */
+/* Chooses `n` source ports inside the host's ephemeral range, which external firewalls allow
+ * already. If possible, they begin at IANA's first dynamic port. Returns no ports if the ephemeral
+ * range has at most `n`. */
 struct link_ports link_source_ports(uint16_t n, struct link_ports ephemeral);
 
 /* Most of this cannot be changed after the link was created. */
 struct link_vxlan {
 	uint32_t vni;
 	uint16_t port; /* never 0 */
-	/* None = all of net.ipv4.ip_local_port_range. Not compared: no link is recreated for it. */
+	/* None = all of net.ipv4.ip_local_port_range. It is not compared, so it never causes a link
+	 * to be recreated. */
 	struct link_ports source_ports;
 	struct ip local;
 	enum dev lower; /* the link that carries its packets; DEV_NONE = it has no role */
@@ -117,7 +121,7 @@ struct link_ipip {
 	bool external;	  /* want: false */
 };
 
-/* Of a link whose packets a process carries. */
+/* The settings of a tun link, whose packets a process forwards. */
 struct link_tunnel {
 	struct ip local; /* unset = not known: the process is not ours */
 	uint16_t port;
@@ -129,11 +133,11 @@ struct link_wireguard {
 	struct wg_key public_key; /* have only */
 };
 
-/* Who makes the checksums of the packets that a link sends? */
+/* Where the checksums of the packets that a link sends are computed. */
 enum link_sums {
-	LINK_SUMS_ANY, /* want: it stays as it is */
+	LINK_SUMS_ANY, /* want: keep the link's current setting */
 	LINK_SUMS_SOFTWARE,
-	LINK_SUMS_CARD, /* the network card */
+	LINK_SUMS_CARD, /* offloaded to the NIC */
 };
 
 struct link {
@@ -158,8 +162,8 @@ enum link_change {
 	LINK_SET,      /* change name, MTU, MAC address, up, alias, learning, key or its port */
 	LINK_RECREATE, /* delete and create: another kind, VNI, port, local, lower, flag */
 };
-/* A wanted MAC address that is unset, or a wanted MTU of 0, equals any. If `why` is not NULL, adds
- * what differs: "vni 2 -> 1, mtu 1500 -> 1450". */
+/* Compares two links. An unset MAC address or an MTU of 0 in `want` matches any value. If `why` is
+ * not NULL, the differences are appended to it: "vni 2 -> 1, mtu 1500 -> 1450". */
 enum link_change link_compare(const struct link *want, const struct link *have, struct text *why);
 
 #endif

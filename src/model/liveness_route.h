@@ -1,32 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_LIVENESS_ROUTE_H
 #define MODEL_LIVENESS_ROUTE_H
-/* A liveness route tells the rules of policies that the link of an isolated pod is gone, without an
- * agent.
+/* A liveness route lets policy rules detect that the interface of an isolated pod is gone, even
+ * while no agent runs.
  *
- * It is two routes of the table local, to the shadow of the pod's address. No packet is forwarded
- * or delivered by them. The first route is on the pod's link, and dies with it. Then a lookup finds
- * the second one, the marker, whose type says "gone". So without a liveness route a pod stays
- * closed. */
+ * It consists of two routes in the table local, both to the shadow of the pod's address. They never
+ * forward or deliver a packet. The first route is on the pod's interface, and the kernel deletes it
+ * with that interface. A lookup then finds the second route, the marker, whose type means "gone".
+ * So a pod without a liveness route stays isolated. */
 
 #include "model/ip.h"
 
-/* A shadow is the address with other first bytes: 0.x.y.z, or ff00:…, which Linux never accepts. */
+/* The shadow of an address is that address with its first bytes replaced: 0.x.y.z, or ff00:…. Linux
+ * never accepts such an address. */
 #define LIVENESS_ROUTE_HEAD_BYTES(v6) ((v6) ? 2u : 1u)
-#define LIVENESS_ROUTE_HEAD(v6)	      ((v6) ? 0xff : 0) /* its first byte; a second one is 0 */
-/* The marker's type: RTN_PROHIBIT, RTN_MULTICAST. Rules do not see the first in IPv4. */
+#define LIVENESS_ROUTE_HEAD(v6)	      ((v6) ? 0xff : 0) /* the first byte; the second is 0 */
+/* The marker's route type: RTN_PROHIBIT in IPv6, RTN_MULTICAST in IPv4. In IPv4, rules cannot see
+ * RTN_PROHIBIT. */
 #define LIVENESS_ROUTE_GONE(v6)	      ((v6) ? 8u : 5u)
 
 struct liveness_route {
 	struct ip shadow; /* key */
 	uint32_t ifindex; /* of the pod's link; 0 = it has none, so there is only the marker */
 	/* Have only: */
-	bool gone;   /* the link is */
+	bool gone;   /* the pod's link no longer exists */
 	bool broken; /* a route is missing, or one too many is there */
 };
 
 struct ip liveness_route_shadow(const struct ip *ip);
-/* Is it the shadow of an address of this network? */
+/* Returns whether `shadow` is the shadow of an address in this network. */
 bool liveness_route_is_of(const struct ip *shadow, const struct cidr *network);
 
 #endif

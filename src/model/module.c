@@ -3,13 +3,13 @@
 
 #include <string.h>
 
-/* Distributions that have some modules in a separate package. The first matching row wins. */
+/* Distributions that have some modules in a separate package. The first matching row is used. */
 static const struct {
-	const char *release, *version; /* parts of struct kernel_build's; "" = any */
-	const char *tool, *package;    /* the release is added if it ends in "-" */
-	bool backport;		       /* of WireGuard, for kernels from before it */
+	const char *release, *version; /* substrings of those in kernel_build; "" = any */
+	const char *tool, *package;    /* a package that ends in "-" gets the release appended */
+	bool backport;		       /* it backports WireGuard to kernels before 5.6 */
 	const char *repository;
-	const char *modules[7]; /* only for those whose names begin so; none = for all */
+	const char *modules[7]; /* prefixes of the modules that it has; none = all */
 } packages[] = {
 	{"", "Ubuntu", "apt", "wireguard-dkms", true},
 	{"", "Debian", "apt", "wireguard-dkms", true, "buster-backports"},
@@ -18,7 +18,7 @@ static const struct {
 	{"4.18.0-", "", "dnf", "kmod-wireguard", true, "ELRepo"},
 	{"-raspi", "Ubuntu", "apt", "linux-modules-extra-raspi"},
 	{"", "Ubuntu", "apt", "linux-modules-extra-"},
-	/* RHEL 10, by redhat/rhel_files/def_variants.yaml.rhel in the source of its kernel. */
+	/* RHEL 10; see redhat/rhel_files/def_variants.yaml.rhel in its kernel source. */
 	{".el10", "", "dnf", "kernel-modules-extra-",
 	 .modules = {"br_netfilter", "nft_compat", "xt_", "ip_set", "ip_tables", "ip6_tables"}},
 	{".el10", "", "dnf", "kernel-modules-core-"},

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_MODULE_H
 #define MODEL_MODULE_H
-/* Says how to get a module that the running kernel lacks. */
+/* Explains how to get a module that the running kernel does not have. */
 
 #include "base/text.h"
 

@@ -71,7 +71,7 @@ static int derive_len(struct netconf *c, bool v6, struct text *complaints)
 	return 0;
 }
 
-/* One of SubnetMin and SubnetMax. */
+/* Checks SubnetMin or SubnetMax. */
 static int check_bound(const struct netconf *c, bool v6, const char *key, const struct ip *bound,
 		       struct text *complaints)
 {

@@ -23,7 +23,7 @@ struct netconf {
 	struct cidr network[IPV__COUNT];
 	uint32_t subnet_len[IPV__COUNT];			  /* 0 = derive */
 	struct ip subnet_min[IPV__COUNT], subnet_max[IPV__COUNT]; /* unset = derive */
-	bool given; /* Kubernetes chooses the subnets: the three above are unset */
+	bool given; /* Kubernetes assigns the subnets, so the three fields above are unset */
 	/* BACKEND_… (backend/backend.h); 0 = it is missing, or this build does not have it. */
 	uint8_t backend;
 	bool backend_unnamed;  /* there is no key Backend (core/planner/default_backend.h) */
@@ -66,21 +66,23 @@ int netconf_derive(struct netconf *c, struct text *complaints);
 
 bool netconf_eq(const struct netconf *a, const struct netconf *b);
 
-/* Is IPv6 the leading family? Nodes are known by their address in that family, and it decides
- * whether a node is ready. It is IPv4 if IPv4 is enabled. */
+/* Returns whether IPv6 is the leading family, which identifies nodes and decides their readiness.
+ * If IPv4 is enabled, IPv4 leads. */
 static inline bool netconf_leads6(const struct netconf *c)
 {
 	return c->enabled[IPV6] && !c->enabled[IPV4];
 }
 
-/* Are the nodes' IPv6 subnets derived from their IPv4 subnets? etcd leases them instead. */
+/* Returns whether the nodes' IPv6 subnets are derived from their IPv4 subnets. With etcd they are
+ * always leased instead. */
 static inline bool netconf_derives_ipv6(const struct netconf *c)
 {
 	return c->ipv6_from_ipv4 && c->given && c->enabled[IPV6];
 }
 
-/* IPv6Network, followed by the last bits of the IPv4 subnet's prefix. It does not depend on
- * Network, which can therefore grow. Unset if `subnet4` is, or if IPv6Network leaves no bit. */
+/* Derives a node's IPv6 subnet: IPv6Network, followed by the last bits of the IPv4 subnet's prefix.
+ * The result does not depend on Network, so Network can grow. It is unset if `subnet4` is unset, or
+ * if IPv6Network leaves no bits for subnets. */
 struct cidr netconf_ipv6_subnet(const struct netconf *c, const struct cidr *subnet4);
 
 #endif

@@ -39,7 +39,7 @@ static int cmp_items(const void *a, const void *b, void *kind)
 	return object_cmp(&x, &y);
 }
 
-/* By key, and each key once. */
+/* Returns whether the objects are sorted by key, and no key occurs twice. */
 static bool is_sorted(const struct netstate *s, enum object_kind kind)
 {
 	for (size_t i = 1; i < s->of[kind].n; i++) {
@@ -51,7 +51,7 @@ static bool is_sorted(const struct netstate *s, enum object_kind kind)
 	return true;
 }
 
-/* Are both the same object? They may not differ. */
+/* Returns whether objects i and j have the same key. Aborts if their values then differ. */
 static bool is_twice(const struct netstate *s, enum object_kind kind, size_t i, size_t j)
 {
 	struct object a = netstate_at(s, kind, i), b = netstate_at(s, kind, j);
@@ -69,7 +69,8 @@ void netstate_sort(struct netstate *s, enum object_kind kind)
 	char *items = s->of[kind].items;
 	size_t n = 0;
 
-	/* Most arrays are made from a sorted table. qsort_r() would copy all of it. */
+	/* Most arrays come from a sorted table. Skip qsort_r() for them: it would copy the
+	 * array. */
 	if (is_sorted(s, kind))
 		return;
 	qsort_r(items, s->of[kind].n, size, cmp_items, &kind);

@@ -10,8 +10,8 @@
  * These objects are ours, by their place or a mark: links with our names; all addresses,
  * neighbours, FDB entries, WireGuard peers and routes on our links; routes with ROUTE_PROTO_LODEN;
  * the slot of each wanted route; the nf_tables tables of our instance; accept rules with our
- * comment. Decoders hand over only such objects, and foreign routes inside Network, because they
- * may stand in a wanted slot (docs/design/planner.md).
+ * comment. Decoders return only these objects, and also foreign routes inside Network, because
+ * those may occupy the slot of a wanted route (docs/design/planner.md).
  */
 
 #include "base/arena.h"
@@ -26,7 +26,7 @@
 
 #define ROUTE_PROTO_LODEN   102	 /* our mark; not used in iproute2's rt_protos */
 #define ROUTE_PROTO_FLANNEL 77	 /* flannel's, since 0.29 */
-#define NEIGH_PROTO_PROXY   103	 /* of the agent's proxy entries; the plugin's have the one above */
+#define NEIGH_PROTO_PROXY   103	 /* of the agent's proxy entries; the plugin's have 102 */
 #define ROUTE_METRIC6	    1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
 
 struct addr {
@@ -62,11 +62,12 @@ enum _packed_ route_type {
 
 extern const char *const route_type_names[ROUTE__COUNT];
 
-/* Route of table main. Key: dst and metric, the slot. The kernel can hold several routes in one
- * slot, and uses the first one; only the wanted one may stay. */
-/* Of the route by a peer's other transport (core/change/change.h). Only probes take it. */
+/* The metric of the route through a peer's other transport (core/change/change.h). Only probes use
+ * that route. */
 #define ROUTE_METRIC_STANDBY 4000
 
+/* Route of table main. Key: dst and metric, the slot. The kernel can hold several routes in one
+ * slot, and uses the first one; only the wanted one may stay. */
 struct route {
 	struct cidr dst;
 	enum route_type type;
@@ -90,9 +91,11 @@ struct sysctl {
 	char value[12]; /* without newline; "" = it cannot be read */
 };
 
-/* Is it accept_ra = 2? With that a link keeps advertised routes when the host becomes a router. */
+/* Returns whether the sysctl is accept_ra = 2. With that value, a link keeps its advertised routes
+ * when the host becomes a router. */
 bool sysctl_guards(const struct sysctl *want);
-/* A dump shows the value in effect for a link's rp_filter, which may be that of conf/all. */
+/* Returns whether the sysctl is a link's rp_filter. A dump shows its effective value, which may
+ * come from conf/all. */
 bool sysctl_is_rp_filter(const struct sysctl *s);
 
 /* Our lines of subnet.env, which CNI plugins read. */
@@ -178,19 +181,20 @@ size_t object_label(const struct object *o);
 
 /* The size of the value that object.any points to. */
 size_t object_size(enum object_kind kind);
-/* The role of the link that it is, or lies on; DEV_NONE = none. */
+/* Returns the role of the link that the object is, or belongs to; DEV_NONE = none. */
 enum dev object_dev(const struct object *o);
-/* The table that it is, or lies in; NULL = it is not of OBJECT_NFT_KINDS. */
+/* Returns the table that the object is, or belongs to; NULL = it is not of OBJECT_NFT_KINDS. */
 const struct nft_table *object_nft_table(const struct object *o);
-/* Is it of OBJECT_PEER_KINDS, and in no other table than the port guard's? */
+/* Returns whether the object is of OBJECT_PEER_KINDS. A set element counts only if it is in the
+ * port guard's table. */
 bool object_is_for_peer(const struct object *o);
-/* Its value, with what that points to. */
+/* Returns a deep copy of the object's value. */
 void *object_copy(const struct object *o, struct arena *a);
 /* Compares the keys of two objects of one kind. */
 int object_cmp(const struct object *a, const struct object *b);
-/* Same key and same value. `a` is the wanted one. */
+/* Returns whether both objects have the same key and value. `a` is the wanted one. */
 bool object_eq(const struct object *a, const struct object *b);
-/* Of equal keys: can `have` stay as it is? */
+/* Returns whether `have` can stay as it is. Both objects must have the same key. */
 bool object_is_satisfied(const struct object *want, const struct object *have);
 /* One line with kind, key and value, as in plans, logs and tests:
  *	route 10.244.1.0/24 via 10.244.1.0 dev flannel.1 onlink
@@ -198,7 +202,7 @@ bool object_is_satisfied(const struct object *want, const struct object *have);
 void object_format(const struct object *o, const struct devmap *m, struct text *t);
 void object_format_key(const struct object *o, const struct devmap *m, struct text *t);
 void object_format_value(const struct object *o, const struct devmap *m, struct text *t);
-/* "was …", or of long values only what differs. */
+/* Writes the old value as "was …". For kinds with long values, it writes only what differs. */
 void object_format_change(const struct object *want, const struct object *have,
 			  const struct devmap *m, struct text *t);
 
@@ -217,10 +221,11 @@ struct netstate {
 struct object netstate_at(const struct netstate *s, enum object_kind kind, size_t i);
 /* Index of the object with the key of `o`, or -1. O(log n). */
 ptrdiff_t netstate_find(const struct netstate *s, const struct object *o);
-/* Adds n objects of `kind`, all zero, and returns the first. Copies those that are there. */
+/* Appends n zeroed objects of `kind`, and returns the first. The existing objects are copied to a
+ * new array. */
 void *netstate_append(struct netstate *s, enum object_kind kind, size_t n, struct arena *a);
-/* Sorts one kind after it was filled. Of equal objects one stays: several leases may need the same.
- * Aborts if two objects have one key and different values. */
+/* Sorts the objects of one kind, and removes duplicates, because several leases may need the same
+ * object. Aborts if two objects have the same key and different values. */
 void netstate_sort(struct netstate *s, enum object_kind kind);
 
 #endif

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_NODE_POD_H
 #define MODEL_NODE_POD_H
-/* A Pod of this node, as far as it shows whether pods get a network. */
+/* The fields of a Pod on this node that show whether pods get a network. */
 
 #include "model/health/canary.h"
 #include "model/ip.h"
 #include "model/link.h"
 
 #define NODE_POD_NAME_SIZE  100
-#define NODE_POD_HOST_PORTS 4 /* the first ones; a pod seldom loses only some of its rules */
+#define NODE_POD_HOST_PORTS 4 /* only the first are kept; a pod seldom loses just some rules */
 
 enum node_pod_state {
 	NODE_POD_OTHER, /* it uses the host's network, is new to kubelet, or terminates */

@@ -22,7 +22,7 @@ static const struct object_row *const rows[OBJECT__COUNT] = {
 	[OBJECT_LIVENESS_ROUTE] = &object_liveness_route_row,
 };
 
-/* No object has the label "nexthop", but release 0.1.0 has these series. */
+/* No object has the label "nexthop". It stays because release 0.1.0 has these metric series. */
 const char *const object_labels[OBJECT_LABELS] = {
 	"link",	    "sysctl",	"addr",	 "port",    "guard_peer", "neigh",   "fdb",	"route",
 	"fw_table", "fw_chain", "guard", "envfile", "hostport",	  "nexthop", "wg_peer", "policy",

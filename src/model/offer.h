@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_OFFER_H
 #define MODEL_OFFER_H
-/* An offer: what a node publishes for its backend, and what has no room in its lease.
+/* An offer is the backend data that a node publishes, and that does not fit into its lease.
  *
- * It travels beside the lease; NULL means an empty one. The lease table keeps only the bytes that
- * are in use, so a cluster whose backend needs no offers pays nothing for them.
+ * It is passed together with the lease; NULL means an empty one. The lease table keeps only the
+ * bytes that are in use, so a cluster whose backend needs no offers pays nothing for them.
  */
 
 #include "model/ip.h"
@@ -20,7 +20,7 @@ struct wg_key {
 bool wg_key_is_set(const struct wg_key *k);
 int wg_key_cmp(const struct wg_key *a, const struct wg_key *b);
 bool wg_key_eq(const struct wg_key *a, const struct wg_key *b);
-/* A private key with five bits fixed, as the kernel keeps it (RFC 7748, section 5). */
+/* Returns the private key with five bits fixed, as the kernel stores it (RFC 7748, section 5). */
 struct wg_key wg_key_clamped(struct wg_key k);
 /* Base64 of 32 bytes; white space is ignored. */
 bool wg_key_parse(const char *text, size_t n, struct wg_key *ret);
@@ -36,16 +36,16 @@ struct offer_half {
 
 struct offer {
 	struct offer_half half[IPV__COUNT];
-	char text[OFFER_TEXT_SIZE]; /* what follows its terminator may not be there */
+	char text[OFFER_TEXT_SIZE]; /* the bytes after the terminator may not be allocated */
 };
 
 extern const struct offer offer_none;
 
-/* Unset = none. An address of IPv6 is not kept. */
+/* Get and set half->local; unset = none. An IPv6 address is not stored. */
 struct ip offer_local(const struct offer_half *half);
 void offer_set_local(struct offer_half *half, const struct ip *ip);
 
-/* The bytes that are in use, an even number; 0 = it is empty. */
+/* Returns the number of bytes in use, which is even; 0 = the offer is empty. */
 size_t offer_size(const struct offer *o);
 bool offer_eq(const struct offer *a, const struct offer *b);
 
@@ -55,7 +55,8 @@ struct offers {
 	size_t n_bytes, room_bytes;
 };
 
-/* `at`: peer.offer. Never NULL; valid until the table changes. */
+/* Returns the offer at the position `at`, which is a peer.offer. The result is never NULL, and is
+ * valid until the table changes. */
 const struct offer *offers_at(const struct offers *all, uint32_t at);
 
 #endif

@@ -16,7 +16,7 @@ const struct other_network other_network_table[OTHER_NETWORK__COUNT] = {
 		.programs = {"cilium-agent"},
 		.health_port = 9879,
 		.plugin = "cilium-cni",
-		/* cilium_net is the other end of cilium_host, and goes with it. */
+		/* cilium_net is the other end of cilium_host, and is deleted with it. */
 		.links = "cilium_host\ncilium_vxlan\ncilium_geneve\ncilium_wg0\n"
 			 "cilium_ipip4\ncilium_ipip6",
 		.pod_links = "lxc",

@@ -19,7 +19,7 @@ enum other_network_id {
 
 /* Arrays end with NULL. A member that is NULL or 0 does not apply. */
 struct other_network {
-	const char *name, *id; /* for people; for facts */
+	const char *name, *id; /* for messages; for facts */
 
 	const char *daemon_sets[3];
 	const char *container; /* of its agent */
@@ -27,13 +27,13 @@ struct other_network {
 	const char *programs[4]; /* one of these runs if the network is in use */
 	uint16_t health_port;	 /* on which its agent listens by default */
 
-	const char *plugin;	  /* in its CNI configuration, or in the name of that */
-	const char *links;	  /* their names, a line each */
-	const char *pod_links;	  /* their names are this, and hex digits */
+	const char *plugin;	  /* occurs in its CNI configuration, or in that file's name */
+	const char *links;	  /* the names of its interfaces, one per line */
+	const char *pod_links;	  /* prefix of its pod interfaces; hex digits follow */
 	const char *chains[4];	  /* prefixes of its iptables chains */
-	const char *tables;	  /* its own in nf_tables, a line each */
+	const char *tables;	  /* its own nf_tables tables, one per line */
 	const char *pins;	  /* the directory of its pinned eBPF links */
-	const char *bpf_programs; /* their prefix */
+	const char *bpf_programs; /* the prefix of their names */
 	uint8_t route_protocol;	  /* that only this network uses */
 };
 
@@ -41,7 +41,8 @@ extern const struct other_network other_network_table[OTHER_NETWORK__COUNT];
 
 #define OTHER_NETWORKS_END (other_network_table + OTHER_NETWORK__COUNT)
 
-/* These return whether an interface has the name of one of the network's own, or of its pods. */
+/* Return whether `link` is the name of one of the network's own interfaces, or of one of its pod
+ * interfaces. */
 bool other_network_has_link(const struct other_network *n, const char *link);
 bool other_network_has_pod_link(const struct other_network *n, const char *link);
 

@@ -21,8 +21,8 @@ extern const char *const op_verb_names[OP__COUNT]; /* "add" "set" "recreate" "de
 
 struct op {
 	enum op_verb verb;
-	struct object object; /* as wanted; for OP_DEL as it is */
-	struct object old;    /* as it is, for OP_SET and OP_RECREATE; else old.any = NULL */
+	struct object object; /* the wanted object; for OP_DEL the existing one */
+	struct object old;    /* the existing object of OP_SET and OP_RECREATE; else .any is NULL */
 };
 
 struct plan {
@@ -40,13 +40,13 @@ struct op_failure {
 };
 
 #define OP_STRLEN 320
-/* Examples:
+/* Writes the op as one line, for example:
  *	route.add 10.244.1.0/24 via 10.244.1.0 dev flannel.1 onlink
  *	neigh.set 10.244.1.0 dev flannel.1 mac 02:…:09 (was mac 02:…:02)
  *	link.set flannel.1 vxlan vni 1 … (mtu 1500 -> 1450) */
 void op_format(const struct op *op, const struct devmap *m, struct text *t);
-/* A shorter form, for a part of a sentence: of a link only name and kind, of subnet.env
- * only the name. */
+/* Writes a shorter form, for use inside a sentence. It shows only the name and kind of a link, and
+ * only the name of subnet.env. */
 void op_format_brief(const struct op *op, const struct devmap *m, struct text *t);
 
 #endif

@@ -71,7 +71,7 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 		p->place = PORT_PTP;
 	if (p->place == PORT_ON || p->place == PORT_PTP)
 		return true;
-	/* An administrator who has added another interface may also remove it. */
+	/* Leave other interfaces detached: the administrator who added one may have removed it. */
 	if (!p->pod || has_vlans(alias))
 		return false;
 	if (known)

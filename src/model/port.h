@@ -3,22 +3,26 @@
 #define MODEL_PORT_H
 /* The ports of our bridge, its former ports, and the interfaces of ptp pods.
  *
- * A pod interface that fell off the bridge looks like any other. It is ours if the agent has seen
- * one with its index and name on the bridge, or if our bridge plugin has marked it. The mark is
- * the end of the interface's alias: "loden:cbr0/<container>/eth0 on cni0 hairpin isolated".
+ * A pod interface that was detached from the bridge looks like any other interface. It is ours if
+ * the agent has seen one with its index and name on the bridge, or if our bridge plugin has marked
+ * it. The mark is the end of the interface's alias: "loden:cbr0/<container>/eth0 on cni0 hairpin
+ * isolated".
  *
  * Before the mark comes PORT_ROUTED if the plugin has isolated the port only to route local traffic
  * (core/cni/plan_bridge.h), and not for portIsolation. The agent keeps such a port isolated exactly
- * while br_netfilter is off. Release 0.4.0 did not write that word. Its isolated port counts as
- * routed if the pod's address has no prefix route, which the plugin sets only for routing, and no
- * CNI configuration has portIsolation. A pod cannot change the latter.
+ * while br_netfilter is off. Release 0.4.0 did not write that word. An isolated port of that
+ * release counts as routed on two conditions. The pod's address has no prefix route, which the
+ * plugin omits only for routing. And no CNI configuration has portIsolation, which a pod cannot
+ * change.
  *
- * After the mark of a port with VLANs comes PORT_VLANS. If such a port falls off the bridge, it
- * stays off: as a new port it would be in the default VLAN, where the pod may not be.
+ * After the mark of a port with VLANs comes PORT_VLANS. If such a port is detached from the bridge,
+ * the agent does not reattach it. As a new port it would join the default VLAN, in which the pod
+ * may not be allowed.
  *
  * The plugin ptp, ours or the reference's, puts a pod on no bridge. It gives the node's end of the
  * veth the gateway address of our subnet, as a /32 or /128. No other program does that, so the
- * address proves a ptp pod. It stays one, also when the veth goes down and loses the address.
+ * address proves a ptp pod. The interface still counts as a ptp pod's when the veth goes down and
+ * loses the address.
  */
 
 #include "base/text.h"
@@ -34,7 +38,7 @@
 /* VLANs of a port. */
 struct port_vlans {
 	uint16_t first, last; /* IDs, 1 to PORT_VLAN_MAX */
-	bool native;	      /* of packets without a tag; only for a single VLAN */
+	bool native;	      /* it is the VLAN of untagged packets; needs first == last */
 };
 
 enum port_place {
@@ -51,21 +55,22 @@ struct port {
 	enum port_place place;
 	bool pod;		/* a veth whose other end is in another namespace */
 	bool down;		/* somebody has set it down, or its plugin has not set it up yet */
-	bool hairpin, isolated; /* if it is off the bridge: as they were there */
+	bool hairpin, isolated; /* for a detached port: its last settings on the bridge */
 	bool routed;		/* it was isolated only to route local traffic */
 	bool filtered;		/* br_netfilter is on for an IP family of the pods */
 	bool stranded;		/* its pod has an address of a foreign or earlier subnet */
-	/* Only while policies exist; `ip` also of ptp pods, and with LodenIPv6FromIPv4: */
+	/* Set only while policies exist. `ip` is also set for ptp pods, and with
+	 * LodenIPv6FromIPv4. */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
-	uint64_t owner;		  /* netpol_id() of the pod, if the plugin has told it; else 0 */
+	uint64_t owner;		  /* netpol_id() of the pod, as reported by the plugin; else 0 */
 	uint32_t netns;		  /* the id of the pod's network namespace, plus 1; 0 = unknown */
 };
 
 /* Returns the owner of an older port in `ports` that leads into the sandbox of `p`; 0 = none. */
 uint64_t port_older_owner(const struct port *ports, size_t n, const struct port *p);
 
-/* Returns whether the plugin ptp gives this address to the node's end. `subnets`: ours, or
- * unset. */
+/* Returns whether the plugin ptp gives this address to the node's end of a veth. `subnets` has this
+ * node's subnets, which may be unset. */
 bool port_is_ptp_gateway(const struct cidr *address, const struct cidr subnets[IPV__COUNT]);
 
 struct port_mtu {
@@ -73,15 +78,15 @@ struct port_mtu {
 	uint32_t n;	/* interfaces that have it */
 };
 
-/* What matters of all ports that are on the bridge, and of ptp pods. */
+/* A summary of all ports on the bridge, and of the interfaces of ptp pods. */
 struct port_summary {
 	struct port_mtu bridged, ptp;
 	uint32_t n_bridged, n_ptp; /* pods */
-	uint32_t n_down;	   /* of the bridged ones */
-	char down[LINK_NAME_SIZE]; /* one of these */
+	uint32_t n_down;	   /* bridged pods whose port is down */
+	char down[LINK_NAME_SIZE]; /* the name of one such port */
 	bool any_isolated;
 	uint32_t n_stranded;
-	uint32_t n_ipv4_only;	/* pods, as far as port.ip is filled in */
+	uint32_t n_ipv4_only;	/* pods without IPv6; counted only where port.ip is set */
 	uint32_t max_mtu_bytes; /* of pods on the bridge */
 };
 
@@ -104,8 +109,8 @@ uint64_t port_hash_id(const char *id, size_t n);
 /* Returns that hash for the container in a pod interface's alias; 0 = it is no such alias. */
 uint64_t port_container(const char *alias);
 
-/* Returns whether the interface is or was on our bridge, or is a ptp pod's. It fills in the former
- * state. `known` is what the agent remembers of it; NULL = nothing. */
+/* Returns whether the interface is or was on our bridge, or belongs to a ptp pod. For a detached
+ * port, it fills in the former settings. `known` is the agent's record of the port; NULL = none. */
 bool port_judge(struct port *p, const char *alias, const char *bridge, const struct port *known);
 
 #endif

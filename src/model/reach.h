@@ -13,7 +13,7 @@
 #define REACH_OFFLOAD_LOST	 4  /* rounds that prove that offload corrupts checksums */
 #define REACH_OFFLOAD_STILL_LOST 6  /* the same, although the overlay's offload is off by then */
 
-#define REACH_PORT 33434 /* traceroute's first one: nobody listens there */
+#define REACH_PORT 33434 /* traceroute's first port; no program listens there */
 
 #define REACH_VERSION_SIZE 16 /* of Loden, "0.2.0" */
 #define REACH_NAME_SIZE	   64 /* as a host's name; a longer one is cut */
@@ -29,7 +29,7 @@ enum reach_state {
 
 extern const char *const reach_state_names[REACH__COUNT];
 
-/* Why packets do not arrive, as far as this node can tell. `loden why` knows more. */
+/* Why packets do not arrive, as far as this node can measure. `loden why` can find out more. */
 enum reach_cause {
 	REACH_FINE,
 	REACH_NARROW,	 /* packets larger than mtu_bytes get lost; its route has that MTU */
@@ -84,7 +84,7 @@ struct reach_peer {
 	uint64_t lost_ms;    /* when the first answer was missing */
 	uint32_t took_us;    /* the last round trip of a small packet; 0 = unknown */
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
-	/* Of Loden there; "" = unknown, as with flannel. Has no characters to escape. */
+	/* The peer's Loden version; "" = unknown, as with flannel. It needs no escaping. */
 	char version[REACH_VERSION_SIZE];
 	char name[REACH_NAME_SIZE]; /* of its Node, to be escaped; "" = unknown, as with etcd */
 	struct reach_handshake handshake;
@@ -99,7 +99,7 @@ struct reach_peer {
 	uint8_t n_offload_lost; /* rounds in a row in which only software checksums passed */
 	bool offload_passed;	/* the last probe with an offloaded checksum was answered */
 	bool node_answers;	/* at `node`, which is probed only while `to` does not answer */
-	bool answers_only_udp;	/* and no echo requests */
+	bool answers_only_udp;	/* it answers UDP probes, but no echo requests */
 	bool answers_ttl;	/* it has answered a TTL probe */
 	uint8_t n_ttl_lost;	/* TTL probes lost in a row, although other probes pass */
 	bool is_blocked;	/* it has only ever answered at `node`, and loses TTL probes */
@@ -114,7 +114,7 @@ bool reach_requests_arrive(const struct reach_peer *p, uint64_t now_ms);
 enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms);
 /* Returns whether pod packets to the peer are known to get lost. */
 bool reach_is_lossy(const struct reach_peer *p, uint64_t now_ms);
-/* Returns whether `loden why` to the peer's address `to` could tell more. */
+/* Returns whether `loden why` to the peer's address `to` could find out more. */
 bool reach_needs_trace(const struct reach_peer *p, uint64_t now_ms);
 /* Writes the cause in words, with what to do; nothing for REACH_FINE. */
 void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t);
@@ -185,9 +185,9 @@ struct reach_pods {
 /* Echo requests of a change of backend (core/change/change.h) have numbers from this one on. */
 #define CHANGE_NUMBERS 0xf000
 #define CHANGE_SMALL   0x800 /* in the number: the probe is not of full size */
-#define CHANGE_RECEIPT 0x400 /* the same: it says that the receiver's probe has arrived */
+#define CHANGE_RECEIPT 0x400 /* in the number: it confirms that the receiver's probe arrived */
 
-/* Such an echo request, to be sent. */
+/* An echo request that is to be sent for a change of backend. */
 struct change_ask {
 	struct ip to;
 	uint32_t ifindex; /* 0 = the route decides */
@@ -196,7 +196,7 @@ struct change_ask {
 	struct ip from; /* only with `ifindex`, in IPv4; unset = the kernel chooses */
 };
 
-/* The answer to such a request, or another node's request. */
+/* The answer to a struct change_ask, or another node's request of that kind. */
 struct change_echo {
 	struct ip from;
 	uint16_t number;
@@ -205,7 +205,7 @@ struct change_echo {
 
 /* What the measurements require of the routes and of the overlay interface. */
 struct reach_needs {
-	bool measured;			     /* false: what an earlier run has found stays */
+	bool measured;			     /* false = keep the results of an earlier run */
 	uint32_t link_mtu_bytes[IPV__COUNT]; /* of the transport that was measured; 0 = any */
 
 	struct {

@@ -29,7 +29,7 @@ struct route_lookup {
 	struct cidr dst; /* unset = a default route */
 	struct ip via, src;
 	char dev[4 * LINK_NAME_SIZE]; /* escaped as in facts */
-	bool tunnel;		      /* `dev` is one */
+	bool tunnel;		      /* `dev` is a tunnel */
 	unsigned mtu, configured_mtu; /* `mtu` may be learned from ICMP; 0 = that of `dev` */
 	bool has_rule;		      /* a rule has rejected the packet, or has chosen `table` */
 	unsigned rule_priority;

@@ -94,8 +94,8 @@ enum fault routing_fault(const struct routed_packet *p)
 	return (p->route.none ? is_rejected(p) : is_diverted(p)) ? routing_blame(p) : FAULT_NONE;
 }
 
-/* Returns what to exempt from a rule. Other pods have the same problem, and so do the other nodes
- * of a network. */
+/* Returns the destinations to exempt from a rule. That is the whole pod network or node network
+ * where possible, because its other pods or nodes have the same problem. */
 static const char *exempt_network(const struct routed_packet *p, char buf[CIDR_STRLEN])
 {
 	if (cidr_is_set(&p->network))

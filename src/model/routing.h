@@ -20,7 +20,7 @@ struct routed_packet {
 	bool is_lost; /* such packets were seen to get lost */
 };
 
-/* Returns the fault that the route proves, or FAULT_NONE. A route that is only missing is none. */
+/* Returns the fault that the route proves, or FAULT_NONE. A missing route alone is no fault. */
 enum fault routing_fault(const struct routed_packet *p);
 /* Returns the fault of the rule or route that decides about the packet. It is for callers that have
  * other proof that the route is wrong, such as a trace. */

@@ -37,7 +37,7 @@ struct service_attempt {
 struct service_query {
 	enum service_id id;
 	struct service_address suspect; /* only with SERVICE_SUSPECT */
-	bool is_routine; /* nothing is known to be wrong, so an older answer will do */
+	bool is_routine; /* nothing is known to be wrong, so an older answer is enough */
 };
 
 /* What the API server reports about one of these Services. */
@@ -68,7 +68,7 @@ enum service_reply {
 	SERVICE_REPLY_NO_LISTENER, /* the destination has refused the connection */
 	SERVICE_REPLY_BLOCKED,	   /* a firewall in the sender's network namespace has dropped it */
 	/* Only the agent finds these. */
-	SERVICE_REPLY_DENIED,  /* there is none, and a policy may deny the probe */
+	SERVICE_REPLY_DENIED,  /* no reply, and a policy may deny the probe */
 	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
 };
 

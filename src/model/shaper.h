@@ -7,7 +7,7 @@
 
 struct shaper {
 	uint64_t rate_bytes;  /* per second; 0 = no limit */
-	uint32_t burst_bytes; /* sent at once after a silence */
+	uint32_t burst_bytes; /* may be sent at once after an idle time */
 	uint32_t queue_bytes; /* that may wait; the rest is dropped */
 };
 

@@ -5,7 +5,7 @@
 
 #include "model/health/facts.h"
 
-#define LEAST_NEIGHBOURS UINT64_C(32768) /* that the fix sets */
+#define LEAST_NEIGHBOURS UINT64_C(32768) /* the lowest limit that the fix sets */
 
 static bool is_filled(const struct shortage *s, unsigned percent)
 {

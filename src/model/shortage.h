@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_SHORTAGE_H
 #define MODEL_SHORTAGE_H
-/* When a table of the kernel counts as full, for status and doctor. */
+/* Decides when a kernel table counts as full. Status and doctor both use it. */
 
 #include "model/faults/fault.h"
 #include "model/faults/template.h"

@@ -31,7 +31,7 @@ struct iface {
 	uint32_t master; /* the bridge, bond or VRF that it belongs to; 0 = none */
 	bool port;	 /* of a bridge or bond, which has the addresses */
 	bool isolated;	 /* as a port */
-	bool routed;	 /* the agent sets `isolated` (model/port.h) */
+	bool routed;	 /* the agent keeps `isolated` up to date (model/port.h) */
 	bool overlay;	 /* a link of our overlay or flannel's, so it cannot be the uplink */
 	bool inward;	 /* loopback or dummy: it has addresses, but no packet leaves by it */
 	bool by_address; /* WireGuard or tun: the destination decides who gets a packet */
@@ -111,14 +111,14 @@ struct uplink {
 	uint32_t ifindex; /* 0 = none */
 	char name[LINK_NAME_SIZE];
 	uint32_t mtu_bytes; /* of packets to other nodes, core/choose/mtu.h */
-	bool wider_path;    /* they leave by another link with a larger MTU */
+	bool wider_path;    /* those packets leave by another link with a larger MTU */
 	bool up;
 	bool no_carrier;
 	struct ip ip[IPV__COUNT];	 /* on the interface; unset = none of that family */
 	uint8_t len[IPV__COUNT];	 /* prefix lengths of these addresses */
 	struct ip public_ip[IPV__COUNT]; /* published: peers send to it */
 	bool has_public[IPV__COUNT];	 /* the host has the public address; false behind NAT */
-	/* The link that has the Node's InternalIP, if no flag has chosen another; else "". */
+	/* The link with the Node's InternalIP, if the default route chose another one; else "". */
 	char internal[LINK_NAME_SIZE];
 	/* The link that the routes prefer, if the agent stays on this one instead; else "". */
 	char routed[LINK_NAME_SIZE];
@@ -128,7 +128,7 @@ struct uplink {
 	char advertised[UPLINK_ADVERTISED_MAX][LINK_NAME_SIZE];
 };
 
-/* What etcd or Kubernetes says about this node's addresses; unset = nothing. */
+/* This node's addresses according to etcd or Kubernetes; unset = unknown. */
 struct uplink_hints {
 	/* The address by which peers know the node: Loden or flannel has published it. */
 	struct ip published[IPV__COUNT];
