@@ -7,7 +7,7 @@
 #include "model/fast/fast_table.h"
 #include "model/link.h"
 
-/* This node, as far as it matters here. */
+/* The settings of this node that the fast path needs. */
 struct fast_node {
 	struct cidr network[IPV__COUNT], subnet[IPV__COUNT]; /* unset = no such family */
 	struct ip uplink_ip[IPV__COUNT];
@@ -31,7 +31,7 @@ struct fast_entry {
 	bool picked_up;	  /* the kernel has not seen its beginning */
 	bool special;	  /* it has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
-	bool labelled;	   /* an agent has treated it as strict, and has not finished with it */
+	bool labelled;	   /* an agent has treated it as strict, and has not released it yet */
 	uint8_t scales[2]; /* of the windows that each direction offers */
 };
 
@@ -58,10 +58,10 @@ enum fast_answer {
 
 extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
 
-/* What the programs have done with a slot. The counters go on from flow to flow. */
+/* How the programs have used a flow's slot. The counters are not reset for a new flow. */
 struct fast_use {
 	uint64_t n_packets, n_bytes;
-	uint64_t until_ms; /* of its later permit */
+	uint64_t until_ms; /* when the later of its two permits ends */
 	bool closed, reset;
 };
 
@@ -81,7 +81,7 @@ void fast_table_set_node(struct fast_table *t, const struct fast_node *node);
 
 /* ---- settings ---- */
 
-/* What the ConfigMap asks for. */
+/* The level of acceleration that the ConfigMap requests. */
 enum fast_level {
 	FAST_LEVEL_UNKNOWN, /* a key is invalid or cannot be read, so the last level stays */
 	FAST_LEVEL_UNSET,
@@ -105,7 +105,7 @@ enum fast_side {
 	FAST_SIDES,
 };
 
-/* Why packets of an interface are not fast, or less so. */
+/* Why an interface's packets are not accelerated, or only partly. */
 enum fast_alone {
 	FAST_ALONE_NOT,
 	FAST_ALONE_NO_ETHERNET,
@@ -140,12 +140,13 @@ struct fast_link {
 	bool is_ptp;		 /* a port that the node routes to; the others are on the bridge */
 	bool filters;		 /* it has a qdisc ingress or clsact */
 	bool queue;		 /* it has another qdisc than noqueue */
-	bool programs;		 /* of others, by XDP or tcx */
+	bool programs;		 /* it has XDP or tcx programs of other software */
 	bool software_checksums; /* an overlay whose TX checksum offload is off */
 	struct mac mac;
 	uint32_t mtu_bytes;
 	struct link_ports source_ports; /* of a VXLAN interface */
-	/* Our program is there: the last one for what comes in, the first for what goes out. */
+	/* Whether our program is attached in the right position: last on ingress, first on
+	 * egress. */
 	bool in_place[FAST_SIDES];
 	struct fast_traffic traffic; /* of a port */
 
@@ -171,14 +172,14 @@ extern const char *const shortcut_result_names[SHORTCUT_RESULT__COUNT],
 
 struct shortcut_status {
 	bool asked;	     /* by the flag or the ConfigMap */
-	bool on;	     /* it skips a VXLAN interface, or the backend has none to skip */
+	bool on;	     /* it skips the VXLAN interface, or the backend has none */
 	char problem[400];   /* of the programs or of the setting */
 	char hindrance[400]; /* why it does not skip a VXLAN interface; "" = it does */
 
 	struct {
 		size_t n;
 		struct ip example;
-	} peers[SHORTCUT_RESULT__COUNT]; /* that are busy, or were lately */
+	} peers[SHORTCUT_RESULT__COUNT]; /* peers that are busy, or were recently */
 };
 
 #define FAST_ALONE_SHOWN 8
@@ -189,7 +190,7 @@ struct fast_status {
 	bool on;
 	char problem[400]; /* why it is off; or else why no packet skips the VXLAN interface */
 	size_t n_flows;	   /* that have a permit */
-	bool external_asked, external_on; /* if they differ while it is on, `problem` says why */
+	bool external_asked, external_on; /* if they differ while `on`, `problem` says why */
 	size_t n_external_flows;
 	size_t n_tended; /* TCP connections that have a grant */
 	uint64_t n_packets, n_bytes;

@@ -2,7 +2,8 @@
 #ifndef MODEL_FAST_FAST_TABLE_H
 #define MODEL_FAST_FAST_TABLE_H
 /* The memory that the agent shares with the programs of the fast path (docs/design/fast-path.md).
- * Both read and write it directly. It is compiled for BPF, too, and so needs no library. */
+ * Both read and write it directly. This header is also compiled for BPF, so it must not need a
+ * library. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -14,14 +15,14 @@
 #define FAST_TALLIES	4096
 #define FAST_BUCKETS	8192
 #define FAST_BUCKET	4	     /* directions in one */
-#define FAST_WAKE_BYTES (256u << 20) /* the agent is woken each time a direction carries these */
+#define FAST_WAKE_BYTES (256u << 20) /* a direction wakes the agent after this many bytes */
 #define FAST_PERMIT_NS	1000000000ull
 #define FAST_RING_BYTES (64u << 10) /* 1,365 flows; a multiple of each size of pages */
 
 #define FAST_UDP_NAT_PERMIT_NS (FAST_PERMIT_NS / 10) /* bpf/depart.h has the reason */
 
-/* A program loads the address of a map as this number plus an enum fast_map. The loader puts the
- * map in its place. */
+/* A program loads the address of a map as this number plus an enum fast_map. The loader replaces
+ * that constant with the map. */
 #define FAST_MAP_MARK 0x6c6f64656e000000ull
 
 enum fast_map {
@@ -31,14 +32,14 @@ enum fast_map {
 	FAST_MAP__COUNT,
 };
 
-/* In place of a tuple's protocol. */
+/* Messages to the agent. In the ring buffer, they take the place of a tuple's protocol. */
 enum fast_news {
 	FAST_NEWS_VISIT,       /* the agent must check all flows now */
 	FAST_NEWS_CHECK = 256, /* the shortcut needs a check for captures */
 	FAST_NEWS_PEER,	       /* a busy peer needs a proof; from_be begins with its MAC address */
 };
 
-/* Addresses are as in struct ip, so one of IPv4 is in the last word. */
+/* Addresses are stored as in struct ip, so an IPv4 address is in the last word. */
 struct fast_tuple {
 	uint32_t from_be[4], to_be[4];
 	uint16_t from_port_be, to_port_be;
@@ -62,16 +63,16 @@ struct fast_window {
 	uint32_t edge, offered_edge; /* of the window: in that ACK, and as its sender offered it */
 	uint16_t widest;	     /* the largest window field so far; 0 = nothing is known */
 	uint8_t scale;		     /* the agent writes it with the grant */
-	uint64_t progress;	     /* time and packets at the last request for one */
+	uint64_t progress; /* the time and packet count at the last request for such an ACK */
 };
 
 /* One direction of a flow. Those of flow n have the numbers 2n and 2n + 1. */
 struct fast_direction {
-	/* The grant, which the agent writes. It makes no packet fast. */
+	/* The grant, which the agent writes. Without a permit, it makes no packet fast. */
 	struct fast_tuple key, to; /* before and after NAT */
 	uint16_t number;
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
-	bool translated;      /* the two differ */
+	bool translated;      /* `key` and `to` differ */
 	bool strict;	      /* conntrack checks its sequence numbers */
 
 	bool closed; /* a SYN, FIN or RST was seen in either direction */
@@ -97,13 +98,14 @@ struct fast_family {
 };
 
 struct fast_table {
-	uint64_t alive_until_ns; /* flows get no permits after this time: the agent hangs */
+	uint64_t alive_until_ns; /* flows get no permits after this, in case the agent hangs */
 	uint32_t epoch;		 /* changing it ends all permits */
 	uint32_t busy;		 /* packets in a second that make a flow or a peer busy */
-	uint32_t zero;		 /* as a key it needs no stack, which is slow without CAP_PERFMON */
-	uint32_t caches;	 /* the flow cache is on */
-	uint32_t external;	 /* flows with one end outside the pod network may be fast */
-	uint32_t ports_queue;	 /* the veth of some pod has a qdisc */
+	/* Always 0, for use as a map key. A key on the stack is slow without CAP_PERFMON. */
+	uint32_t zero;
+	uint32_t caches;      /* the flow cache is on */
+	uint32_t external;    /* flows with one end outside the pod network may be fast */
+	uint32_t ports_queue; /* the veth of some pod has a qdisc */
 	struct fast_family families[2];
 	struct shortcut_table shortcut;
 
@@ -126,7 +128,7 @@ struct fast_table {
 struct fast_cpu {
 	struct shortcut_cpu shortcut; /* the rest exists only with the flow cache */
 
-	/* The last packet that took the normal path to ask for a permit. */
+	/* The last packet that took the normal path to earn a permit. */
 	struct fast_note {
 		uint64_t at_ns;
 		uint32_t token; /* the packet has it in its tc_index */

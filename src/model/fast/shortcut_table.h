@@ -15,11 +15,12 @@
 #define SHORTCUT_FLANNEL_FIRST_PORT 32768u
 #define SHORTCUT_FLANNEL_N_PORTS    (60999u - SHORTCUT_FLANNEL_FIRST_PORT + 1)
 
-/* Odd, so that all values occur; and large, so that they never follow the kernel's own counter. */
+/* The step between outer IPv4 identifications. It is odd, so that all values occur. It is large, so
+ * that the values never follow the kernel's own counter. */
 #define SHORTCUT_OUTER_ID_STEP 40503u
 
-/* Begins the data of a probe. It differs from that of other probes (wire/packet/icmp.h), so that no
- * agent reads the one as the other. */
+/* The first bytes of a probe's data. They differ from those of other probes (wire/packet/icmp.h),
+ * so that no agent confuses the two kinds. */
 #define SHORTCUT_PROBE "Loden"
 
 /* Says that the normal path has carried such a packet less than a second ago. */
@@ -39,7 +40,7 @@ struct shortcut_peer {
 	uint32_t macs_out[3], macs_in[3]; /* of the inner frame */
 	uint32_t addresses_be[8];	  /* of the outer header that comes in */
 	uint64_t proven_until_ns;	  /* until then all packets may take the shortcut */
-	uint64_t due_ns;		  /* from then on the agent wants to know if it is busy */
+	uint64_t due_ns;		  /* from then on, the peer is reported when it is busy */
 	uint16_t number;		  /* its index in peers[] */
 	bool v6;
 	bool on_trial; /* probes take the shortcut */
@@ -50,10 +51,10 @@ struct shortcut_peer {
 	struct shortcut_permit in, out;
 	uint32_t longest_bytes; /* of packets that go out */
 	uint32_t serial;	/* counts the outgoing permits */
-	uint32_t outer[18];	/* the headers that the kernel has put in front of one */
+	uint32_t outer[18];	/* the outer headers that the kernel added to a packet */
 };
 
-/* For the MAC addresses that have one hash. */
+/* An entry of the peers' hash table. MAC addresses with the same hash share it. */
 struct shortcut_place {
 	uint16_t peer;	    /* 1 + its number; 0 = none */
 	uint16_t second, n; /* counts packets while a proof is due */
@@ -66,12 +67,12 @@ struct shortcut_family {
 };
 
 struct shortcut_table {
-	/* The agent has found no capture. The programs ask it to check again after check_ns, and
-	 * pass on all packets after until_ns. */
+	/* The deadlines after the agent's last check that found no packet capture. After check_ns,
+	 * the programs request a new check. After until_ns, all packets take the normal path. */
 	uint64_t check_ns, until_ns;
 	uint32_t uplink;
-	bool omits_last_port; /* of the source ports, as older kernels do; the programs find out */
-	bool knows_last_port; /* they have */
+	bool omits_last_port; /* the kernel never uses the last source port, as in older versions */
+	bool knows_last_port; /* the programs have determined omits_last_port */
 	struct shortcut_family families[2];
 	uint32_t n_unchecked; /* packets after check_ns, since the agent was last woken */
 	/* The last outer IPv4 identification, by the destination's last byte. */
@@ -82,7 +83,7 @@ struct shortcut_table {
 
 /* One for each CPU. Only the programs use it. */
 struct shortcut_cpu {
-	uint32_t hash; /* of the last packet that asked for an outgoing permit */
+	uint32_t hash; /* of the last packet that was sent to earn an outgoing permit */
 	/* Not 0 while a packet waits in a VXLAN interface. Until then, none may overtake it. */
 	uint64_t follow_until_ns;
 	/* For each peer, the serial of the outgoing permit that this CPU's normal path agrees with.
