@@ -16,7 +16,8 @@ const struct fault_row fault_rows[FAULT__COUNT] = {
 #include "model/faults/catalogue.def"
 };
 
-/* Is the row of `f` if it has `member`, or else the nearest more general one that has it. */
+/* Evaluates to the row of `f` if that has `member`, or else to the nearest more general row that
+ * has it. */
 #define ROW_WITH(f, member)                                    \
 	({                                                     \
 		const struct fault_row *row_ = &fault_rows[f]; \
@@ -104,7 +105,7 @@ enum fault fault_of_condition(const char *id, const char *name)
 			continue;
 		if (name && strcmp(fault_name(f), name) == 0)
 			return f;
-		/* Several rows may have the id. It alone proves only the one that is named so. */
+		/* Several rows may have this id. Prefer the row whose name equals the id. */
 		if (fault_rows[f].status.id && (!by_id || strcmp(fault_name(f), id) == 0))
 			by_id = f;
 	}

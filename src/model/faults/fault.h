@@ -16,7 +16,7 @@
 #include "base/text.h"
 
 enum fault {
-	FAULT_NONE, /* none, or that of another version */
+	FAULT_NONE, /* no fault, or a fault that only another version knows */
 #define SUBJECT(title)
 #define FAULT(symbol, ...) FAULT_##symbol,
 #include "model/faults/catalogue.def"
@@ -38,11 +38,11 @@ struct fault_status {
 	const char *id;
 	enum severity severity;
 	bool unready;
-	/* It is about the node's own setup or its probes. The status in JSON has the worst such
-	 * condition only as "problem", and not among the "notes". */
+	/* The condition is about the node's own setup or its probes. The status in JSON shows the
+	 * worst such condition as "problem", and omits it from the "notes". */
 	bool primary;
 	bool in_doctor; /* doctor reports the condition under this id, and not a general one */
-	uint8_t fails;	/* OUTCOME_BIT()s: as a fault, it proves that these are failing */
+	uint8_t fails;	/* OUTCOME_BIT()s of the outcomes that fail if it is at least a fault */
 };
 
 /* The fault as a finding of doctor. */
@@ -55,13 +55,15 @@ struct fault_doctor {
 /* The fault as the cause of a hop of why. */
 struct fault_why {
 	const char *id;
-	const char *stage, *headline; /* NULL = the code that makes the hop has them */
+	const char *stage, *headline; /* NULL = the code that creates the hop supplies them */
 };
 
 struct fault_row {
-	/* One of its ids. SAME_FAULT: the row only adds another released id to `within`. */
+	/* The fault's name, which is one of its ids. SAME_FAULT = the row only adds another
+	 * released id to the fault `within`. */
 	const char *name;
-	/* The more general fault. A special case has its ids and texts, except for its own. */
+	/* The more general fault. A special case inherits the ids and texts that it does not
+	 * set. */
 	enum fault within;
 	struct fault_status status;
 	struct fault_doctor doctor;
@@ -72,8 +74,8 @@ struct fault_row {
 	 * the invariant in tests/quick/doctor/law.h. If `doctor --fix` may run it, each line is a
 	 * whole command. */
 	const char *fix;
-	/* In place of a fix, if the code that finds the fault composes one: a sentence for
-	 * `explain`. */
+	/* A sentence that `explain` prints in place of `fix`, if the code that finds the fault
+	 * composes the fix itself. */
 	const char *advice;
 	/* Values for the placeholders in `explain`, which has no node: NAME=VALUE in each line. */
 	const char *example;
@@ -96,7 +98,8 @@ const struct fault_row *fault_fix_row(enum fault f);
 
 /* Returns whether `f` is the fault `general`, or a special case of it. */
 bool fault_is(enum fault f, enum fault general);
-/* Returns whether `symptom` follows from `cause`: the row lists it, or it is more general. */
+/* Returns whether `symptom` follows from `cause`. That is so if the row of `cause` lists it, or if
+ * it is a more general fault than `cause`. */
 bool fault_explains(enum fault cause, enum fault symptom);
 /* Returns whether other nodes cannot reach the pods of a node that has this fault. */
 bool fault_isolates_node(enum fault f);

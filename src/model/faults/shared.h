@@ -66,7 +66,7 @@
 #define FIX_SET_CLOCK   \
 	"timedatectl\n" \
 	"# if its NTP service is not active: timedatectl set-ntp true"
-/* Changes a setting of kubelet, which is {in} its file, in a flag, or in none. */
+/* Changes a kubelet setting. The placeholder {in} says where it is set now: file, flag or none. */
 #define FIX_SET_KUBELET(key, flag, value)                                               \
 	"{in=file}loden edit {file} kubelet " key " " value "\n"                        \
 	"{in=flag}# change kubelet's flag to --" flag "=" value ". Its flags are in:\n" \

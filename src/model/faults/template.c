@@ -39,7 +39,7 @@ void template_set(struct template_values *values, const char *name, const char *
 	assert(i < TEMPLATE_VALUES);
 	t = TEXT(values->v[i].value);
 	t.len = i < values->n ? strlen(values->v[i].value) : 0;
-	/* Half a name in a command would be another name. */
+	/* Omit a value that does not fit: in a command, a cut name would mean something else. */
 	if (t.len + 1 + strlen(value) >= t.size_bytes)
 		return;
 	text_add(&t, "%s%s", t.len ? "\n" : "", value);
@@ -55,8 +55,8 @@ const struct template_values *template_set_all(struct template_values *values,
 	return values;
 }
 
-/* Which of its values a placeholder gets: all of them in a sentence, the i-th in a line for a
- * shell. */
+/* In place of an index `i`: write all values of a placeholder, as in a sentence. A line for a shell
+ * gets only the i-th value. */
 #define ALL (-1)
 
 /* Writes the i-th value of a placeholder, or ALL of them. Returns whether more values follow. */
@@ -76,7 +76,7 @@ static bool add_word(struct text *t, const struct template_values *values, const
 		add_list(t, value);
 		return false;
 	}
-	/* If another placeholder of the line has more values, the last one stays. */
+	/* Find the i-th value. If there are fewer values, use the last one. */
 	for (; i && strchr(value, '\n'); i--)
 		value = strchr(value, '\n') + 1;
 	text_add_shell(t, fact_unescape(value, strcspn(value, "\n"), whole));

@@ -15,7 +15,7 @@
 #define TEMPLATE_VALUES	    10
 #define TEMPLATE_VALUE_SIZE 480
 
-/* Zero has no values. */
+/* A zeroed struct has no values. */
 struct template_values {
 	const char *commands; /* NULL = none */
 	size_t n;
@@ -28,7 +28,8 @@ struct template_values {
 
 /* Adds a value to the placeholder {name}, if it fits whole. `name` is borrowed. */
 void template_set(struct template_values *values, const char *name, const char *value);
-/* Is a pointer to these values, until the end of the block: TEMPLATE_OF("link", "eth0") */
+/* Evaluates to a pointer to these values, valid until the end of the block:
+ * TEMPLATE_OF("link", "eth0") */
 #define TEMPLATE_OF(...) \
 	template_set_all(&(struct template_values){0}, (const char *const[]){__VA_ARGS__, NULL})
 const struct template_values *template_set_all(struct template_values *values,
@@ -38,7 +39,8 @@ const char *template_get(const struct template_values *values, const char *name)
 
 bool template_has_placeholders(const char *text);
 void template_fill(const char *sentence, const struct template_values *values, struct text *t);
-/* Ends each line with a line feed. It leaves out what does not fit, and never cuts a line. */
+/* Fills the placeholders of a fix, and ends each line with a line feed. It omits the lines that do
+ * not fit, and never cuts a line. */
 void template_fill_fix(const char *lines, const struct template_values *values, struct text *t);
 
 #endif
