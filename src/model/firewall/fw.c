@@ -79,8 +79,8 @@ bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b)
 
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have)
 {
-	/* It drops nothing, so it needs none of our rules. If it has some, they are of an
-	 * older Network. */
+	/* A chain that drops nothing needs none of our rules. If it has some anyway, compare them:
+	 * they may be for an older Network. */
 	if (!have->drops && have->n_ours == 0 && !have->ours_extra)
 		return true;
 	if (have->n_ours != want->n_ours || have->ours_extra || have->drops_before_ours)

@@ -57,8 +57,8 @@ struct fw_rule {
 
 /* Compares every field. An opaque rule equals none. */
 bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b);
-/* nft's words, without counter and comment: "saddr 10.244.0.0/16 daddr != 224.0.0.0/4
- * masquerade". */
+/* Writes the rule in nft's syntax, without counter and comment:
+ * "saddr 10.244.0.0/16 daddr != 224.0.0.0/4 accept". */
 void fw_rule_format(const struct fw_rule *r, struct text *t);
 
 enum fw_hook {
@@ -100,8 +100,9 @@ bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b);
  * which see the overlay's packets. Of flannel's own chains, which are no base chains, only the
  * names are known.
  *
- * In `want` there is one for each family, with FW_OWNER_IPTABLES: the accept rules that must stand
- * in front of the first blanket drop (model/firewall/fw_walk.h). core/want/fw.h compares. */
+ * In `want` there is one for each family, with FW_OWNER_IPTABLES: it has the accept rules that must
+ * come before the first blanket drop (model/firewall/fw_walk.h). core/want/fw.h compares them with
+ * the kernel's. */
 struct fw_chain {
 	enum fw_family family;
 	char table[FW_NAME_SIZE], chain[FW_NAME_SIZE];
@@ -113,12 +114,13 @@ struct fw_chain {
 	int32_t priority;
 	bool policy_drop;
 	bool drops;		 /* by its policy, or by a blanket drop */
-	bool drops_before_ours;	 /* the blanket drop stands in front of some of our accept rules */
-	bool surely_drops;	 /* new packets of the overlay, or between pods of two nodes */
-	char zone[FW_NAME_SIZE]; /* of firewalld, that drops the former; "" = none */
-	bool drops_unprobed;	 /* packets from other nodes, or to the outside: it surely does */
-	/* What it surely drops. With fw_arrival.moves: pod traffic by these links, a bit for each
-	 * enum dev. And fw_arrival.next_port, unless it drops the present port, too. */
+	bool drops_before_ours;	 /* the blanket drop comes before some of our accept rules */
+	bool surely_drops;	 /* it drops new overlay packets, or pod traffic between nodes */
+	char zone[FW_NAME_SIZE]; /* the firewalld zone that drops the overlay; "" = none */
+	bool drops_unprobed; /* it surely drops pod traffic from other nodes, or to the outside */
+	/* What the chain would surely drop after a change. closed_devs has a bit for each enum dev
+	 * whose pod traffic it drops; it is set only with fw_arrival.moves. closes_next_port means
+	 * that it drops fw_arrival.next_port, but not the current port. */
 	uint16_t closed_devs;
 	bool closes_next_port;
 	uint16_t n_before; /* foreign rules in front of our first one */
@@ -129,9 +131,9 @@ struct fw_chain {
 
 /* Compares every field. */
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b);
-/* Does the foreign chain `have` let pods' packets through, as `want` asks? Yes if it has no blanket
- * drop (model/firewall/fw_walk.h), or if all our accept rules stand in front of the first one, in
- * order. Other rules between them do not matter: nothing is moved because of them. */
+/* Returns whether the foreign chain `have` lets pod traffic pass, as `want` requires. It does if it
+ * has no blanket drop (model/firewall/fw_walk.h), or if all our accept rules come before the first
+ * one, in order. Other rules between ours do not matter, and never cause a rule to be moved. */
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have);
 
 /* The names in flannel's firewall. With iptables it has chains in the common tables, and a jump to
@@ -147,7 +149,7 @@ struct fw_flannel_chain {
 #define FW_FLANNEL_CHAINS 2
 extern const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS];
 
-/* NULL = not one of flannel's. */
+/* Returns flannel's chain with these names; NULL = there is none. */
 const struct fw_flannel_chain *fw_flannel_chain(const char *table, const char *chain);
 bool fw_is_flannel_table(enum fw_family family, const char *name);
 
@@ -155,20 +157,21 @@ bool fw_is_flannel_table(enum fw_family family, const char *name);
  * bit 1 << i for row i. */
 struct fw_enforcer {
 	const char *name;
-	const char *table; /* how its own tables of nf_tables begin */
+	const char *table; /* the prefix of its own nf_tables tables */
 	const char *chain; /* in the table filter of iptables; NULL = it does not use that */
 };
 
 #define FW_ENFORCERS 3
 extern const struct fw_enforcer fw_enforcers[FW_ENFORCERS];
 
-/* The set of those that a chain of nf_tables shows. */
+/* Returns the set of enforcers that this nf_tables chain indicates. */
 unsigned fw_enforcers_of(const char *table, const char *chain, bool base);
 
-/* nft joins its arguments, and reads them as a script. It has no quotes for the names of tables and
- * chains, so a command can have only some of the names that the kernel takes. */
+/* Returns whether an nft command can contain this table or chain name. nft joins its arguments and
+ * parses them as a script, which cannot quote such names. So it accepts fewer names than the
+ * kernel. */
 bool fw_name_is_plain(const char *name);
-/* The same for a name from struct fw_chain, which cuts long ones. */
+/* The same for a name in struct fw_chain. It also returns false if the name may have been cut. */
 bool fw_name_is_whole(const char *name);
 
 #endif

@@ -9,12 +9,13 @@ struct walk {
 	size_t n, at;
 
 	struct {
-		struct fw_exemption packets; /* that get there */
+		struct fw_exemption packets; /* the packets that reach this chain */
 		bool return_ends;
 	} chains[LIMIT_FW_EXEMPT_CHAINS];
 };
 
-/* These programs exempt only packets of their own. kube-proxy has thousands of chains. */
+/* Returns whether the chain belongs to a program that exempts only its own packets. Such chains are
+ * skipped, because kube-proxy has thousands. */
 static bool is_known(const char *chain)
 {
 	static const char *const prefixes[] = {"KUBE-", "CILIUM_", "cali-"};
@@ -26,7 +27,8 @@ static bool is_known(const char *chain)
 	return false;
 }
 
-/* Can the rule match packets of pods that leave the cluster? Narrows `to` to those. */
+/* Returns whether the rule can match pod traffic that leaves the cluster. It narrows `to` to the
+ * destinations that the rule matches. */
 static bool matches(const struct cidr *pods, const struct fw_rule *r, struct cidr *to)
 {
 	if (cidr_is_set(&r->saddr) &&

@@ -5,7 +5,7 @@
  *
  * flannel's rules are the last ones of the chain POSTROUTING. An ACCEPT in front of them ends that
  * chain, and so does a RETURN in the chain itself or in flannel's. VPNs and Submariner use that.
- * Our rules are in a base chain of their own, which no such rule ends.
+ * Loden's rules are in a base chain of their own, so these exemptions do not affect them.
  */
 
 #include "model/firewall/fw_walk.h"
@@ -24,7 +24,7 @@ struct fw_exemptions {
 	struct fw_exemption v[LIMIT_FW_EXEMPTIONS];
 };
 
-/* `pods` is the cluster's network. What is found is added to `found`. */
+/* Adds the exemptions in the table `nat` to `found`. `pods` is the cluster's network. */
 void fw_exempt(const struct fw_table *nat, const struct cidr *pods, bool legacy,
 	       struct fw_exemptions *found);
 

@@ -9,7 +9,8 @@
 #define PERMANENT "firewall-cmd --permanent "
 #define POLICY	  PERMANENT "--policy=loden-pods "
 
-/* Appends a line, unless it is there already or does not fit: half a command is another command. */
+/* Appends a line, unless it is there already or does not fit. A cut command could do something
+ * else. */
 _printf_(2, 3) static void add_line(struct text *t, const char *fmt, ...)
 {
 	char line[FW_FIX_SIZE];

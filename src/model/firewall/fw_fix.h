@@ -2,16 +2,16 @@
 #ifndef MODEL_FIREWALL_FW_FIX_H
 #define MODEL_FIREWALL_FW_FIX_H
 /* The commands that make a foreign firewall accept traffic. Status, doctor and why all take them
- * from here, and differ only in what they know. docs/design/why.md has the rules.
+ * from here, and differ only in the information that they pass. docs/design/why.md has the rules.
  *
  * The functions append whole lines (model/health/remedy.h).
  *
  * A firewalld exception is made in the zone or policy that drops, before rich rules that reject.
  * For forwarding, the policy loden-pods accepts packets from the pod network, and opens no port of
- * the node. firewalld 2 needs that network to be bound to a zone, so the fix binds it to the
- * zone of cni0 or the default zone, whose hosts can then route to pods. That needs firewalld 0.9
- * and a reload. A reload discards runtime rules, so doctor's fix instead trusts the pod network
- * until the next reload. */
+ * the node. firewalld 2 needs that network to be bound to a zone, so the fix binds it to the zone
+ * of cni0 or the default zone, whose hosts can then route to pods. This fix needs firewalld 0.9 and
+ * a reload. A reload discards runtime rules, so doctor's fix instead trusts the pod network until
+ * the next reload. */
 
 #include "model/firewall/fw.h"
 
@@ -25,7 +25,7 @@ struct fw_fix {
 	const char *zone, *policy; /* of firewalld; NULL = unknown */
 	bool before_denies;	   /* ufw, firewalld: a plain accept rule may come too late */
 	bool no_reload;		   /* firewalld: others' runtime rules must survive the fix */
-	const char *file;	   /* it restores the chain at boot; NULL = unknown */
+	const char *file;	   /* the file that restores the chain at boot; NULL = unknown */
 };
 
 enum fw_fix_state {

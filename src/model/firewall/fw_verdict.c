@@ -94,8 +94,8 @@ struct doubt {
 struct ends {
 	unsigned can;
 	const struct fw_verdict_rule *dropper; /* if the packet is dropped in any case */
-	bool drops_at_last;		       /* it is, if no unread rule matches */
-	struct doubt may_drop, may_save;       /* the last unread rules that do so */
+	bool drops_at_last;		       /* it is dropped if no unread rule matches */
+	struct doubt may_drop, may_save;       /* the last unread rules that may drop or save it */
 };
 
 struct walk {
@@ -118,8 +118,8 @@ static struct ends anything(const struct fw_verdict_rule *rule, const char *unre
 	return e;
 }
 
-/* Returns whether an unreadable rule matches only Services, while the packet is for none. With
- * IPVS, the ipsets that kube-proxy uses in these chains have only addresses of Services
+/* Returns whether an unreadable rule matches only Services, while the packet is not for a Service.
+ * With IPVS, the ipsets that kube-proxy uses in these chains have only addresses of Services
  * (k8s.io/kubernetes, pkg/proxy/ipvs/proxier.go). */
 static bool is_about_services(const struct walk *w, const struct fw_verdict_rule *rule)
 {
@@ -191,7 +191,8 @@ static struct ends walk_rule(struct walk *w, const struct fw_verdict_rule *rule,
 		e = (struct ends){e.can | ON, .may_drop = e.can & DROP ? doubt : e.may_drop,
 				  .may_save = e.can & (ACCEPT | BACK) ? doubt : e.may_save};
 	} else if (*ret_meets == FW_MEETS_MAYBE && e.can != ACCEPT) {
-		/* The other packets go on, so it does not matter whether these are dropped. */
+		/* The rule matches only some packets. The others continue, so a drop does not
+		 * count. */
 		*ret_leaves = e.can & BACK && !(e.can & DROP);
 		doubt = e.may_save.rule ? e.may_save : e.may_drop;
 		e = e.can & ACCEPT ? (struct ends){ACCEPT | ON, .may_save = doubt}
@@ -299,9 +300,9 @@ static void run_for_all(const struct walk *w, const struct fw_verdict_rule *rule
 	}
 }
 
-/* Searches a chain for a rule that must see every packet, and returns whether any packet comes back
- * from it. All packets have the same notes: those that rules can set are unknown. The chain "" has
- * all rules, so it needs no jump. */
+/* Searches a chain for a rule that must see every packet. Returns whether any packet returns from
+ * the chain. The notes that rules can set count as unknown for all packets. The chain "" has all
+ * rules of the table, so its jumps are not followed. */
 static bool search_chain(struct walk *w, const char *name, unsigned depth)
 {
 	const struct fw_verdict_rule *rule = NULL;

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_FIREWALL_FW_VERDICT_H
 #define MODEL_FIREWALL_FW_VERDICT_H
-/* What does a base chain do with a packet? It drops it, it lets it pass, or that is not known
- * because of one rule.
+/* Computes what a base chain does with a packet: it drops it, it lets it pass, or one rule makes
+ * the result unknown.
  *
- * The walk takes the rules in the kernel's order. There are two kinds of doubt:
- * - The question leaves something open, such as the port. It is then about many packets. They pass
- *   if one of them does.
+ * The rules are evaluated in the kernel's order. There are two kinds of uncertainty:
+ * - A field of the packet is "open", that is unspecified, such as the port. The packet then stands
+ *   for many packets, and counts as passing if one of them passes.
  * - A rule cannot be read, or depends on more than the packet: an ipset, a limit, a queue, or a
- *   mark that such a rule has set. Both cases are followed. The verdict is known if it is the same
- *   in both. */
+ *   mark that such a rule has set. Both cases, match and no match, are followed. The verdict is
+ *   known if it is the same in both. */
 
 #include "model/firewall/fw_walk.h"
 
@@ -21,9 +21,9 @@
 
 #define FW_VERDICT_WORD_SIZE   56    /* for "DNAT:" and an address */
 #define FW_VERDICT_PLAIN_PORT  9     /* for tests of the network (RFC 863): no rule has it */
-#define FW_VERDICT_SOURCE_PORT 40000 /* of all first packets: one that the kernel chooses */
+#define FW_VERDICT_SOURCE_PORT 40000 /* of all first packets; it is an ephemeral port */
 
-/* What rules can note about a packet, for later rules. */
+/* The state that a rule can attach to a packet, and that later rules can read. */
 enum fw_note {
 	FW_NOTE_MARK,
 	FW_NOTE_CT_MARK,
@@ -49,23 +49,24 @@ enum fw_field {
 struct fw_packet {
 	enum fw_hook hook; /* input, forward or output */
 	bool later;	   /* not the first of its connection: source port and direction are open */
-	bool answer;	   /* a later one: the first answer to the packet with `port` */
-	bool steady;	   /* a later one of TCP that carries data, and neither opens nor closes */
+	bool answer;	   /* with `later`: the first answer to the packet with `port` */
+	bool steady;	   /* with `later`: TCP data that neither opens nor closes */
 	bool v6;
-	bool before_conntrack;	/* in such a chain, its state is "invalid" */
-	bool no_service;	/* it is for a pod or a node */
+	bool before_conntrack;	/* the chain runs before conntrack, so the state is "invalid" */
+	bool no_service;	/* it is addressed to a pod or a node, not to a Service */
 	bool to_node;		/* it is forwarded after DNAT of one of the node's addresses */
 	bool after_dnat;	/* conntrack has noted a DNAT, as for a Service or a host port */
-	bool nat;		/* the question is whether a DNAT redirects it */
+	bool nat;		/* evaluate whether a DNAT redirects the packet */
 	struct ip saddr, daddr; /* unset = open */
-	uint8_t saddr_len, daddr_len; /* prefix lengths: later bits are open; 0 = none is */
-	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];		/* "" = none */
-	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */
+	uint8_t saddr_len, daddr_len; /* prefix lengths; later bits are open; 0 = no bit is open */
+	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE]; /* "" = none */
+	/* The packet's bridge ports; "" = the bridge's chains are not evaluated for it. */
+	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE];
 	uint32_t iif_index, oif_index;
 	uint16_t iif_type, oif_type;	/* ARPHRD_…; 0 = not known */
 	uint8_t protocol;		/* IPPROTO_UDP, _TCP, _IPIP, or ICMP for a ping */
 	uint16_t port;			/* of the destination; 0 = open */
-	struct link_ports source_ports; /* it has one of them; none = as `later` says */
+	struct link_ports source_ports; /* its possible source ports; none = `later` decides */
 	struct fw_bits notes[FW_NOTE__COUNT];
 	/* For fw_verdict_watcher(): the fields that all packets of one permit share. A rule that
 	 * reads or changes another field must see every packet. */
@@ -101,11 +102,11 @@ enum fw_meets {
 struct fw_act {
 	enum fw_meets meets;
 	enum fw_effect effect;
-	bool any_verdict; /* in place of `effect`: a program decides, for example */
+	bool any_verdict; /* `effect` is unknown, for example because a program decides */
 	char unread[FW_VERDICT_WORD_SIZE]; /* what cannot be read, in one word; "" = nothing */
 	char chain[FW_WALK_NAME_SIZE];	   /* where jump and goto lead */
 	bool any_chain;			   /* a map may lead to any chain of the table */
-	char watches[32]; /* what in it must see every packet: "limit"; "" = nothing */
+	char watches[32]; /* the part that must see every packet, such as "limit"; "" = none */
 };
 
 /* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
@@ -114,22 +115,22 @@ void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what)
 void fw_act_watch(struct fw_act *act, const char *what);
 /* Records that `what`, and not the rules, decides about the packet. */
 void fw_act_hand_over(struct fw_act *act, const char *what);
-/* Records the same for a DNAT to this address; unset = it is not known. */
+/* Calls fw_act_hand_over() for a DNAT to this address; unset = the address is unknown. */
 void fw_act_translate(struct fw_act *act, const struct ip *to);
 
 struct fw_verdict_rule {
 	const struct fw_verdict_rule *next;
 	const char *chain;
 	uint64_t handle;   /* in iptables-legacy its number, from 1 */
-	const void *bytes; /* as the kernel has written it */
+	const void *bytes; /* the rule in the kernel's encoding */
 	size_t n;
 	uint32_t line; /* its position in the chain, from 1, as iptables --line-numbers shows it */
 };
 
 /* The rules of one table. */
 struct fw_ruleset {
-	/* Gets the first rule of a chain, or with "" of the table; NULL = it has none. Returns
-	 * false if the chain cannot be read. */
+	/* Gets the first rule of a chain, or of the whole table if `name` is ""; NULL = there are
+	 * no rules. Returns false if the chain cannot be read. */
 	bool (*chain)(void *arg, const char *name, const struct fw_verdict_rule **ret);
 	/* Evaluates a rule, and changes the packet's notes as the rule does if it matches. */
 	void (*run)(void *arg, const struct fw_verdict_rule *rule, struct fw_packet *p,
@@ -145,13 +146,13 @@ enum fw_result {
 
 struct fw_verdict {
 	enum fw_result result;
-	/* The rule that drops, or that leaves the doubt. NULL: the policy drops, or the base chain
-	 * cannot be read. */
+	/* The rule that drops, or that makes the result unknown. NULL = the chain's policy drops,
+	 * or the base chain cannot be read. */
 	const struct fw_verdict_rule *rule;
 	char unread[FW_VERDICT_WORD_SIZE];    /* of struct fw_act */
 	const struct fw_verdict_rule *all[8]; /* the first unread rules that could decide */
 	size_t n_all;
-	char zone[100]; /* of firewalld, that the packet has entered; "" = none */
+	char zone[100]; /* the firewalld zone that the packet has entered; "" = none */
 };
 
 /* Returns the address to which the verdict's rule translates the packet; unset = none is known. */
@@ -162,8 +163,8 @@ struct fw_verdict fw_verdict(const struct fw_ruleset *rules, const char *base, b
 			     struct fw_packet *p);
 
 /* Checks whether any of these packets can reach a rule that must see every packet. If so, the
- * result is FW_DROPS, with that rule, and `watches` as `unread`. A rule that tells their
- * source_ports apart counts, too. FW_NOT_KNOWN means that a chain cannot be read. */
+ * result is FW_DROPS with that rule, and `unread` has the rule's `watches`. A rule that matches
+ * only some of the source_ports counts, too. FW_NOT_KNOWN means that a chain cannot be read. */
 struct fw_verdict fw_verdict_watcher(const struct fw_ruleset *rules, const char *base,
 				     const struct fw_packet *p);
 

@@ -7,7 +7,7 @@
 
 /* What happens to the packet in a chain, and by which rule. */
 struct end {
-	enum fw_effect effect; /* accept, drop, or any other: it goes on behind the chain */
+	enum fw_effect effect; /* accept or drop; any other = the packet leaves the chain */
 	uint64_t handle;       /* 0 = the chain's end */
 	size_t n_ours;	       /* our accept rules in front of it */
 };
@@ -17,7 +17,7 @@ struct state {
 	struct fw_chain *c;
 	struct fw_place *place;
 	size_t n_ours, n_chains, n_jumps;
-	bool in_base, ended; /* the chain that is being read */
+	bool in_base, ended; /* both describe the chain that is being read */
 	struct end end;
 	struct arena arena;
 
@@ -44,7 +44,7 @@ static bool leaves_in(const struct cidr *match, bool negated, const struct cidr 
 	return negated ? !cidr_overlaps(match, network) : cidr_covers(match, network);
 }
 
-/* Do the rule's addresses include a whole network of the cluster? */
+/* Returns whether the rule's addresses include a whole pod network. */
 static bool is_wide(const struct fw_walk *w, const struct fw_rule *r)
 {
 	if (!cidr_is_set(&r->saddr) && !cidr_is_set(&r->daddr))
@@ -76,7 +76,7 @@ static bool looks_like_ours(const struct state *s, const struct fw_rule *rule,
 	       step->scope == FW_SCOPE_PLACE;
 }
 
-/* Notes it if it is. */
+/* Returns whether the rule is one of our accept rules, and records it if so. */
 static bool is_ours(struct state *s, const struct fw_rule *rule, const struct fw_step *step)
 {
 	struct fw_chain *c = s->c;

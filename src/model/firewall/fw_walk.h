@@ -4,14 +4,14 @@
 /* Finds the first blanket drop of a foreign base chain.
  *
  * Some rules drop on purpose: they name a pod, a mark, a connection state or a set. They are
- * policies, and none of our rules may stand in front of them. A blanket drop drops everything that
- * nobody mentioned. It is not about our network, so our accept rules belong in front of it.
+ * policies, and none of our rules may come before them. A blanket drop drops everything that no
+ * earlier rule accepts. It is not aimed at our network, so our accept rules belong before it.
  *
  * The walk follows a packet between two pods that no condition matches, through the rules without a
  * condition and the chains that they jump to. A drop in the base chain may also have a condition on
  * interfaces, or on addresses that include all of the cluster's network. Rules that are not
- * understood are passed over. If the packet is dropped, the rule of the base chain that did it, or
- * that jumped there, is the first blanket drop. At the end of the chain its default policy decides.
+ * understood are skipped. If the packet is dropped, the rule of the base chain that did it, or that
+ * jumped there, is the first blanket drop. At the end of the chain its default policy decides.
  *
  * model/firewall/fw_verdict.h follows one given packet instead.
  */
@@ -19,8 +19,8 @@
 #include "model/firewall/fw.h"
 
 #define FW_WALK_NAME_SIZE    256 /* NFT_NAME_MAXLEN */
-/* Chains, and jumps without a condition. More of them are ignored: to miss a blanket drop is better
- * than to put an accept rule in front of a policy. */
+/* The limits for chains, and for unconditional jumps. Further ones are ignored: missing a blanket
+ * drop is safer than putting an accept rule before a policy. */
 #define LIMIT_FW_WALK_CHAINS 128
 #define LIMIT_FW_WALK_JUMPS  512
 
@@ -62,15 +62,16 @@ struct fw_place {
 struct fw_walk {
 	struct fw_table table;
 	const char *base;
-	const struct cidr *networks; /* the cluster's two; unset = none of that family */
-	/* Of our accepts. NULL: all count that name only addresses and stand before any drop. */
+	const struct cidr *networks; /* the pod network of each IP family; unset = none */
+	/* The comment of our accept rules. With NULL, an accept rule counts as ours if it matches
+	 * only on interfaces and addresses, and comes before any drop. */
 	const char *comment;
 };
 
-/* Sets what follows from the rules of `c`, which has its policy and none of ours yet. Each chain is
- * read at most once. */
+/* Reads the chain's rules, and sets the fields of `c` that depend on them. `c` must have its policy
+ * set, and no rules of ours yet. Each chain is read at most once. */
 void fw_walk(const struct fw_walk *walk, struct fw_chain *c, struct fw_place *ret);
-/* The jumps from `base` to a chain. */
+/* Finds the rules in the chain `base` that jump to the chain `to`. */
 void fw_walk_jumps(const struct fw_table *table, const char *base, const char *to,
 		   struct fw_place *ret);
 

@@ -55,7 +55,8 @@ size_t nft_set_bytes(const enum nft_type types[NFT_KEY_FIELDS])
 
 /* ---- elements ---- */
 
-/* Where a field lies in the bytes of an element, and its length; 0 = there is no such field. */
+/* Returns the length of a field, and its offset in the element's bytes; 0 = there is no such
+ * field. */
 static size_t locate(const struct nft_set *set, size_t field, size_t *ret_at)
 {
 	const enum nft_type *const parts[] = {set->key, set->data};
@@ -71,7 +72,7 @@ static size_t locate(const struct nft_set *set, size_t field, size_t *ret_at)
 	return 0;
 }
 
-/* Returns the end of the fields, and moves *values past theirs. */
+/* Writes the fields at `at`, and returns their end. It advances *values past the values it used. */
 static uint8_t *write_fields(const enum nft_type types[NFT_KEY_FIELDS],
 			     const struct nft_value **values, uint8_t *at)
 {
@@ -131,7 +132,7 @@ int nft_element_cmp(const struct nft_element *a, const struct nft_element *b)
 {
 	int d = a->set == b->set ? 0 : nft_set_cmp(a->set, b->set);
 
-	/* Somebody may have made the set again, with other types. */
+	/* Another program may have recreated the set with other types. */
 	if (d == 0)
 		d = memcmp(a->set->key, b->set->key, sizeof(a->set->key));
 	return d ? d : memcmp(a->bytes, b->bytes, nft_set_bytes(a->set->key));

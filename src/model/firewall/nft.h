@@ -11,7 +11,7 @@
 
 #include "model/firewall/nft_rule.h"
 
-/* What a table is for. Repairs are counted by it. */
+/* What a table is for. Repairs are counted for each role. */
 enum nft_role {
 	NFT_ROLE_FIREWALL,   /* core/want/fw.h */
 	NFT_ROLE_GUARD,	     /* core/want/guard.h */
@@ -23,7 +23,8 @@ enum nft_role {
 	NFT_ROLE__COUNT,
 };
 
-/* By our names for each role. "" = none; a `*` at the end stands for any rest. */
+/* Returns the role of a table. `names` has our table's name for each role; "" = none. A `*` at the
+ * end of a name matches any rest. */
 enum nft_role nft_role_of(const char names[NFT_ROLE_OTHERS][FW_NAME_SIZE], const char *table);
 
 /* Key: family and name. */
@@ -43,7 +44,8 @@ struct nft_set {
 	struct nft_table table;
 	const char *name;
 	enum nft_type key[NFT_KEY_FIELDS], data[NFT_KEY_FIELDS]; /* up to NFT_TYPE_NONE */
-	/* Rules add its elements, and these expire. They are no objects. */
+	/* Rules add its elements, which expire. These elements are not objects of the wanted
+	 * state. */
 	bool brief;
 	bool opaque; /* have only: it has types or flags that we do not write */
 	/* Want only, of a brief set. 0 = NFT_BRIEF_MS, and NFT_BRIEF_MAX. */
@@ -56,22 +58,23 @@ struct nft_set {
 /* Whether another program has changed a table. */
 enum nft_doubt {
 	NFT_DOUBT_NONE,
-	NFT_DOUBT_LOST, /* notifications were */
+	NFT_DOUBT_LOST, /* notifications were lost */
 	NFT_DOUBT_CHANGED,
 };
 
-/* Lost notifications are nearly always about other tables, and the kernel needs seconds to list
- * 250,000 elements. So a larger set than this is listed at most once in this time for that
- * reason. */
+/* After lost notifications, a set with more elements than NFT_LARGE_SET is listed at most once in
+ * NFT_LARGE_SET_MS. Lost notifications are nearly always about other tables, and the kernel needs
+ * seconds to list 250,000 elements. */
 #define NFT_LARGE_SET	 10000
 #define NFT_LARGE_SET_MS 300000
 
 int nft_set_cmp(const struct nft_set *a, const struct nft_set *b);
 bool nft_set_eq(const struct nft_set *a, const struct nft_set *b);
-/* The length of a key, or of data. Of several fields each fills a multiple of four bytes. */
+/* Returns the length of a key or of data. If there are several fields, each is padded to a multiple
+ * of four bytes. */
 size_t nft_set_bytes(const enum nft_type types[NFT_KEY_FIELDS]);
 
-/* Key: its set, and its own key. It is small, because a set may have 250,000. */
+/* Key: its set, and its own key. The struct is small, because a set may have 250,000 elements. */
 struct nft_element {
 	const struct nft_set *set;
 	const uint8_t *bytes; /* key, data, and a comment with its terminator */
@@ -91,13 +94,13 @@ size_t nft_element_write(const struct nft_set *set, const struct nft_value *valu
 			 const char *comment, uint8_t *ret_bytes);
 struct nft_element nft_element_make(const struct nft_set *set, const struct nft_value *values,
 				    const char *comment, struct arena *a);
-/* The value of a field; those of the data are counted after those of the key. */
+/* Returns the value of a field. The fields of the data are numbered after those of the key. */
 struct nft_value nft_element_value(const struct nft_element *e, size_t field);
 const char *nft_element_comment(const struct nft_element *e);
 /* The length of `bytes`. */
 size_t nft_element_bytes(const struct nft_element *e);
 int nft_element_cmp(const struct nft_element *a, const struct nft_element *b);
-/* Of equal keys: are data and comment the same? */
+/* Returns whether two elements with the same key also have the same data and comment. */
 bool nft_element_eq(const struct nft_element *a, const struct nft_element *b);
 
 enum nft_chain_type {
@@ -114,7 +117,7 @@ struct nft_chain {
 	enum fw_hook hook;
 	int32_t priority;
 	bool policy_drop;    /* have only */
-	bool optional;	     /* want only: all works if the kernel refuses it */
+	bool optional;	     /* want only: the kernel may refuse it without harm */
 	const char *comment; /* want only; NULL = none */
 	struct nft_rule *rules;
 	size_t n_rules, room;
@@ -122,7 +125,8 @@ struct nft_chain {
 
 /* Appends a copy of the rule. */
 void nft_chain_add(struct nft_chain *c, struct arena *a, const struct nft_rule *rule);
-/* Do only the rules differ? Then the chain can stay, and with it its hook. */
+/* Returns whether both chains have the same type, hook, priority and policy. If so, an update can
+ * keep the chain and its hook, and replace only the rules. */
 bool nft_chain_same_head(const struct nft_chain *a, const struct nft_chain *b);
 /* The number of rules at the start that are equal. */
 size_t nft_chain_equal_rules(const struct nft_chain *a, const struct nft_chain *b);

@@ -80,14 +80,15 @@ enum _packed_ nft_field {
 	NFT_FIELD_HOP_LIMIT,   /* of IPv6 */
 	NFT_FIELD_ICMP_TYPE,
 	NFT_FIELD_TCP_FLAGS,
-	/* The first byte of an address, in IPv6 two. They can only be set. */
+	/* The first byte of an IPv4 address, or the first two of an IPv6 one. They can only be
+	 * set. */
 	NFT_FIELD_SADDR4_HEAD,
 	NFT_FIELD_DADDR4_HEAD,
 	NFT_FIELD_SADDR6_HEAD,
 	NFT_FIELD_DADDR6_HEAD,
 	NFT_FIELD_REALM, /* of the packet's route; no match holds for a packet without a route */
 	NFT_FIELD_TTL,
-	NFT_FIELD_CT_LABELS, /* to set it adds bits, and clears none */
+	NFT_FIELD_CT_LABELS, /* setting it adds bits, and clears none */
 	NFT_FIELD__COUNT,
 };
 
@@ -97,17 +98,17 @@ enum _packed_ nft_field {
 enum nft_type nft_field_type(enum nft_field field);
 
 enum _packed_ nft_test {
-	NFT_TEST_EQUAL, /* to `value`, but for the bits of `other` */
+	NFT_TEST_EQUAL, /* equal to `value`, ignoring the bits of `other` */
 	NFT_TEST_RANGE, /* from `value` to `other` */
 	NFT_TEST_SET,	/* the key is in `set`; the bits of `other` are 0 in its last field */
 	NFT_TEST_MAP,	/* the same for a map, whose data the action then uses */
-	NFT_TEST_ADD,	/* adds the key to `set`, which is brief; false if that is full */
+	NFT_TEST_ADD,	/* adds the key to the brief set `set`; false if that is full */
 	NFT_TEST_RATE,	/* no field: true for `value` packets a second, a number */
 	/* These two add the key as NFT_TEST_ADD does, or renew its element. */
 	NFT_TEST_COUNT,	   /* the element counts the packet */
 	NFT_TEST_KEY_RATE, /* as NFT_TEST_RATE for each element, after a burst */
-	/* No field: the packet's connection exists. For tables of iptables, which refuses a table
-	 * that asks this in nft's own way. */
+	/* No field: the packet belongs to an established connection. This form is for tables of
+	 * iptables, which refuses a table that has nft's native match for that. */
 	NFT_TEST_XT_ESTABLISHED,
 };
 
@@ -164,7 +165,8 @@ struct nft_rule {
 	/* Have only, and not compared: */
 	uint64_t handle, n_packets;
 	bool opaque; /* it has expressions that we do not write, and equals no other rule */
-	/* It has conditions that are not among its matches: on links; on anything else. */
+	/* The rule has conditions that are missing from `matches`: on interfaces, or on anything
+	 * else. */
 	bool other_links, other_conditions;
 };
 
@@ -173,7 +175,7 @@ struct nft_rule {
 	.n_matches = ARRAY_SIZE(((const struct nft_match[]){__VA_ARGS__}))
 
 bool nft_rule_eq(const struct nft_rule *a, const struct nft_rule *b);
-/* With all that it points to. */
+/* Returns a deep copy of the rule. */
 struct nft_rule nft_rule_copy(const struct nft_rule *rule, struct arena *a);
 
 #endif

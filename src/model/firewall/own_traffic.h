@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_FIREWALL_OWN_TRAFFIC_H
 #define MODEL_FIREWALL_OWN_TRAFFIC_H
-/* What counts as made by Loden: the connections, interfaces and namespaces of probes, `why`,
- * `doctor` and `test`. Observers leave them out, and policies still apply to them
- * (docs/design/own-traffic.md). */
+/* Defines which traffic Loden itself has made: the connections, interfaces and namespaces of
+ * probes, `why`, `doctor` and `test`. Code that observes traffic ignores these, but policies still
+ * apply to them (docs/design/own-traffic.md). */
 
 #include <string.h>
 
@@ -15,14 +15,15 @@
 #define OWN_TRAFFIC_HOPS 255
 
 /* A node sends a datagram to this port of another node before it probes that node's own address.
- * The hop limit alone would not do there, because load balancers also send with 255. */
+ * The hop limit alone cannot identify such probes, because load balancers also send with 255. */
 #define OWN_TRAFFIC_ANNOUNCE_PORT 0xfecf
 
 /* The conntrack label 104, as a bit of one byte. core/want/own_rules.h sets it. */
 #define OWN_TRAFFIC_LABEL_BYTE 13
 #define OWN_TRAFFIC_PROVEN     1 /* a node or its canary has sent or declared the connection */
 
-/* The names of veths begin with these. Rules and network managers take them for those of pods. */
+/* The name prefixes of Loden's own veths. Rules and network managers treat them as pod
+ * interfaces. */
 #define OWN_TRAFFIC_AGENT_VETH "vethloden"
 #define OWN_TRAFFIC_WHY_VETH   "vethwhy"
 
