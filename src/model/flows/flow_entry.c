@@ -11,7 +11,8 @@ void flow_entry_add(struct flow_entry *sum, const struct flow_entry *more)
 {
 	sum->first_s = sum->count ? MIN(sum->first_s, more->first_s) : more->first_s;
 	sum->last_s = MAX(sum->last_s, more->last_s);
-	sum->count = MIN(sum->count + more->count, (uint64_t)INT64_MAX); /* the limit of a line */
+	/* Limit the count to what a line of the history can store. */
+	sum->count = MIN(sum->count + more->count, (uint64_t)INT64_MAX);
 	sum->answered |= more->answered;
 }
 

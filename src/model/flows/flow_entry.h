@@ -11,7 +11,8 @@
 #define FLOW_RETENTION_MAX_S  (90u * 86400)
 #define LIMIT_WORKLOAD_LABELS 1024 /* bytes; further labels are left out */
 
-/* A connection between pods of two nodes is seen by both. */
+/* Which end of a connection a node has recorded. Both nodes record a connection between their
+ * pods. */
 enum _packed_ flow_side {
 	FLOW_SIDE_ONLY,
 	FLOW_SIDE_CLIENT,
@@ -46,10 +47,11 @@ struct flow_entry {
 /* Adds the connections of `more` to `sum`, which may have none yet. */
 void flow_entry_add(struct flow_entry *sum, const struct flow_entry *more);
 
-/* The same on all nodes. Nobody can choose names that give the id of another workload. */
+/* Returns the workload's id, which is the same on all nodes. Nobody can choose names that give the
+ * id of another workload. */
 uint64_t flow_id_of_workload(const struct workload *w);
 
-/* What a Pod says about its workload. */
+/* The fields of a Pod that identify its workload. */
 struct flow_pod {
 	uint64_t id; /* netpol_id() */
 	const char *namespace, *name, *generate_name, *labels;
@@ -69,7 +71,8 @@ struct flow_line {
 		FLOW_LINE_END,
 	} type;
 
-	uint32_t from_s, to_s;	  /* the period or the gap; of a workload, to_s is its last pod */
+	/* The period or the gap; for a workload, to_s is when it last had a pod. */
+	uint32_t from_s, to_s;
 	struct workload workload; /* it comes before its entries */
 	struct flow_entry entry;
 	enum flow_gap_reason reason;

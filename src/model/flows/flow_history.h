@@ -6,8 +6,8 @@
 
 #include "model/ip.h"
 
-/* What outlives a pod: its Deployment, StatefulSet, DaemonSet or CronJob. For other pods it is the
- * controller that owns them, and for a pod without one the Pod itself. */
+/* The owner of a pod that outlives it: a Deployment, StatefulSet, DaemonSet or CronJob. For other
+ * pods it is the controller that owns them. For a pod without a controller it is the Pod itself. */
 struct workload {
 	const char *namespace, *kind, *name; /* "shop", "Deployment", "web" */
 	/* The labels of its pods, as in model/netpol/netpol.h. Those that controllers set for one
@@ -15,7 +15,8 @@ struct workload {
 	const char *labels;
 };
 
-/* The value of a label in which its pods have differed. Kubernetes allows no such value. */
+/* The value of a label that has differed between a workload's pods. Kubernetes allows no such
+ * value. */
 #define WORKLOAD_LABEL_VARIES "..."
 
 enum _packed_ flow_end_kind {
@@ -48,9 +49,9 @@ struct flow_record {
 	uint8_t protocol;
 	uint16_t port; /* 0: the protocol has none, or `many_ports` */
 	enum flow_verdict verdict;
-	bool answered;	    /* a reply was seen, in at least one of them */
-	bool many_ports;    /* further ports, after too many that did not answer: a scan */
-	bool from_own_node; /* as kubelet's probes. Policies always allow that */
+	bool answered;	    /* a reply was seen in at least one of the connections */
+	bool many_ports;    /* a port scan: all further ports after too many unanswered ones */
+	bool from_own_node; /* from the pod's own node, like kubelet's probes; always allowed */
 	uint64_t count;
 	uint32_t first_s, last_s;
 	/* Not stored; see replay_name_deniers(): */
@@ -73,7 +74,7 @@ struct flow_gap {
 	const char *node;
 	enum flow_gap_reason reason;
 	uint32_t from_s, to_s;
-	uint32_t recorded_s; /* if it stands for several gaps: the total time between them */
+	uint32_t recorded_s; /* for merged gaps: the total recorded time between them */
 };
 
 /* The history of one node, or of several. A connection is in one record, and counts once. */
@@ -87,7 +88,7 @@ struct flow_history {
 	struct flow_gap *gaps;
 	size_t n_gaps;
 	uint32_t from_s, to_s;	     /* the period that it covers; 0 = no node records */
-	size_t n_nodes, n_recording; /* that were asked; those of them that have a history */
+	size_t n_nodes, n_recording; /* the nodes that were queried; those with a history */
 };
 
 extern const char *const flow_verdict_names[FLOW_VERDICT__COUNT];   /* "would-drop" */
