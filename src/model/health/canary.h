@@ -9,19 +9,20 @@
 #include "base/hash.h"
 #include "model/health/round.h"
 
-#define CANARY_LABEL	   "loden-part" /* it counts only in the agents' namespace */
+#define CANARY_LABEL	   "loden-part" /* the label counts only in the agents' namespace */
 #define CANARY_LABEL_VALUE "canary"
 #define CANARY_PORT	   8473 /* UDP */
 
-/* Each is a hash of one half of the Pod's UID. So a pod that has taken over the canary's address,
- * and gets a request, cannot reply in its name. */
+/* The keys of requests and of replies. Each is a hash of one half of the Pod's UID. So a pod that
+ * has taken over the canary's address cannot forge a reply from a request that it receives. */
 struct canary_keys {
 	uint64_t request, reply;
 };
 
-/* What a pod's sandbox depends on. Each is a number that changes with it; 0 = not known. */
+/* The settings that a pod's sandbox depends on. Each is sent as a number that changes when the
+ * setting does; 0 = unknown. */
 enum canary_setting {
-	CANARY_KUBELET, /* its process, which reads the DNS settings only at its start */
+	CANARY_KUBELET, /* kubelet's process, which reads the DNS settings only at its start */
 	CANARY_NETWORK, /* the node's subnet, and the MTU for pods */
 	CANARY_SETTING__COUNT,
 };
@@ -34,8 +35,8 @@ struct canary_message {
 	uint8_t search_turn; /* chooses among the search domains */
 	/* A request tells the canary to renew its sandbox. A reply says that it has tried. */
 	bool is_outdated;
-	/* A request has the addresses of connections, and the outside name. The canary adds what
-	 * its resolv.conf says, and the results. */
+	/* A request has the addresses to connect to, and the outside name. The canary adds the
+	 * values from its resolv.conf, and the results. */
 	struct round round;
 };
 

@@ -21,7 +21,8 @@ bool condition_is_about_firewall(const struct condition *c)
 
 /* ---- writing ---- */
 
-/* Replaces line breaks with blanks. Texts quote servers and files, which must not add a command. */
+/* Replaces line breaks with spaces. Texts may quote servers and files, and a line break in such a
+ * quote could inject a command. */
 static void join_lines(char *text)
 {
 	while ((text = strchr(text, '\n')))
@@ -167,7 +168,8 @@ static bool is_worse(const struct condition *a, const struct condition *b)
 		return a->unready;
 	if (a->severity != b->severity)
 		return a->severity > b->severity;
-	/* A special case has the place of the row whose id it has. */
+	/* Sort by the order of the catalogue. A special case sorts like the row whose id it
+	 * uses. */
 	return fault_status(a->fault) < fault_status(b->fault);
 }
 

@@ -36,15 +36,15 @@ struct condition {
 	char peer_name[CONDITION_NAME_SIZE]; /* of its Node, escaped; "" = unknown */
 	char text[CONDITION_TEXT_SIZE];	     /* one line, without a full stop */
 	char remedy[CONDITION_REMEDY_SIZE];  /* lines: commands, and advice that begins with "# " */
-	char diagnose[CONDITION_COMMAND_SIZE]; /* the command of Loden that tells more; "" = none */
+	char diagnose[CONDITION_COMMAND_SIZE]; /* a Loden command for details; "" = none */
 	struct condition *next;
 };
 
-/* Zero is an empty list, which has no memory. */
+/* A zeroed struct is an empty list, which has allocated no memory. */
 struct conditions {
 	struct arena arena;
 	struct condition *first;
-	struct condition *excess; /* takes what is beyond the limit; not in the list */
+	struct condition *excess; /* receives conditions beyond the limit; not in the list */
 };
 
 /* Releases the memory. The list is empty afterwards. */
@@ -73,24 +73,25 @@ void conditions_format(const struct conditions *list, struct text *t);
 
 /* Sets the name of the peer. The text then has "node NAME" in place of "node ADDRESS". */
 void condition_name_peer(struct condition *c, const char *name);
-/* Writes a command for `node`, such as "loden doctor", as the kubectl plugin takes it. Returns
+/* Converts a command such as "loden doctor" to the kubectl plugin's command for `node`. Returns
  * false if the plugin has no such command. */
 bool condition_plugin_command(const char *command, const char *node, struct text *t);
 /* Sets the fix to that of the catalogue, with these values. */
 void condition_set_fix(struct condition *c, const struct template_values *values);
 
-/* Append a line to the fix. One that does not fit is left out: half a command would be another
- * command. Advice that begins in lower case continues the sentence of the text. */
+/* Append a line of advice or a command to the fix. A line that does not fit is omitted, because a
+ * cut command could do something else. Advice in lower case continues the sentence in `text`. */
 void condition_advise(struct condition *c, const char *fmt, ...) _printf_(2, 3);
 void condition_command(struct condition *c, const char *fmt, ...) _printf_(2, 3);
 
-/* Returns whether it breaks pod traffic, Services, pod start, policy enforcement or encryption. */
+/* Returns whether the condition breaks pod traffic, Services, pod start, policy enforcement or
+ * encryption. */
 bool condition_is_fault(const struct condition *c);
-/* Returns whether it says that a foreign firewall drops packets, or may drop them. */
+/* Returns whether the condition reports that a foreign firewall drops packets, or may drop them. */
 bool condition_is_about_firewall(const struct condition *c);
 /* Writes the text and the fix as one line, without a line feed. It omits a fix that is too long. */
 void condition_describe(const struct condition *c, struct text *t);
-/* Writes the same, followed by the command that tells more. */
+/* Writes what condition_describe() does, followed by the command in `diagnose`. */
 void condition_format(const struct condition *c, struct text *t);
 
 #endif

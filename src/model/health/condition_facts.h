@@ -12,7 +12,8 @@
 #include "model/health/condition.h"
 
 void condition_facts_write(const struct conditions *list, struct text *facts);
-/* Appends them to `ret`. False: the facts have no such list, as those of 0.3.0 and earlier. */
+/* Appends the conditions in `facts` to `ret`. Returns false if the facts have no list of
+ * conditions, as in releases up to 0.3.0. */
 bool condition_facts_read(const char *facts, struct conditions *ret);
 
 #endif

@@ -8,43 +8,45 @@
  *	link/ 1
  *	/etc/ufw/ufw.conf ? permission denied
  *
- * A name has no blanks. It says where somebody can look at the fact: a file, or a path that begins
- * with the sort of thing. A list ends with its number, under the name that its members begin with:
- * then it is complete, and a member that is not there does not exist. A value that begins with "? "
- * says why the fact could not be read. A fact that nobody wrote is unknown, too.
+ * A name has no blanks. It is the file that the fact comes from, or a path that begins with the
+ * kind of object. A list ends with a line that has its members' common prefix and their number. The
+ * list is then complete, so a member that is not listed does not exist. A value that begins with
+ * "? " says why the fact could not be read. A fact that nobody wrote is unknown, too.
  *
  * diag/model/facts_table.c declares all facts, and the words that checks look for.
  *
- * Others choose the names of links, chains and files. A byte that a terminal cannot show, or that
- * would end a word, is written as \xNN. So the name stays whole, and facts are safe to print.
+ * Users and other programs choose the names of links, chains and files. A byte that a terminal
+ * cannot show, or that would end a word, is written as \xNN. So the name stays whole, and facts are
+ * safe to print.
  */
 
 #include "base/text.h"
 #include "model/ip.h"
 
-#define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (diag/model/kube_ref.h) */
+#define FACT_NAME_SIZE	336  /* a cluster object needs up to 326 (diag/model/kube_ref.h) */
 #define FACT_VALUE_SIZE 1024 /* a longer value is cut */
 
 struct fact {
 	char name[FACT_NAME_SIZE], value[FACT_VALUE_SIZE];
 };
 
-/* Writes a fact. Blanks at the ends do not get into the value, and a line break becomes a blank. */
+/* Writes a fact. It removes spaces at both ends of the value, and turns line breaks into spaces. */
 void facts_add(struct text *facts, const char *name, const char *fmt, ...) _printf_(3, 4);
 void facts_unknown(struct text *facts, const char *name, const char *why);
 /* Ends a list of `n` members. `why_not` says why it is not complete; NULL = it is. */
 void facts_end(struct text *facts, const char *list, size_t n, const char *why_not);
 
-/* A name, as printf() makes it. The result is valid until the end of the block. */
+/* Formats a fact's name as printf() does. The result is valid until the end of the block. */
 #define FACT_NAME(...) fact_name((char[FACT_NAME_SIZE]){0}, __VA_ARGS__)
 const char *fact_name(char ret[FACT_NAME_SIZE], const char *fmt, ...) _printf_(2, 3);
 
-/* Keeps a name with blanks together, as a word of a value; FACT_PART() also one with slashes, as a
- * part of a fact's name. The result is valid until the end of the block. */
+/* FACT_WORD() escapes spaces, so that a name is one word of a value. FACT_PART() also escapes
+ * slashes, so that it is one part of a fact's name. The result is valid until the end of the
+ * block. */
 #define FACT_WORD(s) fact_escape((char[FACT_VALUE_SIZE]){0}, (s), " \\")
 #define FACT_PART(s) fact_escape((char[FACT_VALUE_SIZE]){0}, (s), " \\/")
 const char *fact_escape(char ret[FACT_VALUE_SIZE], const char *s, const char *also);
-/* The name that the `n` bytes at `word` stand for. */
+/* Returns the unescaped form of the `n` bytes at `word`. */
 const char *fact_unescape(const char *word, size_t n, char ret[FACT_VALUE_SIZE]);
 
 /* Finds a fact by its name. */
@@ -52,17 +54,18 @@ bool facts_find(const char *facts, const char *name, struct fact *ret);
 /* The next fact whose name begins with `prefix` and is longer. Start with *at = facts. */
 bool facts_next(const char **at, const char *prefix, struct fact *ret);
 
-/* A value can be a list of words: "up mtu 1500". A key whose value users choose needs a row in
- * model/health/facts.c, so that an interface called "up" is not read as a keyword. */
+/* Returns whether the value has this keyword. A value can be a list of words: "up mtu 1500". A key
+ * whose value users choose needs a row in model/health/facts.c, so that an interface called "up" is
+ * not read as a keyword. */
 bool fact_has(const struct fact *f, const char *word);
 /* The word that follows `word`; "" = there is none. */
 const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE]);
 /* All that follows `word`, with its blanks; "" = nothing. */
 const char *fact_rest(const struct fact *f, const char *word);
-/* The next word as a number or an address; 0 or unset = it is none. */
+/* Return the word after `word` as a number or an address; 0 or unset = it is not one. */
 uint64_t fact_number(const struct fact *f, const char *word);
 struct ip fact_ip(const struct fact *f, const char *word);
-/* Is `next` the word that follows `word`? */
+/* Returns whether `next` is the word that follows `word`. */
 bool fact_says(const struct fact *f, const char *word, const char *next);
 
 #endif

@@ -17,16 +17,16 @@ struct finding {
 	const char *proof;  /* lines: what was read, and where */
 	const char *effect; /* one sentence, without its full stop */
 	const char *remedy; /* lines: commands, and comments that begin with # */
-	/* May a program run the remedy? NULL = no; "" = yes, because it harms nobody else; else the
-	 * word that allows it. */
+	/* Whether a program may run the remedy. NULL = no; "" = yes, because it harms nothing else;
+	 * any other text = only if the user allows it with this word. */
 	const char *fix;
 	const char *after; /* id of the finding that causes this one; NULL = it is a cause */
-	/* If it is a condition of the agent (model/health/condition.h): its id, else NULL; and its
-	 * peer. */
+	/* If the finding is a condition of the agent (model/health/condition.h): the condition's id
+	 * and its peer. Otherwise `condition` is NULL. */
 	const char *condition;
 	struct ip peer;
 	bool hint; /* a SEVERITY_RISK that is often intended: it does not change the exit code */
-	bool is_dropping; /* a mistake in a policy, which a denied packet shows */
+	bool is_dropping; /* a mistake in a policy that is proven by a denied packet */
 	bool needs_trace; /* its remedy is a packet trace on both nodes */
 };
 

@@ -5,19 +5,19 @@
 
 #include "base/base.h"
 
-/* An event, or the same one several times, or a state that began and may have ended. */
+/* One event, a series of equal events, or a state that began and may have ended. */
 struct history_entry {
 	int64_t at_s;	   /* wall clock, UTC, when it began */
-	uint32_t lasted_s; /* to its end, or to the last time */
+	uint32_t lasted_s; /* until its end, or its last occurrence */
 	uint32_t times;
 	bool open;	   /* has not ended */
-	bool cut;	   /* the agent ended before it, so that the end is not known */
+	bool cut;	   /* the agent exited first, so the end is unknown */
 	const char *event; /* its name in the log */
 	const char *text;  /* key=value, as in the log */
 	const char *words; /* the same for people */
 };
 
-/* In the order in which it happened. */
+/* The entries, in chronological order. */
 struct history {
 	struct history_entry *v;
 	size_t n, room;

@@ -5,7 +5,7 @@
  * (docs/reference/conditions.md).
  *
  * An observer marks its outcome as ok, or says why it is unknown. Only a fault makes it failing
- * (condition_kind.fails), so no outcome can fail under a healthy status. */
+ * (fault_status.fails), so no outcome can fail under a healthy status. */
 
 #include "model/ip.h"
 
@@ -52,9 +52,9 @@ struct outcome {
 	struct outcome_probe probe;
 };
 
-/* Returns whether reports leave the outcome out. That is `outside` if it is turned off or has never
- * worked, or if the agent is older than 0.7.0. Programs may require that all listed outcomes are
- * ok. */
+/* Returns whether reports omit the outcome. Only `outside` is omitted: if it is turned off, has
+ * never worked, or the agent is older than 0.7.0. The reason is that programs may require all
+ * listed outcomes to be ok. */
 static inline bool outcome_is_omitted(enum outcome_id id, const struct outcome *outcome)
 {
 	return id == OUTCOME_OUTSIDE && outcome->state == OUTCOME_UNKNOWN && !outcome->reason;

@@ -4,7 +4,8 @@
 /* Reads the fix of a finding, a hop or a condition as a list of steps.
  *
  * Fixes are lines, because they pass between processes and releases. A line is advice if it begins
- * with "#", and otherwise has commands for a shell. Only commands are taken apart. */
+ * with "#", and otherwise has commands for a shell. Only lines with commands are split into several
+ * steps. */
 
 #include "base/text.h"
 

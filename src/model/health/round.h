@@ -44,8 +44,8 @@ struct round_outside {
 
 /* Returns whether the text is a DNS name without a final dot that fits a probe. */
 bool round_is_name(const char *text);
-/* Makes the probe a query for the concatenation of two texts. If that is no such name, the probe is
- * not sent. */
+/* Makes the probe a DNS query for `head` followed by `tail`. If round_is_name() refuses that name,
+ * the probe is not sent. */
 void round_set_query(struct round_probe *p, const struct service_address *server, const char *head,
 		     const char *tail);
 /* Returns whether the probe has got the reply of a healthy cluster, or was not sent. */

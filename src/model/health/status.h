@@ -57,7 +57,7 @@ enum status_restart {
 	STATUS_RESTART_ENDED,  /* the server closed it, which is normal after some time */
 	STATUS_RESTART_BUSY,   /* the server is overloaded */
 	STATUS_RESTART_LOST,   /* the connection was lost, or we changed to another server */
-	STATUS_RESTART_GONE,   /* the server no longer has the changes since then */
+	STATUS_RESTART_GONE,   /* the server no longer has the changes since our version */
 	STATUS_RESTART_BACK,   /* its data is older than ours: a backup, or another cluster */
 	STATUS_RESTART_RELIST, /* a complete list was needed */
 	STATUS_RESTART__COUNT,
@@ -76,11 +76,12 @@ struct status_family {
 	char problem[240]; /* "" = none */
 };
 
-/* May packets between pods of two nodes travel unencrypted? See core/want/leak_guard.h. */
+/* Whether the leak guard keeps pod traffic between nodes from travelling unencrypted
+ * (core/want/leak_guard.h). */
 enum status_leak_guard {
 	STATUS_LEAK_GUARD_NONE,	  /* the backend does not encrypt */
 	STATUS_LEAK_GUARD_LATER,  /* the previous backend is still there */
-	STATUS_LEAK_GUARD_UNSEEN, /* the last dump did not show all of it */
+	STATUS_LEAK_GUARD_UNSEEN, /* the last dump did not show the whole leak guard */
 	STATUS_LEAK_GUARD_ROUTE,  /* the kernel has no nf_tables */
 	STATUS_LEAK_GUARD_WHOLE,
 	STATUS_LEAK_GUARD__COUNT,
@@ -97,7 +98,7 @@ struct status_change {
 /* The agent's status. It owns memory: release it with status_fini(). */
 struct status {
 	struct conditions conditions; /* the worst first */
-	/* What follows from them; see status_conclude(). */
+	/* Derived from the conditions by status_conclude(): */
 	enum ready ready;
 	char problem[CONDITION_TEXT_SIZE]; /* the worst fault, cause first; "" = there is none */
 	enum fault problem_id, cause;	   /* that fault, and its root cause */
@@ -113,14 +114,14 @@ struct status {
 	uint64_t source_seen_ms; /* when it last answered; 0 = never */
 	char source[128];	 /* "etcd http://…", without secrets */
 	char saved_at[32];	 /* if the peers are from the saved state: its time; else "" */
-	bool has_pods;		 /* that use the pod network, or wait for it */
+	bool has_pods;		 /* some pods use the pod network, or wait for it */
 	size_t n_peers, n_verified;
 	size_t n_refused;     /* peers that are left out; conditions say why */
-	size_t n_lossy;	      /* of the peers that are measured: packets to them get lost */
-	size_t n_lossy_down;  /* the same for nodes that are down, which no other count has */
-	size_t n_answering;   /* of the same: some packets get there and back */
-	size_t n_unanswering; /* of the same: their last probe got no answer */
-	bool all_answer;      /* all of them have answered their last probes */
+	size_t n_lossy;	      /* measured peers to which packets get lost */
+	size_t n_lossy_down;  /* the same for nodes that are down; no other count includes them */
+	size_t n_answering;   /* measured peers that answer some probes */
+	size_t n_unanswering; /* measured peers that did not answer their last probe */
+	bool all_answer;      /* all measured peers have answered their last probes */
 	bool only_ipv6;	      /* packets arrive in IPv6, and get lost in IPv4 */
 	enum reach_forward_probe forward_probe[IPV__COUNT]; /* of probes on a pod's path */
 	struct wg_key public_key;			    /* unset = the backend has none */

@@ -203,7 +203,7 @@ static bool replace(const char *command, struct text *ret)
 
 /* ---- a whole fix ---- */
 
-/* Appends whole lines or nothing: half a command would be another command. */
+/* Appends whole lines or nothing, because a cut command could do something else. */
 static void add_lines(const char *lines, struct text *ret)
 {
 	if (lines[0] && ret->len + strlen(lines) + sizeof("\n") <= ret->size_bytes)

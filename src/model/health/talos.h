@@ -3,7 +3,7 @@
 #define MODEL_HEALTH_TALOS_H
 /* Fixes for Talos, which has no shell, and sets up the node from its machine configuration.
  *
- * Checks write their fixes for a shell, and know nothing of this. Each command for the node
+ * Checks write their fixes for a shell, without regard to Talos. Each command for the node
  * (model/health/remedy.h) is replaced with a configuration patch, with a command of talosctl or
  * kubectl, or with a statement of what must be true. See docs/design/doctor.md. */
 

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_HEALTH_WORKED_H
 #define MODEL_HEALTH_WORKED_H
-/* What has worked on this node. Its failure is a fault, whereas what has never worked may be left
- * out on purpose. Each has an empty file in the run directory (docs/design/stored.md). */
+/* Records what has ever worked on this node. A later failure of it is a fault, whereas something
+ * that has never worked may be disabled on purpose. Each record is an empty file in the run
+ * directory (docs/design/stored.md). */
 
 #include "base/base.h"
 
 enum worked_id {
 	WORKED_SERVICES,
 	WORKED_CLUSTER_LOCAL,  /* the default cluster domain */
-	WORKED_OUTSIDE_NAMES,  /* a query for one has got an answer, perhaps NXDOMAIN */
+	WORKED_OUTSIDE_NAMES,  /* a query for an outside name was answered, even by NXDOMAIN */
 	WORKED_OUTSIDE_RECORD, /* that answer had the name's record */
 	WORKED_OUTSIDE_ADDRESS,
 	WORKED_DEFAULT_ROUTE,
