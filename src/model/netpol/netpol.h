@@ -39,7 +39,7 @@ extern const char *const netpol_direction_names[NETPOL_DIRECTION__COUNT]; /* "in
 
 #define NETPOL_SELECT_NONE "- Never\n" /* in place of a selector that is not understood */
 
-/* Addresses, or pods. With neither it matches nothing. */
+/* A peer of a rule: an address block, or a selector of pods. With neither, it matches nothing. */
 struct netpol_peer {
 	const char *namespaces; /* NULL = the policy's own */
 	const char *pods;	/* NULL = it is not about pods */
@@ -62,13 +62,14 @@ struct netpol_rule {
 	const struct netpol_peer *peers;
 	const struct netpol_port *ports;
 	size_t n_peers, n_ports;
-	/* In a store. A hash is equal for rules that match the same peers; 0 = it has none. */
+	/* Set by the store. Rules that match the same peers have equal hashes; 0 = no such
+	 * peers. */
 	uint64_t selectors_hash, blocks_hash;
 	bool any_peer[IPV__COUNT]; /* it has no peers, or a block of all addresses */
 	/* Of a ClusterNetworkPolicy: */
 	enum netpol_action action;
-	bool selects_pods; /* one of its peers does */
-	bool needs_pods;   /* for that, or for a named egress port */
+	bool selects_pods; /* one of its peers selects pods */
+	bool needs_pods;   /* it selects pods, or has a named egress port */
 	const char *name;  /* escaped; NULL = it has none */
 };
 
@@ -82,7 +83,7 @@ struct netpol_policy {
 	const char *pods;
 
 	struct netpol_side {
-		bool isolates; /* else a NetworkPolicy has no rules */
+		bool isolates; /* if false, a NetworkPolicy has no rules here */
 		bool ignored;  /* the spec has rules, but policyTypes lacks their direction */
 		bool denies;   /* one of the rules is a Deny */
 		const struct netpol_rule *rules;
@@ -101,16 +102,16 @@ struct netpol_policy {
 	struct netpol_cluster_policy cluster;
 };
 
-/* All that policies can tell pods apart by. Replicas have the same. */
+/* All properties by which policies can distinguish pods. Replicas share one profile. */
 struct netpol_profile {
 	const char *namespace, *labels, *ports;
 	/* In a store: */
 	uint32_t number;  /* profiles are numbered from 0 */
 	uint32_t serial;  /* unlike `number`, it neither changes nor is reused */
-	const char *name; /* of the first item that has had it */
+	const char *name; /* of the first item that had this profile */
 };
 
-/* Each kind comes by a list and a watch of its own. */
+/* The agent has a separate list and watch for each kind. */
 enum _packed_ netpol_kind {
 	NETPOL_POLICY,
 	NETPOL_NAMESPACE,
@@ -129,7 +130,7 @@ enum _packed_ netpol_kind {
 	(NETPOL_BIT(NETPOL_POLICY) | NETPOL_BIT(NETPOL_CLUSTER_POLICY) | \
 	 NETPOL_BIT(NETPOL_NAMESPACE))
 
-/* An object of the API. Pods with hostNetwork, and those that have ended, are none. */
+/* An object of the API. Pods with hostNetwork, and pods that have ended, have no item. */
 struct netpol_item {
 	uint64_t id;			      /* netpol_id() */
 	const char *name;		      /* of a NETPOL_POD, read it with NETPOL_NAME() */
@@ -140,10 +141,10 @@ struct netpol_item {
 	enum netpol_kind kind;
 	bool routes : 1;    /* the pod has the annotation NETPOL_ROUTER */
 	bool is_static : 1; /* kubelet starts the pod without the API server */
-	bool told : 1;	    /* `ip` is from its plugin or its node, and newer than its status */
+	bool told : 1; /* `ip` came from the CNI plugin or its node, and is newer than its status */
 	/* In a store: */
 	bool is_cut : 1;   /* its labels are NETPOL_LABELS_UNKNOWN for lack of memory */
-	bool unlisted : 1; /* it is from the saved state, or the list under way lacks it so far */
+	bool unlisted : 1; /* it is from the saved state, or not yet in the list in progress */
 
 	uint16_t status; /* netpol_ending() of the addresses in its status */
 	char tail[8];	 /* replaces the end of `name`, which replicas share */
@@ -154,20 +155,20 @@ struct netpol_item {
 
 const char *netpol_name(const struct netpol_item *item, char buf[NETPOL_NAME_SIZE]);
 
-/* Returns the last 16 bits of the first address, which tell one node's pods apart; 0 = none. */
+/* Returns the last 16 bits of the first address, which distinguish one node's pods; 0 = none. */
 uint16_t netpol_ending(const struct ip ip[IPV__COUNT]);
 
 #define NETPOL_ROUTER "flannel.alpha.coreos.com/loden-router"
 
-#define NETPOL_ROUTERS_SIZE 1024 /* of the namespaces in which it counts */
+#define NETPOL_ROUTERS_SIZE 1024 /* of the list of namespaces that may use NETPOL_ROUTER */
 
 /* Returns an object's id, which is never 0. Nobody can choose texts that give the id of another
  * namespace's object. `uid` is "" for a namespace. For a static pod it is the one that kubelet
  * uses. */
 uint64_t netpol_id(const char *namespace, const char *uid);
-/* Returns the id by which other nodes know a pod. It depends on the pod's node, so that no other
- * node can announce it, and because static pods can have one UID on several nodes. Its own node
- * uses netpol_id(), also in the annotation of new pods. */
+/* Returns the id by which other nodes know a pod. The id depends on the pod's node for two reasons:
+ * no other node can then announce the pod, and static pods can have the same UID on several nodes.
+ * The pod's own node uses netpol_id(), also in the annotation of new pods. */
 uint64_t netpol_remote_id(uint64_t id, const char *node);
 /* Returns the hash behind these ids for any bytes, chained to the hash `before`. */
 uint64_t netpol_hash(uint64_t before, const void *bytes, size_t n);
@@ -181,7 +182,7 @@ bool netpol_selects(const char *selector, const char *labels);
 /* One line of a selector, with the matching label. Its texts end at a blank or a line feed. */
 struct netpol_term {
 	const char *key;
-	const char *values; /* "web,db"; NULL = it asks only whether the label is there */
+	const char *values; /* "web,db"; NULL = it tests only whether the label exists */
 	const char *has;    /* the label's value; NULL = there is no such label */
 	bool excludes, holds;
 };
@@ -196,7 +197,7 @@ struct netpol_service {
 	const char *namespace, *name, *selector; /* "" = it has none */
 	uint16_t port;
 	struct netpol_port target;
-	/* Those that kube-proxy translates. The ClusterIPs come first. */
+	/* The addresses that kube-proxy translates. The ClusterIPs come first. */
 	const struct ip *ips;
 	size_t n_ips, n_cluster_ips;
 	/* It has a NodePort or external address, and passes its clients on to other nodes. */
@@ -214,7 +215,7 @@ struct netpol_flow {
 struct netpol_packet {
 	struct netpol_flow flow; /* all zero = it is not IP, or has a VLAN tag */
 	uint16_t from_port;
-	uint32_t ifindex; /* of the pod interface that denies it; 0 = the policies of a pod do */
+	uint32_t ifindex; /* of the pod interface that denies it; 0 = a pod's policies deny it */
 	bool to_pod;	  /* it leaves the bridge by that port */
 };
 
@@ -224,15 +225,15 @@ const char *netpol_protocol_name(uint8_t protocol);
 /* Writes "80/tcp", "icmp" or "proto-47". */
 void netpol_format_port(const struct netpol_flow *f, struct text *t);
 
-/* While policies exist, subnet.env has one of these lines, with the path of the agent's socket.
- * The plugin then tells the agent about each new pod. With the first it waits for the answer. */
+/* While policies exist, subnet.env has one of these keys, with the path of the agent's socket. The
+ * plugin then reports each new pod to the agent. With NETPOL_ENV_ON it waits for the answer. */
 #define NETPOL_ENV_ON	 "LODEN_POLICY"
 #define NETPOL_ENV_AUDIT "LODEN_POLICY_AUDIT"
 
 /* Linux gives clients ports from this one on (net.ipv4.ip_local_port_range). */
 #define NETPOL_CLIENT_PORTS 32768
 
-/* This bit in the mark of an isolated pod's connection ends it. */
+/* Setting this bit in the conntrack mark of an isolated pod's connection ends that connection. */
 #define NETPOL_ENDED 0x00100000u
 
 /* New pods of a node, for its annotation "loden-new-pods": "ID=ADDRESS,ADDRESS ID/STATUS=ADDRESS",

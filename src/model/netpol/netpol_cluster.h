@@ -26,9 +26,9 @@ extern const char *const netpol_action_names[NETPOL_ACTION__COUNT];
 /* In place of the namespace of ClusterNetworkPolicies and Nodes. No real one has this name. */
 #define NETPOL_CLUSTER "-cluster"
 
-/* A Node is several items, each with one address of each family. Two have the first addresses of
- * its pod subnets, which the node uses itself. Their only label is NETPOL_GATEWAY. The others have
- * the addresses in its status. */
+/* A Node is stored as several items, each with one address of each family. Two items have the first
+ * addresses of the Node's pod subnets, which the node uses itself. Their only label is
+ * NETPOL_GATEWAY. The other items have the addresses in the Node's status. */
 #define NETPOL_GATEWAY		    "-gateway"
 #define NETPOL_GATEWAY_ITEMS	    2
 #define LIMIT_NETPOL_NODE_ADDRESSES 8 /* of each family */
@@ -40,9 +40,9 @@ struct netpol_cluster_policy {
 	uint16_t priority;
 	enum netpol_tier tier;
 	bool restricts;	  /* it has a Deny or a Pass */
-	bool needs_pods;  /* one of its rules does */
-	bool denies_pods; /* a Deny or a Pass does, so pods that are not known matter */
-	bool needs_nodes; /* for that, or for a peer `nodes` */
+	bool needs_pods;  /* one of its rules needs pods */
+	bool denies_pods; /* a Deny or Pass rule needs pods, so unknown pods matter */
+	bool needs_nodes; /* it has `denies_pods`, or a peer `nodes` */
 };
 
 #endif

@@ -10,7 +10,7 @@
 #define LIMIT_NETPOL_LABEL_BYTES (64 << 10) /* labels; also named ports, and one selector */
 #define LIMIT_NETPOL_ENTRIES	 100000	    /* rules, peers, exceptions and ports of a policy */
 
-/* Of all policies of one pod, after core/netpol/blocks.h has cut them: */
+/* Of all policies of one pod, after core/netpol/blocks.h has split their blocks and ports: */
 #define LIMIT_NETPOL_PREFIXES	 500000
 #define LIMIT_NETPOL_PORT_PIECES 500000
 
@@ -33,10 +33,11 @@ enum _packed_ netpol_limit {
 	NETPOL_OVER_POD_BYTES,
 	NETPOL_OVER_LOCAL_PODS,
 	NETPOL_OVER_BINDINGS,
-	/* It is the largest consumer of a node that has exceeded its budget: */
+	/* The node has exceeded its budget, and this is the largest consumer: */
 	NETPOL_OVER_MEMORY,
 	NETPOL_OVER_CPU,
-	/* No limit, but with the same effect: a ClusterNetworkPolicy needs the Namespace. */
+	/* Not a limit, but with the same effect: a ClusterNetworkPolicy needs the Namespace object,
+	 * which is missing. */
 	NETPOL_NO_NAMESPACE,
 	NETPOL_LIMIT__COUNT,
 };

@@ -28,17 +28,17 @@ struct netpol_news {
 
 	enum netpol_kind kind;
 	const struct netpol_item *item;
-	const struct port *port; /* of a pod that is attached; NULL = only a dump can tell */
+	const struct port *port; /* of an attached pod; NULL = unknown until the next dump */
 	enum netpol_mode mode;
-	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
-	bool keeps_mode;      /* the new one cannot be read */
-	bool is_saved_mode;   /* then `mode` is the last valid one, from the disk */
-	bool forbidden;	      /* of a refusal: for lack of permission; any other may be a failure */
+	uint64_t limit_bytes; /* with the mode: the agent's memory limit; 0 = none */
+	bool keeps_mode;      /* the new mode cannot be read */
+	bool is_saved_mode;   /* with `keeps_mode`: `mode` is the last valid one, from disk */
+	bool forbidden;	      /* of a refusal: RBAC forbids it; other refusals may be failures */
 	bool is_connected;    /* of an interruption: the API server is reachable */
 	const char *save_problem; /* with the mode: why it is not saved; NULL = it is */
 	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
 	const char *problem; /* with the mode, or a refusal; NULL = none */
-	unsigned kinds;	     /* that the saved state has */
+	unsigned kinds;	     /* the kinds that the saved state has */
 	const char *node;    /* that has sent NETPOL_NEWS_EARLY; may be NULL */
 	const char *namespace;		  /* of BEGIN, END and REFUSED; NULL = all */
 	enum netpol_mode cluster_mode;	  /* with the mode: that of ClusterNetworkPolicies */

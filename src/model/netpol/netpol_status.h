@@ -21,12 +21,12 @@ struct netpol_status {
 	enum netpol_mode mode;
 	bool stopped;	 /* NETPOL_AUDIT lacks memory, or the API server refuses a list */
 	bool known;	 /* all lists are complete */
-	bool in_force;	 /* the kernel has their rules, and their changes arrive */
-	bool is_stale;	 /* the kernel has their rules, but changes do not arrive */
+	bool in_force;	 /* the kernel has the policies' rules, and changes arrive */
+	bool is_stale;	 /* the kernel has the policies' rules, but changes do not arrive */
 	uint64_t lag_ms; /* the age of the oldest change that the kernel does not have yet */
 	size_t n_policies, n_isolated;
 	unsigned others; /* the set of fw_enforcers that have rules on this node */
-	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been */
+	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been dropped */
 
 	/* ClusterNetworkPolicies: */
 	enum netpol_mode cluster_mode; /* as configured; `mode` limits its effect */

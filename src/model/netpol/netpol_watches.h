@@ -36,9 +36,9 @@ struct netpol_watches {
 	const char *namespaces[NETPOL_WATCHES_MAX];
 	size_t n_namespaces;
 	uint64_t version; /* changes with all_pods or namespaces */
-	bool pod_waits;	  /* a new pod's CNI ADD waits for a list, so lists are not spread */
+	bool pod_waits;	  /* a new pod's CNI ADD waits for a list, so lists are not delayed */
 	uint64_t n_relists[NETPOL_KIND__COUNT]; /* when one grows, its kind is listed again */
-	struct netpol_apart apart_policies, apart_pods; /* those that are evicted */
+	struct netpol_apart apart_policies, apart_pods; /* the evicted namespaces */
 	size_t n_nodes; /* filled in by the source; 0 = Nodes are not listed yet */
 };
 
