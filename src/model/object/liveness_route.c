@@ -15,7 +15,7 @@ static bool value_eq(const void *a, const void *b)
 	return x->ifindex == y->ifindex && x->gone == y->gone && x->broken == y->broken;
 }
 
-/* That a link goes is no damage. */
+/* Returns whether the route needs no repair. The loss of the pod's link is not damage to repair. */
 static bool satisfied(const void *want, const void *have)
 {
 	const struct liveness_route *w = want, *h = have;

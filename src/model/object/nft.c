@@ -32,7 +32,7 @@ static void table_value(const void *o, const struct devmap *m, struct text *t)
 		text_add(t, "dormant");
 }
 
-/* These two are for sets and chains, too, which begin with their table. */
+/* The next two functions also serve sets and chains, whose structs begin with their table. */
 static_assert(offsetof(struct nft_set, table) == 0 && offsetof(struct nft_chain, table) == 0, "");
 
 static struct object_place table_place(const void *o)
@@ -111,7 +111,7 @@ static int element_cmp(const void *a, const void *b)
 	return nft_element_cmp(a, b);
 }
 
-/* `types` are those of the fields from number `first` on. */
+/* Writes the element's fields from number `first` on. `types` has the types of those fields. */
 static void format_fields(const struct nft_element *e, const enum nft_type *types, size_t first,
 			  struct text *t)
 {
@@ -161,7 +161,8 @@ static const char *element_label(const void *o)
 	return table->role == NFT_ROLE_GUARD ? "guard_peer" : table_label(table);
 }
 
-/* Not its set, which thousands share: a dump lends that until the next dump. */
+/* Copies the element's bytes, but not its set, which thousands of elements share. The set of a
+ * dumped element stays valid until the next dump. */
 static void element_copy(void *o, struct arena *a)
 {
 	struct nft_element *e = o;

@@ -18,7 +18,7 @@ static void format_via(const struct ip *via, enum dev dev, bool onlink, const st
 		 onlink ? " onlink" : "");
 }
 
-/* Through a foreign link, which has no role. */
+/* Writes a next hop through a foreign link, which has no role. */
 static void format_via_index(const struct ip *via, uint32_t ifindex, struct text *t)
 {
 	if (ip_is_set(via))

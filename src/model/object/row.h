@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_OBJECT_ROW_H
 #define MODEL_OBJECT_ROW_H
-/* All that is special about a kind of object. Each file in this folder has the row of one kind;
- * `a`, `b` and `o` are values of that kind. Functions that are marked "optional" may be NULL.
+/* The functions and properties of one kind of object. Each file in this folder has the row of one
+ * kind; `a`, `b` and `o` are values of that kind. Functions that are marked "optional" may be NULL.
  *
  * A new kind needs:
  *
  *	model/netstate.h	its struct, and its place in enum object_kind
  *	a file here		its row, which model/object.c lists
- *	core/reconcile/adopt.c		which objects may be deleted
+ *	core/reconcile/adopt.c	which objects may be deleted
  *	os/kernel/kinds.c	how they are dumped and changed, with a codec in wire
- *	core/want/		who wants them
+ *	core/want/		the code that adds them to the wanted state
  */
 
 #include "model/netstate.h"
@@ -30,18 +30,19 @@ struct object_row {
 	/* Both optional, for a kind that has only a key. */
 	bool (*value_eq)(const void *a, const void *b);
 	void (*value_format)(const void *o, const struct devmap *m, struct text *t);
-	/* Optional: only what differs, for long values. */
+	/* Optional: writes only what differs. It is for kinds with long values. */
 	void (*change_format)(const void *want, const void *have, struct text *t);
-	/* Optional: it is good enough, although it is not equal. */
+	/* Optional: returns whether `have` can stay, even if it is not equal to `want`. */
 	bool (*satisfied)(const void *want, const void *have);
-	/* Optional: else it belongs to both families, and to no link. */
+	/* Optional: returns the object's IP family and link. The default is FAMILY_BOTH and no
+	 * link. */
 	struct object_place (*place)(const void *o);
 	/* Optional: replaces what `o` points to by copies. */
 	void (*copy)(void *o, struct arena *a);
-	/* Optional: one of object_labels; else `name` is. */
+	/* Optional: returns one of object_labels. The default is `name`. */
 	const char *(*label)(const void *o);
 	bool several;	    /* the kernel can hold several with one key */
-	bool may_be_absent; /* we cannot create it, so that is no difference */
+	bool may_be_absent; /* we cannot create it, so its absence needs no repair */
 };
 
 extern const struct object_row object_link_row, object_sysctl_row, object_addr_row, object_port_row,

@@ -68,11 +68,12 @@ static bool satisfies(const void *a, const void *b)
 	/* If it cannot be read, this kernel has no such file, and nobody can write it. */
 	if (!have->value[0] || value_eq(want, have))
 		return true;
-	/* Only the strict mode drops our packets. The loose one costs a route lookup for each. */
+	/* Only strict mode drops our packets, so 0 can stay. Loose mode would cost a route lookup
+	 * for each packet. */
 	if (sysctl_is_rp_filter(want))
 		return strcmp(have->value, "0") == 0;
-	/* 0: a program such as networkd handles router advertisements, not the kernel. Its routes
-	 * stay when the host becomes a router. */
+	/* accept_ra = 0 can stay. A program such as networkd then handles router advertisements,
+	 * and its routes remain when the host becomes a router. */
 	return sysctl_guards(want) && strcmp(have->value, "0") == 0;
 }
 
