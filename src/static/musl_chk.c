@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The functions that the macros of static/musl_fortify.h call. GCC defines their names and
  * parameters (GCC manual, "Object Size Checking"). Debian's libjansson.a calls them, too, because
- * it is compiled with _FORTIFY_SOURCE; and, since it is compiled with glibc 2.38 or newer, glibc's
- * strtoll() for C23. */
+ * it is compiled with _FORTIFY_SOURCE. It also calls glibc's strtoll() for C23, because it is
+ * compiled with glibc 2.38 or newer. */
 #include <stdlib.h>
 
 #include "static/musl_fortify.h"
@@ -72,7 +72,8 @@ int __snprintf_chk(char *s, size_t n, int flag, size_t size, const char *fmt, ..
 	return len;
 }
 
-/* For C23 it also reads binary numbers ("0b1") in base 0 and 2. JSON has none. */
+/* glibc's version also reads binary numbers ("0b1") in base 0 and 2. JSON has none, so plain
+ * strtoll() is enough. */
 long long __isoc23_strtoll(const char *s, char **ret_end, int base)
 {
 	return strtoll(s, ret_end, base);

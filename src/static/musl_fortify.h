@@ -2,10 +2,10 @@
 #ifndef STATIC_MUSL_FORTIFY_H
 #define STATIC_MUSL_FORTIFY_H
 /* _FORTIFY_SOURCE for musl, whose headers lack it. Where the compiler knows the size of a buffer, a
- * write beyond its end is found by the compiler, or by static/musl_chk.c at run time. The top's
+ * write beyond its end is found by the compiler, or by static/musl_chk.c at run time. The top-level
  * meson.build includes this file in front of every source that is compiled for musl. */
 
-#include <sched.h> /* musl declares memcpy and memset here as well: before the macros */
+#include <sched.h> /* it declares memcpy and memset, too, so it must precede the macros */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Memory for a program that lives for a millisecond: it is taken from the front of a large piece,
- * and only the end of the process gives it back.
+/* An allocator for a program that runs for a millisecond. It takes blocks from the front of a large
+ * mapping, and never frees them before the process exits.
  *
- * musl asks the kernel for a few pages at a time, and returns them early. For a plugin that was a
- * tenth of its time.
+ * musl's allocator maps a few pages at a time, and unmaps them early. That took a tenth of a
+ * plugin's run time.
  */
 #include <errno.h>
 #include <stdint.h>
@@ -14,7 +14,7 @@
 #define ALIGN	    16
 #define PIECE_BYTES (1u << 20) /* pages that nobody writes to take no memory */
 
-/* Before each block. */
+/* The header before each block. */
 struct head {
 	_Alignas(ALIGN) size_t size;
 };
@@ -26,7 +26,7 @@ static size_t round_up(size_t n)
 	return (n + ALIGN - 1) & ~(size_t)(ALIGN - 1);
 }
 
-/* Always zero: no block is used twice. */
+/* Returns zeroed memory, because no block is ever reused. */
 void *malloc(size_t size)
 {
 	size_t need;
