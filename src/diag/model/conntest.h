@@ -8,9 +8,9 @@
 
 #define CONNTEST_NODES_MAX   6
 #define CONNTEST_PORT	     7070 /* TCP and UDP */
-#define CONNTEST_DENIED_PORT 7071 /* the policy of the isolated pods allows only the first */
+#define CONNTEST_DENIED_PORT 7071 /* the isolated pods' policy allows only CONNTEST_PORT */
 
-/* The worst comes last. */
+/* The results, ordered from the best to the worst. */
 enum conntest_result {
 	CONNTEST_SKIPPED, /* it does not apply to this cluster */
 	CONNTEST_OK,
@@ -36,17 +36,17 @@ struct conntest_cause {
 	const char *denied_by, *accepted_by;
 };
 
-/* All that is known under one key. */
+/* What the plugin has collected about one object, agent or check. */
 struct conntest_item {
 	const char *key;     /* "Pod/client-0", "Service/kubernetes", "agent/NODE", or a check's */
 	const char *error;   /* why it is missing or unusable */
 	unsigned error_step; /* of a pod: how far its start had come at that error */
-	bool exists;	     /* a pod: it runs. A check: it has a result */
-	struct ip ip[IPV__COUNT];      /* an agent: the pod networks */
+	bool exists;	     /* the pod is running, or the check has a result */
+	struct ip ip[IPV__COUNT];      /* for an agent, the pod networks */
 	struct ip node_ip[IPV__COUNT]; /* of a pod */
 	uint16_t node_port;	       /* of a Service */
 	const char *policy_mode;       /* of an agent */
-	bool has_cluster_policies;     /* of an agent: it enforces some */
+	bool has_cluster_policies;     /* of an agent: it enforces ClusterNetworkPolicies */
 	enum conntest_result result;   /* of a check, as is `destination` */
 	const char *destination;
 	const char *detail;		    /* of a check; the phase of a pod. NULL = none */
@@ -96,7 +96,7 @@ struct conntest_check {
 
 struct conntest {
 	const char *nodes[CONNTEST_NODES_MAX];
-	size_t n_nodes, n_usable; /* more usable than tested nodes: it is a sample */
+	size_t n_nodes, n_usable; /* if n_usable is larger, only a sample is tested */
 	bool has_policy, has_cluster_policies;
 	struct conntest_check *checks; /* those with the same id are adjacent */
 	size_t n_checks;

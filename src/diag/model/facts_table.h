@@ -1,28 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_MODEL_FACTS_TABLE_H
 #define DIAG_MODEL_FACTS_TABLE_H
-/* All facts that there are (model/health/facts.h).
+/* Declares all facts (model/health/facts.h).
  *
- * A misspelt name or word would make a check pass for ever. So tests/quick/doctor/declared.c holds
- * what checks ask for, the stories and the collectors against this table.
- */
+ * A misspelt name or word would make a check pass forever. So tests/quick/doctor/declared.c
+ * compares this table with the facts that checks read, with the test scenarios and with the
+ * collectors. */
 
 #include "base/base.h"
 
 struct facts_row {
-	/* With blanks between them. One that ends with "/" is a list, and stands for its
-	 * members. */
+	/* The names of the facts, separated by spaces. A name that ends with "/" is a list, and
+	 * stands for its members. */
 	const char *names;
-	/* What checks may look for in a value. "*": anything, because others choose the words. */
+	/* The words that checks may search for in a value. "*" allows any word, because other
+	 * programs choose them. */
 	const char *words;
 	const char *collector; /* the files that write it, below src and without ".c" */
-	bool of_node_files;    /* which no pod of ours has */
+	bool of_node_files;    /* it needs the node's files, which Loden's pods do not mount */
 };
 
 extern const struct facts_row facts_table[];
 extern const size_t facts_table_n;
 
-/* The row with the longest name that fits; NULL = none. */
+/* Returns the row with the longest name that matches, or NULL. */
 const struct facts_row *facts_table_find(const char *name);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_MODEL_FLOW_WORDS_H
 #define DIAG_MODEL_FLOW_WORDS_H
-/* The parts of a flow history in words. The results are in the arena. */
+/* Formats the parts of a flow history as text. The results are in the arena. */
 
 #include "base/arena.h"
 #include "model/flows/flow_history.h"
@@ -10,12 +10,12 @@
 const char *flow_words_end(const struct flow_end *e, struct arena *a);
 /* "80/tcp", "icmp", "many ports" */
 const char *flow_words_port(const struct flow_record *r, struct arena *a);
-/* A sentence. */
+/* Returns a sentence that describes the gap. */
 const char *flow_words_gap(const struct flow_gap *g, struct arena *a);
 
-/* By source, target, port and verdict. For qsort() of struct flow_record. */
+/* Compares two struct flow_record by source, target, port and verdict, for qsort(). */
 int flow_words_compare(const void *a, const void *b);
-/* Workloads come first, by namespace, name and kind. */
+/* Compares two ends. Workloads sort first, by namespace, name and kind. */
 int flow_words_compare_ends(const struct flow_end *a, const struct flow_end *b);
 int flow_words_compare_workloads(const struct workload *a, const struct workload *b);
 

@@ -66,7 +66,8 @@ static const struct record_field frontend_fields[] = {
 static const struct record_field here_fields[] = {
 	RECORD_FIELD(kube_facts, node), RECORD_FIELD(kube_facts, zone), {0}};
 
-/* The parts of the name are the first fields: "port/80/TCP name http" is "80 TCP name http". */
+/* Parses a member of a list. The parts of its name become the first fields, so "port/80/TCP name
+ * http" is parsed as "80 TCP name http". */
 static void *parse_entry(const struct fact *f, const struct record_field *fields, size_t size_bytes,
 			 struct arena *a)
 {

@@ -10,7 +10,7 @@
 struct kube_object {
 	const struct kube_object *next;
 	const char *id, *fact; /* "pod/shop/cart-1", and the unparsed value */
-	bool exists, missing;  /* neither: it was not requested, or there is an `error` */
+	bool exists, missing;  /* both false: it was not requested, or there is an `error` */
 	const char *error;     /* NULL = none */
 	const char *state;     /* a Pod's phase, or a Service's type */
 	struct ip ip[IPV__COUNT], internal;
@@ -61,7 +61,7 @@ struct kube_facts {
 };
 
 const struct kube_facts *kube_facts_parse(const char *facts, struct arena *a);
-/* Never NULL, but the strings are valid only if the object exists. */
+/* Returns the object, and never NULL. Its strings are valid only if it exists. */
 const struct kube_object *kube_facts_find(const struct kube_facts *k, const struct kube_ref *ref);
 bool kube_object_has_ip(const struct kube_object *o);
 

@@ -5,12 +5,12 @@
 #include <string.h>
 
 #define DEFAULT_SPACE NULL
-#define LABELS_MAX    4 /* that decide what a DNS name means */
+#define LABELS_MAX    4 /* the DNS labels that decide what a name means */
 
 const char *const kube_ref_kind_names[] = {"pod", "node", "Service"};
 static_assert(ARRAY_SIZE(kube_ref_kind_names) == KUBE_REF__COUNT, "a kind without a name");
 
-/* As kubectl takes them; the first is the one that we write. */
+/* The prefixes that kubectl accepts for each kind. kube_ref_format() writes the first. */
 static const char *const prefixes[KUBE_REF__COUNT][4] = {
 	[KUBE_REF_POD] = {"pod", "pods", "po"},
 	[KUBE_REF_NODE] = {"node", "nodes", "no"},
@@ -26,7 +26,8 @@ const char *kube_ref_format(const struct kube_ref *t, char ret[KUBE_REF_SIZE])
 	return ret;
 }
 
-/* RFC 1123: small letters, digits, '-' and '.'. */
+/* Returns whether `s` has only the characters of RFC 1123: lowercase letters, digits, '-' and
+ * '.'. */
 static bool is_name(const char *s)
 {
 	return *s && !s[strspn(s, "abcdefghijklmnopqrstuvwxyz0123456789-.")];
@@ -70,7 +71,8 @@ static char *cut(char *text, char c)
 	return at;
 }
 
-/* Returns how many labels there are. The cluster's domain may follow the last. */
+/* Splits a DNS name into at most LABELS_MAX labels, and returns their number. The cluster domain
+ * may follow the last label. */
 static size_t split(const char *name, char copy[KUBE_REF_NAME_SIZE], char *ret[LABELS_MAX])
 {
 	size_t n = 0;
@@ -114,8 +116,8 @@ bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_p
 	return true;
 }
 
-/* "cart.shop", "cart.shop.svc.cluster.local", "db-0.db.shop.svc". Nodes often have a domain,
- * too. */
+/* Adds the meanings of a name with dots, such as "cart.shop", "cart.shop.svc.cluster.local" or
+ * "db-0.db.shop.svc". The name of a Node often has dots, too. */
 static bool read_dns(struct kube_ref_word *w, const char *name, bool only_service)
 {
 	char copy[KUBE_REF_NAME_SIZE], *label[LABELS_MAX];

@@ -36,24 +36,26 @@ struct kube_ref {
 /* "pod", "node", "Service" */
 extern const char *const kube_ref_kind_names[KUBE_REF__COUNT];
 
-/* "pod/shop/cart-1", "node/a": means only this thing. Also the name of the fact about it. */
+/* Formats a name such as "pod/shop/cart-1" or "node/a", which means only this object. The fact
+ * about the object has the same name. */
 const char *kube_ref_format(const struct kube_ref *t, char ret[KUBE_REF_SIZE]);
-/* The reverse. */
+/* Parses a name that kube_ref_format() has written. Returns false unless it means one object. */
 bool kube_ref_parse(const char *text, struct kube_ref *ret);
 
-/* Reads "db-0.db", "db-0.db.shop" or "db-0.db.shop.svc…" as a pod's name under a Service. `space`
- * is that of the sender. False: it has another form. */
+/* Parses "db-0.db", "db-0.db.shop" or "db-0.db.shop.svc…" as a pod's DNS name under a Service.
+ * `space` is the client's namespace. Returns false if the name has another form. */
 bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_pod,
 		     struct kube_ref *ret_service);
 
-/* What follows "svc" in the DNS name of a Service or of its pod; NULL = it has another form. */
+/* Returns what follows "svc" in the DNS name of a Service or of its pod, or NULL if the name has
+ * another form. */
 const char *kube_ref_domain(const char *name);
 
 #define KUBE_REF_MEANINGS 3
 
-/* What a word can mean. */
+/* The address or the objects that a command-line argument can mean. */
 struct kube_ref_word {
-	struct ip ip;		       /* set: an address, and nothing else */
+	struct ip ip;		       /* if set, the word is an address and names no object */
 	char port[KUBE_REF_PORT_SIZE]; /* a number or a name; "" = none is given */
 	bool udp;		       /* "/udp" follows it */
 	struct kube_ref of[KUBE_REF_MEANINGS];
@@ -61,7 +63,7 @@ struct kube_ref_word {
 	size_t n;
 };
 
-/* 0, or -EINVAL: it is neither an address nor a name. */
+/* Parses a command-line argument. Returns 0, or -EINVAL if it is neither an address nor a name. */
 int kube_ref_read(const char *word, struct kube_ref_word *ret, struct err *err);
 
 #endif

@@ -75,7 +75,8 @@ static const char *skip_value(const struct record_field *f, const char *value)
 	return f->type == RECORD_TYPE_REST ? value + strlen(value) : next_word(value);
 }
 
-/* Returns the next key. `stored` has a bit for each row. */
+/* Stores the value of one key, and returns the next key. `stored` has a bit for each row of
+ * `fields` that is already stored. */
 static const char *parse_key(const char *key, const struct record_field *fields, uint64_t *stored,
 			     struct arena *a, void *record)
 {

@@ -67,7 +67,8 @@ struct record_field {
 #define RECORD_CHOICE(tag, member, names) \
 	{"", RECORD_TYPE_CHOICE, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
 #define RECORD_HEX(tag, member, key) {key, RECORD_TYPE_HEX, offsetof(struct tag, member)}
-/* The nth word after the positional fields, from 1; all of those words. Neither consumes any. */
+/* RECORD_AT reads the nth word after the positional fields, counted from 1. RECORD_WHOLE reads all
+ * words after those fields. Neither consumes a word. */
 #define RECORD_AT(tag, member, n)                                                     \
 	{"", RECORD_TYPE_OF(((struct tag *)0)->member), offsetof(struct tag, member), \
 	 .position = (n)}
@@ -75,13 +76,14 @@ struct record_field {
 	{"", RECORD_TYPE_REST, offsetof(struct tag, member), .position = 1}
 #define RECORD_SKIP(key) {key, RECORD_TYPE_SKIP}
 
-/* `ret` must be zeroed. Strings are copied to `a` and keep their escapes; absent ones are "".
- * False: the value says that the fact could not be read, and all fields are absent. */
+/* Parses `value` into `ret`, which must be zeroed. Strings are copied to `a` and keep their
+ * escapes; absent ones are "". Returns false, with all fields absent, if the value says that the
+ * fact could not be read. */
 bool record_parse(const char *value, const struct record_field *fields, struct arena *a, void *ret);
-/* The same for the fact with this name. Also false if there is none. */
+/* Parses the fact with this name like record_parse(). Also returns false if there is none. */
 bool record_find(const char *facts, const char *name, const struct record_field *fields,
 		 struct arena *a, void *ret);
-/* The index of the `len` bytes at `word` in `names`; 0 = not found. */
+/* Returns the index in `names` of the `len` bytes at `word`, or 0 if they are not found. */
 unsigned record_enum(const char *word, size_t len, const char *const *names, size_t n_names);
 
 #endif

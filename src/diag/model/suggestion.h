@@ -2,13 +2,13 @@
 #ifndef DIAG_MODEL_SUGGESTION_H
 #define DIAG_MODEL_SUGGESTION_H
 /* The NetworkPolicies that `policy suggest` or `policy allow` prints for one namespace. Selectors
- * are those of model/netpol/netpol.h, with one value in each term. A comment has a line for each
- * thought.
- */
+ * are those of model/netpol/netpol.h, with one value in each term. Each `comment` has one statement
+ * on each line. */
 
 #include "model/netpol/netpol.h"
 
-/* Without ports it allows all ports and protocols. All zero = a rule that allows all traffic. */
+/* A rule of a suggested policy. Without ports it allows all ports and protocols. A rule that is all
+ * zero allows all traffic. */
 struct suggestion_rule {
 	const char *comment;
 	struct netpol_peer *peers;
@@ -57,7 +57,9 @@ struct suggestion {
 	struct suggestion_policy *policies; /* of `policy suggest`, the default deny is the last */
 	size_t n_policies;
 	struct suggestion_closed closed;
-	bool is_advice; /* of `why`: it lacks the label by which --prune would delete it */
+	/* Set for the advice of `why`. Its policies omit the label by which --prune would delete
+	 * them. */
+	bool is_advice;
 
 	struct suggestion_notes {
 		const char *v[LIMIT_SUGGESTION_NOTES];
@@ -70,7 +72,7 @@ struct suggestion {
 struct suggestion_advice {
 	const struct suggestion *v[NETPOL_DIRECTION__COUNT];
 	size_t n;
-	const char *obstacle; /* why there is none, although one is needed; may be NULL */
+	const char *obstacle; /* why a needed policy could not be written; may be NULL */
 };
 
 #endif
