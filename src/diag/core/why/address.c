@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Address planning: the two ends against the Kubernetes API and the leases. */
+/* Checks the addresses of the two ends against the Kubernetes API and the leases. */
 #include "diag/core/why/track.h"
 
 static bool is_node_address(const struct api_pod *pod, const struct ip *ip)
@@ -10,7 +10,7 @@ static bool is_node_address(const struct api_pod *pod, const struct ip *ip)
 	       ip_eq(ip, &pod->internal);
 }
 
-/* The podCIDR that should contain the pod's address; NULL = none. */
+/* Returns the podCIDR that should contain the pod's address, or NULL. */
 static const struct cidr *pod_cidr(const struct api_pod *pod, const struct ip *ip)
 {
 	const struct cidr *cidr = &pod->pod_cidr[!ip_is_v4(ip)];
@@ -28,7 +28,8 @@ static bool runs_here(const struct walk *w, const struct api_pod *pod)
 	return false;
 }
 
-/* Only doctor on the pod's node can tell where the address came from. */
+/* Reports a pod address outside the podCIDR. Only doctor on the pod's node can find where the
+ * address came from. */
 static enum hop_flow report_wrong_address(struct walk *w, const struct api_pod *pod,
 					  const struct ip *ip, const struct cidr *cidr)
 {
@@ -106,7 +107,8 @@ static enum hop_flow check_cidr_overlap(struct walk *w)
 			 server->node, CIDR(w, *b));
 }
 
-/* As with Vagrant, where every machine has 10.0.2.15 on its default interface. */
+/* Checks whether another node publishes this node's public IP. That happens with Vagrant, where
+ * every machine has 10.0.2.15 on its default interface. */
 static enum hop_flow check_public_ip(struct walk *w)
 {
 	if (!w->q.has_peer || ip_eq(&w->q.peer, &w->q.to))
@@ -170,7 +172,7 @@ static enum hop_flow report_rejected_lease(struct walk *w)
 {
 	const char *reason = evidence_setting(w->e.notes, w->to)->text;
 
-	/* Older agents only number their notes. */
+	/* Older agents name their notes by number, not by address, so search by subnet. */
 	FOR_EACH(note, w->e.notes)
 		if (!reason[0] && cidr_eq(&note->peer, &w->q.lease->subnet))
 			reason = note->text;
@@ -207,7 +209,8 @@ static enum hop_flow check_unallocated(struct walk *w)
 	return hop_ask_doctor(w, "if it is correct, why this node has not learned its lease");
 }
 
-/* Link-local addresses are not routed, but clouds serve DNS in 169.254.169.0/24. */
+/* Returns whether the destination is port 53 of a link-local address, as for NodeLocal DNSCache.
+ * 169.254.169.0/24 does not count, because clouds serve DNS there. */
 static bool is_node_local_dns(const struct walk *w)
 {
 	const uint32_t address = ip_to_v4(&w->q.to);

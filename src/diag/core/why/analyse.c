@@ -119,7 +119,7 @@ static enum hop_flow check_outcome(struct walk *w)
 
 static bool is_peer_trace_usable(const struct walk *w)
 {
-	/* It missed probes that it answered, so it was not tracing at that time. */
+	/* The other node did not see probes that it answered, so it was not tracing then. */
 	if (w->far->e.saw_nothing && w->e.probe.overlay.answered)
 		return false;
 	return !track_is_dnat_here(w) || evidence_saw_any(&w->far->e, TRAFFIC_REQUEST);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The path works. Does the intended server reply, and can an application use the reply? */
+/* Checks, for a path that works, whether the intended server replies, and whether an application
+ * can use the reply. */
 #include "diag/core/why/netfilter.h"
 
 #define DNS_SERVFAIL 2
@@ -52,8 +53,9 @@ enum hop_flow step_responder(struct walk *w)
 	return CONTINUE;
 }
 
-/* Kubernetes requires that pods see each other's addresses. Elsewhere it is normal that the CNI
- * plugin masquerades when the agent does not. */
+/* Checks for SNAT between two pods, because Kubernetes requires that pods see each other's
+ * addresses. Outside Kubernetes, it is normal that the CNI plugin masquerades when the agent does
+ * not. */
 static enum hop_flow check_source_preserved(struct walk *w)
 {
 	const bool normal = w->e.masquerade_off && !w->e.client.api.known;
@@ -73,7 +75,8 @@ static enum hop_flow check_source_preserved(struct walk *w)
 
 /* ---- MTUs ---- */
 
-/* As with Docker in a pod: its containers announce a larger MSS than the pod can receive. */
+/* Checks for a bridge in the client pod with a larger MTU than the pod's, as Docker in a pod
+ * creates. Its containers announce a larger MSS than the pod can receive. */
 static enum hop_flow check_nested_mtu(struct walk *w)
 {
 	const unsigned mtu = w->e.client.mtu;
@@ -105,7 +108,7 @@ static enum hop_flow check_egress_mtu(struct walk *w)
 
 /* ---- DNS ---- */
 
-/* NULL = the server resolves external names, or was not asked. */
+/* Returns how the query for an external name failed, or NULL if it succeeded or was not sent. */
 static const char *upstream_failure(const struct probe_result *p)
 {
 	if (p->silent)
@@ -146,7 +149,8 @@ static enum hop_flow check_dns(struct walk *w)
 	return CONTINUE;
 }
 
-/* A name that the user typed is looked up later. */
+/* Warns that a hostNetwork pod with dnsPolicy ClusterFirst cannot resolve the Service's name. If
+ * the user typed that name, a later lookup tests it instead. */
 static enum hop_flow check_dns_policy(struct walk *w)
 {
 	if (!w->q.service || w->e.name_typed || !SAME(w->e.client.api.dns_policy, "ClusterFirst"))

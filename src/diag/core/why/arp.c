@@ -44,7 +44,7 @@ enum hop_flow step_duplicate_pod_ip(struct walk *w)
 			return STOP;
 	if (w->r.lossy || !mac_is_set(cached) || !mac_is_set(actual) || mac_eq(cached, actual))
 		return CONTINUE;
-	/* As when a new pod reuses an address. */
+	/* The neighbour entry was stale, as when a new pod reuses an address. */
 	return hop_doubt(w, FAULT_NEIGHBOUR_WAS_STALE, "",
 			 "the entry for %s %s was %s. Not known: whether that was the only fault",
 			 w->to, phrase_where(w, node, NETNS_NODE), MAC(w, *cached));
@@ -59,7 +59,8 @@ static const struct ip *next_host(const struct walk *w)
 	return ip_is_set(&w->r.via) ? &w->r.via : &w->q.to;
 }
 
-/* The kernel sends to the host that replied last, so packets may arrive for a while. */
+/* Checks whether two hosts answer ARP for the next hop. The kernel sends to the host that replied
+ * last, so packets may arrive for a while. */
 enum hop_flow step_duplicate_host_ip(struct walk *w)
 {
 	const struct mac *macs = w->e.next_hop_arp.mac;
@@ -116,7 +117,8 @@ static enum progress progress_of(const struct arp_sighting *s)
 
 	if (s->netns != NETNS_NODE)
 		return in_pod[s->reply][outgoing];
-	/* A ptp pod's veth is a port for what the node sends, and the bridge for the rest. */
+	/* A ptp pod's veth counts as a bridge port for packets that the node sends, and as the
+	 * bridge for packets that it receives. */
 	if (s->master[0] || (s->on_ptp && outgoing))
 		return on_port[s->reply][outgoing];
 	return on_bridge[s->reply][outgoing];
@@ -127,7 +129,8 @@ static const char *link_of(const struct arp_sighting *s)
 	return s->out[0] ? s->out : s->in;
 }
 
-/* A broadcast also reaches hosts that it is not meant for. */
+/* Returns whether the sighting is on the path between requester and target. A broadcast also
+ * reaches other hosts. */
 static bool is_on_path(const struct walk *node, const struct arp_sighting *s)
 {
 	const char *port = obstacle_port_of(node, &s->target), *bridge = node->q.bridge;
@@ -140,7 +143,8 @@ static bool is_on_path(const struct walk *node, const struct arp_sighting *s)
 	return progress_of(s) != REQUEST_AT_POD || s->local[0];
 }
 
-/* The furthest sighting of a failed resolution; NULL = none failed. `requester` NULL = any. */
+/* Returns the furthest sighting of a failed address resolution, or NULL if none failed. A NULL
+ * `requester` matches any. */
 static const struct arp_sighting *find_failure(const struct walk *node, const struct ip *requester,
 					       const struct ip *target)
 {
@@ -160,7 +164,8 @@ static const struct arp_sighting *find_failure(const struct walk *node, const st
 	return last && progress_of(last) < success ? last : NULL;
 }
 
-/* A pod may also ask for unrelated neighbours that are gone. */
+/* Returns whether the address is a pod gateway or an end of the path. A pod may also send ARP
+ * requests for unrelated neighbours that are gone. */
 static bool path_needs(const struct walk *node, const struct ip *ip)
 {
 	FOR_EACH(net, node->e.networks) {
@@ -214,7 +219,8 @@ static const char *locate(struct walk *w, struct obstacle_site site, const struc
 	return FMT(w, "%s is last seen leaving via %s", what, s->out);
 }
 
-/* A bridge whose ports are all blocked does not even send the request. */
+/* Explains why a pod sends no ARP reply. The bridge ports are checked, too: a bridge whose ports
+ * are all blocked does not even send the request. */
 static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const struct ip *ip,
 				      bool lost)
 {
@@ -243,7 +249,8 @@ static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const s
 			"whether the pod is gone, or you mean a host in an overlapping network");
 }
 
-/* `pod` is the requester or the target. `s` may be NULL. */
+/* Reports a failed address resolution whose last sighting is `s`, unless `s` is NULL. `pod` is the
+ * requester or the target. */
 static enum hop_flow check_failure(struct walk *w, struct walk *node, const struct arp_sighting *s,
 				   const struct ip *pod)
 {
@@ -279,7 +286,8 @@ static enum hop_flow check_failure(struct walk *w, struct walk *node, const stru
 	return hop_open(w, FAULT_ARP_FAILED, "", seen, "what drops it there");
 }
 
-/* A pod that cannot be traced received packets, and sent none. */
+/* Checks for a failed address resolution by a pod that received packets, sent none, and cannot be
+ * traced. */
 static enum hop_flow check_mute_pod(struct walk *w, struct walk *node, const struct ip *pod)
 {
 	const struct arp_sighting *s = find_pod_failure(node, pod, false);

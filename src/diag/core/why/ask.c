@@ -186,7 +186,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 		ret[n].packet.notes[FW_NOTE_MARK].unknown = UINT32_MAX;
 		copy_link(ret[n++].packet.oif, w->q.uplink);
 	}
-	/* If both nodes drop the overlay, no reply comes that a trace could follow to the rule. */
+	/* If both nodes drop overlay packets, no reply arrives, so no trace shows the rule. */
 	if (w->e.probe.overlay.outer_only || (w->r.left && !w->e.probe.overlay.answered))
 		n += add_overlay(w, ret + n);
 	return n;
@@ -194,9 +194,9 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 
 /* ---- probes ---- */
 
-#define SOME 12 /* masquerading picks their source ports, and some may be filtered */
+#define SOME 12 /* probes: masquerading picks their source ports, and some ports may be filtered */
 #define SSH  22 /* many hosts lock out a client after six connections */
-#define FEW  3	/* one can be lost; more would hit rate limits */
+#define FEW  3	/* probes: one may be lost, and more would hit rate limits */
 
 static uint8_t protocol_of(const struct walk *w)
 {
@@ -259,7 +259,7 @@ static struct probe main_probe(const struct walk *w)
 	return p;
 }
 
-/* The add_ functions write control probes at `p`, and return their end. */
+/* The add_ functions write control probes at `p`, and return the position after the last one. */
 static struct probe *add_client_probes(const struct walk *w, struct probe *p)
 {
 	*p++ = (struct probe){"probe/client", w->q.from};
@@ -282,7 +282,8 @@ static struct probe *add_peer_probes(const struct walk *w, struct probe *p)
 	if (w->q.tcp)
 		*p++ = (struct probe){"probe/like", gateway, .protocol = IPPROTO_TCP,
 				      .port = FW_VERDICT_PLAIN_PORT};
-	/* Otherwise an ICMP error would quote one of the other probes. */
+	/* Probe the overlay's port directly. If the encapsulation is visible, that is not needed:
+	 * an ICMP error would quote one of the other probes. */
 	if (w->q.overlay_port && !w->q.overlay_visible)
 		*p++ = (struct probe){
 			.name = "probe/port",

@@ -1,59 +1,62 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_ASK_H
 #define DIAG_CORE_WHY_ASK_H
-/* What to ask the kernel next, as the facts so far say. */
+/* Decides from the facts collected so far which probes and lookups come next. */
 
 #include "base/arena.h"
 #include "model/firewall/fw_verdict.h"
 #include "model/probe.h"
 
-/* Where `address` is; both false: on another node, or nowhere. */
+/* Returns whether `address` belongs to this node or to one of its pods. */
 bool why_ask_is_here(const char *facts, const char *address);
 
-/* Does a node have it, or the pods' network? */
+/* Returns false if `address` is known to belong neither to a node nor to the pod network. */
 bool why_ask_is_inside(const char *facts, const char *address);
 
-/* Is the sender outside of the cluster, and can its packets come in on this node? */
+/* Returns whether the sender is outside the cluster, and its packets can enter at this node. */
 bool why_ask_is_outside(const char *facts, const struct ip *from, const struct ip *to);
 
 struct why_ask_peer {
-	struct ip node;		   /* that has the address; unset = unknown, or none */
+	struct ip node;		   /* the node that has the address; unset = unknown, or none */
 	char link[LINK_NAME_SIZE]; /* of the overlay; "" = none */
 	uint16_t sealed_port;	   /* of the overlay, if it is encrypted; else 0 */
 	bool by_mac;		   /* the overlay finds the node by a MAC address */
 };
 
-/* About way/to. */
+/* Finds the node and the overlay that lead to the destination, which is the fact "way/to". */
 void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
 void why_ask_path(const char *facts, struct probe_path *ret);
 
-/* What to send. Nothing if the tables have already ended the path: the packets could go anywhere.
- * With `compares`, this node also probes the destination from its own address. */
+/* Lists the probes to send, and returns their number. It lists none if the kernel's tables already
+ * show a fault, because the packets could then go anywhere. With `compares`, this node also probes
+ * the destination from its own address. */
 size_t why_ask_probes(const char *facts, bool compares, struct probe ret[PROBES_MAX]);
 
 /* ---- after the probes ---- */
 
 struct why_ask_next {
-	struct ip target;  /* the pod here to which NAT has sent unanswered packets; unset = none */
-	uint32_t mark;	   /* that the firewall has given them before their route was chosen */
-	bool connects;	   /* to the port, as a program would, whose packets use checksum offload */
-	bool resolves;	   /* a Service answers queries of DNS, so it gets one for a name outside */
-	bool unanswered;   /* this node saw requests, but no reply */
-	bool lost_outside; /* this node let them pass to an external address, and some fail */
-	bool closed_on_node; /* they were delivered to this node, where nothing listens */
-	/* The other node, if it is about that node, or if no answer came so far; unset = no. Nodes
-	 * may ignore pings, but each API server needs their kubelet. */
+	struct ip target;    /* the local DNAT target that has not answered; unset = none */
+	uint32_t mark;	     /* the mark that the firewall set on the probes before routing */
+	bool connects;	     /* call connect() like a program, whose packets use checksum offload */
+	bool resolves;	     /* the Service answers DNS queries, so query an external name, too */
+	bool unanswered;     /* this node saw requests, but no reply */
+	bool lost_outside;   /* the probes left for an external address, and some were lost */
+	bool closed_on_node; /* the probes were delivered to this node, but nothing listens */
+	/* The node whose kubelet is to be probed; unset = none. It is the other node, if that is
+	 * the destination or has not answered so far. A node may ignore pings, but its kubelet must
+	 * be reachable for the API server. */
 	struct ip kubelet;
 };
 
 struct why_ask_next why_ask_next(const char *facts);
 
-/* Packets that could not be watched, to follow them through the rules. Most often none. */
+/* why_ask_firewall() lists the packets that could not be traced, so that the ruleset is evaluated
+ * for them. It returns their number, which is usually 0. */
 #define WHY_ASK_PASSES 4
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
-/* The same on the node that watches, for an encrypted overlay. */
+/* Does the same on the server's node, for the outer packets of an encrypted overlay. */
 size_t why_ask_sealed(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
 #endif

@@ -4,9 +4,9 @@
 
 #include "diag/core/why/obstacle.h"
 
-/* From include/net/dropreason-core.h, include/uapi/linux/snmp.h, and their users. Rules, filters
- * and programs are left to obstacle.c. Drops on established TCP connections do not affect probes.
- */
+/* The meaning of each counter and drop reason, from include/net/dropreason-core.h,
+ * include/uapi/linux/snmp.h and the code that uses them. obstacle.c handles rules, filters and
+ * programs. Drops on established TCP connections are left out, as they do not affect probes. */
 static const struct meaning {
 	const char *names;	 /* of counters and reasons, a line each. "*" ends a prefix */
 	enum trace_point points; /* where such a packet is last seen */
@@ -160,7 +160,7 @@ static bool is_about_probes(const struct walk *w, const struct drop_count *reaso
 		return false;
 	if (w->r.n_lost <= 3 && SAME(reason->name, "NO_SOCKET"))
 		return false;
-	/* Our own rule drops the resets to follow-up packets. */
+	/* Loden's own rule drops the resets that answer follow-up packets. */
 	if (w->r.later && SAME(reason->name, "NETFILTER_DROP"))
 		return false;
 	return (reason->which & w->r.lost) == w->r.lost && count_fits(w, reason->n, false);

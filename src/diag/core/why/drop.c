@@ -51,7 +51,7 @@ static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, con
 			port, where, direction, cache);
 }
 
-/* Another host translated the request, and the reply bypassed it. */
+/* Returns whether another host did DNAT on the request, and the reply bypassed that host. */
 static bool is_asymmetric_reply(const struct walk *w, const struct rule_hit *r)
 {
 	if (!r->reply || r->encapsulated || r->node != w)
@@ -89,7 +89,8 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 	return netfilter_blame(w, r, netfilter_fix(w, r), text);
 }
 
-/* Traffic between pods, or within a node, should keep its source address. */
+/* Returns whether the rule saw a source that SNAT had changed, although traffic between pods, or
+ * within a node, should keep its source address. */
 static bool saw_unexpected_snat(const struct walk *w, const struct rule_hit *r)
 {
 	if (r->reply || !w->r.has_snat || !ip_eq(&r->from, &w->r.snat))
@@ -163,7 +164,8 @@ enum hop_flow step_reaction_rules(struct walk *w)
 			       netfilter_drops(w, r, FMT(w, "packets from pod %s", w->from)));
 }
 
-/* Packets wait for their next hop after postrouting. A pod without one sends nothing. */
+/* Returns whether the packets may be waiting for neighbour discovery. They wait for it after
+ * postrouting, and a pod that cannot resolve its next hop sends nothing. */
 static bool may_wait_for_neighbour(const struct walk *w)
 {
 	if (!w->r.lossy)
@@ -201,7 +203,8 @@ enum hop_flow step_size_rules(struct walk *w)
 	return CONTINUE;
 }
 
-/* The client is on another node, so the probes tested only the return path. */
+/* Checks the client's direction when `why` runs on the server's node, where the probes have tested
+ * only the return path. */
 enum hop_flow step_inbound(struct walk *w)
 {
 	struct netfilter_prediction rule;

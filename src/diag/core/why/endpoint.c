@@ -21,12 +21,12 @@ static bool never_left_client(const struct walk *w)
 		return false;
 	if (s->netns == NETNS_CLIENT)
 		return true;
-	/* The parent of a macvlan interface shows them, too. */
+	/* Packets of a macvlan interface are also seen at the egress of its parent. */
 	return s->point == AT_EGRESS &&
 	       !evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INGRESS, NULL)->known;
 }
 
-/* `link`: the pod's interface to its node. */
+/* Checks a pod's route to the other end. `link` is the pod's interface to its node. */
 static enum hop_flow check_pod_route(struct walk *w, bool client, const struct route_lookup *route,
 				     const char *link)
 {
@@ -86,7 +86,7 @@ static bool is_first_on_port(const struct listen_socket *list, const struct list
 	return list == s;
 }
 
-/* Why no socket accepted the delivered packets; NULL = unknown. */
+/* Returns why no socket accepted the delivered packets, or NULL if that is unknown. */
 static const char *describe_sockets(struct walk *w, bool *ret_has_port)
 {
 	const struct sighting *at = &w->r.last;
@@ -213,7 +213,8 @@ static enum hop_flow report_closed(struct walk *w, const char *seen)
 			seen, sockets);
 }
 
-/* The server's node sends errors from its public IP, or from its address in the pod network. */
+/* Returns a name for the sender of the ICMP error. The server's node sends errors from its public
+ * IP, or from its address in the pod network. */
 static const char *error_sender(struct walk *w)
 {
 	const struct ip *from = &w->r.probe->error_from;
@@ -227,7 +228,7 @@ static const char *error_sender(struct walk *w)
 	return is_peer ? FMT(w, "node %s", phrase_peer(w)) : phrase_node(w, from);
 }
 
-/* A TCP reset or an ICMP error came back. */
+/* Explains a TCP reset or an ICMP error that came back. */
 enum hop_flow step_refusal(struct walk *w)
 {
 	const char *seen = FMT(w, "%s refuses %s", w->to, phrase_traffic(w));

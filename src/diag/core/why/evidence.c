@@ -314,7 +314,8 @@ static void finish_sighting(void *record, const struct fact *f)
 		s->link = "";
 }
 
-/* Returns the rule's action, with SNAT told from DNAT by the hook. Facts have one word for both. */
+/* Returns the rule's action. The facts have one word for SNAT and DNAT, so the hook decides between
+ * them. */
 static enum rule_action refine_action(const struct rule_hit *r)
 {
 	const bool source = r->hook & (AT_POSTROUTING | AT_INPUT);

@@ -49,7 +49,7 @@ struct evidence {
 	struct ip from, to;
 	unsigned port, reverse_port;
 	bool udp, service, name_typed, by_plugin;
-	bool talos;		    /* of the other node only */
+	bool talos;		    /* the node runs Talos; set only for the other node */
 	bool reversed, reverse_udp; /* the user asked about the other direction */
 	const char *inlet;	    /* where packets of an external client arrive */
 	struct pod_evidence client, server;
@@ -91,7 +91,7 @@ struct evidence {
 		struct node_setting received, sent;
 	} wg;
 
-	/* The probes: ask.c says what each is for. */
+	/* The results of the probes. ask.c explains the purpose of each. */
 	enum probe_origin sender;
 	bool pod_unreachable, offload_tested;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What why takes from doctor's findings, and what it gives to them. */
+/* Uses doctor's findings to explain hops, and traces to explain doctor's findings. */
 #include <string.h>
 
 #include "backend/node_of.h"
@@ -98,7 +98,7 @@ static void add_finding(struct hop *h, const struct findings *found, struct aren
 					     h->unexplained);
 		return;
 	}
-	/* That a finding is about the network does not prove that it has caused this. */
+	/* A finding about the network need not have caused this fault. */
 	if (!h->doctor.any || fault_explains(f->fault, h->cause))
 		h->root = f->fault;
 	if (h->unexplained)
@@ -176,7 +176,8 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 		f++;
 	if (f == found->v + found->n)
 		return NULL;
-	/* An agent that still waits for its first list has no finding of its own for that. */
+	/* An agent that still waits for its first list of leases has no separate finding for
+	 * that. */
 	by_source = f->fault == FAULT_SOURCE_UNAVAILABLE;
 	if (ip_is_set(&e->datastore) && (by_source || !e->source_problem[0])) {
 		*ret_to = e->datastore;
@@ -185,7 +186,8 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 	}
 	if (by_source || !e->networks || !e->peers)
 		return NULL;
-	/* Take the node that the agent reports. Without one, all are silent, and any will do. */
+	/* Trace to the node that the agent reports. If it reports none, all nodes are silent, so
+	 * any node will do. */
 	peer = evidence_address(e->peers, &f->peer);
 	*ret_to = node_of_gateway(peer->known ? &peer->subnet : &e->peers->subnet,
 				  e->networks->link[0]);

@@ -10,7 +10,7 @@ static const char *port_name(struct walk *w, unsigned port)
 		    : "ping";
 }
 
-/* The lost probes came from the node, because they could not take the pod's path. */
+/* Returns whether the node sent the lost probes, because they could not take the pod's path. */
 static bool is_from_node(const struct walk *w)
 {
 	return w->r.unsure && w->r.lossy && !w->r.on_path;

@@ -20,7 +20,8 @@ static enum hop_flow check_up(struct walk *w, const char *name)
 			 "%s is down%s", name, problem);
 }
 
-/* Other nodes send to the MAC address in this node's lease. */
+/* Checks that the overlay interface is up, and has the MAC address in this node's lease. Other
+ * nodes send to that address. */
 static enum hop_flow check_overlay(struct walk *w)
 {
 	const struct address_info *own = evidence_address(w->e.leases, &w->q.from);
@@ -37,7 +38,7 @@ static enum hop_flow check_overlay(struct walk *w)
 			 MAC(w, own->mac));
 }
 
-/* Returns the fix for a pod's veth. One that goes down loses its IPv6 routes and addresses. */
+/* Returns the fix for a pod's veth. A veth that goes down loses its IPv6 routes and addresses. */
 static const char *fix_veth(struct walk *w, enum fault fault, const char *veth)
 {
 	struct template_values values = {0};
@@ -106,8 +107,8 @@ static enum hop_flow check_bridge(struct walk *w)
 	return check_veth(w, &w->e.server, &w->q.to);
 }
 
-/* IPv6 is left to the agent: forwarding removes default routes learned from router advertisements,
- * unless the uplink is prepared. */
+/* Reports that forwarding is off. The fix for IPv6 is left to the agent: IPv6 forwarding removes
+ * default routes learned from router advertisements, unless the uplink is prepared. */
 static enum hop_flow report_forwarding(struct walk *w, const char *sysctl)
 {
 	const char *seen = FMT(w, "/proc/sys/%s is 0", sysctl);

@@ -26,7 +26,8 @@ struct lookup {
 	struct ip server_ip;
 	const char *server, *domain, *search;
 	const struct query *queries;
-	/* Where a program stops, which may be `hosts`. NULL: no name has an address. */
+	/* The query at which a program would stop, which may be `hosts`. NULL = all queries were
+	 * answered without an address. */
 	const struct query *last;
 	struct query hosts, spare, other;
 };
@@ -120,7 +121,8 @@ static struct hop unsure(enum fault cause, const char *headline, const char *evi
 	return why_hop(HOP_UNKNOWN, "DNS", cause, headline, evidence, fix);
 }
 
-/* A query in a foreign search domain that succeeds before the name itself is tried; NULL = none. */
+/* Returns a query in a search domain outside the cluster that succeeds before the name itself is
+ * tried, or NULL. */
 static const struct query *find_shadow(const struct lookup *l, const struct lookup_name *n)
 {
 	const struct query *q = l->queries, *shadow = NULL;
@@ -211,7 +213,8 @@ static struct hop server_fails(const struct lookup *l, const struct lookup_name 
 	return h;
 }
 
-/* Why cluster DNS cannot have that name. The text is NULL if no reason is known. */
+/* Returns a hop with the reason why the cluster DNS cannot have this name. Its text is NULL if no
+ * reason is known. */
 static struct hop misnamed(const struct lookup *l, const struct lookup_name *n)
 {
 	const char *typed = kube_ref_domain(n->name) ?: "";
@@ -331,8 +334,9 @@ static struct hop resolved(const struct lookup *l, const struct lookup_name *n)
 	return (struct hop){HOP_OK, "DNS", found};
 }
 
-/* Only kubectl may need the name of a Node, or a short one from another namespace. But programs
- * find no Service if their nameserver fails, or is the node's by mistake. */
+/* Returns whether the client needs the name, so that a failed lookup is a fault. The name of a
+ * Node, or a short name from another namespace, may be meant only for kubectl. But programs find no
+ * Service at all if their nameserver fails, or is the node's by mistake. */
 static bool is_name_needed(const struct lookup *l, const struct lookup_name *n, const struct hop *h)
 {
 	if (n->kind == LOOKUP_OUTSIDE || h->cause == FAULT_DNS_WRONG_ADDRESS || misnamed(l, n).text)

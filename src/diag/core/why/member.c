@@ -18,7 +18,8 @@ static const char *describe_pod(struct member *m, const char *name)
 	return SAY(m, "kubectl -n %s describe pod %s", m->pod->space, name);
 }
 
-/* With publishNotReadyAddresses all endpoints are ready. */
+/* Returns the hop for an endpoint that is not ready. With publishNotReadyAddresses, all endpoints
+ * would be ready. */
 static struct hop not_ready(struct member *m, const char *pod)
 {
 	if (!pod[0])
@@ -31,7 +32,7 @@ static struct hop not_ready(struct member *m, const char *pod)
 				 describe_pod(m, pod)));
 }
 
-/* The pod exists, and no endpoint has that hostname. */
+/* Explains why no endpoint has the hostname, although the pod exists. */
 static struct hop no_endpoint(struct member *m, bool unselected)
 {
 	const char *pod = m->pod->name, *service = m->service->name;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_MEMBER_H
 #define DIAG_CORE_WHY_MEMBER_H
-/* Why has a pod no name under a Service, as "db-0.db"? DNS gives that name to an endpoint that is
- * ready and has the hostname. An endpoint gets the hostname of its pod if the pod's subdomain is
- * the Service (Kubernetes' ShouldSetHostname()). */
+/* Explains why a pod has no DNS name under a Service, such as "db-0.db". DNS gives that name to an
+ * endpoint that is ready and has the hostname. An endpoint gets the hostname of its pod if the
+ * pod's subdomain is the Service (Kubernetes' ShouldSetHostname()). */
 
 #include "diag/core/why/why.h"
 #include "diag/model/kube_facts.h"

@@ -16,7 +16,8 @@ static void add_kube_ref(struct text *t, const struct kube_ref *of)
 		 of->name);
 }
 
-/* Whether one exists that could not be looked up does not matter if it is a Service, and sends. */
+/* Writes which objects do not exist, and which could not be looked up. For the client, Services are
+ * ignored, because a Service cannot send. */
 static enum name_result not_found(const struct kube_facts *api, const struct kube_ref_word *w,
 				  bool sends, struct text *why)
 {
@@ -133,7 +134,7 @@ struct near {
 	size_t distance[NEAR_MAX], n;
 };
 
-/* The nearest come first. */
+/* Inserts a name, so that the most similar names come first. */
 static void insert(struct near *near, const char *name, size_t distance)
 {
 	size_t i = near->n;
@@ -155,8 +156,8 @@ static void insert(struct near *near, const char *name, size_t distance)
 	near->distance[i] = distance;
 }
 
-/* SIZE_MAX = they are not similar. "web" may mean "web-7d9f-x2x". A chart may or may not put the
- * name of its release in front. */
+/* Returns how much two names differ, or SIZE_MAX if they are not similar. "web" may mean
+ * "web-7d9f-x2x". A Helm chart may or may not put its release name in front. */
 static size_t distance(const char *typed, const char *name)
 {
 	const size_t n = strlen(typed);
@@ -168,7 +169,8 @@ static size_t distance(const char *typed, const char *name)
 	return text_distance(typed, n, name);
 }
 
-/* A word with a port is what a program uses. DNS knows fewer names than kubectl does. */
+/* Explains which DNS name reaches a Service or pod with the same name, if the word has a port. Such
+ * a word is probably what a program uses, and DNS has fewer names than kubectl accepts. */
 static void add_namesake(const struct kube_facts *api, const struct kube_ref_word *w,
 			 struct text *ret)
 {

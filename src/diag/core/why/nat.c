@@ -74,9 +74,9 @@ enum hop_flow step_dnat(struct walk *w)
 
 /* ---- NAT of the overlay's own packets ---- */
 
-/* Returns the command that deletes the overlay's conntrack entries. All flows share these, so on a
- * busy node they never expire. They keep their NAT after the rule has gone, and no packet reaches
- * the rule meanwhile. */
+/* Returns the command that deletes the overlay's conntrack entries. All flows share these entries,
+ * so on a busy node they never expire. They keep their NAT after the rule is deleted. While they
+ * exist, no packet reaches the rule. */
 static const char *delete_overlay_entries(struct walk *w, const struct ip *ip)
 {
 	const char *family = ip_is_v4(ip) ? "" : " -f ipv6";
@@ -123,8 +123,8 @@ enum hop_flow step_overlay_dnat(struct walk *w)
 			phrase_packets(w, last->reply, true), ADDR(w, last->to));
 }
 
-/* Notes SNAT of the overlay packets. The other node's port guard would drop them, but that is not
- * seen here, so it is only context. */
+/* Notes SNAT of the overlay packets as context for a later verdict. The other node's port guard
+ * would drop such packets, but this node cannot observe that. */
 static void note_overlay_snat(struct walk *w)
 {
 	const struct sighting *last = &w->r.last, *sent;

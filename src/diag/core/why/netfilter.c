@@ -30,7 +30,8 @@ static const char *policy_engine(const struct rule_hit *r)
 	return text_ends(r->in.table, "network-policies") ? "kube-network-policies" : NULL;
 }
 
-/* The chains in which kube-proxy drops on purpose. It would overwrite an exception. */
+/* The chains in which kube-proxy drops on purpose. They get advice instead of an exception, because
+ * kube-proxy would overwrite an exception. */
 static const struct purpose {
 	const char *chain, *text, *fix;
 } purposes[] = {
@@ -139,8 +140,9 @@ const char *netfilter_show(struct walk *w, const struct rule_hit *r)
 
 /* ---- fixes ---- */
 
-/* Returns the network that an exception for `ip` should cover, or else the address. Pod addresses
- * change, and other pods have the same problem. So do the other nodes of a subnet. */
+/* Returns the network that an exception for `ip` should cover, or else the address. For a pod it is
+ * the pod network, because pod addresses change and other pods have the same problem. For overlay
+ * packets it is the subnet that the nodes share. */
 static const char *scope_of(struct walk *w, const struct rule_hit *r, const struct ip *ip)
 {
 	const struct network_info *pods = evidence_network(&w->e, ip);
@@ -177,8 +179,8 @@ static struct fw_fix_traffic exception_for(struct walk *w, const struct rule_hit
 		x.protocol = x.port ? "udp" : FMT(w, "%u", w->q.overlay_protocol);
 		return x;
 	}
-	/* Kubernetes requires that nodes forward all pod traffic. A rule about a port is
-	 * deliberate. */
+	/* Allow all protocols, because Kubernetes requires that nodes forward all pod traffic. A
+	 * rule about one port is deliberate, and gets a narrow exception. */
 	if (transit && (pod_to_pod || r->action == RULE_NOTRACK) && !(r->selective && has_port))
 		return x;
 	x.reply = r->reply;
@@ -258,8 +260,8 @@ static void add_commands(struct walk *w, const struct rule_hit *r, struct text *
 	fw_fix_allow(&fix, &x, t);
 }
 
-/* Returns commands that add an exception before the rule, which may be needed; "" = none is
- * safe. */
+/* Returns commands that add an exception before the rule, because the rule itself may be needed.
+ * Returns "" if no exception is safe. */
 static const char *allow(struct walk *w, const struct rule_hit *r)
 {
 	const struct chain_place *c = &r->in;
@@ -267,7 +269,8 @@ static const char *allow(struct walk *w, const struct rule_hit *r)
 
 	if (!c->plain || !ip_is_set(&r->from) || !ip_is_set(&r->to))
 		return "";
-	/* These rewrite their rules, and ebtables cannot read those of nft. */
+	/* kube-proxy and Loden rewrite their rules. In the bridge family, ebtables cannot read
+	 * rules that nft has added. */
 	if (is_kube_proxy(r) || text_begins(c->table, "loden") || SAME(c->family, "bridge"))
 		return "";
 	/* Never bypass a sidecar, or a proxy that works. */
@@ -326,7 +329,8 @@ static enum fault special_case(const struct rule_hit *r)
 	return r->port == KUBE_PORT_API ? FAULT_API_PORT_CLOSED : FAULT_NONE;
 }
 
-/* Returns whether doctor's fix would come too late, or open more than the tested port. */
+/* Returns whether the hop must keep its own fix, because doctor's exception would come after the
+ * rule, or would open more than the tested port. */
 static bool needs_own_fix(const struct walk *w, const struct rule_hit *r, enum fault fault)
 {
 	const bool opens_node =
@@ -335,8 +339,8 @@ static bool needs_own_fix(const struct walk *w, const struct rule_hit *r, enum f
 	return is_ufw_user_rule(r) || (opens_node && w->q.port);
 }
 
-/* Doctor proves whether the rule drops more than these probes. It also knows firewalld's zones, and
- * the files that restore a ruleset at boot. */
+/* Also requests doctor's finding for the chain. Doctor proves whether the rule drops more than
+ * these probes. It also handles firewalld's zones, and the files that restore a ruleset at boot. */
 enum hop_flow netfilter_blame(struct walk *w, const struct rule_hit *r, const char *fix,
 			      const char *text)
 {
@@ -365,8 +369,8 @@ struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r)
 	return copy;
 }
 
-/* Returns whether the rule's counter fits the lost probes. Other traffic raises counters, too, so
- * one proves a drop only where the packet disappeared. */
+/* Returns whether the rule's counter fits the lost probes. Other traffic raises counters, too. So a
+ * counter proves a drop only at the point where the packet disappeared. */
 static bool counter_fits(const struct walk *w, const struct walk *node, const struct rule_hit *r)
 {
 	const struct sighting *s = &w->r.last;

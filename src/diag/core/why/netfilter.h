@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_NETFILTER_H
 #define DIAG_CORE_WHY_NETFILTER_H
-/* Finds netfilter rules in the evidence, names them, and says how to get past them.
+/* Finds netfilter rules in the evidence, names them, and writes the fixes for them.
  *
  * In messages, "rule 2" is the line of `iptables --line-numbers`, and "rule handle 2" is the handle
  * of `nft -a`. */
 
 #include "diag/core/why/track.h"
 
-/* The first rule on either node that did this to the tracked packet or its reply; NULL = none. */
+/* Returns the first rule on either node that applied `action` to the tracked packet or its reply,
+ * or NULL. */
 const struct rule_hit *netfilter_find(struct walk *w, enum rule_action action);
-/* The same, described. For RULE_SNAT, an unknown rule has the name "NAT". */
+/* Finds the same rule, and returns its name and fix. For RULE_SNAT, an unknown rule has the name
+ * "NAT". */
 struct why_rule netfilter_rule(struct walk *w, enum rule_action action);
-/* A copy that knows its node, as the functions below need it. */
+/* Returns a copy of the rule with `node` set, which the functions below need. */
 struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r);
 
 const char *netfilter_name(struct walk *w, const struct rule_hit *r); /* with details and place */
@@ -27,7 +29,7 @@ enum hop_flow netfilter_blame(struct walk *w, const struct rule_hit *r, const ch
 /* What the ruleset says about packets that could not be traced. */
 struct netfilter_prediction {
 	const char *text, *fix;		/* NULL = nothing */
-	const struct rule_hit *certain; /* that drops them; NULL = `text` is a question */
+	const struct rule_hit *certain; /* the dropping rule; NULL = `text` is only a guess */
 };
 
 struct netfilter_prediction netfilter_predict(struct walk *w);

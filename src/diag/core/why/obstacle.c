@@ -29,7 +29,8 @@ static struct obstacle_item describe_port(struct walk *w, const struct path_obst
 		    show);
 }
 
-/* Why the kernel ignores ARP for one of its addresses: net/ipv4/arp.c, arp_process(). */
+/* Describes a setting that makes the kernel ignore ARP requests for one of its addresses
+ * (net/ipv4/arp.c, arp_process()). */
 static struct obstacle_item describe_arp_setting(struct walk *w, const struct path_obstacle *o,
 						 const char *local)
 {
@@ -85,7 +86,7 @@ static struct obstacle_item describe(struct walk *w, struct obstacle_site site,
 		    o->attach == ATTACH_INGRESS ? "ingress" : "egress"));
 }
 
-/* A proven cause replaces the suspects before it. */
+/* Adds an item, unless the list has it. The first proven cause replaces all unproven items. */
 static void append(struct obstacle_item item, struct obstacle_list *list)
 {
 	if (item.proven && !list->proven)
@@ -218,7 +219,7 @@ void obstacle_find(struct walk *w, struct obstacle_list *list)
 		obstacle_add(w, site, ATTACH_CGROUP, "in", list);
 	if (list->proven)
 		return;
-	/* Without the trace, nothing says which queue got the packets. */
+	/* Without a trace it is unknown which queue got the packets, so list each candidate. */
 	FOR_EACH(c, s->node->e.counters)
 		if (c->netns == s->netns && SAME(c->counter, "queued") && c->n >= w->r.n_lost)
 			append(ITEM(FMT(w, "netfilter queue %s (%u new packets)", c->instance,

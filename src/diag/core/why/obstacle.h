@@ -9,7 +9,7 @@ struct obstacle_list {
 	struct obstacle_item {
 		const char *text, *fix;
 		bool proven;	     /* no packet passes it */
-		bool changes;	     /* the fix does more than show it */
+		bool changes;	     /* the fix changes something, and does not only show it */
 		const char *summary; /* for the headline; NULL = `text` */
 		enum fault suspect;  /* the finding of doctor that would explain it */
 	} v[8];
@@ -17,10 +17,11 @@ struct obstacle_list {
 	size_t n;
 	const char *reason; /* the kernel's drop reasons; NULL = none */
 	bool proven;	    /* the first item is the cause */
-	bool at_socket;	    /* one is a cgroup program */
+	bool at_socket;	    /* one item is a cgroup program */
 };
 
-/* Where to look. For ARP, `local` is the interface with the requested address. */
+/* The node and network namespace to search for obstacles. For ARP, `local` is the interface with
+ * the requested address. */
 struct obstacle_site {
 	struct walk *node;
 	enum netns_role netns;
@@ -29,7 +30,7 @@ struct obstacle_site {
 
 #define ON_NODE(node) ((struct obstacle_site){node, NETNS_NODE, ""})
 
-/* `link` and `port` NULL = any. */
+/* Adds the obstacles at an attach point, or at a bridge port. A NULL `link` or `port` means any. */
 void obstacle_add(struct walk *w, struct obstacle_site site, enum attach_point attach,
 		  const char *link, struct obstacle_list *list);
 void obstacle_add_bridge(struct walk *w, struct walk *node, const char *port,
@@ -42,11 +43,13 @@ const char *obstacle_fix(struct walk *w, const struct obstacle_list *list);
 enum hop_flow obstacle_report(struct walk *w, enum fault cause, struct obstacle_site site,
 			      const char *seen, const struct obstacle_list *list);
 
-/* The bridge port of the pod with this address; NULL = unknown. */
+/* Returns the bridge port of the pod with this address, or NULL if it is unknown. */
 const char *obstacle_port_of(const struct walk *node, const struct ip *ip);
-/* A program of the client's cgroup, which the probes do not pass; NULL = none. */
+/* Describes an eBPF program of the client's cgroup that the probes bypass. Returns NULL if there is
+ * none. */
 const char *obstacle_untested_program(struct walk *w);
-/* The XDP programs that run before that node can see a packet; "" = none. */
+/* Describes the XDP programs of `node`, which run before its trace sees a packet. Returns "" if
+ * there are none. */
 const char *obstacle_xdp(struct walk *w, struct walk *node);
 
 #endif

@@ -238,7 +238,8 @@ const char *phrase_find_pod(struct walk *w, const char *address)
 		   address);
 }
 
-/* The kernel uses the maximum of the interface's setting and that of "all". */
+/* Returns the fix that makes rp_filter loose. The kernel uses the maximum of the interface's
+ * setting and that of "all". */
 const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 {
 	const char *setting = FMT(w, "net/ipv4/conf/%s/rp_filter=2", phrase_shell(w, link));
@@ -254,7 +255,8 @@ const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 		   setting, setting);
 }
 
-/* Clamping the MSS limits both directions. A route's MTU would limit only what this side sends. */
+/* Returns the commands that clamp the TCP MSS, which limits both directions. A route's MTU would
+ * limit only what this side sends. */
 const char *phrase_fix_mss(struct walk *w, const struct ip *host, unsigned mtu)
 {
 	const char *fix = "# clamp the TCP MSS on each node:";

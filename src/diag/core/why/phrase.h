@@ -22,20 +22,20 @@ const char *phrase_peer(struct walk *w); /* of the other node */
 const char *phrase_place(struct walk *w, const struct walk *node, enum netns_role netns);
 /* "on this node", "in pod 10.244.1.5" */
 const char *phrase_where(struct walk *w, const struct walk *node, enum netns_role netns);
-const char *
-phrase_frontend(struct walk *w); /* "the NodePort of ..."; NULL = the destination is none */
-const char *phrase_traffic(struct walk *w); /* "connections to port 80" */
+const char *phrase_frontend(struct walk *w); /* "the NodePort of ...", or NULL */
+const char *phrase_traffic(struct walk *w);  /* "connections to port 80" */
 const char *phrase_packets(struct walk *w, bool reply, bool encapsulated);
 const char *phrase_source(struct walk *w); /* as the server sees it */
 const char *phrase_rtt(struct walk *w, const struct probe_result *p);
 const char *phrase_icmp(struct walk *w, const struct probe_result *p);
 const char *phrase_off_uplink(struct walk *w, const char *link); /* a sentence, or "" */
-/* Returns `fix`, which takes packets off that interface, or for a tunnel only advice. */
+/* Returns `fix`, which routes packets away from `link`. If `link` is a tunnel, it returns only
+ * advice, because traffic that bypasses a tunnel may be unencrypted. */
 const char *phrase_fix_unless_tunnel(struct walk *node, const char *link, const char *fix);
 /* Returns a sentence about the pod's other interfaces, or "". */
 const char *phrase_other_links(struct walk *w, const struct pod_evidence *pod);
 
-/* In place of a fix: the agent should have set this up. */
+/* Stands for the fix of something that the agent should have set up. */
 extern const char phrase_fix_by_agent[];
 #define FIX_BY_AGENT phrase_fix_by_agent
 

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_RECORDS_H
 #define DIAG_CORE_WHY_RECORDS_H
-/* The typed form of the facts that diag/os/why collects. Its headers show the text. Absent strings
- * are "", and names keep their escapes. */
+/* The typed form of the facts that diag/os/why collects. The headers there show their text form.
+ * Absent strings are "", and names keep their escapes. */
 
 #include "diag/core/doctor/chain.h"
 #include "model/route_lookup.h"
 
-/* Begins each record. `name`: the fact's name after the list's prefix. `unreadable`: why it could
- * not be collected, or NULL. */
+/* The first members of each record. `name` is the fact's name after the list's prefix. `unreadable`
+ * is the reason why the fact could not be collected, or NULL. */
 #define RECORD_HEAD(tag)               \
 	const struct tag *next;        \
 	const char *name, *unreadable; \
@@ -22,7 +22,8 @@ enum netns_role {
 	NETNS__COUNT
 };
 
-/* Interfaces, and the start and end of each netfilter hook. Bits, so that sets can be tested. */
+/* The points at which packets are traced: interfaces, and the start and end of each netfilter hook.
+ * The values are bits, so that sets can be tested. */
 enum trace_point {
 	AT_INGRESS = 1 << 0,
 	AT_PREROUTING = 1 << 1,
@@ -47,9 +48,9 @@ enum traffic_kind {
 	TRAFFIC_OTHER,
 	TRAFFIC_REQUEST,
 	TRAFFIC_REPLY,
-	TRAFFIC_REACTION, /* the client pod's response to a reply that it did not ask for */
+	TRAFFIC_REACTION, /* the client pod's response to a reply that it did not expect */
 	TRAFFIC_NDP,
-	TRAFFIC_PREDICTED_REPLY, /* from here on: evaluated against the ruleset, not sent */
+	TRAFFIC_PREDICTED_REPLY, /* this and later kinds are not sent, only evaluated */
 	TRAFFIC_OVERLAY_IN,
 	TRAFFIC_OVERLAY_OUT,
 	TRAFFIC_INBOUND,
@@ -69,7 +70,7 @@ struct sighting {
 	unsigned port, mark;
 	unsigned which; /* a bit for each packet, if `numbered` */
 	bool numbered, reply, encapsulated, reset, other_host;
-	struct walk *node; /* that saw them; only in the copies that track.c makes */
+	struct walk *node; /* the node that saw them; set only in track.c's copies */
 };
 
 enum rule_action {
@@ -97,13 +98,13 @@ struct rule_hit {
 	uint64_t handle, line;	     /* both 0 = the policy */
 	struct ip from, to;
 	unsigned port, probe, which;
-	unsigned counted; /* iptables-legacy has no trace: by how much its counter rose */
+	unsigned counted; /* for iptables-legacy, which has no trace: the counter's increase */
 	const char *chain, *uses, *comment, *text, *passed_chain, *passed_sets;
 	const char *of;	  /* of a prediction: the owner, or the match that could not be evaluated */
 	const char *zone; /* of a prediction: the firewalld zone that the packet enters */
 	bool numbered, reply, encapsulated, selective, may_divert;
 	bool ufw, synproxy, for_api_server, no_local_endpoints;
-	struct walk *node; /* that has the rule; only in the copies that netfilter.c makes */
+	struct walk *node; /* the node with the rule; set only in netfilter.c's copies */
 };
 
 struct probe_result {
@@ -115,7 +116,7 @@ struct probe_result {
 	const char *via;      /* the interface by which a control probe left this node */
 };
 
-/* Of an HTTP request or a TLS handshake. */
+/* The result of an HTTP request or a TLS handshake. */
 struct request_result {
 	RECORD_HEAD(request_result);
 	bool answer, tls, plain, closed, unasked, unconfirmed, expired, misnamed;
@@ -196,7 +197,7 @@ struct drop_count {
 struct listen_socket {
 	RECORD_HEAD(listen_socket);
 	enum netns_role netns;
-	unsigned port; /* 0 = no socket, but one of the flags */
+	unsigned port; /* 0 = the record is no socket, and only has one of the flags */
 	struct ip ip;  /* unset = [::] */
 	bool list_complete, list_partial, ignores_ping;
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_REMEDIES_H
 #define DIAG_CORE_WHY_REMEDIES_H
-/* Commands that several hops give. `kubectl loden why` runs those of kubectl that only read. */
+/* Commands that appear in the fixes of several hops. `kubectl loden why` runs the kubectl commands
+ * that only read. */
 
 #include "model/faults/shared.h"
 
@@ -9,10 +10,10 @@
 #define WALK_DNS_SERVICE "kubectl -n kube-system get service -l k8s-app=kube-dns"
 #define WALK_LISTEN	 "# list the open ports, in the pod or on the node:\nss -ltun"
 
-/* A format, for the two ends. It traces on both nodes. */
+/* The command that traces on both nodes, as a printf format for the two ends. */
 #define WALK_BOTH "kubectl loden why %s %s"
 
-/* A format, for the name of a link. */
+/* The advice for overlapping subnets, as a printf format for an interface name. */
 #define WALK_OTHER_NETWORK "# move %s to another subnet (Docker: bip, default-address-pools)"
 
 #endif

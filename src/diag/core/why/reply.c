@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The probes got replies. Would the client's own packets get them, too? */
+/* Checks, after the probes got replies, whether the client's own packets would get replies, too. */
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/obstacle.h"
 #include "diag/core/why/routing.h"
@@ -122,7 +122,7 @@ static enum hop_flow check_external_client(struct walk *w)
 		return STOP;
 	if (w->r.nat_text && !phrase_frontend(w))
 		dnat = FMT(w, ": %s", w->r.nat_text);
-	w->r.nat_text = NULL; /* it worked */
+	w->r.nat_text = NULL; /* the NAT has worked, so it explains no loss */
 	if (check_return_path(w) == STOP)
 		return STOP;
 	if (w->r.has_snat)

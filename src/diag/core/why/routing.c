@@ -21,7 +21,8 @@ static const struct listed_rule *rule_of(const struct walk *w, const struct rout
 	return NULL;
 }
 
-/* Completes the route from other facts, because releases up to 0.6.0 have only those. */
+/* Returns the input for routing_blame(). It completes the route from other facts, because releases
+ * up to 0.6.0 send only those facts. */
 static struct routed_packet packet_of(struct walk *w, const struct route_lookup *route,
 				      const struct ip *to)
 {
@@ -259,7 +260,8 @@ static enum hop_flow check_next_hop(struct walk *w)
 	const char *ip = ADDR(w, w->e.next_hop.ip), *route = routing_name(w, &w->e.route.to),
 		   *dev = w->r.dev;
 
-	/* Without a loss the entry is an old one. For local pods, arp.c has better evidence. */
+	/* If no probe was lost, the failed entry is out of date. For local pods, arp.c has better
+	 * evidence. */
 	if (!w->e.next_hop.failed || !w->r.lossy || w->q.to_place == PLACE_POD || w->e.inlet[0])
 		return CONTINUE;
 	if (text_begins(dev, "veth") && SAME(evidence_link(&w->e, dev)->master, w->q.bridge))

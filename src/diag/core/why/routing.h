@@ -12,10 +12,11 @@ enum fault routing_blame_route(struct walk *node, const struct route_lookup *rou
 			       const struct ip *to, const char **ret_fix);
 const char *routing_name(struct walk *w,
 			 const struct route_lookup *route); /* "default of table 51 (ip rule 10)" */
-/* A sentence about an ip rule that selects by more than addresses; "" = there is none. */
+/* Returns a sentence about an ip rule that selects by more than addresses, or "" if there is
+ * none. */
 const char *routing_selective_rule(struct walk *w);
-/* The same for one that selects another table for these addresses. Then it sets the fault and
- * the fix. */
+/* Returns a sentence about an ip rule that selects another table for these addresses, and sets
+ * `fault` and `fix`. Returns "" if there is no such rule. */
 const char *routing_rule_for(struct walk *w, const struct ip *from, const struct ip *to,
 			     enum fault *fault, const char **fix);
 

@@ -75,7 +75,7 @@ static bool is_port(const struct kube_port *p, const char *wanted)
 	       strcmp(p->name, wanted) == 0;
 }
 
-/* Prefers TCP. */
+/* Finds the wanted port of the Service. If several ports match, it prefers TCP. */
 static bool find_port(struct service *s, const char *wanted, bool only_udp)
 {
 	bool found = false;
@@ -122,7 +122,8 @@ static bool has_other_protocol(const struct service *s, const struct kube_slice_
 	return s->proxied && (s->tcp || s->udp) && strcmp(e->protocol, s->tcp ? "UDP" : "TCP") == 0;
 }
 
-/* kube-proxy matches endpoints to a port by its name and its protocol. */
+/* Returns whether the endpoint belongs to the requested port. kube-proxy matches them by port name
+ * and protocol. */
 static bool serves_port(const struct service *s, const struct kube_slice_entry *e)
 {
 	const bool lacks_port = s->proxied && s->port.number && !e->port;
@@ -131,8 +132,8 @@ static bool serves_port(const struct service *s, const struct kube_slice_entry *
 	       !has_other_protocol(s, e) && !lacks_port;
 }
 
-/* One family is enough: the first with a ready endpoint. False: the client and the Service have
- * none in common. */
+/* Chooses one IP family to probe: the first that has a ready endpoint. Returns false if the client
+ * and the Service have no family in common. */
 static bool choose_family(struct service *s, const bool client[IPV__COUNT])
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
@@ -178,7 +179,7 @@ static void take(struct service *s, enum kube_endpoint_state state, enum scope s
 	if (ret->n)
 		return;
 	for (const struct kube_slice_entry *e = s->api->endpoints; e; e = e->next) {
-		bool known = false; /* while it moves, it is in two slices */
+		bool known = false; /* an endpoint that moves between slices is in both */
 
 		for (size_t i = 0; i < ret->n; i++)
 			known |= ip_eq(&ret->of[i].ip, &e->ip);
@@ -205,7 +206,8 @@ static void take(struct service *s, enum kube_endpoint_state state, enum scope s
 
 #define LOCAL "internalTrafficPolicy is Local"
 
-/* As kube-proxy's CategorizeEndpoints(). For a headless Service, DNS returns all ready ones. */
+/* Chooses the endpoints as kube-proxy's CategorizeEndpoints() does. For a headless Service, DNS
+ * returns all ready endpoints. */
 static void find_endpoints(struct service *s, struct service_paths *ret)
 {
 	bool node_hints = s->proxied, zone_hints = s->proxied;
@@ -512,7 +514,7 @@ static bool is_endpoint(const struct service_paths *paths, const struct ip *ip)
 	return false;
 }
 
-/* NAT leads neither to an endpoint nor to a local proxy. */
+/* Returns whether NAT leads neither to an endpoint nor to a local proxy. */
 static bool is_misdirected(const struct why *path, const struct service_paths *paths)
 {
 	return ip_is_set(&path->nat) && !ip_is_loopback(&path->nat) &&
@@ -567,7 +569,7 @@ void service_add_flows(const char *facts, const struct service_paths *paths, str
 	}
 }
 
-/* The Service works although every direct probe of an endpoint fails. */
+/* Returns whether the Service works although every direct probe of an endpoint fails. */
 static bool works_only_by_service(const struct why *path, const struct service_paths *paths,
 				  const struct why *why)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_STEP_H
 #define DIAG_CORE_WHY_STEP_H
-/* The steps of the analysis, by file. Each looks for one class of causes; why.c has their order. */
+/* The steps of the analysis, by file. Each checks for one class of causes. analyse.c has their
+ * order. */
 
 #include "diag/core/why/hop.h"
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* No reply came, and nothing on the traced path explains it. Control probes narrow it down. */
+/* Handles probes that got no reply, where nothing on the traced path explains it. Control probes
+ * narrow down the cause. */
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/routing.h"
 
@@ -97,7 +98,7 @@ static enum hop_flow report_remote_pod(struct walk *w)
 			"whether the pod is gone, or a NetworkPolicy or firewall drops them");
 }
 
-/* The destination belongs to the other node, but is not its public IP. */
+/* Reports a loss for a destination that belongs to the other node, but is not its public IP. */
 static enum hop_flow report_secondary_address(struct walk *w, const char *seen)
 {
 	const char *node = phrase_node(w, &w->far->q.own);
@@ -113,7 +114,8 @@ static enum hop_flow report_secondary_address(struct walk *w, const char *seen)
 			ADDR(w, w->far->q.own));
 }
 
-/* Each control probe differs from the main one in one thing: protocol, source or distance. */
+/* Reports a timeout of an external destination. Each control probe differs from the main probe in
+ * one respect: protocol, source or distance. */
 static enum hop_flow report_external(struct walk *w)
 {
 	const char *link = w->r.last.link, *fix = "", *unknown = "what happens beyond this node";

@@ -47,7 +47,7 @@ static void note_nat(struct walk *w, struct leg *l, const struct sighting *s)
 
 static bool can_follow(const struct leg *l, const struct sighting *s)
 {
-	/* Without a number it can be any probe, also one of an earlier run. */
+	/* A sighting without packet numbers may be of any probe, also of an earlier run. */
 	if (!s->numbered)
 		return l->at.encapsulated || SAME(l->at.link, l->node->q.overlay);
 	if (l->at.point != AT_INGRESS || !(s->point & AT_INTERFACE))
@@ -102,7 +102,8 @@ static bool is_on_leg(const struct walk *w, const struct leg *l, const struct si
 	return track_covers(w, s->numbered, s->which);
 }
 
-/* A packet over loopback leaves before it arrives. */
+/* Returns the trace point at which the leg begins. Over loopback that is the output hook, because a
+ * packet leaves before it arrives. */
 static unsigned first_order(const struct leg *l)
 {
 	FOR_EACH(s, l->node->e.sightings)

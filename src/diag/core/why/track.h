@@ -5,15 +5,15 @@
 
 #include "diag/core/why/step.h"
 
-/* Is a record with these fields about the tracked packet? */
+/* Returns whether a record with these fields is about the tracked packet. */
 bool track_covers(const struct walk *w, bool numbered, unsigned which);
-/* The request as this node routed it: after DNAT and marking. */
+/* Returns the request as this node routed it, which is after DNAT and marking. */
 const struct sighting *track_at_routing(const struct walk *w);
 bool track_is_dnat_here(const struct walk *w);
-/* The packets entered a tunnel interface, which counted them as TX errors. */
+/* Returns whether the packets entered a tunnel interface that counted them as TX errors. */
 bool track_is_unsent(const struct walk *w);
 bool track_ends_on_node(const struct walk *w, enum trace_point points);
-/* Every initial packet timed out or got an ICMP error. */
+/* Returns whether every initial packet timed out or got an ICMP error. */
 bool track_is_total_loss(const struct walk *w);
 /* Returns the second interface by which the client pod's packets bypass this node's netfilter
  * hooks and its veth, or NULL. */

@@ -40,7 +40,7 @@ static enum hop_flow check_source_ports(struct walk *w)
 	}
 	if (!lost.min || (lost.max > passed.min && lost.min < passed.max))
 		return CONTINUE;
-	/* Consecutive ports only show when a rate limit set in. */
+	/* If the ports are consecutive, the split shows only when a rate limit began. */
 	if (MAX(lost.max, passed.max) - MIN(lost.min, passed.min) < PROBE_PACKETS_MAX)
 		return CONTINUE;
 	if (encapsulated)

@@ -116,7 +116,8 @@ static bool is_pair_lost(const struct walk *w, unsigned number)
 		return false;
 	if (number != PROBE_PING_FULL)
 		return !has_synproxy(w);
-	/* For TCP, large pings only stand in for the return path, which segments cannot test. */
+	/* For TCP, large pings only test the return path, which the segments cannot do. So they
+	 * count as lost only if their reply was seen. */
 	return walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
 	       (!w->q.port || saw_reply(w, number));
 }
@@ -139,7 +140,7 @@ static void count_pairs(struct walk *w)
 			number == PROBE_PING_FULL ? w->e.pairs.ping_bytes : segment_bytes;
 }
 
-/* Returns whether the probe's losses count. A single one does only if a rule dropped it. */
+/* Returns whether the probe's losses count. A single loss counts only if a rule dropped it. */
 static bool is_lossy(const struct walk *w)
 {
 	if (!w->r.probe->known || (w->e.probe.socket.answered && !w->r.later))

@@ -6,7 +6,7 @@
 #include "diag/core/why/evidence.h"
 #include "diag/core/why/why.h"
 
-/* Where an address is. Bits, so that sets can be tested. */
+/* Where an address is. The values are bits, so that sets can be tested. */
 enum place {
 	PLACE_NODE = 1 << 0, /* this node's own */
 	PLACE_POD = 1 << 1,  /* a pod on this node */
@@ -36,14 +36,14 @@ struct walk_question {
 struct walk_result {
 	/* The outcome of the main probe. */
 	const struct probe_result *probe;
-	bool on_path; /* it took the client's path */
-	bool arrived; /* and got a reply there */
+	bool on_path; /* the probe took the client's path */
+	bool arrived; /* it also got a reply on that path */
 	bool lossy;   /* more than a stray packet was lost */
 	bool all_lost, pod_reacts;
 	bool later; /* only follow-up packets were lost (model/probe.h); the numbers are theirs */
 	unsigned n_sent, n_lost, tracked; /* tracked: the number of the first lost packet */
-	uint32_t lost;			  /* a bit for each */
-	unsigned large_bytes;		  /* the size of the lost packets, if it is the full one */
+	uint32_t lost;			  /* a bit for each lost packet */
+	unsigned large_bytes;		  /* the size of the lost packets, if they were full-size */
 
 	/* The route, once step_route() has checked it. */
 	const char *dev;
@@ -66,7 +66,7 @@ struct walk_result {
 	enum netns_role site_netns;
 	bool overlay_blocked;  /* the rule at fault drops encapsulated packets */
 	bool shadows_listener; /* DNAT diverts the packets from a listening socket */
-	bool reached;	       /* proven by other means than the main probe */
+	bool reached;	       /* another probe than the main one has proven that the path works */
 	bool unsure;	       /* a loss does not prove that the path is broken */
 };
 
@@ -108,6 +108,7 @@ enum pair_verdict {
 };
 
 enum pair_verdict walk_pair(const struct walk *w, unsigned number);
-bool walk_rule_dropped(const struct walk *w, unsigned number); /* that probe, on either node */
+/* Returns whether a rule on either node dropped the probe with this number. */
+bool walk_rule_dropped(const struct walk *w, unsigned number);
 
 #endif

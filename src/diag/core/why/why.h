@@ -40,46 +40,49 @@
 
 enum hop_result {
 	HOP_OK,
-	HOP_UNKNOWN, /* it could not be seen, or may be wrong */
+	HOP_UNKNOWN, /* something could not be observed, or may be wrong */
 	HOP_ENDS,
 	HOP__COUNT,
 };
 
-/* Which finding of doctor explains a hop. Zero asks for none. */
+/* Selects the finding of doctor that can explain a hop. All zero selects none. */
 struct hop_query {
-	bool any;	   /* any finding about the network */
-	enum fault fault;  /* else this one, a special case of it, or its cause */
-	const char *chain; /* if set, it is about this base chain: "/FAMILY/TABLE/CHAIN" */
-	struct ip peer;	   /* if set, it is about this node */
-	bool keeps_fix;	   /* the hop's own fix opens less, or is needed to precede the rule */
+	bool any;	   /* any finding about the network matches */
+	enum fault fault;  /* otherwise this fault, a special case of it, or its cause */
+	const char *chain; /* if set, only findings about this base chain: "/FAMILY/TABLE/CHAIN" */
+	struct ip peer;	   /* if set, only findings about this node */
+	/* Keep the hop's own fix. It allows less traffic than doctor's, or it is needed to insert
+	 * the exception before the rule. */
+	bool keeps_fix;
 };
 
-/* In place of a hop's fix: that of its cause in the catalogue, which has no placeholders. */
+/* Stands for the fix that the catalogue has for the hop's cause. That fix must have no
+ * placeholders. */
 #define FIX_OF_FAULT NULL
 
 struct hop {
 	enum hop_result result;
-	const char *what; /* one word: what decides here */
+	const char *what; /* the stage, in one word, such as "DNS" */
 	const char *text;
 	const char *remedy; /* commands, a line each; "" = none */
 	struct hop_query doctor;
-	bool open;	   /* the packet is lost here, but the cause is not proven */
-	bool refused;	   /* the packets get there, and the port is closed */
-	bool judged;	   /* replies arrive; this is about their use to an application */
+	bool open;    /* the packet is lost here, but the cause is not proven */
+	bool refused; /* the packets get there, and the port is closed */
+	bool judged;  /* replies arrive, and the hop is about whether they suit an application */
 	enum fault cause;  /* as observed; it gives the hop its id and headline */
 	enum fault root;   /* what has led to `cause`, if that is proven */
 	struct ip node_ip; /* of the node on which the remedy must run; unset = not known */
-	/* NULL = none, for all of these. */
+	/* Each of the following is NULL if the hop has none. */
 	const char *headline;	 /* the cause in one line; then `text` is the evidence */
 	const char *node;	 /* the other node on which the remedy must run */
-	const char *next;	 /* "FROM TO": a path that another node can tell more about */
+	const char *next;	 /* "FROM TO": a path that should be traced from another node */
 	const char *unexplained; /* what remains unknown, and doctor may find out */
 };
 
 /* A rule that the packets have matched. */
 struct why_rule {
 	const char *name, *remedy; /* NULL and "" = none is known */
-	bool foreign;		   /* it is not kube-proxy's */
+	bool foreign;		   /* the rule is not kube-proxy's */
 	bool by_cni, legacy, far;  /* a CNI plugin's; of iptables-legacy; on the other node */
 	bool for_api;		   /* it leads to the API server */
 };
@@ -92,28 +95,28 @@ struct why {
 	const char *head; /* where the two addresses are */
 	struct hop hops[WHY_HOPS_MAX];
 	size_t n;
-	enum hop_result result;	    /* HOP_OK: packets arrive */
-	const char *one_way;	    /* they do, but new ones from the other end do not; or NULL */
-	const char *caveat;	    /* the packets could not take the client's path; else NULL */
-	const char *blind;	    /* what was not seen of the sender; else NULL */
-	bool has_second_interface;  /* of a sender that was not entered */
-	const char *masked;	    /* policies dropped them after SNAT: the evidence without it */
+	enum hop_result result; /* HOP_OK: packets arrive */
+	const char *one_way;	/* evidence that the other direction fails; or NULL */
+	const char *caveat;	/* a remark, such as that the probes took another path; or NULL */
+	const char *blind;	/* what could not be observed in the client pod; or NULL */
+	bool has_second_interface; /* the client pod, which was not entered, has one */
+	const char *masked;	   /* for a policy drop after SNAT: the evidence without the SNAT */
 	const char *cluster_policy; /* review_cluster_policy() of the connection, if enforced */
-	struct ip nat;		    /* where NAT has sent the packets; unset = nowhere else */
+	struct ip nat;		    /* the destination after DNAT; unset = there was no DNAT */
 
-	struct why_packet { /* as NetworkPolicies see it, behind NAT */
+	struct why_packet { /* the packet as NetworkPolicies see it, after NAT */
 		struct ip from, to;
 		uint16_t port;
 	} judged;
 
 	struct ip snat;		  /* the source that NAT has given the packets; unset = none */
 	struct why_rule nat_rule; /* the DNAT rule that has sent them to `nat` */
-	bool answered, lossy;	  /* somebody has answered; more than one packet was lost */
-	bool unchanged;		  /* those packets have left this node with the same destination */
-	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
-	bool lacks_port;	  /* the Service has none with that number */
+	bool answered, lossy;	  /* a reply arrived; more than one packet was lost */
+	bool unchanged;		  /* the probes left the cluster without DNAT, and were answered */
+	bool lacks_upstream;	  /* the DNS Service resolves only cluster names */
+	bool lacks_port;	  /* the Service does not have the requested port */
 	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
-	bool unheld; /* no Service has the address, and nothing outside answers for it */
+	bool unheld; /* no Service has the address, and no external host answers at it */
 	bool peer_traced, peer_is_talos; /* of the other node */
 	bool only_pinged;		 /* the server is a pod, and TCP was not tested */
 	bool advises_both;		 /* a fix is to trace on both nodes */
@@ -134,7 +137,7 @@ bool why_is_unexplained(const struct why *w);
  * WHY_FIX(a, FAULT_VETH_DOWN, "link", "veth1") */
 const char *why_fix(struct arena *a, enum fault fault, const struct template_values *values);
 #define WHY_FIX(a, fault, ...) why_fix(a, fault, TEMPLATE_OF(__VA_ARGS__))
-/* Writes the hop's fix as it is printed: with `node`, `next` and `unexplained`. */
+/* Writes the hop's fix as it is printed, together with `node`, `next` and `unexplained`. */
 void why_format_fix(const struct hop *h, struct text *t);
 
 /* Checks a sender that is not on this node. Returns true, with the cause in `ret`, if the fact
@@ -149,28 +152,30 @@ void why_adapt_fixes(struct why *w, bool is_talos, struct arena *a);
  * gives the hops doctor's fault and fix, or notes that it has none. */
 bool why_needs_doctor(const struct why *w);
 void why_add_findings(struct why *w, const struct findings *found, struct arena *a);
-/* Returns whether a foreign rule on the watching node drops the probes. That node then also sends
- * doctor's facts about its firewall, from which why_add_peer_findings() does the same. */
+/* Returns whether a rule that is not Loden's drops the probes on the server's node. That node then
+ * also sends doctor's facts about its firewall. why_add_peer_findings() uses them as
+ * why_add_findings() uses this node's findings. */
 bool why_sees_firewall_drop(const char *facts);
 void why_add_peer_findings(struct why *w, const char *peer_facts, struct arena *a);
 
-/* Returns the finding that the agent gets no answers, if doctor knows no cause for it, or else
- * NULL. Sets what to trace: an address on a silent node, or the agent's API server or etcd. `facts`
- * are the agent's, and those of backend/node_of.h. */
+/* Returns a finding that the agent gets no answers, if doctor has found no cause for it, or else
+ * NULL. Sets the address and port to trace: on a silent node, or of the agent's API server or etcd.
+ * `facts` are the agent's, and those of backend/node_of.h. */
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
 				 uint16_t *ret_port);
-/* Gives that finding the cause and the fix, if the path is broken. */
+/* Copies the cause and the fix from the trace `w` into that finding, if the path is broken. */
 void why_explain_finding(const struct why *w, struct findings *found, struct finding *f,
 			 struct arena *a);
 
 /* How much applications need a second path, once the path that the user asked about works. */
 enum why_need {
 	WHY_NEEDED,
-	WHY_PREFERRED, /* after a refusal they take the first */
-	WHY_USUAL,     /* the same, and some do without */
+	WHY_PREFERRED, /* after a refusal, applications fall back to the first path */
+	WHY_USUAL,     /* the same, and some applications never use the second path */
 };
 
-/* Makes `second` the result of both. `reason` says why that path was tested. */
+/* Merges the result of the first path into `second`. `reason` explains why the second path was
+ * tested. */
 void why_join(const struct why *first, struct why *second, const char *reason, enum why_need need,
 	      struct arena *a);
 /* Adds a hop for a path that works, but whose client has a proxy for `host` in `variable`. */
