@@ -119,8 +119,8 @@ bool agent_finding(const struct condition *c, struct ask *a, struct arena *arena
 	const char *own_fix = fault_fix_row(shown_as)->fix;
 	struct fact f;
 
-	/* The agent does not know what the zones of a firewall accept. The checks follow packets
-	 * through all rules. */
+	/* Prefer doctor's firewall checks, which follow packets through all rules. The agent does
+	 * not evaluate what the zones of a firewall accept. */
 	if (condition_is_about_firewall(c) && facts_find(a->facts, "firewall/pods-out/", &f))
 		return false;
 	prove_condition(c, a);
@@ -137,7 +137,8 @@ bool agent_finding(const struct condition *c, struct ask *a, struct arena *arena
 		.condition = status->id,
 		.peer = c->peer,
 	};
-	/* --fix runs only commands of this program, never those that a socket has sent. */
+	/* --fix runs only commands from this program's catalogue, never commands that came from the
+	 * agent's socket. */
 	if (own_fix && (ret->fix || !c->remedy[0]))
 		ret->remedy = arena_printf(arena, "%s\n", own_fix);
 	return true;

@@ -9,7 +9,8 @@
 
 /* Returns false, and records the missing fact, if the agent has not answered. */
 bool agent_read_conditions(struct ask *a, struct conditions *ret);
-/* Returns false if doctor's own checks know better. The texts are in `arena`. */
+/* Makes the finding for a condition, with its texts in `arena`. Returns false if doctor's own
+ * checks cover the condition more exactly. */
 bool agent_finding(const struct condition *c, struct ask *a, struct arena *arena,
 		   struct finding *ret);
 

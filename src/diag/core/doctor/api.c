@@ -8,7 +8,8 @@
 
 #define CLOCK_LIMIT_S 60
 
-/* Does kubelet go there directly? Then what we meet is what it meets. */
+/* Returns whether kubelet connects to the API server without a proxy. Only then do doctor's probes
+ * take the same path. */
 static bool is_direct(struct ask *a)
 {
 	struct fact f;
@@ -32,7 +33,7 @@ static bool name_is_unknown(struct ask *a)
 	return true;
 }
 
-/* Is this so at all its addresses? */
+/* Returns whether `are` is true for the connection to each address of the API server. */
 static bool all_connections(struct ask *a, bool (*are)(const struct fact *f))
 {
 	const char *at = NULL;
@@ -104,7 +105,8 @@ static bool is_silent(struct ask *a)
 	return true;
 }
 
-/* Dates sort as text (diag/os/doctor/certificate.h). */
+/* Returns whether the clock is after (`sign` 1) or before (-1) the certificate's date `limit`.
+ * These dates can be compared as text (diag/os/doctor/certificate.h). */
 static bool is_outside(struct ask *a, const char *limit, int sign)
 {
 	char date[FACT_VALUE_SIZE];
@@ -150,7 +152,7 @@ static bool signer_is_unknown(struct ask *a)
 	if (!is_direct(a) || !cluster_by_kubeadm(a) ||
 	    !ask_is(a, "api/certificate-signer", "unknown"))
 		return false;
-	/* A control plane node must not be told to leave its cluster. */
+	/* The fix makes the node leave its cluster, which a control plane node must not do. */
 	if (ask_runs(a, "kube-apiserver") || ask_runs(a, "etcd") || a->missing.len)
 		return false;
 	if (ask_fact(a, "kubelet/kubeconfig", &f))
@@ -192,7 +194,8 @@ static bool node_was_deleted(struct ask *a)
 	return is_direct(a) && cluster_begins(a, "api/node", "404");
 }
 
-/* Some nodes have no other way: it must be needless. */
+/* Returns whether kubelet uses a proxy although the API server answers directly. Some nodes can
+ * reach it only through a proxy, which is no fault. */
 static bool proxy_is_needless(struct ask *a)
 {
 	struct fact f;

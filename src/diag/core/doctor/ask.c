@@ -14,7 +14,7 @@ void ask_miss(struct ask *a, const char *name, const char *why)
 	char fact[FACT_NAME_SIZE + FACT_VALUE_SIZE + 4];
 
 	snprintf(fact, sizeof(fact), "%s%s%s%s", name, why[0] ? " (" : "", why, why[0] ? ")" : "");
-	if (!strstr(a->missing.buf, fact)) /* a check may ask again */
+	if (!strstr(a->missing.buf, fact)) /* a check may read a fact twice */
 		text_add(&a->missing, "%s%s", a->missing.len ? ", " : "", fact);
 }
 

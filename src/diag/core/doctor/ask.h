@@ -3,10 +3,9 @@
 #define DIAG_CORE_DOCTOR_ASK_H
 /* How a check reads the facts (model/health/facts.h).
  *
- * A check asks for facts, and keeps those that prove its finding. If it finds nothing, and a fact
- * that it asked for is not known, the result is "unknown". It also gives their values to the
- * placeholders in its fault's texts, such as {link}.
- */
+ * A check reads facts, and keeps those that prove its finding. If it finds nothing, and a fact that
+ * it tried to read is not known, the result is "unknown". The check also sets the placeholders in
+ * its fault's texts, such as {link}. */
 
 #include "model/faults/template.h"
 #include "model/health/facts.h"
@@ -21,7 +20,8 @@ struct ask {
 
 /* Reads a fact. Returns false, and records it as missing, if it is not known. */
 bool ask_fact(struct ask *a, const char *name, struct fact *ret);
-/* Makes the check unknown, because this fact proves nothing. */
+/* Records a fact as missing, with a reason. Unless the check finds its fault, its result is then
+ * "unknown". */
 void ask_miss(struct ask *a, const char *name, const char *why);
 /* Reads the next member of the list that is named `prefix`. Start with *at = NULL. */
 bool ask_next(struct ask *a, const char **at, const char *prefix, struct fact *ret);
@@ -51,10 +51,10 @@ void ask_prove(struct ask *a, const struct fact *f);
 void ask_fill(struct ask *a, const char *name, const char *value);
 /* The same, unless {name} has a value: some commands take only one. */
 void ask_fill_once(struct ask *a, const char *name, const char *value);
-/* Returns whether each word has room for another address or interface name. Words of one command
- * need that, so that their values stay in step. */
+/* Returns whether each placeholder has room for another address or interface name. Placeholders of
+ * one command need this check, so that they get the same number of values. */
 bool ask_has_room(const struct ask *a);
-/* Discards the proofs and words since the copy `before` was made. */
+/* Discards the proofs and placeholder values that were added since the copy `before` was made. */
 void ask_revert(struct ask *a, const struct ask *before);
 
 #endif

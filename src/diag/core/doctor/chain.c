@@ -26,7 +26,8 @@ static void read_place(const char *path, struct chain_place *ret)
 	ret->iptables = fw_fix_iptables(ret->family, ret->table, ret->chain);
 }
 
-/* The list "firewall/bridge/" is named after its family. */
+/* Skips the kind of packets in the name, except in the list "firewall/bridge/", which is named
+ * after its family. */
 struct chain_place chain_of(const struct fact *f)
 {
 	const char *path = strchr(f->name, '/') + 1;

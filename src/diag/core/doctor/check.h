@@ -9,18 +9,20 @@
 
 struct check {
 	enum fault fault;
-	/* Returns whether the node has the fault. It asks for facts, keeps the proof, and gives the
-	 * placeholders their values. */
+	/* Returns whether the node has the fault. It reads facts, keeps the proof, and sets the
+	 * placeholders. */
 	bool (*found)(struct ask *a);
-	/* It is a risk that is often intended, and leaves the exit code alone. */
+	/* The finding is a risk that is often intended. It does not change the exit code. */
 	bool hint;
-	/* Also for a machine that is not in a cluster yet. */
+	/* The check also runs with --pre, on a machine that has not joined a cluster yet. */
 	bool pre;
-	/* It checks the configured overlay. During a change, pods still have the old one. */
+	/* The check is about the configured overlay. During a backend change, pods still use the
+	 * old one. */
 	bool overlay;
-	/* May `loden doctor --fix` run the fix? NULL: no. "": yes, because it harms nobody else,
-	 * and writes only files that have "loden" in their names (diag/cmd/fix.h). Else the word
-	 * that the user has to allow: "firewall", "bridge-netfilter" or "leftovers". */
+	/* Whether `loden doctor --fix` may run the fix. NULL = never. "" = always, because the fix
+	 * harms no other program, and writes only files with "loden" in their names
+	 * (diag/cmd/fix.h). Otherwise it is the word that --allow must have: "firewall",
+	 * "bridge-netfilter" or "leftovers". */
 	const char *fix;
 };
 
@@ -29,11 +31,11 @@ struct check_group {
 	size_t n;
 };
 
-/* The groups, in the order in which a packet or a person meets them. */
+/* All groups of checks, in the order in which a packet or a user meets their subjects. */
 #define CHECK_GROUPS 15
 extern const struct check_group *const doctor_groups[CHECK_GROUPS];
 
-/* A file each. */
+/* Each group is defined in a file of its own. */
 extern const struct check_group doctor_kernel_checks, doctor_load_checks, doctor_links_checks,
 	doctor_routing_checks, doctor_managers_checks, doctor_leftovers_checks,
 	doctor_firewall_checks, doctor_disks_checks, doctor_cni_checks, doctor_pods_checks,

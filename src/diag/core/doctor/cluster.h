@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_DOCTOR_CLUSTER_H
 #define DIAG_CORE_DOCTOR_CLUSTER_H
-/* What several checks of kubelet, API server and Services ask. */
+/* Functions that the checks of kubelet, the API server and Services share. */
 
 #include "diag/core/doctor/ask.h"
 
-/* Returns whether this node has joined a cluster. Sets {service} to the service of kubelet. */
+/* Returns whether this node has joined a cluster. Sets {service} to the system service that runs
+ * kubelet. */
 bool cluster_joined(struct ask *a);
-/* The same, and it was set up by kubeadm: kubelet is a service of its own. */
+/* Returns whether this node has joined a cluster with kubeadm, so that kubelet is a system service
+ * of its own. */
 bool cluster_by_kubeadm(struct ask *a);
 /* Returns whether Loden or flannel has given this node a subnet. */
 bool cluster_has_pod_network(const struct ask *a);

@@ -5,7 +5,7 @@
 #include "diag/core/doctor/check.h"
 #include "model/health/condition_facts.h"
 
-/* Cuts the value behind its first word. */
+/* Truncates the fact's value to its first word, and returns that word. */
 static const char *first_word(struct fact *f)
 {
 	f->value[strcspn(f->value, " ")] = '\0';
@@ -74,7 +74,8 @@ static bool cgroup_drivers_differ(struct ask *a)
 
 /* ---- configurations ---- */
 
-/* Returns whether the program loden is on the node. Where the agent is a pod, it usually is not. */
+/* Returns whether the program `loden` is installed on the node. If the agent runs as a pod, it
+ * usually is not. */
 static bool has_installer(const struct ask *a)
 {
 	struct fact f;
@@ -99,7 +100,7 @@ static void name_installer(struct ask *a, const char *dir)
 	ask_fill(a, "by", has_installer(a) ? "loden" : is_usual ? "pod" : "volume");
 }
 
-/* Returns whether CRI-O is configured to use the network with a certain name. */
+/* Returns whether CRI-O is configured to select its CNI network by name. */
 static bool is_named(struct ask *a, struct fact *ret_network)
 {
 	return ask_fact(a, "cni/network", ret_network) && strcmp(ret_network->value, "first") != 0;
@@ -227,7 +228,7 @@ static bool conf_invalid(struct ask *a)
 	struct fact used, kubelet;
 
 	if (facts_find(a->facts, "kubelet/runtime", &kubelet) && !strcmp(kubelet.value, "none"))
-		return false; /* perhaps nobody reads it */
+		return false; /* without kubelet, perhaps no program reads it */
 	if (!ask_used(a, &used) || !text_begins(used.value, "invalid:"))
 		return false;
 	name_conf(a, &used);
@@ -318,7 +319,8 @@ static bool is_needed(const struct ask *a, const struct fact *conf, const char *
 	       (facts_find(a->facts, "runtime/plugins", &own) && fact_has(&own, type));
 }
 
-/* Finds the plugins in this state that our configuration needs, in one directory. */
+/* Finds the plugins that Loden's CNI configuration needs, and whose fact begins with `state` and
+ * has the word `also`, if given. It takes only those in one directory, `ret_dir`. */
 static bool find_in_dir(struct ask *a, const char *state, const char *also,
 			char ret_dir[FACT_VALUE_SIZE])
 {
@@ -343,7 +345,7 @@ static bool find_in_dir(struct ask *a, const char *state, const char *also,
 	return ret_dir[0] != '\0';
 }
 
-/* The same, and sets {dir} and {by}. */
+/* Finds the plugins like find_in_dir(), and sets {dir} and {by}. */
 static bool find_plugins(struct ask *a, const char *state)
 {
 	char dir[FACT_VALUE_SIZE];

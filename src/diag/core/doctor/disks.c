@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Disks on which each new pod needs room. */
+/* Checks the file systems on which each new pod needs space. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -34,7 +34,8 @@ static bool lacks_inodes(const struct fact *disk)
 	return fact_has(disk, "rw") && fact_has(disk, "inodes") && !is_full(disk);
 }
 
-/* These are written for each pod. */
+/* Returns whether a directory below /var or /run is read-only. Each new pod needs to write
+ * there. */
 static bool is_read_only(const struct fact *disk)
 {
 	return fact_has(disk, "ro") &&

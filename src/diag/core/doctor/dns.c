@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether pods resolve names. Tenants control their pods, so a fault needs a failure of the node's
- * own lookup, or a policy of the DNS pods. One pod that succeeds refutes it. */
+/* Checks whether pods resolve names. Tenants control their pods, so a pod's failure alone proves no
+ * fault. The node's own lookup must fail, too, or a policy of the DNS pods must deny the query. One
+ * pod that succeeds disproves the fault. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -14,7 +15,7 @@
 enum inside {
 	INSIDE_NO_FINDING,
 	INSIDE_DENIED,	  /* by the ingress policy of the DNS pods */
-	INSIDE_ONLY_PODS, /* fail, and the node does not confirm that */
+	INSIDE_ONLY_PODS, /* pods fail, but the node's own lookup does not confirm it */
 	INSIDE_SILENT,
 	INSIDE_REFUSED,
 	INSIDE_NO_RECORD,
@@ -27,7 +28,8 @@ static enum inside failure_of(const struct fact *lookup)
 	return fact_has(lookup, "refused") ? INSIDE_REFUSED : INSIDE_SILENT;
 }
 
-/* Judges the lookups of all clients. One that a policy denies is no evidence against the server. */
+/* Judges the lookups of all clients. A lookup that a policy denies is no evidence against the
+ * server. */
 static enum inside judge_inside(struct ask *a)
 {
 	enum inside of_node = INSIDE_NO_FINDING;
@@ -172,7 +174,7 @@ static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struc
 	return found && ask_fact(a, "dns/outside/node", ret_of_node);
 }
 
-/* Returns whether external names fail, and reads what the node's own nameserver says. */
+/* Returns whether external names fail, and reads the answer of the node's own nameserver. */
 static bool outside_fails(struct ask *a, struct fact *ret_upstream)
 {
 	struct fact f;

@@ -8,7 +8,7 @@
 #include "diag/core/doctor/cluster.h"
 #include "model/firewall/fw_fix.h"
 
-/* ---- who drops, and how that program is told to accept ---- */
+/* ---- which program drops, and the commands that make it accept ---- */
 
 /* Returns the file from which the chain's rules are loaded at boot, or NULL if it is not known. */
 static const char *file_of(struct ask *a, bool nftables, bool v6, const char *hook)
@@ -69,7 +69,8 @@ static void add_dropped(struct ask *a, const struct fact *f, struct dropped *d)
 	}
 }
 
-/* Writes the commands that allow `x`. Without a protocol or a state, it is the pod networks. */
+/* Writes the commands that allow the traffic `x`. If `x` has neither a protocol nor a state, they
+ * allow the pod networks. */
 static void add_commands(const struct fw_fix *fix, struct fw_fix_traffic x, const struct dropped *d,
 			 struct text *t)
 {
@@ -212,8 +213,8 @@ static bool is_dropped(const struct ask *a, const char *packets)
 	return false;
 }
 
-/* Returns whether the node at this address may be NotReady. The agent names only the first such
- * node, but it reports a silent one that is Ready in another condition. */
+/* Returns whether the node at this address may be NotReady. The agent's condition "peer-down" names
+ * only the first NotReady node. A silent node that is Ready appears in another condition. */
 static bool may_be_down(const char *facts, const char *address)
 {
 	bool any_down = false;
@@ -227,8 +228,8 @@ static bool may_be_down(const char *facts, const char *address)
 	return any_down;
 }
 
-/* Returns whether a WireGuard peer lacks a handshake. Idle peers need none, so it counts only if
- * one went unanswered, or if a firewall drops the overlay's packets. */
+/* Returns whether a WireGuard peer has no handshake. Idle peers need none. So a peer counts only if
+ * a handshake went unanswered, or if a firewall drops the overlay's packets. */
 static bool handshake_is_missing(struct ask *a)
 {
 	const bool closed =
@@ -267,14 +268,15 @@ static bool node_cannot_reach_pods(struct ask *a)
 
 static bool pods_cannot_reach_node(struct ask *a)
 {
-	/* Talos' firewall opens single ports, and is meant to keep pods from all others. */
+	/* Talos' firewall opens single ports, and blocks pods from all other ports on purpose. */
 	const bool is_intended = is_dropped(a, "firewall/pods-to-node/inet/talos/");
 
 	return drops(a, "firewall/pods-to-api/", AT(INPUT)) ||
 	       (!is_intended && drops(a, "firewall/pods-to-node/", AT(INPUT)));
 }
 
-/* Blames DNAT only where packets without it pass. Other checks report the rest. */
+/* Returns whether a firewall drops packets after DNAT, although packets without DNAT pass. Other
+ * checks report a firewall that drops both. */
 static bool dnat_is_dropped(struct ask *a)
 {
 	const bool node_sends =
@@ -388,8 +390,6 @@ static bool boot_restores_old_rules(struct ask *a)
 	}
 	return false;
 }
-
-/* ---- fixes ---- */
 
 static const struct check checks[] = {
 	{FAULT_KUBE_FIREWALL_DAMAGED, kube_firewall_is_damaged, .pre = true},

@@ -14,7 +14,8 @@ static bool forwarding_is_off(struct ask *a)
 	return ask_is(a, "/proc/sys/net/ipv4/ip_forward", "0");
 }
 
-/* Returns whether forwarding is off, unless the agent waits for its subnet: it then turns it on. */
+/* Returns whether forwarding is off. It returns false while the agent waits for its subnet, because
+ * the agent turns forwarding on afterwards. */
 static bool forwarding_is_missing(struct ask *a)
 {
 	char subnet[FACT_VALUE_SIZE];
@@ -163,7 +164,8 @@ static bool module_is_forbidden(struct ask *a)
 /* ---- the modules of kube-proxy ---- */
 
 /* Finds the modules of kube-proxy whose fact begins with `state`. They become proofs and values of
- * {module}, each with the {file} that forbids it. A working Service shows that none is lacking. */
+ * {module}, each with the {file} that forbids it. It finds none if a Service works, because then no
+ * module is missing. */
 static bool proxy_has_modules(struct ask *a, const char *state, struct fact *ret_first)
 {
 	const char *at = NULL;

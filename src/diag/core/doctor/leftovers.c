@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other pod networks have left behind. It may be deleted if {kind} is "uninstalled". */
+/* Finds what other pod networks have left behind. The fix may delete it only if the placeholder
+ * {kind} is "uninstalled". */
 #include <string.h>
 
 #include "diag/core/doctor/chain.h"
@@ -15,7 +16,7 @@
 
 /* ---- is a network still in use? ---- */
 
-/* Reads a fact without which the check can still decide. */
+/* Reads an optional fact. If that fact is missing, the check does not become unknown. */
 static bool is_known(const struct ask *a, const char *name, struct fact *ret)
 {
 	return facts_find(a->facts, name, ret) && ret->value[0] != '?';
@@ -25,11 +26,12 @@ static bool is_known(const struct ask *a, const char *name, struct fact *ret)
 enum embedded {
 	EMBEDDED_ABSENT, /* k3s does not run */
 	EMBEDDED_STOPPED,
-	EMBEDDED_DISABLED, /* but it runs until k3s restarts, and that is not proven */
+	EMBEDDED_DISABLED, /* it runs until k3s restarts, and no restart is proven */
 	EMBEDDED_MAY_RUN,
 };
 
-/* The running server knows its setting best. An agent has asked it only at its own start. */
+/* Returns the state of the k3s policy controller. The running k3s server is the best source. A k3s
+ * agent has read the setting from the server only at its own start. */
 static enum embedded find_embedded(struct ask *a, struct fact *ret_proof)
 {
 	struct fact own;
@@ -52,7 +54,8 @@ static enum embedded find_embedded(struct ask *a, struct fact *ret_proof)
 	return EMBEDDED_MAY_RUN;
 }
 
-/* Reads how many agent pods the network has here. Without kubelet, that is not known. */
+/* Reads how many agent pods the network has on this node. Returns false if that is unknown, as
+ * without kubelet. */
 static bool find_agent_pods(const struct ask *a, const struct other_network *n, uint64_t *ret)
 {
 	struct fact f;
@@ -63,8 +66,8 @@ static bool find_agent_pods(const struct ask *a, const struct other_network *n, 
 	return true;
 }
 
-/* Returns whether it has neither a process nor a pod. It may run beside Loden, as a chained Cilium
- * does. */
+/* Returns whether the network has neither a process nor a pod on this node. It may run beside
+ * Loden, as a chained Cilium does. */
 static bool is_stopped(struct ask *a, const struct other_network *n)
 {
 	struct fact k3s = {0};
@@ -100,7 +103,7 @@ static bool is_conf_of(const struct other_network *n, const struct fact *conf)
 	return fact_has(conf, n->plugin);
 }
 
-/* Returns whether it has a CNI configuration. If so, its agent may only be restarting. */
+/* Returns whether the network has a CNI configuration. If so, its agent may only be restarting. */
 static bool is_configured(const struct ask *a, const struct other_network *n)
 {
 	const char *at = a->facts;
@@ -123,7 +126,8 @@ static bool is_pod_of(const struct other_network *n, const struct fact *link)
 	return other_network_has_pod_link(n, name);
 }
 
-/* Returns whether it has pods, which outlive its agent. The first one's link becomes a proof. */
+/* Returns whether the network still has pods, which outlive its agent. The first pod's interface
+ * becomes a proof. */
 static bool has_pods(struct ask *a, const struct other_network *n)
 {
 	const char *at = NULL;
@@ -138,8 +142,8 @@ static bool has_pods(struct ask *a, const struct other_network *n)
 	return false;
 }
 
-/* Returns the value of {kind}. Pods do not protect a replaced network: they cannot end before Loden
- * is ready, and its leftovers can prevent that. */
+/* Returns the value of {kind}. A replaced network counts as uninstalled even if it has pods. These
+ * pods cannot terminate before Loden is ready, and the network's leftovers can prevent that. */
 static const char *state_of(struct ask *a, const struct other_network *n)
 {
 	const char *gone =
@@ -151,13 +155,14 @@ static const char *state_of(struct ask *a, const struct other_network *n)
 		return "k3s";
 	if (is_replaced(a, n))
 		return gone;
-	/* The controller of k3s has no CNI configuration, so an unknown one does not protect it. */
+	/* The k3s controller has no CNI configuration, so for it an unreadable CNI directory does
+	 * not matter. */
 	if (is_configured(a, n) || (k3s == EMBEDDED_ABSENT && !is_known(a, "cni/conf/", &f)))
 		return "still configured";
 	return has_pods(a, n) || a->missing.len ? "still used" : gone;
 }
 
-/* Returns whether the network has one kind of object here, and sets the proofs and words. */
+/* Returns whether the network has one kind of object here, and sets the proofs and placeholders. */
 typedef bool has_objects_fn(struct ask *a, const struct other_network *n);
 
 /* Finds the stopped networks that have such objects, and sets {maker} and {kind}. One finding has
@@ -183,7 +188,8 @@ static bool find_left(struct ask *a, has_objects_fn *has_objects)
 
 /* ---- its objects ---- */
 
-/* Sets {link}. A link that this node needs is no leftover, whatever its name. */
+/* Finds the network's interfaces, and sets {link}. An interface that this node needs is no
+ * leftover, whatever its name. */
 static bool has_links(struct ask *a, const struct other_network *n)
 {
 	const char *at = NULL;
@@ -207,7 +213,7 @@ static bool links_are_left(struct ask *a)
 	return find_left(a, has_links);
 }
 
-/* Sets {pattern}, which matches its chains, their rules, and jumps to them. */
+/* Sets {pattern}, which matches the network's chains, their rules, and jumps to them. */
 static void name_rules(struct ask *a, const struct other_network *n, const struct fact *count,
 		       bool is_legacy)
 {
@@ -247,7 +253,8 @@ static bool rules_are_left(struct ask *a)
 	return false;
 }
 
-/* Adds the fact's table to {table}. Returns false if its name is not whole. */
+/* Adds the fact's table to {table}. Returns false if its name may be truncated, or cannot be used
+ * in a command. */
 static bool name_table(struct ask *a, const struct fact *f)
 {
 	char family[FACT_VALUE_SIZE], name[FACT_VALUE_SIZE], table[TEMPLATE_VALUE_SIZE];
@@ -329,7 +336,8 @@ static bool pins_are_left(struct ask *a)
 	return find_programs_left(a, has_pins);
 }
 
-/* Finds Cilium's filters, except those of its own interfaces and pods, which end with these. */
+/* Finds Cilium's tc filters. It skips those on Cilium's own interfaces and pod interfaces, because
+ * they are deleted with the interface. */
 static bool has_filters(struct ask *a, const struct other_network *n)
 {
 	char link[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
@@ -427,7 +435,7 @@ static bool carries_uplink(struct ask *a, const char *link, unsigned depth)
 }
 
 enum program_state {
-	PROGRAM_IGNORED, /* it is elsewhere, its network runs, or another check reports it */
+	PROGRAM_IGNORED, /* it is off the uplink, its network runs, or another check has it */
 	PROGRAM_ABANDONED,
 	PROGRAM_UNRECOGNIZED,
 };
@@ -512,7 +520,8 @@ static void name_route(struct ask *a, const struct fact *route)
 	ask_fill(a, "proto", fact_after(route, "proto", word));
 }
 
-/* Leaves out the routes through its own interfaces, which end with these. */
+/* Finds the network's routes. It skips routes through the network's own interfaces, because they
+ * are deleted with the interface. */
 static bool has_routes(struct ask *a, const struct other_network *n)
 {
 	char link[FACT_VALUE_SIZE];
@@ -534,8 +543,8 @@ static bool routes_are_left(struct ask *a)
 	return find_left(a, has_routes);
 }
 
-/* Finds routes that override a part of a node's subnet, also a part that no lookup of the routing
- * checks hits. A route to a local pod is no such route. */
+/* Finds routes that override a part of a node's subnet, even if no lookup of the routing checks
+ * hits that part. Routes to local pods do not count. */
 static bool routes_hide_pods(struct ask *a)
 {
 	char link[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
@@ -558,7 +567,8 @@ static bool routes_hide_pods(struct ask *a)
 
 /* ---- Loden's own objects ---- */
 
-/* A runtime was removed with its pods, and no plugin has cleaned up after them. */
+/* Finds hostPort entries of pods that are gone. They remain if a runtime was removed with its pods,
+ * so that no plugin has cleaned up. */
 static bool host_ports_are_left(struct ask *a)
 {
 	char w[6][FACT_VALUE_SIZE];
@@ -583,7 +593,8 @@ static bool host_ports_are_left(struct ask *a)
 	return a->values.n;
 }
 
-/* Without a running flanneld, the agent may only be restarting, and its tables must stay. */
+/* Returns whether flanneld runs, and Loden's agent does not answer. Without a running flanneld, the
+ * agent may only be restarting, and its tables must stay. */
 static bool flannel_has_taken_over(struct ask *a)
 {
 	struct fact f;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Links that cannot do their work. */
+/* Checks for interfaces that cannot carry traffic. */
 #include <stdio.h>
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
 
-/* Value: "by wireguard wg0". */
+/* Returns whether a WireGuard interface uses the overlay's UDP port. The fact's value is then like
+ * "by wireguard wg0". */
 static bool wireguard_holds_port(struct ask *a)
 {
 	char link[FACT_VALUE_SIZE];
@@ -23,7 +24,8 @@ static bool wireguard_holds_port(struct ask *a)
 	return false;
 }
 
-/* A VXLAN link for all VNIs, as Cilium has, needs its port alone while it is up. */
+/* Returns whether another interface uses the overlay's UDP port. A VXLAN interface for all VNIs,
+ * such as Cilium's, cannot share its port while it is up. */
 static bool link_holds_port(struct ask *a)
 {
 	char ours[FACT_VALUE_SIZE];
@@ -47,7 +49,8 @@ static bool link_holds_port(struct ask *a)
 	return found;
 }
 
-/* Value: "by program dnsmasq process 812". */
+/* Returns whether a program uses the overlay's UDP port. The fact's value is then like "by program
+ * dnsmasq process 812". */
 static bool program_holds_port(struct ask *a)
 {
 	char ours[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
@@ -102,8 +105,8 @@ static bool find_addr(struct ask *a, const char *link, const struct cidr *cidr, 
 	return false;
 }
 
-/* Finds an address whose neighbours are reached by another link. One of both must be the uplink:
- * storage networks have such pairs on purpose. */
+/* Finds an address on `link` whose neighbours are routed through `other`. One of the two must be
+ * the uplink, because storage networks have such pairs on purpose. */
 static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[FACT_VALUE_SIZE])
 {
 	struct fact f, same, uplink;
@@ -137,8 +140,8 @@ static bool links_share_network(struct ask *a)
 	return find_crossing(a, link, other);
 }
 
-/* The kernel uses the greater one of both settings. 1: drop packets whose answers would leave by
- * another link. */
+/* Returns whether rp_filter is strict (1) on the interface, which drops packets whose replies would
+ * leave by another interface. The kernel uses the maximum of this setting and that of "all". */
 static bool is_strict(struct ask *a, const char *link)
 {
 	char name[FACT_NAME_SIZE];
@@ -160,7 +163,8 @@ static bool answers_are_dropped(struct ask *a)
 	return find_crossing(a, link, other) && is_strict(a, link);
 }
 
-/* The other node may use the same link as this one, so only dropped packets are a proof. */
+/* Returns whether strict rp_filter drops a peer's packets. The peer may send to the interface that
+ * this node replies on, so only a nonzero drop counter proves it. */
 static bool peer_is_dropped(struct ask *a)
 {
 	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];

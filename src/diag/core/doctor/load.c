@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a node runs out of: tables, memory, disk; and its clock. */
+/* Checks whether the node runs out of kernel tables, memory or disk bandwidth, and checks its
+ * clock. */
 #include <stdio.h>
 #include <string.h>
 
@@ -151,8 +152,9 @@ static bool killed_program(struct ask *a)
 
 /* ---- the clock ---- */
 
-/* Returns whether nothing synchronizes the clock. Some programs do so without telling the kernel. A
- * node that is a container has no kernel threads, and uses the clock of its host. */
+/* Returns whether nothing synchronizes the clock. Some programs synchronize it without marking that
+ * in the kernel. A node that is a container has no kernel threads, and uses the clock of its
+ * host. */
 static bool has_no_time(struct ask *a)
 {
 	static const char *const keepers[] = {

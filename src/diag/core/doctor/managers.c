@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Programs that configure links, and take those of pods for theirs. */
+/* Checks for network managers that take over the interfaces of the pod network. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
 
-/* Is it our bridge, an overlay, or a port of the bridge? */
+/* Returns whether the interface is the pod bridge, the overlay, or the interface of a pod. */
 static bool is_of_pods(struct ask *a, const char *link)
 {
 	char bridge[FACT_VALUE_SIZE];
@@ -26,13 +26,14 @@ static bool networkd_takes_links(struct ask *a)
 		ask_prove(a, &f);
 		ask_fill(a, "link", f.name + strlen("networkd/"));
 		ask_fill(a, "file", file);
-		return true; /* one shows it */
+		return true; /* one interface is proof enough */
 	}
 	return false;
 }
 
-/* Loden's addresses are permanent, and links of pods have none. So a DHCP client gave them an
- * address, or one that it makes up without a server: 169.254.x.x. */
+/* Returns whether a DHCP client has given an address to an interface of the pod network. Loden's
+ * addresses are permanent, and pod veths have none. So a dynamic address is a DHCP client's, as is
+ * 169.254.x.x, which a client chooses if it finds no server. */
 static bool has_leases(struct ask *a)
 {
 	const char *at = NULL;

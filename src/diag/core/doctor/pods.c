@@ -4,10 +4,10 @@
 
 #include "diag/core/doctor/check.h"
 
-/* host-local never gives the first address, the gateway and the last one. */
+/* host-local never assigns a subnet's first address, its gateway and its last address. */
 #define UNUSED_ADDRS 3
 
-/* The subnet of this node. False: it is not known, or has no IPv4. */
+/* Reads this node's subnet. Returns false if it is not known, or has no IPv4. */
 static bool ask_subnet(struct ask *a, struct fact *ret, struct cidr *ret_subnet)
 {
 	struct fact f;
@@ -21,7 +21,7 @@ static bool ask_subnet(struct ask *a, struct fact *ret, struct cidr *ret_subnet)
 
 /* ---- bridges ---- */
 
-/* Takes the next IPv4 address off a bridge's value. */
+/* Parses the next IPv4 address in the value of a bridge's fact, and advances *at. */
 static bool next_addr(const char **at, struct cidr *ret)
 {
 	while (**at) {
@@ -50,7 +50,7 @@ static bool is_on(const struct fact *bridge, const struct cidr *subnet)
 	return false;
 }
 
-/* The bridge that pods are connected to. False: it does not exist. */
+/* Reads the fact about the pod bridge. Returns false if the bridge does not exist. */
 static bool ask_bridge(struct ask *a, struct fact *ret)
 {
 	struct fact name, n;
@@ -106,7 +106,7 @@ static bool subnet_on_two_bridges(struct ask *a)
 
 /* ---- ptp pods ---- */
 
-/* Each has one IPv4 address. */
+/* Counts the ptp pods by their IPv4 addresses, of which each has one. */
 static uint64_t count_ptp_pods(const struct ask *a)
 {
 	const char *at = a->facts;
@@ -118,13 +118,15 @@ static uint64_t count_ptp_pods(const struct ask *a)
 	return n;
 }
 
-/* An IPv4 host route stays while its link is down. */
+/* Returns whether the pod's interface is down, or without `down`, whether it is up and has no
+ * route. An IPv4 host route stays while its interface is down. */
 static bool is_cut_off(const struct fact *pod, const struct fact *link, bool down)
 {
 	return fact_has(link, "down") ? down : !down && fact_has(pod, "unrouted");
 }
 
-/* Names the first such pod, with all its addresses. */
+/* Finds the first pod for which is_cut_off() is true, and sets the placeholders for all its
+ * addresses. */
 static bool find_cut_off_pod(struct ask *a, bool down)
 {
 	char found[FACT_VALUE_SIZE] = "", word[FACT_VALUE_SIZE];
@@ -171,7 +173,7 @@ struct reserved {
 	uint64_t n, room, pods;
 };
 
-/* The network that has reserved most addresses of this node's subnet. */
+/* Finds the CNI network that has reserved the most addresses of this node's subnet. */
 static bool ask_reserved(struct ask *a, struct reserved *ret)
 {
 	const char *at = NULL;
@@ -206,7 +208,8 @@ static void prove_reserved(struct ask *a, const struct reserved *r)
 	ask_fill(a, "room", n);
 }
 
-/* How many stay reserved if their pods are gone? Loden's plugin frees all that it can trace. */
+/* Returns how many addresses would stay reserved after their pods are gone. Loden's host-local
+ * plugin frees each address that it can trace to a pod. */
 static uint64_t n_lasting(struct ask *a, const struct reserved *r)
 {
 	char name[FACT_NAME_SIZE];
@@ -218,7 +221,8 @@ static uint64_t n_lasting(struct ask *a, const struct reserved *r)
 	return ask_number(a, name);
 }
 
-/* Some are always reserved for pods that start or end right now. */
+/* Returns whether most of `n` reserved addresses belong to pods. Some are always reserved for pods
+ * that are starting or terminating. */
 static bool most_have_pods(const struct reserved *r, uint64_t n)
 {
 	return r->pods + r->room / 4 > n;

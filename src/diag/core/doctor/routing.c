@@ -53,7 +53,8 @@ static bool has_fault(struct ask *a, enum fault fault)
 }
 
 /* Returns whether Tailscale has a route to the pod or node network, which a VPN peer offers. The
- * node's own networks count also without peers: the agent may need them to learn of any. */
+ * node's own networks count even if no other node is known, because the agent may need them to
+ * learn about other nodes. */
 static bool tailscale_takes_packets(struct ask *a)
 {
 	char by[FACT_VALUE_SIZE], on[FACT_VALUE_SIZE];

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Services: kube-proxy, and the API server by its Service. */
+/* Checks kube-proxy, and whether the API server is reachable through its Service. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
