@@ -93,7 +93,7 @@ bool inspection_matches(const struct inspection *p, const struct netpol_peer *pe
 	const struct store *s = p->m->review->store;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		/* The labels of a namespace take longer to find. */
+		/* Looking up the namespace's labels is slow, so do it only if they can matter. */
 		const struct judge_peer end =
 			peer->namespaces && netpol_selects(peer->pods, pod->profile->labels)
 				? judge_peer(s, &pod->ip[v6], pod)

@@ -5,23 +5,23 @@
 
 #include "diag/core/netpol/mistakes.h"
 
-/* Charts have rules for pods that exist only at times, or only with other settings. So a mistake
- * that changes nothing now is only a hint. */
+/* How serious a mistake is. A mistake that has no effect now is only a hint, because charts have
+ * rules for pods that exist only at times, or only with other settings. */
 enum inspection_weight {
 	WEIGHT_DROPPING, /* see inspection_shown_by() */
 	WEIGHT_RISK,
-	WEIGHT_LIKELY, /* a hint, and something that exists nearly matches */
+	WEIGHT_LIKELY, /* a hint, but an existing object nearly matches */
 	WEIGHT_HINT
 };
 
 struct inspection {
 	struct mistakes *m;
 	const struct netpol_item *policy;
-	struct arena *a;		     /* for texts that may not be kept */
-	const struct netpol_item *first_pod; /* that the policy selects */
+	struct arena *a;		     /* for temporary texts */
+	const struct netpol_item *first_pod; /* the first pod that the policy selects */
 	struct inspection_mistake *mistakes; /* the worst of each fault */
 	enum netpol_direction d;
-	bool has_drops; /* its pods have denied a packet in this direction */
+	bool has_drops; /* a packet was denied at the policy's pods in direction `d` */
 	const struct netpol_rule *rule;
 	const char *name;		    /* "ingress rule 2" */
 	const struct policy_evidence *drop; /* for the next call of inspection_note() */
@@ -32,8 +32,8 @@ enum inspection_weight inspection_shown_by(struct inspection *p, const struct po
 					   enum inspection_weight otherwise);
 /* Returns whether the policy or pod is in the namespace that the user has asked about. */
 bool inspection_is_wanted(const struct mistakes *m, const struct netpol_item *item);
-/* Notes a mistake, unless the policy has a worse one of this fault. Without `effect` or `fix`,
- * those of the fault apply. */
+/* Records a mistake, unless the policy already has a worse one of the same fault. If `effect` or
+ * `fix` is NULL, the fault's own text is used. */
 void inspection_note(struct inspection *p, enum inspection_weight weight, enum fault what,
 		     const char *cause, const char *effect, const char *fix);
 /* Adds the noted mistakes to the ranking. */
@@ -42,7 +42,8 @@ void inspection_report(const struct inspection *p);
 bool inspection_matches(const struct inspection *p, const struct netpol_peer *peer,
 			const struct netpol_item *pod);
 bool inspection_selects(const struct inspection *p, const struct netpol_item *pod);
-/* Returns whether the rule's ports are those of this pod. */
+/* Returns whether the pod is a destination of the current rule, so that the rule's ports refer to
+ * it. */
 bool inspection_has_target(const struct inspection *p, const struct netpol_item *pod);
 bool inspection_has_port(const struct netpol_rule *r, uint8_t protocol, uint16_t number,
 			 const struct netpol_profile *target);
@@ -50,7 +51,8 @@ bool inspection_is_only_for_pods(const struct netpol_rule *r);
 
 /* Returns whether NetworkPolicies have denied the packet in this direction. */
 bool inspection_is_denied(const struct policy_evidence *e, enum netpol_direction d);
-/* Returns the next packet that a pod of the policy has denied, or NULL. Start with `e` NULL. */
+/* Returns the next packet that was denied at a pod that the policy selects, or NULL. Start with `e`
+ * NULL. */
 const struct policy_evidence *inspection_next_drop(const struct inspection *p,
 						   enum netpol_direction d,
 						   const struct policy_evidence *e);

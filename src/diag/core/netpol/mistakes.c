@@ -23,7 +23,7 @@ static const struct netpol_item *first_match(const struct inspection *p, const s
 
 /* ---- peers ---- */
 
-/* A namespace whose name is a value in the selector; NULL = none. */
+/* Returns the name of an existing namespace that is a value in the selector, or NULL. */
 static const char *named_in(const struct store *s, const char *selector, struct arena *a)
 {
 	for (const char *at = selector; (at = strstr(at, " In ")); at++) {
@@ -35,8 +35,9 @@ static const char *named_in(const struct store *s, const char *selector, struct 
 	return NULL;
 }
 
-/* Returns a denied packet that the rule would allow, if the peer selected the namespace of its pod.
- * `named` is the only namespace that may be meant, unless the peer selects pods; it may be NULL. */
+/* Returns a denied packet that the rule would allow, if the peer selected the namespace of the
+ * packet's pod. If the peer's podSelector is empty, only the namespace `named` counts, which may be
+ * NULL. */
 static const struct policy_evidence *
 drop_from_elsewhere(const struct inspection *p, const struct netpol_peer *peer, const char *named)
 {
@@ -52,8 +53,8 @@ drop_from_elsewhere(const struct inspection *p, const struct netpol_peer *peer, 
 	return NULL;
 }
 
-/* Returns whether each term holds, or asks for a value that is a part of one of the labels, as
- * "proxy" is of "shop-proxy". That label may have another key. */
+/* Returns whether each term of the selector matches, or nearly matches. A term nearly matches if
+ * its value is a part of any label's value, as "proxy" is of "shop-proxy". */
 static bool nearly_selects(const char *selector, const char *labels, struct arena *a)
 {
 	for (struct netpol_term term; netpol_next_term(&selector, labels, &term);) {
@@ -160,8 +161,8 @@ static bool report_similar(struct inspection *p, const struct netpol_peer *peer)
 	return pod;
 }
 
-/* Reports a peer that matches no pod. One with a namespaceSelector may well exclude a pod on
- * purpose, so only a peer without one is blamed for a packet from another namespace. */
+/* Reports a peer that matches no pod. A peer with a namespaceSelector may exclude a pod on purpose.
+ * So a packet from another namespace counts only against a peer without a namespaceSelector. */
 static void report_unmatched(struct inspection *p, const struct netpol_peer *peer)
 {
 	const struct policy_evidence *drop =
@@ -216,7 +217,8 @@ static void check_peer(struct inspection *p, const struct netpol_peer *peer)
 
 /* ---- addresses ---- */
 
-/* The Service "kubernetes" has the first address of the Service network. */
+/* Returns whether the peer's ipBlock is the Service network. That network is recognized by its
+ * first address, which the Service "kubernetes" has. */
 static bool is_service_network(const struct inspection *p, const struct netpol_peer *peer,
 			       const struct netpol_service *s)
 {
@@ -229,7 +231,8 @@ static bool is_service_network(const struct inspection *p, const struct netpol_p
 	       !first_match(p, p->m->review->store, peer);
 }
 
-/* Other addresses than ClusterIPs may be a node's, too, so the rule must name the port. */
+/* Returns the Service whose address or network the peer's ipBlock is, or NULL. An address other
+ * than a ClusterIP may also be a node's, so it counts only if the rule names the Service's port. */
 static const struct netpol_service *service_at(const struct inspection *p,
 					       const struct netpol_peer *peer)
 {
@@ -248,7 +251,7 @@ static const struct netpol_service *service_at(const struct inspection *p,
 	return NULL;
 }
 
-/* A DNS cache on the node answers at a ClusterIP itself. */
+/* A rule for DNS is exempt if the node has a DNS cache, which itself answers at the ClusterIP. */
 const struct netpol_service *mistakes_service_at(struct mistakes *m,
 						 const struct netpol_item *policy,
 						 const struct netpol_rule *rule,
@@ -259,7 +262,8 @@ const struct netpol_service *mistakes_service_at(struct mistakes *m,
 	return service_at(&(struct inspection){m, policy, .rule = rule}, peer);
 }
 
-/* A rule with other peers, too, may have the pods among them. */
+/* Reports a rule whose peers are all Service addresses. If the rule has other peers, too, they may
+ * include the Service's pods. */
 static void check_addresses(struct inspection *p)
 {
 	const struct netpol_service *s = NULL;
@@ -292,7 +296,7 @@ static void check_addresses(struct inspection *p)
 					  s->namespace));
 }
 
-/* Does the rule allow the whole block, on all ports? */
+/* Returns whether the rule allows the whole block on all ports. */
 static bool allows_all_of(const struct netpol_rule *r, const struct cidr *block)
 {
 	bool all = !r->n_peers;
@@ -319,7 +323,8 @@ static const struct netpol_item *wider_policy(const struct inspection *p,
 	return NULL;
 }
 
-/* A wider rule for only some of the pods is meant so. */
+/* Reports an ipBlock's exceptions if another rule allows those addresses for all pods of the
+ * policy. A wider rule for only some of the pods is intended. */
 static void check_except(struct inspection *p, const struct netpol_peer *peer)
 {
 	const struct netpol_item *pod, *wider = NULL;
@@ -395,7 +400,7 @@ void mistakes_prepare(struct mistakes *m)
 	}
 }
 
-/* Do the policies in this direction deny the client every DNS server? */
+/* Returns whether NetworkPolicies in this direction block the client from every DNS server. */
 static bool lacks_dns(const struct mistakes *m, const struct netpol_item *client,
 		      enum netpol_direction d)
 {
@@ -419,7 +424,7 @@ static bool lacks_dns(const struct mistakes *m, const struct netpol_item *client
 	return denied;
 }
 
-/* Returns a query to this port that a pod of the policy has denied. */
+/* Returns a query to this port that was denied at a pod of the policy, or NULL. */
 static const struct policy_evidence *denied_query(const struct inspection *p,
 						  enum netpol_direction d, uint16_t port)
 {
@@ -430,7 +435,8 @@ static const struct policy_evidence *denied_query(const struct inspection *p,
 	return e;
 }
 
-/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+/* Reports a policy that blocks queries to a DNS pod. It does nothing if the node has a DNS cache:
+ * the queries then come from nodes, so the verdict for pods proves nothing. */
 static void check_dns_server(struct inspection *p, const struct mistakes_dns *dns)
 {
 	const struct netpol_item *server = dns->pod;
@@ -458,13 +464,15 @@ static void check_dns_server(struct inspection *p, const struct mistakes_dns *dn
 	}
 }
 
-/* Some pods need no DNS, such as controllers that talk only to the API server. */
+/* Returns the weight of a missing DNS rule. Without a denied query it is only a hint, because some
+ * pods need no DNS, such as controllers that connect only to the API server. */
 static enum inspection_weight dns_weight(struct inspection *p)
 {
 	return inspection_shown_by(p, denied_query(p, NETPOL_OUT, DNS_PORT), WEIGHT_HINT);
 }
 
-/* It is said of the first policy that isolates the pod. */
+/* Reports a pod that no egress rule allows to query DNS. The mistake is reported only for the first
+ * policy that isolates the pod. */
 static void check_dns(struct inspection *p, const struct netpol_item *item)
 {
 	const struct judge_pod *pod = review_pod(p->m->review, item);
@@ -518,9 +526,10 @@ static bool is_to_api_server(const struct mistakes *m, const struct netpol_flow 
 	return false;
 }
 
-/* Most pods need no API server, so only a denied packet is reported. That may be intended, unless
- * a rule of the pod has the port of the API server or of its Service. One policy is blamed: the
- * first with such a rule, or else the first that isolates the pod. */
+/* Reports a denied packet to the API server. Without one nothing is reported, because most pods
+ * need no API server. The denial may be intended, unless a rule of the pod has the port of the API
+ * server or of its Service. The mistake is reported for the first policy with such a rule, or else
+ * for the first that isolates the pod. */
 static void check_api_server(struct inspection *p, const struct policy_evidence *e)
 {
 	const struct judge_pod *pod = review_pod(p->m->review, e->verdict.pod[NETPOL_OUT]);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_NETPOL_MISTAKES_H
 #define DIAG_CORE_NETPOL_MISTAKES_H
-/* The usual mistakes in NetworkPolicies, as findings of doctor. The store has one pod of each
- * profile. */
+/* Finds the usual mistakes in NetworkPolicies, as findings of doctor. The store has one pod of each
+ * profile (struct netpol_profile). */
 
 #include "diag/core/netpol/policy_evidence.h"
 #include "diag/core/netpol/ranking.h"
@@ -16,15 +16,17 @@ struct mistakes {
 	size_t n_services;
 	const struct store *host_pods;	  /* those with hostNetwork */
 	bool dns_cache;			  /* this node has NodeLocal DNSCache */
-	const struct review_flow *denied; /* packets, lately on this node */
+	const struct review_flow *denied; /* the packets that this node has denied recently */
 	size_t n_denied;
 	const struct netpol_flow *api_servers; /* without a source */
 	size_t n_api_servers;
-	/* Only its policies are checked, and those that cut off its pods; NULL = all. */
+	/* Only the policies of this namespace are checked, and those that cut off its pods. NULL =
+	 * all namespaces. */
 	const char *namespace;
 	struct ranking found; /* at most one for each policy and fault */
 
-	/* The rest is filled in at the first check. The pods behind DNS Services of kube-system: */
+	/* mistakes_prepare() fills in the rest. `dns` has the pods behind the DNS Services of
+	 * kube-system. */
 	struct mistakes_dns {
 		const struct netpol_item *pod;
 		uint16_t port;
@@ -37,15 +39,16 @@ struct mistakes {
 
 /* Fills in `dns` and `drops`, unless that is done. */
 void mistakes_prepare(struct mistakes *m);
-/* The Service whose address or network this peer of the rule names; NULL = none. */
+/* Returns the Service whose address or network this peer of the rule names, or NULL. */
 const struct netpol_service *mistakes_service_at(struct mistakes *m,
 						 const struct netpol_item *policy,
 						 const struct netpol_rule *rule,
 						 const struct netpol_peer *peer);
 
-/* `policy` is a NetworkPolicy. */
+/* Adds the mistakes of one NetworkPolicy to m->found. */
 void mistakes_find(struct mistakes *m, const struct netpol_item *policy);
-/* Pods whose packets fail the address check. */
+/* Adds a finding for each pod that sends or receives packets with an address that is not its
+ * own. */
 void mistakes_find_foreign(struct mistakes *m);
 
 #endif

@@ -46,7 +46,7 @@ const char *policy_evidence_proof(const struct policy_evidence *e, struct arena 
 			    to, port);
 }
 
-/* Writes a term as `kubectl get -l` takes it. */
+/* Writes a selector term in the syntax of `kubectl get -l`. */
 static void add_term(const struct netpol_term *term, struct text *t)
 {
 	const int n_key = (int)strcspn(term->key, " \n");

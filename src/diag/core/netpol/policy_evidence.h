@@ -11,8 +11,8 @@ struct policy_evidence {
 	struct review_verdict verdict;
 };
 
-/* Judges the packets. Returns the number of those that are still denied or audited, and have a pod
- * of the namespace. NULL stands for any namespace. */
+/* Judges the packets by the present policies. Keeps those that are still denied or audited and
+ * involve a pod of the namespace, and returns their number. A NULL namespace means any. */
 size_t policy_evidence_judge(struct review *r, const struct review_flow *packets, size_t n,
 			     const char *namespace, const struct policy_evidence **ret);
 /* Returns the line of a finding's proof that names the packet. */

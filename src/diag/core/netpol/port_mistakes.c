@@ -127,7 +127,8 @@ static bool is_port_used(const struct inspection *p, const struct netpol_port *p
 	return p->d == NETPOL_OUT && !inspection_is_only_for_pods(p->rule);
 }
 
-/* Returns a target of the rule behind the Service, whose port no rule allows; NULL = none. */
+/* Returns a pod behind the Service that is a target of the rule, but whose targetPort no rule
+ * allows. Returns NULL if there is none. */
 static const struct netpol_item *find_closed(const struct inspection *p,
 					     const struct netpol_service *s)
 {
@@ -179,7 +180,7 @@ void port_mistakes_find(struct inspection *p)
 	     port && port < p->rule->ports + p->rule->n_ports; port++) {
 		if (port->name)
 			check_name(p, port);
-		/* An egress rule for all peers is mostly meant for hosts outside. */
+		/* Skip egress rules for all peers, which are mostly meant for external hosts. */
 		for (size_t i = 0;
 		     !port->name && (p->d == NETPOL_IN || p->rule->n_peers) && i < p->m->n_services;
 		     i++) {

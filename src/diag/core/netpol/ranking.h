@@ -6,17 +6,17 @@
 #include "base/arena.h"
 #include "model/health/finding.h"
 
-#define LIMIT_RANKING	  10 /* risks, and as many hints */
+#define LIMIT_RANKING	  10 /* the most risks that are kept, and the most hints */
 #define LIMIT_RANKING_ALL 100
 
-/* The most important comes first. "With drops" means that the policy's pods have denied packets in
- * that direction, for whatever reason. */
+/* The ranks, the most important first. "With drops" means that packets were denied at the policy's
+ * pods in that direction, for whatever reason. */
 enum ranking_rank {
 	RANKING_DROPPING, /* a denied packet shows the mistake */
 	RANKING_RISK_WITH_DROPS,
 	RANKING_RISK,
 	RANKING_HINT_WITH_DROPS,
-	RANKING_LIKELY_HINT, /* something that exists would nearly match */
+	RANKING_LIKELY_HINT, /* an existing object nearly matches */
 	RANKING_HINT,
 };
 
@@ -28,8 +28,9 @@ struct ranking {
 	size_t n, n_hints, n_left_out;
 };
 
-/* Inserts a finding with the general texts of its fault, after those of the same rank. It may push
- * the last risk or hint out. Returns NULL if it is left out itself. */
+/* Inserts a finding with the general texts of its fault, after those of the same rank. If the list
+ * is full, that removes the last risk or hint. Returns NULL if the new finding ranks too low to be
+ * kept. */
 struct finding *ranking_add(struct ranking *r, enum fault what, enum ranking_rank rank,
 			    struct arena *a);
 

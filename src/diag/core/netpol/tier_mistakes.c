@@ -30,7 +30,7 @@ static const struct policy_evidence *next_drop(const struct place *p,
 	return NULL;
 }
 
-/* `drop` is a packet that shows the mistake, or NULL. */
+/* Adds a finding about the policy. `drop` is a packet that shows the mistake, or NULL. */
 static void report(const struct place *p, enum fault what, enum ranking_rank rank,
 		   const char *cause, const struct policy_evidence *drop)
 {
@@ -58,7 +58,8 @@ static void find(const struct place *p, enum fault what, bool hint, const char *
 
 /* ---- rules that never decide ---- */
 
-/* It compares texts, so it misses some cases, but is never wrong. */
+/* Returns whether `wide` selects all that `narrow` selects. It compares the terms as text, so it
+ * misses some cases, but never returns true wrongly. */
 static bool covers_selector(const char *wide, const char *narrow)
 {
 	for (const char *end; (end = strchr(wide, '\n')); wide = end + 1) {
@@ -104,7 +105,7 @@ static bool covers_rule(const struct netpol_rule *wide, const struct netpol_rule
 	return all;
 }
 
-/* Is `other` in the same tier, and does it select all pods that the policy selects? */
+/* Returns whether `other` is in the same tier, and selects all pods that `policy` selects. */
 static bool covers_subject(const struct netpol_policy *other, const struct netpol_policy *policy)
 {
 	return other->cluster.tier == policy->cluster.tier &&
@@ -187,7 +188,8 @@ static bool check_priority(const struct place *p, const struct netpol_item *earl
 
 /* ---- what most pods need ---- */
 
-/* The rule of the policy that denies the pod all targets of its families; NULL = there is none. */
+/* Returns the name of this policy's rule that blocks the pod from the targets, or NULL. All targets
+ * in the pod's IP families must be denied. */
 static const char *denying_rule(const struct place *p, const struct netpol_item *pod,
 				const struct netpol_flow *targets, size_t n)
 {
@@ -246,7 +248,8 @@ static void check_targets(const struct place *p, const struct netpol_flow *targe
 	}
 }
 
-/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+/* Reports a rule that blocks the cluster DNS. It does nothing if the node has a DNS cache: the
+ * queries then come from nodes, so the verdict for pods proves nothing. */
 static void check_dns(const struct place *p)
 {
 	struct netpol_flow targets[LIMIT_MISTAKES_DNS * IPV__COUNT];
@@ -349,7 +352,8 @@ static bool selects_no_namespace(const struct place *p, const char *selector)
 	return true;
 }
 
-/* A name is one entry for each protocol, in a row. Returns it if no pod has any of them. */
+/* Returns the port's name if no pod has a port of that name, or else NULL. A named port is stored
+ * as ENTRIES_OF_NAME consecutive entries, one for each protocol. */
 static const char *unnamed_port(const struct place *p, const struct netpol_port *port)
 {
 	const struct netpol_item *pod;
@@ -396,7 +400,7 @@ static bool check_matches(const struct place *p, const struct netpol_rule *r, co
 	return false;
 }
 
-/* It names the first part that matches nothing. */
+/* Reports the first part of the policy that matches nothing. */
 static void check_parts(const struct place *p)
 {
 	if (!p->policy->flaw && selects_no_namespace(p, p->policy->cluster.namespaces)) {

@@ -5,9 +5,11 @@
 
 #include "diag/core/netpol/mistakes.h"
 
-/* `policy` is one of m->review->policies.cluster. */
+/* Adds the mistakes of one ClusterNetworkPolicy to m->found. `policy` must be in
+ * m->review->policies.cluster. */
 void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy);
-/* For a cluster that has `n` objects of one of the older kinds. */
+/* Returns the finding for a cluster that has `n` objects of an older kind that Loden does not
+ * enforce, such as AdminNetworkPolicy. */
 struct finding tier_mistakes_admin_kind(const char *kind, const char *plural, size_t n,
 					bool has_other_enforcer, struct arena *a);
 
