@@ -118,8 +118,8 @@ static struct flow_end end_of(struct draft *d, const struct advice *advice,
 	return end;
 }
 
-/* Adds the permits. A masqueraded client needs two: it keeps its own address once the target runs
- * on the node at which it enters. */
+/* Adds the permits for one end. A masqueraded client needs one for each of its two source
+ * addresses: it keeps its own address if the target runs on the node at which it enters. */
 static void permit(struct draft *d, const struct advice *advice, enum netpol_direction at)
 {
 	const struct review_flow *f = &advice->flow;

@@ -11,9 +11,9 @@
 struct advice {
 	struct review_flow flow;
 	struct review_verdict verdict;
-	struct templates templates; /* its `namespaces` are those whose Pods are needed */
+	struct templates templates; /* the Pods of its `namespaces` are needed */
 	struct workload
-		ends[NETPOL_DIRECTION__COUNT]; /* of the verdict's pods, once they are put */
+		ends[NETPOL_DIRECTION__COUNT]; /* set by advice_put_pod() for the verdict's pods */
 };
 
 /* Returns false if the connection is allowed, or if no NetworkPolicy could allow it. */

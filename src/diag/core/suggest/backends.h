@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_SUGGEST_BACKENDS_H
 #define DIAG_CORE_SUGGEST_BACKENDS_H
-/* The ports of workloads that Services lead to. A record has only the endpoint that a client got,
- * but its next connection may get any other one. */
+/* The ports of workloads that Services lead to. A record has only the endpoint that a client
+ * reached, but the client's next connection may go to any other endpoint. */
 
 #include "diag/core/suggest/draft.h"
 
@@ -13,7 +13,8 @@ const struct netpol_service **backends_services(struct draft *d, struct draft_wo
 /* Returns whether a Service leads to this port, or a container declares it. */
 bool backends_declares(struct draft *d, struct draft_workload *w, uint8_t protocol, uint16_t port);
 
-/* Passes on a copy of the record for each other workload behind a Service port of its target. */
+/* backends_visit_others() calls `visit` for each other workload behind the Service port that leads
+ * to the record's target. It passes a copy of the record with that workload as the target. */
 typedef void backends_fn(struct draft *d, const struct flow_record *r);
 void backends_visit_others(struct draft *d, const struct flow_record *r, backends_fn *visit);
 

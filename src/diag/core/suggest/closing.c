@@ -12,7 +12,7 @@ struct search {
 	const struct closing *closing;
 	const struct closing_policies *before, *after;
 	struct suggestion_closed closed;
-	size_t first; /* the first entry of the workload under way */
+	size_t first; /* the index in `closed` of the current workload's first entry */
 };
 
 /* One port of a workload's newest pod. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_SUGGEST_CLOSING_H
 #define DIAG_CORE_SUGGEST_CLOSING_H
-/* Finds what policies would block in a namespace although no record shows it, for `policy suggest`
- * and `policy try`. The results are in the arena of `templates`. */
+/* Finds connections that policies would block in a namespace, but that no record shows. It serves
+ * `policy suggest` and `policy try`. The results are in the arena of `templates`. */
 
 #include "core/netpol/judge.h"
 #include "diag/core/suggest/templates.h"
@@ -29,8 +29,8 @@ void closing_add_policy(struct closing_policies *all, const struct netpol_policy
 struct suggestion_closed closing_ports(const struct closing *c,
 				       const struct closing_policies *before,
 				       const struct closing_policies *after);
-/* Lists the workloads of which no pod has started since `from_s`, and how to restart them, in one
- * line. NULL = there are none. */
+/* Returns one line that lists the workloads of which no pod has started since `from_s`, and how to
+ * restart them. Returns NULL if there are none. */
 const char *closing_starts(const struct closing *c, uint32_t from_s);
 
 #endif

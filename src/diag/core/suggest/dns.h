@@ -5,10 +5,12 @@
 
 #include "diag/core/suggest/draft.h"
 
-/* Sets the draft's fields about DNS. Returns false if there is no Service, and they are guessed. */
+/* Sets the draft's fields about DNS. Returns false if it finds no DNS Service, and uses the usual
+ * values instead. */
 bool dns_find(struct draft *d);
-/* Does an enforced Deny of the tier Admin cut `client` off from all DNS pods? Then a NetworkPolicy
- * cannot allow that, and a warning names the rule. `client` NULL = a pod without labels. */
+/* Returns whether an enforced Deny of the tier Admin blocks `client` from all DNS pods. No
+ * NetworkPolicy can override that, so it adds a warning that names the rule. A NULL `client` means
+ * a pod without labels. */
 bool dns_is_denied(struct draft *d, struct draft_workload *client, uint8_t protocol);
 
 #endif

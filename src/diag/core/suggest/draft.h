@@ -10,11 +10,11 @@ struct draft_workload {
 	const struct workload *of;
 	const char *labels;		      /* sorted */
 	const struct templates_entry *newest; /* NULL = it has no Pod */
-	bool seen; /* it is in a record, other than one from its own node */
+	bool seen; /* a record has it, not counting connections from its own node */
 	const struct netpol_service **services; /* set by backends_services() */
 	/* Set by selectors_choose(): */
 	const char *selector;
-	struct draft_workload *leader; /* the first one that `selector` selects; usually itself */
+	struct draft_workload *leader; /* the first workload selected; usually itself */
 	const char *doubtful_label;    /* "key=value" of `selector` that may change; NULL = none */
 	bool has_only_shared;
 	bool is_warned_of; /* by selectors_warn() */
@@ -23,7 +23,7 @@ struct draft_workload {
 	struct judge_pod judged;
 };
 
-/* In the order of a policy's rules. */
+/* The kinds of peers, in the order in which a policy lists its rules. */
 enum draft_peer {
 	DRAFT_DNS,
 	DRAFT_DNS_CACHE,
@@ -48,13 +48,13 @@ struct draft_permit {
 	uint16_t port;
 
 	enum draft_evidence {
-		DRAFT_IMPLIED,	    /* it is needed when pods move */
+		DRAFT_IMPLIED,	    /* not recorded, but needed when pods move */
 		DRAFT_SAME_SERVICE, /* a record has another endpoint of the target's Service */
 		DRAFT_SEEN,
 	} evidence;
 };
 
-/* Each of these is one warning, with a list of names. */
+/* Each of these lists collects names, and becomes one warning. */
 enum draft_list {
 	DRAFT_LOST_RULES,
 	DRAFT_OTHER_POLICIES,
@@ -87,11 +87,11 @@ struct draft {
 	size_t n_workloads, n_permits, room_permits;
 	const struct flow_record *records; /* sorted; set by screen_records() */
 	size_t n_records;
-	const struct flow_record *last_allowed; /* the last of them that has got a rule */
+	const struct flow_record *last_allowed; /* the last record that has got a rule */
 	struct judge_policies policies;
-	const char *managed;  /* of drops_allow() */
-	bool knows_clients;   /* a record from a node stands for no masqueraded client */
-	const char *dns_pods; /* their selector in DRAFT_DNS_NAMESPACE */
+	const char *managed;  /* the argument of drops_allow() */
+	bool knows_clients;   /* a node as a source is known not to be a masqueraded client */
+	const char *dns_pods; /* the selector of the DNS pods in DRAFT_DNS_NAMESPACE */
 	uint16_t dns_port;
 	struct judge_pod *dns_servers; /* only if the cluster has ClusterNetworkPolicies */
 	size_t n_dns_servers;

@@ -131,8 +131,9 @@ static const struct netpol_item *existing_named(const struct draft *d, const cha
 	return NULL;
 }
 
-/* Chooses the workload's first policy for this direction. Without one it is "allow-NAME", with a
- * number if a policy for other pods has that name. */
+/* Returns the name of the policy that gets the workload's rules: its first policy for this
+ * direction that can be extended. Without one it is "allow-NAME", with a number if a policy for
+ * other pods has that name. */
 static const char *choose_name(const struct draft *d, const struct draft_workload *leader,
 			       enum netpol_direction at)
 {

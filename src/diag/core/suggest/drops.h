@@ -7,9 +7,10 @@
 #include "core/flows/view.h"
 #include "diag/core/suggest/suggest.h"
 
-/* Allows the drops that `chosen` selects, in its namespace. A policy of the result has only the new
- * rules, and says whether it extends one of the cluster. There may be none. The result is in `a`,
- * and borrows from the arguments. `managed` has a line for each policy that it must not extend. */
+/* Returns the policies that allow the drops that `chosen` selects, in its namespace. There may be
+ * none. Each policy has only the new rules, and `extends` is set if the cluster already has it.
+ * `managed` has a line for each policy that must not be extended. The result is in `a`, and borrows
+ * from the arguments. */
 struct suggestion *drops_allow(const struct flow_history *h, const struct suggest_cluster *c,
 			       const struct view_filter *chosen, const char *managed,
 			       struct arena *a);

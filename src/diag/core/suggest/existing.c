@@ -36,7 +36,8 @@ static bool has_all_exceptions(const struct netpol_peer *a, const struct netpol_
 
 static bool is_same_peer(const struct netpol_peer *a, const struct netpol_peer *b)
 {
-	/* The decoder turns ::/0 into an unset block, and gives a namespace all its pods. */
+	/* The decoder turns ::/0 into an unset block, and gives a peer with only a
+	 * namespaceSelector an empty podSelector. */
 	if (a->is_block && b->is_block) {
 		const bool are_all_v6 = !a->block.len && !b->block.len && !ip_is_v4(&a->block.ip) &&
 					!ip_is_v4(&b->block.ip);

@@ -6,8 +6,9 @@
 #include "diag/core/suggest/closing.h"
 #include "diag/core/suggest/draft.h"
 
-/* Lists the policies that stay, and what the replaced ones lose. Returns all that the namespace has
- * after `kubectl apply`; of the suggested ones only selectors and ingress ports. */
+/* Adds warnings about the existing policies that stay, and about what the replaced ones lose.
+ * Returns the policies that the namespace has after `kubectl apply`. The suggested ones have only
+ * their selectors and ingress ports there. */
 struct closing_policies existing_compare(struct draft *d);
 
 #endif

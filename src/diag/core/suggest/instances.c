@@ -9,10 +9,11 @@
 
 struct instances {
 	uint64_t template;  /* template_of() */
-	const char *labels; /* those that they share; the others are marked */
+	const char *labels; /* the labels that they share; the others are marked as varying */
 };
 
-/* Returns a hash that is equal for instances of one template; 0 = the workload is none. */
+/* Returns a hash that is equal for instances of one template, or 0 if the workload is no such
+ * instance. */
 static uint64_t template_of(const struct draft_workload *w)
 {
 	uint64_t hash = hash_text(HASH_SEED, w->of->namespace);

@@ -22,7 +22,7 @@ static const char *const shared_keys[] = {"app.kubernetes.io/part-of",
 static const char *const unstable_endings[] = {"version", "chart",     "hash",	     "revision",
 					       "commit",  "uid",       "run-id",     "run_id",
 					       "sha",	  "timestamp", "generation", "/rev"};
-/* Pods that differ in a key with such an ending have different jobs. */
+/* Pods that differ in a key with such an ending have different roles. */
 static const char *const role_endings[] = {"component", "role", "tier"};
 static const char *const node_keys[] = {"node", "nodename", "node-name", "hostname"};
 static const char *const states[] = {"primary", "master",   "leader",  "active", "replica",

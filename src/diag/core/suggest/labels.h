@@ -11,7 +11,7 @@ enum labels_class {
 	LABELS_OWN,
 	LABELS_STATE,	/* its value can change while a pod runs, as in a failover */
 	LABELS_SHARED,	/* unrelated applications have it, too */
-	LABELS_VERSION, /* the plain key "version", with a value that lasts */
+	LABELS_VERSION, /* the key "version", with a value that survives a rollout */
 	LABELS_OF_RUN,	/* its value names one run, revision or pod */
 	LABELS_UNSTABLE,
 };
@@ -22,20 +22,20 @@ struct labels_entry {
 	size_t rank; /* within its class; the lowest is the best */
 };
 
-/* Returns the usable labels, the best first. Those of one run are left out if the workload has
- * better ones of its own. The list ends with an entry without a key. */
+/* Returns the usable labels, the best first. Labels of the class LABELS_OF_RUN are left out if the
+ * workload has one of LABELS_OWN or LABELS_STATE. The list ends with an entry without a key. */
 const struct labels_entry *labels_ranked(const struct draft_workload *w, struct arena *a);
 
 /* Returns whether the `n` bytes of `key` are a key such as "app". */
 bool labels_is_naming_key(const char *key, size_t n);
-/* The same, or a key such as "role". */
+/* Returns whether it is such a key, or a key such as "role". */
 bool labels_is_role_key(const char *key, size_t n);
 /* Sorts the labels, and marks those that name a node as varying. */
 const char *labels_without_nodes(const char *labels, const struct suggest_cluster *c,
 				 struct arena *a);
 
-/* Returns the label that tells the workload from a later installation of its chart or operator,
- * or NULL if the selector needs none, or there is none. */
+/* Returns the label that distinguishes the workload from a later installation of its chart or
+ * operator. Returns NULL if the selector needs no such label, or if there is none. */
 const struct labels_entry *labels_of_installation(const struct draft_workload *w, struct arena *a);
 /* Returns the selector's labels as "key=value,key=value" if they name neither the workload nor its
  * application, or else NULL. */

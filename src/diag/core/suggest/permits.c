@@ -9,7 +9,7 @@
 #include "diag/core/suggest/selectors.h"
 #include "diag/core/suggest/verdicts.h"
 
-#define ADDRESSES_MAX 10  /* public ones for one port; more are a CDN, or the public */
+#define ADDRESSES_MAX 10  /* public addresses for one port; more suggest a CDN, or anyone */
 #define NODES_MAX     250 /* 6 ipBlocks each; kubectl apply keeps a copy of at most 256 KiB */
 
 /* RFC 1918, 6598 (shared), 3927 (link-local, with the clouds' metadata), 4193 and 4291 */
@@ -65,7 +65,8 @@ bool permits_is_node(const struct suggest_cluster *c, const struct ip *ip)
 
 /* ---- from records ---- */
 
-/* The draft's own namespace does not count: its user may be about to recreate it. */
+/* Returns whether this end was in another namespace that no longer exists. The draft's own
+ * namespace does not count, because the user may be about to recreate it. */
 static bool is_deleted_peer(const struct draft *d, const struct flow_end *e)
 {
 	return verdicts_is_deleted(d->cluster->store, e) && !draft_covers(d, draft_find(d, e));
@@ -355,7 +356,7 @@ static void open_internet(struct draft *d, struct draft_permit *first,
 }
 
 /* Replaces the addresses in the permits of one port by a range, if there are many. Addresses that
- * were not recorded are taken to be public if all the recorded ones are. */
+ * were not recorded count as public if all the recorded ones are public. */
 static void widen(struct draft *d, struct draft_permit *first, const struct draft_permit *end)
 {
 	size_t n_addresses = 0, n_public = 0;

@@ -7,8 +7,8 @@
 #include "diag/core/suggest/backends.h"
 #include "diag/core/suggest/permits.h"
 
-#define NAME_BYTES	     230   /* of a name's 253, without our prefix and a hash */
-#define VARYING_PORTS	     3	   /* undeclared ones that one client uses */
+#define NAME_BYTES	     230   /* a name's 253 bytes, less the prefix and a hash */
+#define VARYING_PORTS	     3	   /* so many undeclared ports for one client count as varying */
 #define FIRST_EPHEMERAL_PORT 32768 /* the default of net.ipv4.ip_local_port_range */
 
 static const char *const evidence_words[] = {
@@ -68,7 +68,7 @@ static void add_peer(struct draft *d, struct suggestion_policy *policy,
 	note_varying_ports(d, p, n);
 	rule->comment = arena_printf(d->a, "%s%s%s\n", rule->comment, permits_add_peer(d, p, rule),
 				     evidence_words[evidence]);
-	/* A rule without peers would allow all. */
+	/* Count a new rule only if it has peers, because a rule without peers would allow all. */
 	policy->n_rules[p->direction] += rule == end && rule->n_peers;
 }
 

@@ -5,7 +5,8 @@
 
 #include "diag/core/suggest/draft.h"
 
-/* Adds `n` sorted permits of one subject. The policy has no rules in their directions yet. */
+/* Adds the rules for `n` sorted permits of one subject. The policy must have no rules in their
+ * directions yet. */
 void rules_add(struct draft *d, struct suggestion_policy *policy, const struct draft_permit *p,
 	       size_t n);
 /* Returns a name such as "allow-web". It ends in a hash if the workload's name does not fit, or if

@@ -15,8 +15,8 @@
 
 /* ---- scans ---- */
 
-/* The records of one source that never got a reply, and that it has given up. A monitoring system
- * keeps trying the targets that are down. */
+/* The records of one source that never got a reply, and that the source has stopped trying. That
+ * distinguishes a scan from a monitoring system, which keeps trying targets that are down. */
 struct failures {
 	const struct flow_record **v;
 	size_t n;
@@ -69,7 +69,7 @@ static bool is_one_way_udp(struct draft *d, const struct flow_record *r)
 /* Returns why the record gets no rule, or NULL if it gets one. */
 static const char *objection(struct draft *d, const struct flow_record *r, bool is_scan)
 {
-	/* Somebody has allowed this drop since, and its client may not have tried again yet. */
+	/* A rule has been added for this drop, and the client may not have tried again yet. */
 	if (r->verdict != FLOW_ALLOWED && !permits_obstacle(d, r) && verdicts_has_rule(d, r))
 		return NULL;
 	if (r->verdict != FLOW_ALLOWED)
@@ -84,7 +84,7 @@ static const char *objection(struct draft *d, const struct flow_record *r, bool 
 			       : "no reply";
 	if (permits_obstacle(d, r))
 		return permits_obstacle(d, r);
-	/* Policies add up, so a new rule would reopen what they have closed since. */
+	/* Policies are additive, so a new rule would reopen what they have closed since then. */
 	return verdicts_deny(d, r) ? "a policy of the cluster denies it now" : NULL;
 }
 
@@ -114,8 +114,8 @@ static void mark_seen(struct draft *d, struct draft_workload *w)
 	}
 }
 
-/* Returns whether this connection has just got a rule by a record with another verdict. Records of
- * one connection are adjacent, and the allowed one comes first. */
+/* Returns whether another record of the same connection, with another verdict, has just got a rule.
+ * Records of one connection are adjacent, and the allowed one comes first. */
 static bool is_last_allowed(const struct draft *d, const struct flow_record *r)
 {
 	struct flow_record same = *r;
@@ -147,8 +147,8 @@ static void screen(struct draft *d, const struct flow_record *r, const struct fa
 		draft_note_record(d, SUGGESTION_LEFT_OUT, r, why);
 }
 
-/* Makes a node the source of what came from 127.0.0.1. That is no probe but the client of a
- * NodePort, which has the node's address when the pod runs elsewhere. */
+/* Replaces the source 127.0.0.1 by a node. Such a connection is not a kubelet probe. It comes from
+ * the client of a NodePort, which has the node's address when the pod runs on another node. */
 static void replace_loopback(const struct suggest_cluster *c, struct flow_record *r)
 {
 	const bool v6 = !ip_is_v4(&r->from.ip);

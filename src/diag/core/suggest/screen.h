@@ -8,7 +8,7 @@
 /* Adds the permits for the records of the namespace, and notes about all that get none. */
 void screen_records(struct draft *d, const struct flow_history *h);
 
-/* Returns a copy of the records, by source. A client on 127.0.0.1 has become a node. */
+/* Returns a copy of the records, sorted by source. A client on 127.0.0.1 is replaced by a node. */
 const struct flow_record *screen_sorted_records(struct draft *d, const struct flow_history *h);
 
 #endif

@@ -40,7 +40,8 @@ static void add_label(struct draft_workload *w, const struct labels_entry *l, st
 		w->doubtful_label = arena_printf(a, "%s=%s", l->key, l->value);
 }
 
-/* Adds each label that rules out another workload: those of a state, or all others. */
+/* Adds each label that excludes another workload from the selector. With `of_state` it uses only
+ * labels of the class LABELS_STATE, and otherwise all other labels. */
 static void narrow_by_labels(struct siblings s, struct draft_workload *w, bool of_state,
 			     struct arena *a)
 {
@@ -81,8 +82,9 @@ static const char *without(const struct draft_workload *w, const struct draft_wo
 	return "";
 }
 
-/* Begins with the best label, and narrows the selector while it matches other workloads, or would
- * match a later installation. A label of a state comes last, because a failover changes it. */
+/* Builds the workload's selector. It begins with the best label, and adds terms while the selector
+ * matches other workloads, or would match a later installation. A label of the class LABELS_STATE
+ * comes last, because a failover changes it. */
 static void build_selector(struct siblings s, struct draft_workload *w, struct arena *a)
 {
 	const struct labels_entry *best = labels_ranked(w, a), *installation;
@@ -111,7 +113,7 @@ void selectors_choose(struct draft *d, struct draft_workload *w)
 		return;
 	s = siblings_of(d, w);
 	build_selector(s, w, d->a);
-	/* The workloads of which it still selects every pod share one policy. */
+	/* All workloads of which the selector selects every pod share one policy. */
 	for (struct draft_workload *twin = s.first; twin < s.end; twin++) {
 		if (twin != w && !labels_must_match(w->selector, twin))
 			continue;

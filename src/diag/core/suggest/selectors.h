@@ -5,11 +5,13 @@
 
 #include "diag/core/suggest/draft.h"
 
-/* Sets `selector` and `leader` at the first call. All that it selects get them, too. */
+/* Sets the workload's `selector` and `leader`, unless they are set. Each other workload whose pods
+ * the selector always selects gets the same values. */
 void selectors_choose(struct draft *d, struct draft_workload *w);
-/* Names the other workloads whose pods the selector of this leader may select. */
+/* Warns about the other workloads whose pods the selector of this leader may select. */
 void selectors_warn_of_twins(struct draft *d, struct draft_workload *w);
-/* Does that, and warns if the selector may not last, or may select later workloads. */
+/* Calls selectors_warn_of_twins(). It also warns if the selector may stop matching, or may select
+ * later workloads. */
 void selectors_warn(struct draft *d, struct draft_workload *w);
 /* Warns if a new policy with this selector may isolate pods that are not isolated now. */
 void selectors_warn_of_isolation(struct draft *d, struct draft_workload *w,

@@ -32,7 +32,8 @@ struct suggest_cluster {
 	/* The addresses of NodeLocal DNSCache. Its queries are untracked, so no record has them. */
 	const struct ip *dns_cache;
 	size_t n_dns_cache;
-	/* The flag --internet: egress to a public address allows all of them on that port. */
+	/* With the flag --internet, egress to one public address allows all public addresses on
+	 * that port. */
 	bool allows_internet;
 };
 

@@ -51,8 +51,9 @@ const char *templates_merge_labels(const char *kept, const char *other, struct a
 	return strcmp(merged, kept) == 0 ? kept : arena_strdup(a, merged);
 }
 
-/* Keeps the mark of each label that has varied in the history, because a release or a failover may
- * change it again. A label that names the application has only been added or corrected. */
+/* Returns the current labels, in which each label that varied in the history is marked as varying,
+ * because a release or a failover may change it again. A label that names the application is not
+ * marked: it has only been added or corrected. */
 static const char *with_recorded_marks(const char *current, const char *recorded, struct arena *a)
 {
 	char marked[MERGED_SIZE] = "";
@@ -94,7 +95,8 @@ static struct templates_entry *entry_of(const struct templates *t, const struct 
 	return map_find(&t->by_id, &(uint64_t){flow_id_of_workload(w)});
 }
 
-/* Returns the workload of a pod: its app, if the history has only that. */
+/* Returns the workload of a pod. If the history has only the pod's app (apps_of()), it returns that
+ * app. */
 static struct workload workload_of(const struct templates *t, const struct flow_pod *pod,
 				   struct arena *a)
 {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_SUGGEST_TEMPLATES_H
 #define DIAG_CORE_SUGGEST_TEMPLATES_H
-/* What the Pod list says about workloads. The newest pod of each stands for its template, and so
- * for its next pods. Call templates_begin(), templates_put() for each Pod, and templates_end(). */
+/* Collects the labels, ports and age of workloads from the Pod list. The newest pod of a workload
+ * stands for its pod template, and so for its future pods. Call templates_begin(), templates_put()
+ * for each Pod, and templates_end(). */
 
 #include "core/flows/workloads.h"
 #include "diag/model/pod_ports.h"
@@ -23,11 +24,11 @@ struct templates_host_workload {
 	uint64_t id;		       /* flow_id_of_workload() */
 	const char *name;	       /* "ops/ingress" */
 	struct ip ip;		       /* of one of its pods, and so of a node */
-	bool is_daemon_set, is_spread; /* its pods run on several nodes */
+	bool is_daemon_set, is_spread; /* is_spread: its pods run on several nodes */
 };
 
-/* Set the first three members. It keeps the workloads of `namespaces` and of the history, and
- * CronJobs. The canary is no workload. */
+/* The collected workloads: those of `namespaces`, those of the history, and all CronJobs. The
+ * canary does not count as a workload. The caller sets the first three members. */
 struct templates {
 	struct arena *a;
 	const char *namespaces;	      /* a line for each */

@@ -9,21 +9,23 @@
  * non-isolated. */
 struct judge_reason verdicts_judge(struct draft *d, const struct flow_record *r,
 				   enum netpol_direction at);
-/* Returns whether NetworkPolicies deny it, and one more rule would allow it. */
+/* Returns whether NetworkPolicies deny the connection, and one more rule would allow it. */
 bool verdicts_lacks_rule(const struct judge_reason *r);
-/* Returns whether it is a Deny of a ClusterNetworkPolicy. An audited one of the tier Baseline does
- * not count: namespaces are expected to override it with NetworkPolicies before it is enforced. */
+/* Returns whether the reason is a Deny of a ClusterNetworkPolicy. An audited Deny of the tier
+ * Baseline does not count: namespaces are expected to override it with NetworkPolicies before it is
+ * enforced. */
 bool verdicts_is_cluster_deny(const struct judge_reason *r);
 /* Returns whether a policy of either kind denies the record, at either end. */
 bool verdicts_deny(struct draft *d, const struct flow_record *r);
-/* Returns whether both ends allow the record, one in the namespace by a rule with peers and
- * ports. */
+/* Returns whether both ends allow the record, and an end in the namespace does so by a rule that
+ * has both peers and ports. */
 bool verdicts_has_rule(struct draft *d, const struct flow_record *r);
 
 /* Returns whether this end was in a namespace that no longer exists. A rule for it would admit
  * whoever creates that namespace next. */
 bool verdicts_is_deleted(const struct store *s, const struct flow_end *e);
-/* Removes the records with such an end, so that `policy try` misses no rule for them. */
+/* Removes the records with such an end, so that `policy try` does not report a missing rule for
+ * them. */
 void verdicts_drop_deleted(const struct store *s, struct flow_history *h);
 
 #endif
