@@ -95,7 +95,7 @@ enum answer_exit answer_words(char *const words[], struct buffer *out, struct bu
 		buffer_add_text(out, usage);
 		return ANSWER_EXPLAINED;
 	}
-	/* A text may begin with a dash, but then it has blanks. */
+	/* Refuse an unknown flag. A message may begin with a dash, too, but then it has spaces. */
 	if (!first[strspn(first, " \t\n")] || (first[0] == '-' && !strpbrk(first, " \t\n"))) {
 		buffer_printf(errors,
 			      "loden explain: not a text: \"%s\"\nSee: loden explain --help\n",

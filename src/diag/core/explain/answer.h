@@ -11,7 +11,7 @@ enum answer_exit {
 	ANSWER_USAGE,
 };
 
-/* Returns the number of bytes that it has read; 0 = the log has ended. */
+/* Reads the next part of a log. Returns the number of bytes, or 0 at the end. */
 typedef size_t answer_read_fn(void *arg, char *buf, size_t size_bytes);
 
 /* Explains each known message of a log once. */

@@ -5,11 +5,11 @@
 
 #include "base/encoding.h"
 
-/* The longest part of a line that is looked at at once, and what of it is looked at again together
- * with the next part. */
+/* A long line is searched in parts of PART_SIZE bytes. The last AGAIN_SIZE bytes of a part are
+ * searched again with the next part. */
 #define PART_SIZE  (64u << 10)
 #define AGAIN_SIZE (4u << 10)
-/* Texts are found by their first letters. */
+/* The known texts are indexed by their first KEY_SIZE letters. */
 #define KEY_SIZE   6
 #define N_KEYS	   4096
 #define ANYTHING   " ... "
@@ -30,7 +30,7 @@ struct known {
 	struct known *next; /* with the same key */
 	struct explain_found *found;
 	size_t last_line;
-	size_t incomplete; /* the last look in which only its beginning was there */
+	size_t incomplete; /* the number of the last search that found only its beginning */
 };
 
 struct explain_index {
@@ -46,7 +46,7 @@ struct explain_index {
 
 /* ---- reducing text to what counts ---- */
 
-/* Length of a sequence that changes a terminal's colour. 0 = there is none. */
+/* Returns the length of the terminal colour sequence at `s`, or 0 if there is none. */
 static size_t colour_len(const char *s, size_t n)
 {
 	size_t i = 2;
@@ -65,8 +65,9 @@ static char fold(unsigned char c)
 	return (char)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
 }
 
-/* Writes the letters of `s` that count, and a terminator. Logs quote texts several times, so that
- * any number of backslashes is in front of a quote or of the n of a line break. */
+/* Copies `s` in lower case without spaces, quotes, backslashes and colours, and adds a NUL. Logs
+ * quote a text several times, so any number of backslashes may precede a quote, or the n of a line
+ * break. */
 static size_t squeeze(const char *s, size_t n, char *ret_text, uint32_t *ret_at)
 {
 	size_t len = 0;
@@ -169,8 +170,9 @@ void explain_begin(struct explain *e, bool paste, struct arena *a)
 
 /* ---- finding texts ---- */
 
-/* If the rest of a text does not follow once, it does not follow further on either. Without this, a
- * line that repeats the beginning would take very long. */
+/* Returns whether the known text begins at `text`. If its later pieces are missing once, they are
+ * missing further on, too, so the result is remembered. Otherwise a line that repeats the beginning
+ * would take very long. */
 static bool is_at(struct known *k, const char *text, size_t look)
 {
 	if (k->incomplete == look || !text_begins(text, k->pieces[0]))
@@ -209,7 +211,8 @@ static struct known *find(const struct explain_index *x, size_t n, size_t *ret_a
 	return best;
 }
 
-/* Length of the character at x->line[i]; 1 if it is none. Can it be shown as it is? */
+/* Returns the length of the UTF-8 character at x->line[i], or 1 if it is invalid. *ret_plain is set
+ * if it can be printed unchanged. */
 static size_t character(const struct explain_index *x, size_t i, bool *ret_plain)
 {
 	char c[5] = "";
@@ -219,8 +222,8 @@ static size_t character(const struct explain_index *x, size_t i, bool *ret_plain
 	return MAX(encoding_utf8_len((unsigned char *)c, strlen(c)), (size_t)1);
 }
 
-/* The part of the line in which the text is. What is not plain text becomes a question mark: it
- * could change the terminal. */
+/* Copies the part of the line around the match. Each character that is not plain text becomes a
+ * question mark, because it could control the terminal. */
 static void cut_out(const struct explain_index *x, size_t at, char ret_line[EXPLAIN_LINE_SIZE])
 {
 	struct text t = {.buf = ret_line, .size_bytes = EXPLAIN_LINE_SIZE - strlen("...")};
@@ -313,7 +316,7 @@ void explain_end(struct explain *e)
 
 /* ---- texts that are close ---- */
 
-#define RARE 2 /* texts that have the word */
+#define RARE 2 /* a word is rare if at most this many texts have it */
 
 static size_t texts_with(const struct explain_index *x, const char *word)
 {

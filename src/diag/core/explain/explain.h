@@ -21,25 +21,27 @@
 #include "diag/core/explain/target.h"
 #include "model/faults/fault.h"
 
-/* Where several rows know a line, the least vague one wins, then the one with the longest text. */
+/* If several rows match a line, the least vague row is chosen, and then the row with the longest
+ * text. */
 enum explain_vague {
 	EXPLAIN_EXACT,
 	EXPLAIN_GENERAL, /* may have any cause: "connection refused" */
-	EXPLAIN_WRAPPER, /* only says that something failed; the cause stands behind it */
+	EXPLAIN_WRAPPER, /* it only reports that something failed, and the cause follows it */
 };
 
 struct explain_row {
-	/* What the program prints, a text a line. " ... " stands for anything. Case, blanks, quotes
-	 * and backslashes do not count. */
+	/* The messages that the program prints, one on each line. " ... " matches anything. Case,
+	 * spaces, quotes and backslashes are ignored. */
 	const char *texts;
-	/* The fault that it shows, if the catalogue has it. Its meaning and fix then stand in for
-	 * a `means` or `next` that is NULL. */
+	/* The fault that the message shows, if the catalogue has it. If `means` or `next` is NULL,
+	 * the fault's meaning or fix is used instead. */
 	enum fault fault;
 	const char *means; /* whole sentences */
-	/* A line each, the likeliest first, and how to recognise it; or NULL. A line that begins
-	 * with {IPv6} is left out if the target is an IPv4 address. */
+	/* The usual causes and how to recognise them, one on each line and the likeliest first; or
+	 * NULL. A line that begins with {IPv6} is left out if the target is an IPv4 address. */
 	const char *causes;
-	/* Commands, a line each; # explains. A line that ends in {target} needs one. */
+	/* The commands to run next, one on each line; "#" begins a comment. A line that ends in
+	 * {target} is left out if the message names no target. */
 	const char *next;
 	enum explain_vague vague;
 };
@@ -53,7 +55,7 @@ struct explain_group {
 #define EXPLAIN_GROUPS 9
 extern const struct explain_group *const explain_groups[EXPLAIN_GROUPS];
 
-/* A file each. */
+/* Each group is defined in a file of its own. */
 extern const struct explain_group explain_kubelet, explain_runtime, explain_cni, explain_flannel,
 	explain_proxy, explain_kernel, explain_kubectl, explain_dns, explain_loden;
 
@@ -62,10 +64,10 @@ extern const struct explain_group explain_kubelet, explain_runtime, explain_cni,
 
 struct explain_found {
 	const struct explain_row *row;
-	const char *text;	      /* the one of row->texts that was there */
-	char line[EXPLAIN_LINE_SIZE]; /* where it was, without control characters */
-	size_t n;		      /* lines in which it was */
-	struct target target;	      /* of the first of them */
+	const char *text;	      /* the line of row->texts that matched */
+	char line[EXPLAIN_LINE_SIZE]; /* the first matching line, without control characters */
+	size_t n;		      /* the number of matching lines */
+	struct target target;	      /* from the first matching line */
 };
 
 struct explain {
@@ -74,17 +76,21 @@ struct explain {
 	struct explain_index *index;
 };
 
-/* `paste`: all is one text, and line breaks were made by a terminal or a web page. */
+/* Begins a search. With `paste`, the whole input is one message, whose line breaks come from a
+ * terminal or a web page. */
 void explain_begin(struct explain *e, bool paste, struct arena *a);
-/* Takes anything, in parts of any size. Memory does not grow with it. */
+/* Searches the next part of the input, which may have any bytes and any size. Memory use does not
+ * grow with the input. */
 void explain_feed(struct explain *e, const char *bytes, size_t n);
 void explain_end(struct explain *e);
 
-/* Up to `max` rows that share a rare word with `paste`. */
+/* Finds up to `max` known messages that share a rare word with `paste`, and returns their
+ * number. */
 size_t explain_close(const char *paste, const char **ret_texts, size_t max, struct arena *a);
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a);
-/* Explains the id that `paste` is, or each that it has in brackets. Returns false if none. */
+/* Explains `paste` if it is an id, or else each id that it has in brackets. Returns false if it has
+ * no id. */
 bool explain_ids(const char *paste, struct buffer *out, struct arena *a);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_EXPLAIN_IDS_H
 #define DIAG_CORE_EXPLAIN_IDS_H
-/* Presents the catalogue of faults (model/faults/fault.h) to readers who have no node at hand. */
+/* Presents the catalogue of faults (model/faults/fault.h) without facts from a node. */
 
 #include "base/arena.h"
 #include "base/buffer.h"

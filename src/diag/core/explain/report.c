@@ -54,7 +54,7 @@ static void add_meaning(struct text *t, enum fault f, struct arena *a)
 		text_add(t, LABEL "%s\n", "effect", ids_sentence(f, fault_effect(f), a));
 }
 
-/* `id` alone, or in brackets anywhere. */
+/* Returns whether `paste` is only the id, or has the id in brackets. */
 static bool has_id(const char *paste, const char *id, struct arena *a)
 {
 	static const char blanks[] = " \t\n";

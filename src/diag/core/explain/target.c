@@ -7,11 +7,11 @@
 
 #define DNS_PORT 53
 
-/* The surest first. */
+/* The words that precede a destination in error messages, the most reliable first. */
 static const struct mark {
 	const char *before;
 	const char *port; /* what is between address and port; NULL = no port follows */
-	bool udp;	  /* it may be UDP, of which `loden why` speaks only DNS */
+	bool udp;	  /* it may be UDP, where `loden why` can probe only DNS */
 } marks[] = {
 	{"dialtcp", ":"},	    /* Go */
 	{"dialudp", ":", true},	    /* Go */
@@ -23,12 +23,12 @@ static const struct mark {
 	{"connecttohost", "port"},  /* ssh */
 	{"remotehost(", NULL},	    /* busybox */
 	{"errorto", "#", true},	    /* dig */
-	{"gethttp://", ":"},	    /* Go, when the request's own time is over */
+	{"gethttp://", ":"},	    /* Go, when the request times out */
 	{"gethttps://", ":"},	    /* the same */
 	{"posthttps://", ":"},	    /* the same */
 };
 
-/* Moves `at` behind an IPv4 address, or an IPv6 address in brackets. */
+/* Parses an IPv4 address, or an IPv6 address in brackets, and moves `at` past it. */
 static bool take_ip(const char **at, struct ip *ret)
 {
 	const bool v6 = **at == '[';

@@ -8,12 +8,14 @@
 #define TARGET_SIZE (IP_STRLEN + sizeof("'[]:65535/udp'"))
 
 struct target {
-	struct ip ip;		/* unset = the line names none */
-	char word[TARGET_SIZE]; /* for `loden why`, in a shell; "" = none, or this machine itself */
+	struct ip ip; /* unset = the line names none */
+	/* The address as a shell word for `loden why`. It is "" if there is none, or for
+	 * loopback. */
+	char word[TARGET_SIZE];
 };
 
-/* `line` has no blanks, quotes or capitals. An address counts only where the words in front of it
- * say that it is the destination. */
+/* Returns the destination that the line names. `line` must have no spaces, quotes or capitals. An
+ * address counts only if the words before it show that it is the destination. */
 struct target target_find(const char *line);
 
 #endif
