@@ -54,7 +54,7 @@ static void excuse_group(struct group g, struct arena *a)
 }
 
 /* Skips a denial check if the check of the allowed port of the same pod was skipped. Without that
- * one, a timeout proves no denial. */
+ * check, a timeout proves no denial. */
 static void skip_if_allowed_is_skipped(const struct conntest *test, struct conntest_check *denial)
 {
 	for (const struct conntest_check *c = test->checks; c < denial; c++) {

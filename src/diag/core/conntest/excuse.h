@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_CONNTEST_EXCUSE_H
 #define DIAG_CORE_CONNTEST_EXCUSE_H
-/* What a ClusterNetworkPolicy decides is no fault of the network. */
+/* Excuses failures that a ClusterNetworkPolicy causes, because they are no fault of the network. */
 
 #include "base/arena.h"
 #include "diag/model/conntest.h"

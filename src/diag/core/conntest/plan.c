@@ -75,8 +75,8 @@ static const struct conntest_item *agent_on(const struct planning *p, const char
 
 /* ---- the nodes ---- */
 
-/* Chooses nodes that are evenly spread over the list, and other ones in each run. A control-plane
- * node is among them, because it often has another firewall. */
+/* Chooses nodes that are evenly spread over the list, and different ones in each run. It includes a
+ * control plane node, because such a node often has a different firewall. */
 static void choose_nodes(struct planning *p)
 {
 	const char **usable = arena_array(p->a, const char *, p->in->n_nodes);
@@ -119,7 +119,7 @@ static void read_agents(struct planning *p)
 	p->has_family[IPV4] |= !p->has_family[IPV6];
 }
 
-/* ---- can a check run? Each function returns false, and says why, if it cannot. ---- */
+/* ---- whether a check can run: if not, each function sets the reason and returns false ---- */
 
 static bool cannot_run(struct conntest_check *c, enum conntest_result result, const char *reason)
 {
@@ -213,7 +213,7 @@ static bool find_destination(struct planning *p, enum via via, size_t to, struct
 /* ---- results ---- */
 
 /* Sets the cause for a connection that has succeeded although it should be denied. `why` can only
- * tell whether the tier Admin accepts it. */
+ * find out whether the tier Admin accepts it. */
 static void explain_open_port(struct planning *p, struct conntest_check *c)
 {
 	const struct conntest_item *agent = agent_on(p, c->to);

@@ -9,7 +9,7 @@
 static const char *const labels[CONNTEST__COUNT] = {"skipped", "ok", "UNKNOWN", "BROKEN"};
 static const char *const families[IPV__COUNT + 1] = {"IPv4", "IPv6", ""};
 
-/* Returns the first check of the next row. */
+/* Writes the row for one kind of check, and returns the first check of the next kind. */
 static const struct conntest_check *add_row(const struct conntest_check *first,
 					    const struct conntest_check *end, struct text *t)
 {
@@ -60,7 +60,8 @@ static void add_headline(const struct conntest_check *c, struct text *t)
 			 *cause->headline ? cause->headline : "`why` finds no fault on this path");
 }
 
-/* Marks the checks that it covers as done. */
+/* Writes the reason of one check, and lists the checks with the same reason. It marks them in
+ * `done`. */
 static void add_reason(const struct conntest *test, size_t first, bool *done, struct text *t)
 {
 	const struct conntest_check *head = &test->checks[first];

@@ -6,7 +6,8 @@
 #include "base/text.h"
 #include "diag/model/conntest.h"
 
-/* A row for each kind of check, then each cause or reason once, with the checks that it affects. */
+/* Writes a row for each kind of check. Then it writes each cause or reason once, with the checks
+ * that it affects. */
 void conntest_report(const struct conntest *test, struct arena *a, struct text *t);
 
 #endif
