@@ -7,7 +7,7 @@
 #include "agent/options/opts.h"
 
 int doctor_main(int argc, char *argv[]);
-/* Prints what --all and --facts print, of the same facts. */
+/* Prints the output of both --all and --facts, from one collection of facts. */
 void doctor_bundle(const struct opts *o);
 
 #endif

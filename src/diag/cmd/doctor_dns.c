@@ -71,7 +71,7 @@ static void add_denials(const char *facts, const struct ip *server, bool has_api
 	for (struct fact f; facts_next(&facts, INSIDE, &f);) {
 		const char *client = f.name + strlen(INSIDE);
 
-		/* Loden drops what it denies. Other programs may reject it. */
+		/* Loden drops denied packets, so it causes no refusal. Other programs may. */
 		if (fact_has(&f, "rcode") || (is_enforced && fact_has(&f, "refused")))
 			continue;
 		if (!is_loaded && is_enforced)

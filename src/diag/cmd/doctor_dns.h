@@ -11,7 +11,7 @@
 #include "agent/options/opts.h"
 #include "base/arena.h"
 
-/* Returns the facts with these additions. It asks nothing if all lookups have succeeded. */
+/* Returns the facts with these additions. It sends no request if all lookups have succeeded. */
 const char *doctor_dns_explain(const char *facts, const struct opts *o, struct arena *a);
 
 #endif

@@ -42,7 +42,7 @@ const char *edit_splice(const struct edit *e, const char *at, size_t n, const ch
 
 /* ---- the check ---- */
 
-/* Returns the exit code. The program's complaints go to the user. */
+/* Runs the check on `path`, and returns its exit code. Its error messages go to the user. */
 static int run_check(const struct edit *e, const char *path)
 {
 	const int status =
@@ -56,7 +56,8 @@ static bool write_text(int fd, const char *text)
 	return dprintf(fd, "%s", text) == (int)strlen(text);
 }
 
-/* The copy is beside the file, because a file can name others by relative paths. */
+/* Writes the changed text to a temporary copy, and checks that. The copy is in the file's
+ * directory, because a file can refer to others by relative paths. */
 static int check_copy(struct edit *e, const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -79,7 +80,7 @@ static int check_copy(struct edit *e, const char *path)
 
 /* ---- the file ---- */
 
-/* Access lists, and the label of SELinux. */
+/* Copies the extended attributes, which include ACLs and the SELinux label. */
 static int copy_attributes(const char *path, int fd)
 {
 	static char names[1 << 16], value[1 << 16]; /* the kernel's limits */
@@ -99,7 +100,7 @@ static int overwrite(const char *path, const char *text, struct err *err)
 	_cleanup_(file_close) int fd = open(path, O_WRONLY | O_CLOEXEC);
 	const off_t n = (off_t)strlen(text);
 
-	/* A full disk must not leave half a file. */
+	/* Reserve the space first, so that a full disk does not leave half a file. */
 	if (fd < 0 || (fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, n) < 0 && errno == ENOSPC))
 		return file_fail(err, "write", path);
 	if (!write_text(fd, text) || ftruncate(fd, n) < 0 || fsync(fd) < 0)
@@ -107,7 +108,8 @@ static int overwrite(const char *path, const char *text, struct err *err)
 	return 0;
 }
 
-/* `path` is no symbolic link. A file that has several names or is mounted keeps its inode. */
+/* Replaces the file's content. `path` must not be a symbolic link. A file that has several hard
+ * links or is a mount point is overwritten in place, so that it keeps its inode. */
 static int replace(const char *path, const char *text, struct err *err)
 {
 	struct file_new f;
@@ -131,7 +133,8 @@ static int replace(const char *path, const char *text, struct err *err)
 	return r == -EBUSY ? overwrite(path, text, err) : r;
 }
 
-/* k3s, k0s and Ansible say so at the top. They would write the file again. */
+/* Returns whether the first lines say that a program generates the file, as those of k3s, k0s and
+ * Ansible do. That program would overwrite the change. */
 static bool is_generated(const char *text)
 {
 	char top[200];

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_EDIT_H
 #define DIAG_CMD_EDIT_H
-/* `loden edit FILE CHANGE [WORD]…`: how a remedy changes a file of another program.
+/* `loden edit FILE CHANGE [WORD]…`, with which a fix changes a file of another program.
  *
- * The change is made in a copy. The file's own program checks the copy, and only then it replaces
- * the file. If the change is not certain, the file stays, and the message says what to change.
- */
+ * The change is made in a copy. The copy replaces the file only after the file's own program has
+ * checked it. If the change is not certain to be right, the file stays as it is, and a message says
+ * what to change. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -16,18 +16,18 @@ int edit_main(int argc, char *argv[]);
 
 struct edit {
 	struct arena *a;
-	const char *text; /* of the file; a change replaces it, unless all is as wanted */
-	char **words;	  /* behind the name of the change */
+	const char *text; /* the file's content; a change replaces it unless it is already right */
+	char **words;	  /* the arguments after the name of the change */
 	/* Set by the change: */
-	const char *wish;  /* the change for people: "add … to …" */
+	const char *wish;  /* describes the change to the user: "add … to …" */
 	const char *check; /* a shell command that checks the file "$1"; NULL = there is none */
 	struct err err;
 };
 
-/* 0, or -EINVAL: `err` says why the change is not safe. */
+/* Makes a change. Returns 0, or -EINVAL with the reason in `err` if the change is not safe. */
 typedef int edit_fn(struct edit *e);
 
-/* The text, with `with` in place of the `n` bytes at `at`. */
+/* Returns the text with `with` in place of the `n` bytes at `at`. */
 const char *edit_splice(const struct edit *e, const char *at, size_t n, const char *with);
 
 /* edit_rules.c */

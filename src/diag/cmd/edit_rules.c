@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes of files with firewall rules, and of files with a setting on each line. */
+/* The changes of `loden edit` for files with firewall rules, and for files with a setting on each
+ * line. */
 #include <errno.h>
 #include <regex.h>
 #include <stdio.h>
@@ -20,8 +21,9 @@ struct statement {
 	char words[4][256];   /* the first ones */
 };
 
-/* Begin with `end` at the text. The end of a block is a statement, too: "}". Elements of a set
- * count as statements in a block. */
+/* Advances to the next statement, and returns false at the end of the text. Before the first call,
+ * set `end` to the start of the text. The "}" that ends a block is a statement, too. Elements of a
+ * set count as statements in a block. */
 static bool next_statement(struct statement *s)
 {
 	const char *c = s->end;
@@ -53,7 +55,7 @@ static bool is(const struct statement *s, int i, const char *word)
 	return strcmp(s->words[i], word) == 0;
 }
 
-/* "FAMILY NAME" if the statement opens a table; else NULL. */
+/* Returns "FAMILY NAME" if the statement opens a table, or else NULL. */
 static const char *table_of(struct edit *e, const struct statement *s)
 {
 	const int i = is(s, 0, "add");
@@ -118,7 +120,8 @@ int edit_nft_rule(struct edit *e)
 	return 0;
 }
 
-/* A table is declared before it is deleted, because at boot it does not exist. */
+/* Replaces "flush ruleset" by commands that delete only the file's own tables. Each table is
+ * declared before it is deleted, because at boot it does not exist. */
 int edit_nft_own_tables(struct edit *e)
 {
 	struct statement s = {.end = e->text}, flush = {0};
@@ -165,7 +168,7 @@ static bool is_line(const char *line, const char *text)
 	return text_begins(line, text) && strchr(" \t\r\n", line[strlen(text)]);
 }
 
-/* What iptables-save writes: "*TABLE", chains, rules, "COMMIT". */
+/* Inserts a rule into a file in the format of iptables-save: "*TABLE", chains, rules, "COMMIT". */
 int edit_iptables_rule(struct edit *e)
 {
 	const char *table = arena_printf(e->a, "*%s", e->words[1]), *line = e->text;
@@ -187,8 +190,8 @@ int edit_iptables_rule(struct edit *e)
 	return 0;
 }
 
-/* For sysctl.d and modprobe.d. They have no program that checks them, but a comment is always
- * right there. */
+/* Comments out the matching lines of a file in sysctl.d or modprobe.d. No program checks these
+ * files, but a comment is always valid in them. */
 int edit_comment_out(struct edit *e)
 {
 	struct text new = {.size_bytes = 3 * strlen(e->text) + 4};

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes of the configuration of containerd, CRI-O and kubelet.
+/* The changes of `loden edit` for the configuration of containerd, CRI-O and kubelet.
  *
- * Comments and layout stay, so the text is changed where the setting seems to be. Then the result
- * is read: it counts only if it has the wanted values, and all others as before. */
+ * To keep comments and layout, a change edits the text where the setting seems to be. Then it
+ * parses the result, and accepts it only if it has the wanted values, and all other values are
+ * unchanged. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +48,8 @@ static int read_values(struct edit *e, const char *text, struct values *ret)
 	return toml_read(text, strlen(text), on_value, ret, &e->err);
 }
 
-/* The first value whose path ends so, and that has this text (NULL: any); NULL = there is none. */
+/* Returns the first value whose path is `end`, or ends with it if `end` begins with "/". Unless
+ * `text` is NULL, the value must equal it. Returns NULL if there is none. */
 static const struct value *find(const struct values *all, const char *end, const char *text)
 {
 	for (size_t i = 0; i < all->n; i++) {
@@ -61,7 +63,8 @@ static const struct value *find(const struct values *all, const char *end, const
 	return NULL;
 }
 
-/* Has `text` the values of `old`, but `new` in place of `v`? `new` NULL: without `v`. */
+/* Returns whether `text` has the same values as `old`, except for `new` in place of `v`. If `new`
+ * is NULL, `v` must be absent. */
 static bool differs_only(struct edit *e, const char *text, const struct values *old,
 			 const struct value *v, const char *new)
 {
@@ -81,7 +84,7 @@ static bool differs_only(struct edit *e, const char *text, const struct values *
 	return true;
 }
 
-/* The text without the item of an array whose `n` bytes are at `at`, between quotes. */
+/* Returns the text without one item of an array. `at` and `n` give the item without its quotes. */
 static const char *without_item(const struct edit *e, const char *at, size_t n)
 {
 	const char *from = at - 1, *end = at + n + 1, *comma = end + strspn(end, " \t\r\n");
@@ -91,7 +94,7 @@ static const char *without_item(const struct edit *e, const char *at, size_t n)
 	return edit_splice(e, from, (size_t)(end - from), "");
 }
 
-/* `new` NULL removes the value from its array. */
+/* Replaces the value `v` by `new`. If `new` is NULL, it removes the value from its array. */
 static int change(struct edit *e, const struct values *all, const struct value *v, const char *new)
 {
 	const char *key = strrchr(v->path, '/'), *at = strstr(e->text, key ? key + 1 : v->path);
@@ -140,7 +143,8 @@ static bool has_below(const struct values *all, const char *part)
 	return false;
 }
 
-/* In containerd 1, a table for runc replaces the default, so it needs its type. */
+/* Adds SystemdCgroup = true to the options of runc. In containerd 1, a table for runc replaces the
+ * default one, so a new table also needs runtime_type. */
 static int add_systemd_cgroup(struct edit *e, const struct values *all)
 {
 	const struct value *version = find(all, "version", NULL);
@@ -227,7 +231,8 @@ static int append_to_array(struct edit *e, const struct values *all, const struc
 	return err_set(&e->err, -EINVAL, "it has %s in an unusual form", TEXT_VALUE(v->path));
 }
 
-/* `keys` end with NULL. */
+/* Sets the directory in the first of `keys` that the file has, or appends it if that key is a list.
+ * `keys` ends with NULL. */
 static int set_dir(struct edit *e, const char *const *keys)
 {
 	const struct value *v = NULL;
@@ -277,7 +282,7 @@ static json_t *read_yaml(struct edit *e, const char *text)
 	return NULL;
 }
 
-/* Puts the line in the place of that with this key, or at the end. */
+/* Returns the text with `line` in place of the line that has this key, or else at the end. */
 static const char *with_line(struct edit *e, const char *key, const char *line)
 {
 	const char *newline = strstr(e->text, "\r\n") ? "\r\n" : "\n", *at = e->text;

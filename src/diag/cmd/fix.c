@@ -37,7 +37,8 @@ static bool has_command(const char *remedy)
 
 /* ---- running a remedy ---- */
 
-/* `loden` means this program: a node whose agent is a pod has none in its PATH. */
+/* Runs one line of a fix in a shell. There, `loden` runs this program, because a node whose agent
+ * is a pod has no `loden` in its PATH. */
 static bool run_line(const char *line, size_t n)
 {
 	char *script;
@@ -82,7 +83,7 @@ static bool run(const struct finding *f, bool yes)
 	return has_command(f->remedy);
 }
 
-/* ---- looking again ---- */
+/* ---- checking again ---- */
 
 struct node {
 	struct findings now;
@@ -99,7 +100,8 @@ static const struct finding *find(const struct node *node, const char *id)
 	return NULL;
 }
 
-/* Looks until the finding is gone, or has another remedy: services reload in the background. */
+/* Repeats the checks until the finding is gone or has another fix, and returns whether that
+ * happened. It tries several times, because services reload in the background. */
 static bool has_changed(struct node *node, const struct finding *was)
 {
 	for (int i = 0; i < N_LOOKS; i++) {
@@ -139,8 +141,8 @@ static bool is_gone(const struct node *node, const char *id)
 	return true;
 }
 
-/* An earlier remedy may have fixed it already. And a finding may need several remedies, such as
- * one for each chain that drops a packet. */
+/* Fixes one finding, and returns whether it is gone. An earlier fix may have removed it already. It
+ * may also need several fixes, such as one for each chain that drops a packet. */
 static bool fix_one(struct node *node, const char *id)
 {
 	const struct finding *f;
@@ -185,7 +187,7 @@ static void add_flags(const struct findings *all, struct text *ret)
 	text_add(ret, "--fix --yes%s%s", words.len ? " --allow=" : "", buf);
 }
 
-/* Returns how many faults there are that this module cannot fix. */
+/* Prints the faults that this module cannot fix, and returns their number. */
 static size_t print_rest(const struct findings *all)
 {
 	size_t n = 0;

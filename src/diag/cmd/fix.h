@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_FIX_H
 #define DIAG_CMD_FIX_H
-/* `loden doctor --fix`: runs the remedies of findings (diag/core/doctor/check.h says which ones may
- * be run). They write only files whose names contain "loden", and change others with `loden
+/* `loden doctor --fix`: runs the fixes of findings. diag/core/doctor/check.h defines which fixes
+ * may run. They write only files whose names contain "loden", and change other files with `loden
  * edit`. */
 
 #include "base/text.h"
 #include "model/health/finding.h"
 
-/* Looks at the node again. Earlier findings stay valid. */
+/* Runs doctor's checks again. The memory of earlier findings stays valid. */
 typedef void fix_check_fn(void *arg, struct findings *ret);
 
-/* Has it a remedy that this module may run, if need be with --allow? */
+/* Returns whether the finding has a fix that this module may run, possibly only with --allow. */
 bool fix_is_possible(const struct finding *f);
-/* Prints what would be run. `allowed`: words of --allow, with commas between them. `ret_flags` gets
- * the flags that run all of it; nothing if there is nothing to run. */
+/* Prints the fixes that would run. `allowed` is the comma-separated value of --allow. `ret_flags`
+ * gets the flags that run all fixes, and stays empty if there are none. */
 void fix_preview(const struct findings *all, const char *allowed, struct text *ret_flags);
-/* Runs it. False: a finding that has such a remedy is still there, or none has one although there
- * is a fault. `ret_flags` gets the flags for what was not allowed. */
+/* Runs the allowed fixes. Returns false if a finding with an automatic fix remains, or if there is
+ * a fault and no finding has such a fix. `ret_flags` gets the flags for the fixes that were not
+ * allowed. */
 bool fix_run(const struct findings *all, const char *allowed, fix_check_fn *again, void *arg,
 	     struct text *ret_flags);
-/* Deletes the files of remedies, and prints their names: for `loden uninstall`. */
+/* Deletes the files that fixes have written, and prints their names. `loden uninstall` calls it. */
 void fix_remove_files(void);
 
 #endif

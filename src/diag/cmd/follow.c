@@ -283,8 +283,8 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 
 /* ---- between two addresses ---- */
 
-/* Traces from a pod whose address is not Loden's. It can have a path of its own, as with
- * macvlan. */
+/* Traces from a pod whose address Loden did not assign. Such a pod can have a path of its own, as
+ * with macvlan. */
 static int follow_stranger(struct path path, struct why *misplaced, struct follow *r)
 {
 	_cleanup_(pod_netns_close) struct pod_netns pod = {.fd = -1};
@@ -330,7 +330,7 @@ static int follow_on_server(const struct path *path, struct follow *r)
 		return 0;
 	if (path->port && ip_is_set(&local.from))
 		trace(&local, r, &of_local);
-	/* The user may come from the client's node, so that is not the advice. */
+	/* Do not advise running on the client's node: the user may have just done that. */
 	elsewhere.remedy = arena_printf(&r->arena,
 					"kubectl loden why %s %s\n"
 					"# or capture here while the client connects:\n"
@@ -391,8 +391,8 @@ static const char *twin_of(const struct names_end *e, const struct ip *ip)
 	return strcmp(names_own_node(), e->kube_ref.name) != 0 ? e->kube_ref.name : NULL;
 }
 
-/* Returns the source address. If the client is this node, given by name, the kernel may choose
- * it. */
+/* Returns the source address. If the client is this node and was given by name, the kernel may
+ * choose the address. */
 static struct ip choose_source(const struct names_end ends[2], const struct path *path,
 			       struct follow *r)
 {
@@ -458,7 +458,7 @@ static bool is_dual(const struct names_end *e)
 	       ip_is_set(&e->object.ip[IPV6]);
 }
 
-/* ---- other paths that programs need: each function changes the ends, and returns why ---- */
+/* ---- other paths that programs need: each function changes the ends, and returns a reason ---- */
 
 /* Switches to the InternalIP, which a node's clients use, or to IPv6, which programs prefer. */
 static const char *to_other_address(struct names_end ends[2], struct follow *r)

@@ -13,8 +13,8 @@
 #include "wire/kube/netpol_cluster.h"
 
 #define PLUGIN_MS   20	 /* between two checks whether a credential plugin has ended */
-#define PAGES	    1000 /* of a list, at most */
-#define NAME_PAGES  64	 /* the same for names, which are only proposed */
+#define PAGES	    1000 /* the most pages that are read of one list */
+#define NAME_PAGES  64	 /* the same for lists of names, which serve only as suggestions */
 #define TABLE	    "application/json;as=Table;g=meta.k8s.io;v=v1"
 #define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
@@ -70,7 +70,7 @@ static int load(struct kube_ask *a, struct err *err)
 	return kube_access_load(&a->opts, &host, &a->access, err);
 }
 
-/* ---- one question ---- */
+/* ---- one request ---- */
 
 static void end(struct kube_ask *a, int result)
 {
@@ -101,7 +101,7 @@ static void on_done(void *arg, const struct kube_answer *answer)
 		end(a, 0);
 	else if (answer->status.code == 404)
 		end(a, KUBE_ASK_NOTHING);
-	else if (answer->status.code == 403) /* the caller knows what for */
+	else if (answer->status.code == 403) /* the caller writes the message */
 		end(a, -EACCES);
 	else
 		end(a, err_set(a->err, -EIO, "%s", answer->problem));
@@ -266,7 +266,8 @@ int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct 
 	return r;
 }
 
-/* Uses a list with a field selector, because agents may list NetworkPolicies, but not get one. */
+/* Uses a list with a field selector, because the agent's RBAC permissions allow "list" for
+ * NetworkPolicies, but not "get". */
 int kube_ask_policy(struct kube_ask *a, const char *space, const char *name, struct arena *arena,
 		    const char **ret, struct err *err)
 {
@@ -405,7 +406,7 @@ int kube_ask_pods(struct kube_ask *a, const char *space, const char *selector, F
 		    err);
 }
 
-/* ---- life ---- */
+/* ---- creating and freeing ---- */
 
 int kube_ask_new(const struct opts *o, struct kube_ask **ret, struct err *err)
 {

@@ -4,8 +4,7 @@
 /* Single requests to the Kubernetes API, for commands: each waits for its answer.
  *
  * A command logs in as the agent on this node does: with the flags, variables and ServiceAccount of
- * that process. Its own --kubeconfig-file or --kube-api-url wins.
- */
+ * that process. The command's own --kubeconfig-file or --kube-api-url takes precedence. */
 
 #include <stdio.h>
 
@@ -24,18 +23,20 @@ int kube_ask_new(const struct opts *o, struct kube_ask **ret, struct err *err);
 /* Frees the client. It accepts NULL. */
 void kube_ask_free(struct kube_ask *a);
 
-/* Writes the answer into `facts`. */
-#define KUBE_ASK_NOTHING 1 /* there is no such thing */
+/* kube_ask_facts() writes the answer into `facts`. It returns 0, -errno or KUBE_ASK_NOTHING. */
+#define KUBE_ASK_NOTHING 1 /* the object does not exist */
 int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct kube_ref *t,
 		   const char *selector, struct text *facts, struct err *err);
 
-/* Passes on each Node while the list comes, from the server's cache. 0 or -errno. */
+/* kube_ask_nodes() lists the Nodes from the API server's cache, and calls `node` for each as it
+ * arrives. It returns 0 or -errno. */
 typedef void kube_ask_node_fn(void *arg, const struct kube_node *n);
 int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err);
-/* Passes on only the Node with this valid name, if it exists; NULL = all Nodes. */
+/* Calls `node` only for the Node with this name, if it exists. The name must be valid; NULL means
+ * all Nodes. */
 int kube_ask_node(struct kube_ask *a, const char *name, kube_ask_node_fn *node, void *arg,
 		  struct err *err);
-/* Does the same for objects of any kind, in protobuf. */
+/* kube_ask_objects() lists objects of any kind, and passes each to `object` as protobuf. */
 typedef void kube_ask_object_fn(void *arg, struct pb_bytes object);
 int kube_ask_objects(struct kube_ask *a, const char *path, const char *kind,
 		     kube_ask_object_fn *object, void *arg, struct err *err);

@@ -46,7 +46,7 @@ static struct text facts_of(struct names_end *e)
 	return TEXT_MORE(e->facts);
 }
 
-/* After each answer of the API server. */
+/* Parses e->facts into `api` and `object`. Call it after each answer of the API server. */
 static const struct kube_facts *parse(struct names *n, struct names_end *e)
 {
 	e->api = *kube_facts_parse(e->facts, &n->arena);
@@ -67,7 +67,7 @@ static void ask_all(struct names *n, struct names_end *e)
 		const struct kube_ref *t = &e->word.of[i];
 		char name[KUBE_REF_SIZE];
 
-		if (r >= 0 || r == -EACCES) /* else the server is away */
+		if (r >= 0 || r == -EACCES) /* after other errors the server is unreachable */
 			r = kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, t, "", &facts, &err);
 		if (r == KUBE_ASK_NOTHING)
 			facts_add(&facts, kube_ref_format(t, name), "none");
@@ -78,7 +78,8 @@ static void ask_all(struct names *n, struct names_end *e)
 	parse(n, e);
 }
 
-/* Whoever may not list them gets no proposals. Returns whether there are some. */
+/* Writes suggestions of similar names, and returns whether there are any. Without the RBAC
+ * permission to list objects, there are none. */
 static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 {
 	struct text facts = facts_of(e);
@@ -122,8 +123,8 @@ static void ask_service_at(struct text *facts)
 		facts_add(facts, "svc/", "all");
 }
 
-/* Turns the word into its name. Addresses must work without the API server, so it gets little
- * time. */
+/* Returns whether a Service has the word's address, and if so, replaces the word by that Service.
+ * The lookup has a short timeout, because addresses must work without the API server. */
 static bool is_of_service(struct names *n, struct names_end *e)
 {
 	const struct cidr *pods = &pod_network()->of[!ip_is_v4(&e->word.ip)].network;
@@ -347,7 +348,8 @@ struct ip names_service_ip(const struct names_end *e, bool v6)
 	return e->object.ip[ip_is_set(&e->object.ip[v6]) ? v6 : !v6];
 }
 
-/* A program may ask for a Service by its address, too. That of the API server always does. */
+/* NO_PROXY is compared with the Service's address if the user gave that address. It is also
+ * compared for the Service "kubernetes", which programs always reach by address. */
 const char *names_proxy(const struct names_end ends[2], const char *typed, struct arena *a,
 			const char **ret_host)
 {
@@ -381,7 +383,9 @@ struct ip names_internal(const struct names_end *e)
 	return e->word.port[0] ? e->object.internal : (struct ip){{0}};
 }
 
-/* DNS adds no search domain to it. An address is no name: diag/core/why/service.c says so. */
+/* Sets `outside` and `alias` for an ExternalName Service. The alias gets a final dot, because DNS
+ * adds no search domain to it. An externalName that is an IP address is left to
+ * diag/core/why/service.c, which reports it. */
 static void find_alias(struct names_end *e)
 {
 	const char *alias = e->object.alias;
@@ -401,7 +405,8 @@ const char *names_alias(const struct names_end *e, struct arena *a)
 		e->kube_ref.space, e->kube_ref.name, e->alias);
 }
 
-/* Only a word with a dot can be a pod, a node, and a DNS name. */
+/* Returns whether the word could be a DNS name. It must have a dot, and be valid as the name of
+ * both a pod and a node. */
 static bool may_be_dns_name(const struct kube_ref_word *w)
 {
 	return w->n > 1 && w->of[1].kind == KUBE_REF_NODE && strchr(w->of[1].name, '.');
@@ -534,7 +539,8 @@ const char *names_own_node(void)
 	return proxy_environment(environment, "NODE_NAME");
 }
 
-/* The Node of this machine: as the agent knows it, or else as kube-proxy calls it by default. */
+/* Adds the fact "here", with the name and zone of this machine's Node. The name is the agent's
+ * NODE_NAME, or else the hostname in lower case, which is kube-proxy's default. */
 static void add_here(struct names *n, struct text *facts)
 {
 	struct kube_ref node = {.kind = KUBE_REF_NODE};
@@ -570,7 +576,7 @@ void names_endpoints(struct names *n, struct names_end *service, const struct se
 	service_find(parse(n, service), ask, a, why, ret);
 	if (ret->n || !ret->no_pods || !selector[0])
 		return;
-	/* Which pods should have been there? */
+	/* List the selected pods, to explain why there are no endpoints. */
 	if (kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, ask->service, selector, &facts, &err) < 0)
 		facts_unknown(&facts, "selected", err.text);
 	*why = (struct why){0};

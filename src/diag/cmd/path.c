@@ -89,7 +89,7 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 		return 0;
 	}
 	pod_find(ip, &entered);
-	/* A namespace whose link leads elsewhere is no pod of this node. */
+	/* A network namespace whose interface does not lead to this node is no local pod. */
 	if (entered.port && !pod->port)
 		file_close(&entered.fd);
 	if (entered.fd >= 0)
@@ -101,8 +101,8 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 	return ptp_pods_link(ip) ?: route_to(ip).oif;
 }
 
-/* Returns the link by which an external client reaches this address. lo and dummies get no
- * packets. */
+/* Returns the interface on which an external client's packets for path->to arrive. It is never lo
+ * or the dummy kube-ipvs0, which receive no packets. */
 static uint32_t find_inlet(const struct path *path, struct text *facts)
 {
 	const uint32_t own = route_link_with(&path->to);
@@ -152,7 +152,8 @@ static void add_fast(const struct path *path, struct text *facts)
 		facts_add(facts, "connect/fast", "flows %zu packets %llu", n, n_packets);
 }
 
-/* Makes the fast path pause for a capture that has just begun, or go on after it. */
+/* Makes the agent check for packet captures. The fast path then pauses if one has just begun, or
+ * resumes if it has ended. */
 static void announce_capture(void)
 {
 	FILE *told = agent_socket_ask(agent_place.run_dir, "captures\n", &(int){0}, NULL);
@@ -230,7 +231,7 @@ static struct watch_arp_query ask_pod(const char *name, const struct ip *ip, str
 	char buf[MAC_STRLEN];
 	const bool asks = link && cidr_is_set(&net->subnet) && cidr_contains(&net->subnet, ip);
 
-	/* The answer corrects the kernel's entry. */
+	/* Record the kernel's entry now, because the ARP reply will correct it. */
 	if (asks && mac_is_set(&known))
 		facts_add(facts, FACT_NAME("%s/known", name), "%s", mac_format(&known, buf));
 	return (struct watch_arp_query){asks ? name : NULL, *ip, link};
@@ -293,7 +294,7 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 	w = watch_begin(&ask);
 	announce_capture();
 	all = probe_run(w, &ask.path, probes, n, &sender, facts);
-	/* A rule may take the packets from a program of this node. */
+	/* A rule may divert the packets from a program that listens on this node. */
 	all &= !ask.path.port || !route_link_with(&e->tables.to);
 	watch_end(w, !all || (unseen && !sender.bridge), facts);
 	announce_capture();
@@ -325,8 +326,8 @@ static void ask_more(const struct ends *e, uint16_t port, struct text *facts)
 	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
 }
 
-/* Reads the tables, sends probes if they lead there, and reads the tables again: by then the kernel
- * knows which neighbours answer. */
+/* Reads the kernel's tables, and sends probes if the tables lead to the destination. Then it reads
+ * the tables again, because the probes have made the kernel resolve its neighbours. */
 void path_gather(const struct path *path, struct text *facts)
 {
 	_cleanup_(close_ends) struct ends e;
@@ -412,7 +413,6 @@ static const char *peers(struct arena *a)
 	return t.buf;
 }
 
-/* Probes from a pod if there is one, because only the packets of pods are forwarded. */
 /* Returns the finding to trace, or NULL, and fills in where its packets go. DNS comes last, because
  * it depends on the others. */
 static struct finding *choose_silence(const char *facts, const struct findings *found,
@@ -443,6 +443,7 @@ void path_explain_silence(const char *facts, struct findings *found, struct aren
 	if (!f || geteuid() != 0)
 		return;
 	net = &pod_network()->of[!ip_is_v4(&path.to)];
+	/* Probe from a pod if there is one, because only the packets of pods are forwarded. */
 	if (cidr_is_set(&net->network) && cidr_contains(&net->network, &path.to))
 		path.from = tables_any_pod(&net->subnet, if_nametoindex(net->bridge));
 	if (!ip_is_set(&path.from) && cidr_contains(&net->network, &path.to) && ptp_pods()->n)
@@ -507,7 +508,7 @@ void path_watch(const struct path *path, struct arena *a)
 	fflush(stdout);
 	for (uint64_t now_ms; (now_ms = clock_ms()) < end_ms;) {
 		watch_wait(w, &input, 1, (unsigned)(end_ms - now_ms), NULL, NULL);
-		if (input.revents) /* "end", or the end */
+		if (input.revents) /* a line "end", or end of file */
 			break;
 	}
 	watch_end(w, true, &facts);

@@ -23,7 +23,7 @@
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define NEEDED_BITS    (1u << 23) /* 500,000 addresses set 6 % of them */
+#define NEEDED_BITS    (1u << 23) /* 500,000 addresses set 6 % of these bits */
 #define DETAILS_SIZE   20000
 #define ENDPOINTS_SIZE 8192
 
@@ -36,7 +36,7 @@ struct loading {
 	struct templates *templates;
 	struct arena arena; /* for one object */
 	enum netpol_kind kind;
-	struct index profiles; /* only their hashes count */
+	struct index profiles; /* the hashes of the profiles seen so far */
 	int code;	       /* of memory_limit_check() */
 	struct err err;
 };
@@ -317,8 +317,9 @@ static void list_api_servers(struct kube_ask *ask, struct policies *p)
 			.to = e->ip, .protocol = IPPROTO_TCP, .port = (uint16_t)e->port};
 }
 
-/* Lists the ClusterNetworkPolicies, and the Nodes and API servers that judging them needs. It asks
- * for the policies only if the agent knows some, so never in a cluster without the CRD. */
+/* Lists the ClusterNetworkPolicies, and the Nodes and API servers that judging them needs. It
+ * requests the policies only if the agent reports some, and so never in a cluster without the
+ * CRD. */
 static int list_tiers(struct kube_ask *ask, struct loading *l, const struct opts *o,
 		      struct err *err)
 {
@@ -373,7 +374,7 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 				     &l, err);
 	if (r == 0 && p->profiles)
 		r = kube_ask_objects(ask, HOST_PODS_PATH, "Pod", on_host_pod, &l, err);
-	if (r == 0 && p->profiles) /* without them two mistakes are not found */
+	if (r == 0 && p->profiles) /* optional: only two kinds of mistakes need them */
 		kube_ask_objects(ask, "/api/v1/services?resourceVersion=0", "Service", on_service,
 				 &l, NULL);
 	kube_ask_free(ask);
@@ -573,7 +574,8 @@ static bool comes_before(const struct finding *f, const struct finding *other)
 	return f->is_dropping && !other->is_dropping && other->severity == SEVERITY_RISK;
 }
 
-/* Inserts a finding. What drops traffic is the first of the risks, and hints stay at the end. */
+/* Inserts a finding. One that drops traffic becomes the first of the risks, and hints stay at the
+ * end. */
 static void add_finding(struct findings *found, struct finding f, struct arena *a)
 {
 	struct finding *all = arena_array(a, struct finding, found->n + 1);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_POLICIES_H
 #define DIAG_CMD_POLICIES_H
-/* What commands know about NetworkPolicies. They ask the API server themselves: the agent watches
- * only what its own pods need, and nothing while no policy exists. */
+/* Loads NetworkPolicies and related objects for commands. Commands query the API server themselves,
+ * because the agent watches only what its own pods need, and nothing while no policy exists. */
 
 #include "agent/netpol/traffic.h"
 #include "diag/cmd/kube_ask.h"
@@ -20,18 +20,19 @@ struct policies {
 	struct traffic_packets packets;
 	bool any_policy; /* in the cluster */
 	uint8_t *needed; /* a Bloom filter of addresses and namespaces */
-	/* The endpoints of the Service "kubernetes", with `profiles` if a check needs them. */
+	/* The endpoints of the Service "kubernetes". They are loaded only with `profiles`, and only
+	 * if a check needs them. */
 	struct netpol_flow api_servers[LIMIT_MISTAKES_API_SERVERS];
 	size_t n_api_servers;
 	struct index terminating; /* with `profiles`: hashes of namespaces that are being deleted */
-	/* Set before policies_load(), except the first, which that function sets: */
-	enum netpol_mode cluster_mode;	/* the agent's, in effect */
+	/* policies_load() sets `cluster_mode`. The caller sets the other three before that call. */
+	enum netpol_mode cluster_mode;	/* the agent's effective mode */
 	bool enforces_tiers;		/* ClusterNetworkPolicies are judged as in the mode on */
 	const struct netpol_flow *only; /* no other connection is judged; may be NULL */
-	bool profiles; /* also all policies and Services, a pod of each profile, host_pods */
+	bool profiles; /* also load all policies and Services, a pod of each profile, host_pods */
 };
 
-/* Asks the agent for the packets that were denied. */
+/* Reads this node's subnets, and gets the denied packets from the agent. */
 void policies_begin(struct policies *p, const struct opts *o);
 /* Makes policies_load() keep the pods at the ends of this flow, in addition to those of this node.
  * It also keeps their namespaces, and the policies there. */
@@ -43,13 +44,13 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err);
 /* Lists all Pods, also those that have ended, and fills `t` with them. 0 or -errno. */
 int policies_load_templates(struct templates *t, struct flow_history *h, const struct opts *o,
 			    struct err *err);
-/* Returns -EADDRINUSE if two Pods have the address of an end of `f`, and their Node does not tell
- * which one owns it. If `f` is NULL, it checks all addresses. */
+/* Returns -EADDRINUSE if two Pods have the address of an end of `f`, and their Node's annotation
+ * does not show which one owns it. If `f` is NULL, it checks all addresses. */
 int policies_check_addresses(const struct policies *p, const struct netpol_flow *f,
 			     struct err *err);
 void policies_fini(struct policies *p);
 struct review policies_review(struct policies *p);
-/* The same, with memory that can be freed before `p`. */
+/* Does the same as policies_review(), but allocates in `a`, which can be freed before `p`. */
 struct review policies_review_in(const struct policies *p, struct arena *a);
 /* Returns the input for mistakes_find(). `p` must have been loaded with `profiles`. */
 struct mistakes policies_mistakes(const struct policies *p, struct review *r);

@@ -111,8 +111,8 @@ static void on_service(void *arg, struct pb_bytes object)
 	}
 }
 
-/* Lists the Pods and Services of one namespace. Services only refine a rule, and flannel's RBAC
- * permissions do not include them. */
+/* Lists the Pods and Services of one namespace. A failure to list the Services is ignored: they
+ * only refine a rule, and flannel's RBAC permissions do not include them. */
 static int ask_namespace(struct kube_ask *ask, const char *name, struct advising *all,
 			 struct err *err)
 {
@@ -139,7 +139,7 @@ static int ask_cluster(const struct opts *o, struct advising *all, struct sugges
 
 	for (const char *name; r == 0 && *(name = strsep(&namespaces, "\n"));)
 		r = ask_namespace(ask, name, all, err);
-	if (r == 0 && !all->advice.verdict.pod[NETPOL_IN]) /* without them, it is a node */
+	if (r == 0 && !all->advice.verdict.pod[NETPOL_IN]) /* else it counts as a node */
 		suggesting_ask_api_servers(ask, c, all->a, &(struct err){""});
 	kube_ask_free(ask);
 	c->services = all->services;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_SUGGESTING_H
 #define DIAG_CMD_SUGGESTING_H
-/* Asks the API server for what diag/core/suggest needs, beside the policies. */
+/* Fetches from the API server what diag/core/suggest needs in addition to the policies. */
 
 #include "diag/cmd/kube_ask.h"
 #include "diag/core/suggest/advice.h"

@@ -14,7 +14,7 @@
 #include "os/agent_socket.h"
 #include "os/file.h"
 
-/* For remedies: the image's PATH does not find a node's programs. */
+/* The PATH for fixes on the node. The image's own PATH does not find the node's programs. */
 #define NODE_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 static struct arena arena; /* for the texts of agents' flags */
@@ -26,7 +26,8 @@ static void read_variables(char *const environment[], struct opts *o)
 	opts_env(environment, o, &(struct text){.buf = (char[1]){""}, .size_bytes = 1});
 }
 
-/* "loden agent --flag", or "flanneld --flag". */
+/* Reads the flags and variables of a process such as "loden agent --flag" or "flanneld --flag".
+ * Returns false if it is no agent. */
 static bool read_agent(const struct program *p, struct opts *ret)
 {
 	char **words = p->args;
@@ -130,7 +131,7 @@ const char *target_name_node(const struct opts *o, const struct ip *ip, char ret
 
 /* ---- out of the agent's pod ---- */
 
-/* Kubernetes allows no other letters in these names. */
+/* Returns `name` if it has only the characters that Kubernetes allows in names, or else `other`. */
 static const char *name_or(const char *name, const char *other)
 {
 	return name && *name && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789.-")]
@@ -138,8 +139,8 @@ static const char *name_or(const char *name, const char *other)
 		       : other;
 }
 
-/* Which of the pod's containers this is, for jsonpath. kubelet mounts
- * …/pods/UID/containers/NAME/NUMBER at /dev/termination-log. */
+/* Returns the jsonpath index of this container in its pod. The name comes from the path
+ * …/pods/UID/containers/NAME/NUMBER, which kubelet mounts at /dev/termination-log. */
 static const char *own_container(void)
 {
 	static char text[32 << 10];
@@ -157,8 +158,8 @@ static const char *own_container(void)
 	return name_or(name, NULL) ? arena_printf(&arena, "?(@.name==\"%s\")", name) : "0";
 }
 
-/* The pod starts in the agent's namespace, where Pod Security allows it. kubectl loses what a pod
- * writes before kubectl has attached to it, so the answer is taken from the log. */
+/* The pod starts in the agent's namespace, where Pod Security allows it. The commands read its
+ * output from the log, because kubectl loses what a pod writes before kubectl has attached. */
 void target_print_debug(const char *arguments)
 {
 	const char *space = name_or(getenv("POD_NAMESPACE"), "kube-flannel");

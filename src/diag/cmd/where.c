@@ -83,7 +83,7 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 	return found;
 }
 
-/* Writes the name that the agent knows for the place's node; "" = none. Returns `ret`. */
+/* Writes the name of the place's node as the agent reports it, or "". Returns `ret`. */
 static const char *guess_node(const struct opts *o, const struct place *p, char ret[KUBE_NAME_SIZE])
 {
 	const struct pod_network_family *own = &pod_network()->of[!ip_is_v4(&p->ip)];
@@ -98,8 +98,8 @@ static int read_node(struct kube_ask *ask, const char *name, struct places *all,
 	return kube_is_name(name) ? kube_ask_node(ask, name, on_node, all, err) : 0;
 }
 
-/* Reads the Nodes that probably have the places, and those of some endpoints that are not ready.
- * It lists all Nodes only if that leaves a place without one. */
+/* Reads the Nodes that probably have these addresses, and the Nodes of some endpoints that are not
+ * ready. It lists all Nodes only if an address is on none of them. */
 static int read_nodes(const struct opts *o, struct kube_ask *ask, struct places *all,
 		      struct err *err)
 {
@@ -134,7 +134,7 @@ static int find_nodes(const struct opts *o, struct places *all, struct err *err)
 
 /* ---- on the wrong node ---- */
 
-/* With an overlay, a node sends from the address of its overlay interface if this node does. */
+/* Assumes that another node sends from the address of its overlay interface if this node does. */
 struct ip where_source(const struct opts *o, const struct ip *ip)
 {
 	const struct survey_node peer = peer_with(o->run_dir, ip);
@@ -202,7 +202,7 @@ static bool read_word(const char *word, const char *space, struct kube_ref_word 
 		return false;
 	}
 	for (size_t i = 0; i < ret->n; i++) {
-		if (ret->spaceless[i]) /* kubectl's namespace counts */
+		if (ret->spaceless[i]) /* use kubectl's current namespace */
 			text_copy(ret->of[i].space, KUBE_REF_SPACE_SIZE, space);
 	}
 	return true;
@@ -293,7 +293,7 @@ static void list_places(struct names *names, struct names_end ends[2], struct pl
 	add_place(ret, &from[v6], "", false);
 	if (ip_is_set(&to[v6]))
 		add_place(ret, &to[v6], ends[1].word.port, ends[1].word.udp);
-	/* Two Nodes can have one address. */
+	/* Prefer the Node's name to its address, because two Nodes can have one address. */
 	for (size_t i = 0; i < ret->n; i++) {
 		const char *node = ends[i].kube_ref.kind == KUBE_REF_NODE ? ends[i].kube_ref.name
 									  : ends[i].node;
@@ -440,7 +440,7 @@ static int locate(const struct opts *o, struct names *names, const char *space,
 	print_word(&ends[0], words[0]);
 	print_word(&ends[1], words[1]);
 	putchar('\n');
-	/* That node probes the endpoints in place of the client. */
+	/* The entry node probes the endpoints in place of an external client. */
 	sender = all.of[0].ip;
 	if (outside)
 		all.of[0].ip = all.of[0].at =

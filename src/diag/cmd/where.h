@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_WHERE_H
 #define DIAG_CMD_WHERE_H
-/* On which node is a pod, or an address? */
+/* Finds the node that has a pod or an address. */
 
 #include "agent/options/opts.h"
 #include "diag/core/why/outcome.h"

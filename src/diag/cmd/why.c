@@ -169,9 +169,9 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 	return n;
 }
 
-/* Returns the path to trace next, or NULL. If the cluster DNS gets the queries for an external
- * name, the path starts at its pod. If their loss is unexplained, it is the path to the DNS
- * server. */
+/* Returns the path to trace next, or NULL. If the queries for an external name reach the cluster
+ * DNS, the path starts at the DNS pod. If the queries are lost without a known cause, it is the
+ * path to the DNS server. */
 static const char *next_path(const struct lookup_name *n, const struct ip *server, bool udp,
 			     const char *port, struct follow *r)
 {
@@ -188,8 +188,8 @@ static const char *next_path(const struct lookup_name *n, const struct ip *serve
 				      udp ? "/udp" : "");
 }
 
-/* Resolves B's name as the client would, and returns the exit code. This happens before the probes
- * for an external name, and otherwise after they have arrived. */
+/* Resolves B's name as the client would, and returns the exit code. An external name is resolved
+ * before the probes are sent. Any other name is resolved after the probes have arrived. */
 static int look_up(struct names_end ends[2], struct follow *r)
 {
 	const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
@@ -280,7 +280,7 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 	if (names_is_service(&ends[1]) && r->watch)
 		return follow_usage("--watch needs the address of an endpoint", NULL);
 	code = follow_all(ends, ends[1].outside ? look_up : follow_one, goes_on, r);
-	if (ends[1].alias[0]) /* programs ask for the Service's own name */
+	if (ends[1].alias[0]) /* programs resolve the Service's own name */
 		ends[1].outside = false, r->typed = NULL;
 	if (r->result && (goes_on || ends[1].alias[0]) && needs_lookup(code, ends[1].word.udp, r))
 		code = look_up(ends, r);
