@@ -37,7 +37,8 @@ bool client_wait(int fd, short events, uint64_t end_ms)
 	for (uint64_t now = clock_ms(); now < end_ms; now = clock_ms())
 		if (poll(&p, 1, (int)(end_ms - now)) > 0)
 			return true;
-	/* On a busy node this process may run late: the answer counts if it is there. */
+	/* On a busy node this process may be scheduled late. Accept an answer that has arrived
+	 * meanwhile. */
 	return poll(&p, 1, 0) > 0;
 }
 
@@ -99,7 +100,8 @@ void client_failed(struct text *facts, const char *name, int r, unsigned wait_ms
 		facts_add(facts, name, "unreachable: %s", strerror(-r));
 }
 
-/* Reads until the server closes the connection, or `buf` is full. False: it took too long. */
+/* Reads until the server closes the connection, or `buf` is full. Returns false after a timeout, an
+ * error or an empty response. */
 static bool read_all(int fd, char *buf, size_t size, unsigned wait_ms)
 {
 	const uint64_t end_ms = clock_ms() + client_patience(wait_ms);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_NODE_CLIENT_H
 #define DIAG_OS_NODE_CLIENT_H
-/* Short questions to servers, for collectors. Time is limited. Whatever gets lost once is sent
- * again, so silence means more than one lost packet. A server's time begins when it has the
- * question: the time that this process is held up before is not the server's. */
+/* Sends short requests to servers, with timeouts, for collectors. A lost packet is sent again, so a
+ * timeout means that more than one was lost. A timeout starts when the request is sent, so an
+ * earlier delay of this process does not count against the server. */
 
 #include "base/text.h"
 #include "model/ip.h"
@@ -11,18 +11,18 @@
 /* Connects by TCP or UDP. Returns a descriptor that does not block, or -errno; -ETIMEDOUT: the
  * server is silent. UDP is connected at once. */
 int client_tcp(const struct ip *to, uint16_t port, unsigned wait_ms);
-/* One try, and no longer on a busy node. */
+/* Connects like client_tcp(), but tries only once, and does not wait longer on a busy node. */
 int client_tcp_once(const struct ip *to, uint16_t port, unsigned wait_ms);
 int client_udp(const struct ip *to, uint16_t port);
 
-/* How long to wait for a server that usually answers within `ms`: up to four times as long, if this
- * node has more to do than it has processors. The server may run here, too. */
+/* Returns the timeout for a server that usually answers within `ms`. It is up to four times `ms` if
+ * the load average exceeds the number of CPUs, because the server may run on this node, too. */
 unsigned client_patience(unsigned ms);
-/* False: `end_ms` (os/clock.h) came first. */
+/* Waits for poll() events on `fd`. Returns false if the time `end_ms` (os/clock.h) comes first. */
 bool client_wait(int fd, short events, uint64_t end_ms);
 
-/* Sends a GET request to this node, and writes what came of it into a fact: the status and the
- * first line of the body, "refused", or "silent for 500 ms". */
+/* Sends a GET request to this node, and writes the result into a fact: the status and the first
+ * line of the body, "refused", or "silent for 500 ms". */
 void client_http(struct text *facts, const char *name, uint16_t port, const char *path,
 		 unsigned wait_ms);
 
@@ -31,19 +31,19 @@ void client_http(struct text *facts, const char *name, uint16_t port, const char
 void client_failed(struct text *facts, const char *name, int r, unsigned wait_ms);
 
 struct ssl_st;
-/* Waits for what OpenSSL needs after it returned `r`. False: it has failed, or there is no more
- * time. */
+/* Waits until the socket is ready for the OpenSSL call that has returned `r`. Returns false if that
+ * call has failed, or at the time `end_ms`. */
 bool client_tls_waits(struct ssl_st *ssl, int r, uint64_t end_ms);
 
 /* What TCP shows about a connection on which no response comes. */
 enum client_stall {
 	CLIENT_STALL_IDLE,
-	CLIENT_STALL_GAP,     /* only later segments came; in TLS the first ones are larger */
+	CLIENT_STALL_GAP, /* only later segments have arrived; in TLS, the first ones are larger */
 	CLIENT_STALL_UNACKED, /* the server's kernel has not acknowledged the request */
 };
 
 enum client_stall client_stall(int fd);
-/* The same as the end of a fact. */
+/* Returns the result of client_stall() as text to append to a fact. */
 const char *client_silence(int fd);
 
 #endif

@@ -71,13 +71,13 @@ static void wait_for_all(int fd, unsigned ms)
 
 bool collect_sees_node(void)
 {
-	/* Kubelet mounts it into each container. */
+	/* kubelet mounts this file into each container. */
 	return access("/dev/termination-log", F_OK) < 0;
 }
 
-/* `kubectl debug -i` shows only what a pod writes after kubectl has attached to it, which takes a
- * second or more. Input that comes shows that it has. Without -i the input is /dev/null, and
- * nothing waits. */
+/* Waits until kubectl has attached to this pod, which the first input shows. Attaching takes a
+ * second or more, and `kubectl debug -i` does not show earlier output. Without -i, the input is
+ * /dev/null, so this returns at once. */
 static void wait_for_kubectl(void)
 {
 	struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
@@ -112,7 +112,7 @@ static void add_seen(struct text *all, const char *lines)
 
 /* ---- */
 
-/* Takes the complete lines. */
+/* Ends the worker, and appends its complete lines to `all`. */
 static void take(const struct worker *w, struct text *all)
 {
 	char *end;

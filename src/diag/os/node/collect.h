@@ -3,9 +3,9 @@
 #define DIAG_OS_NODE_COLLECT_H
 /* Runs collectors of facts about this node (model/health/facts.h).
  *
- * Each collector runs in a process of its own, at the same time as the others. One that hangs or
- * crashes costs only its own facts. It waits for answers from others for about 2 s in all; a slow
- * node, disk or upstream DNS server needs up to COLLECT_MS. Collectors only read: they load no
+ * Each collector runs in a process of its own, at the same time as the others. If a collector hangs
+ * or crashes, only its own facts are lost. A collector waits for servers for about 2 s in total; a
+ * slow node, disk or upstream DNS server needs up to COLLECT_MS. Collectors only read: they load no
  * module, write no file, and send packets only to this node, its nameservers and the cluster's own
  * machines. They start programs only to ask for a version or for defaults.
  */
@@ -19,10 +19,10 @@
 
 typedef void collect_fn(struct text *facts);
 
-/* In a pod of `kubectl debug node/NAME`, which has the node's files in /host, makes that the root
- * of this process, and returns true. */
+/* Changes the root directory to /host and returns true, if this process runs in a pod of `kubectl
+ * debug node/NAME`. Such a pod has the node's files in /host. */
 bool collect_enter_node(void);
-/* Add the facts of these collectors, or of one, as far as they get within `ms`. */
+/* These functions run several collectors or one, and add the facts that are ready within `ms`. */
 void collect_together(collect_fn *const fns[], size_t n, unsigned ms, struct text *all);
 void collect_within(collect_fn *fn, unsigned ms, struct text *facts);
 /* Returns whether this process sees the node's files. In a pod, facts about them are unknown. */
@@ -30,7 +30,8 @@ bool collect_sees_node(void);
 
 /* ---- for collectors ---- */
 
-/* Writes the first line of a file, under its path. "none" if there is no such file. */
+/* Adds a fact that is named after the path, and holds the file's first line. Its value is "none" if
+ * the file does not exist. */
 void collect_file(struct text *facts, const char *path);
 void collect_files(struct text *facts, const char *const *paths, size_t n);
 

@@ -26,7 +26,8 @@ static struct own_sets sets_for(const struct ip *ip)
 	return own_sets_of(&table);
 }
 
-/* Adds the elements. One that exists keeps its timeout, so all are deleted and added again. */
+/* Adds the elements, and restarts their timeouts. Adding alone would keep the timeout of an
+ * existing element, so all are added, deleted and added again. */
 static void add_elements(const struct nft_element *elements, size_t n)
 {
 	uint8_t rx[NLSOCK_RX_BYTES], bytes[BATCH_BYTES];

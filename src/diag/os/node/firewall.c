@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The firewalls of this node. Also the tables and chains that may be leftovers. */
+/* Collects facts about this node's firewalls, and about tables and chains that may be leftovers. */
 #include "diag/os/node/firewall.h"
 
 #include <string.h>
@@ -49,8 +49,8 @@ static void on_chain(void *arg, const struct nft_msg_chain *c)
 		l->bridges = TEXT(bridges);
 		return;
 	}
-	/* It drops everything, because it has no rule. Packets between pods are routed, so they
-	 * never meet the hook forward of a bridge. */
+	/* A chain with a drop policy and no rules drops everything. The bridge's forward hook is
+	 * ignored: packets between pods are routed, so they never pass it. */
 	if (c->family == FW_BRIDGE && c->policy_drop && !c->use && c->hook != FW_HOOK_FORWARD) {
 		facts_add(
 			&l->bridges,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_NODE_FIREWALL_H
 #define DIAG_OS_NODE_FIREWALL_H
-/* What the firewalls of this node do with packets (os/nft/fw_eval.h), for doctor and why. Each
- * question has a list of the base chains that drop its packets, or may drop them:
+/* Evaluates what this node's firewalls do with packets (os/nft/fw_eval.h), for doctor and why. Each
+ * kind of packet gets a list of facts, with the base chains that drop it or may drop it:
  *
  *	firewall/forward/ip/filter/FORWARD drops port 80 from 10.244.1.5 to 10.244.2.7 by chain
  *		STRICT of iptables packets 3 hook forward handle 12 selective text daddr … drop
@@ -10,18 +10,18 @@
  *	firewall/forward/inet/x/y ? the rule with handle 4 in chain y may drop it, because of queue
  *	firewall/forward/ 3
  *
- * "selective": the rule picks packets out, and does not just drop what no other rule accepts. In
- * iptables-legacy, "rule" and its number stand for the handle.
+ * "selective" means that the rule matches specific packets, and is not a blanket drop. For
+ * iptables-legacy, the fact has "rule" and the rule's number instead of the handle.
  */
 
 #include "model/health/facts.h"
 #include "os/nft/fw_eval.h"
 
-/* It lasts as long as the process of its collector. */
+/* The loaded firewall rules. They are never freed, because the collector's process exits soon. */
 struct firewall {
 	struct fw_eval fw_eval; /* its callbacks may be set before firewall_open() */
 	bool listed;		/* the chains of nf_tables are known */
-	const char *unknown;	/* why some chains are not; NULL = all are */
+	const char *unknown;	/* why some chains are unknown; NULL = all are known */
 	struct nlsock sock;
 	struct arena arena;
 	struct err err;
@@ -30,21 +30,23 @@ struct firewall {
 struct firewall_list {
 	struct text *facts;
 	const char *name;    /* "forward" */
-	struct cidr network; /* for remedies; may be unset */
+	struct cidr network; /* the pod network, for suggested fixes; may be unset */
 	size_t n, n_drops;
 	const struct fw_packet *packet; /* private */
-	bool skips_leak_guard; /* it is no firewall to open, and the agent reports what it drops */
+	/* Ignore the leak guard: users must not open it, and the agent reports its drops. */
+	bool skips_leak_guard;
 };
 
 void firewall_open(struct firewall *fw);
-/* Adds members to the list. The caller ends it, with fw->unknown. */
+/* Evaluates the rules for `packet`, and adds a fact to the list for each chain that drops it or may
+ * drop it. The caller ends the list with facts_end() and fw->unknown. */
 void firewall_follow(struct firewall *fw, const struct fw_packet *packet, struct firewall_list *l);
 
 /* ---- the parts of collect_firewall() ---- */
 
-/* The lists for packets that pods or Kubernetes need. */
+/* Adds a list of facts for each kind of packet that pods or Kubernetes need. */
 void firewall_packets(struct firewall *fw, struct text *facts);
-/* Saved rules, which a service loads again. */
+/* Adds facts about files with saved rules, which a service may load again. */
 void firewall_files(struct text *facts);
 
 #endif

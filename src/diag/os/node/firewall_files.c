@@ -12,7 +12,7 @@
 #define LIMIT_RULES_BYTES (8 << 20)
 #define BLANKS		  " \t\r"
 
-/* Is the service started at boot? */
+/* Returns whether systemd starts the service at boot. */
 static bool is_enabled(const char *service)
 {
 	static const char *const targets[] = {"sysinit", "basic", "multi-user", "network-pre"};
@@ -28,7 +28,7 @@ static bool is_enabled(const char *service)
 	return false;
 }
 
-/* Takes the next line, without blanks at its beginning. */
+/* Returns the next line that is neither empty nor a comment, without its leading blanks. */
 static char *next_line(char **rest)
 {
 	char *line;
@@ -66,7 +66,8 @@ static void read_saved(struct text *facts, const char *path, char *text, const c
 
 /* ---- /etc/nftables.conf ---- */
 
-/* "table inet filter {". Without a family it is "ip". */
+/* Appends the family and name from a line such as "table inet filter {". The default family is
+ * "ip". */
 static void add_table(struct text *tables, char *line)
 {
 	char name[FACT_VALUE_SIZE];

@@ -6,8 +6,8 @@
 /* Programs share the tables of iptables, ebtables and arptables. */
 #define SHARED_TABLES "filter\nnat\nmangle\nraw\nsecurity\nbroute"
 
-/* Prefixes of names that are no leftovers of a pod network, or that the agent handles. A name that
- * is missing here causes only a hint. */
+/* Prefixes of tables and chains that are not leftovers of a pod network, or that the agent handles.
+ * If a prefix is missing here, the user only gets a hint. */
 static const char *const known_tables[] = {
 	"loden",	  "flannel-ipv",      "kube-proxy", "cni_", "crio-",	"firewalld",
 	"docker-bridges", "netavark",	      "libvirt",    "lxc",  "lxd",	"incus",

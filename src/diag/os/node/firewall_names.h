@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_NODE_FIREWALL_NAMES_H
 #define DIAG_OS_NODE_FIREWALL_NAMES_H
-/* Sorts tables and iptables chains by their names: those of other pod networks, and those that are
- * not recognized. The tables and chains of well-known neighbours get no fact.
+/* Classifies tables and iptables chains by their names, as belonging to another pod network or as
+ * unrecognized. The tables and chains of well-known programs, such as kube-proxy, get no fact.
  *
  *	firewall/chains-of/calico 9
  *	firewall/legacy-chains-of/calico 9
@@ -27,7 +27,8 @@ struct firewall_names {
 		char chain[NFT_NAME_SIZE]; /* the first of a group; "" = the whole table */
 		const struct other_network *network; /* NULL = it is not recognized */
 		bool has_rules;
-		bool has_drop_policy; /* so it is a host firewall, which other checks evaluate */
+		/* If so, it is a host firewall, which other checks evaluate. */
+		bool has_drop_policy;
 	} entries[LIMIT_FIREWALL_NAMES];
 
 	size_t n;
@@ -41,7 +42,8 @@ void firewall_names_add_arp_table(struct firewall_names *names, const char *name
 void firewall_names_add_chain(struct firewall_names *names, const struct nft_msg_chain *chain);
 void firewall_names_add_legacy_chain(struct firewall_names *names, bool v6, const char *table,
 				     const char *chain);
-/* The reasons say why nf_tables, or any of the two, could not be listed; NULL = it was. */
+/* Adds the facts. `nft_unknown` is the reason why nf_tables could not be listed. `any_unknown` is
+ * the same for either nf_tables or iptables-legacy. NULL = listing has succeeded. */
 void firewall_names_write(const struct firewall_names *names, const char *nft_unknown,
 			  const char *any_unknown, struct text *facts);
 

@@ -16,7 +16,7 @@
 #define PEERS_ASKED 32
 #define OVERLAY	    0
 
-/* The ends of a packet. */
+/* The source or destination of a packet. */
 enum end {
 	END_NODE,
 	END_PEER,
@@ -31,7 +31,7 @@ struct question {
 	uint8_t protocol; /* OVERLAY = that of the backend */
 	enum end from, to;
 	uint16_t port; /* 0 = any */
-	bool answers;  /* ask only if something on this node listens to the port */
+	bool answers;  /* evaluate the packet only if a socket on this node listens on the port */
 	bool later;    /* not the first packet of a connection */
 	bool after_dnat;
 };
@@ -51,7 +51,8 @@ static const struct question questions[] = {
 	{"pods-dnat", FW_HOOK_FORWARD, IPPROTO_TCP, END_POD, END_OTHER_POD, .after_dnat = true},
 };
 
-/* Returns the last address of a subnet that a pod can get. Rules for single pods rarely have it. */
+/* Returns the last address of a subnet that a pod can get. Rules for individual pods rarely match
+ * that address. */
 static struct ip last_pod(const struct cidr *subnet)
 {
 	struct ip last = cidr_last(subnet);
@@ -91,7 +92,7 @@ static struct ip other_pod(const struct pod_network_family *f)
 }
 
 /* Returns whether the i-th peer is reached without the overlay, and will stay so. Before and during
- * a change of backend, a plain route may be about to go. */
+ * a change of backend, a direct route may be about to be removed. */
 static bool stays_direct(const struct pod_network_family *f, size_t i)
 {
 	return (!f->overlay[0] || pod_network()->direct) && pod_network_is_direct(f, i);
@@ -147,7 +148,8 @@ static struct fw_packet make(const struct pod_network *net, const struct questio
 	return p;
 }
 
-/* Returns whether anybody sends such packets. Before the node joins a cluster, others soon will. */
+/* Returns whether the packets of `q` occur on this node. Before the node joins a cluster, IPv4
+ * packets count, because they will occur soon. */
 static bool matters(const struct pod_network *net, const struct question *q, bool v6)
 {
 	const struct pod_network_family *f = &net->of[v6];
@@ -171,7 +173,7 @@ static bool is_dropped(struct firewall *fw, const struct fw_packet *p)
 }
 
 /* Returns whether the packet is dropped from all sources outside the pod network. For each bit of
- * that network's prefix, it tries the prefix that first differs there. */
+ * that network's prefix, it tests the sources whose first differing bit is that one. */
 static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const struct cidr *pods)
 {
 	for (p.saddr_len = 1; p.saddr_len <= pods->len; p.saddr_len++) {
@@ -197,8 +199,8 @@ static void follow_from_machines(struct firewall *fw, struct fw_packet p,
 	firewall_follow(fw, &p, l);
 }
 
-/* Tells whether a packet to or from the peer is dropped on the uplink, but not in a tunnel that may
- * carry it. The result is then unknown, and the list gets that as a member. */
+/* Returns whether a packet to or from the peer is dropped on the uplink, but not in a tunnel that
+ * may carry it. If so, adds a fact to the list that the result is unknown. */
 static bool depends_on_tunnel(struct firewall *fw, const struct fw_packet *p, const struct ip *peer,
 			      const struct route_marks *marks, struct firewall_list *l)
 {

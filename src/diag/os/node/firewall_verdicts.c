@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the firewalls do with a packet, as facts. */
+/* Evaluates what the firewalls do with a packet, and writes the verdicts as facts. */
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
@@ -110,7 +110,7 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 		add_dropper(a, &t);
 		l->n_drops++;
 	} else if (facts_find(l->facts->buf, name, &before)) {
-		return; /* for an earlier packet */
+		return; /* an earlier packet has added a fact for this chain */
 	} else {
 		add_doubt(a, &t);
 	}

@@ -8,7 +8,7 @@
 #include "os/kernel/wireguard.h"
 
 #define SESSION_S  180 /* REJECT_AFTER_TIME, drivers/net/wireguard/messages.h */
-#define LISTED_MAX 8   /* of each sort */
+#define LISTED_MAX 8   /* for idle peers, and again for unanswered ones */
 
 struct search {
 	const char *name;
@@ -23,7 +23,8 @@ static int each_peer(const char *link, void (*fn)(void *arg, const struct wg_pee
 	struct nl_wg_reader r = {.fn = fn, .arg = s};
 	int code;
 
-	/* Only for facts: pod_network() itself asks about endpoints. */
+	/* Set the networks only when facts are written. pod_network() itself calls
+	 * handshakes_avoid(), and must not be called from there. */
 	for (int v6 = 0; v6 < IPV__COUNT && s && s->facts; v6++)
 		r.networks[v6] = pod_network()->of[v6].network;
 	code = wireguard_read(link, &r, &(struct err){0});

@@ -22,7 +22,7 @@
 #define QUERY_MS    450
 #define UPSTREAM_MS 3000 /* longer than the 2 s for which CoreDNS waits for an upstream server */
 #define FILE_SIZE   8192
-#define CUT	    2 /* the bit TC */
+#define CUT	    2 /* the TC (truncated) bit of the DNS header */
 #define SILENT	    (-1)
 #define CLOSED	    (-2)
 
@@ -31,7 +31,8 @@ struct asker {
 	int pod_fd;
 	bool resolved; /* the last answer had an address */
 	bool by_tcp;   /* the last answer did not fit into UDP */
-	bool is_alive; /* it has answered before, so it may be waiting for an upstream server */
+	/* The server has answered before, so it may now be waiting for its upstream. */
+	bool is_alive;
 };
 
 /* Returns the size of the answer, SILENT or CLOSED. A lost datagram is sent again. */
@@ -63,7 +64,7 @@ static ssize_t exchange(const struct asker *a, const uint8_t *query, size_t n_qu
 	return SILENT;
 }
 
-/* Adds the outcome to `words`. Returns the code of the answer, SILENT or CLOSED. */
+/* Sends a DNS query, and describes the result in `words`. Returns the rcode, SILENT or CLOSED. */
 static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 {
 	struct hostent *host = NULL;
@@ -73,7 +74,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 	a->resolved = false;
 	if (ares_create_query(name, ns_c_in, v6 ? ns_t_aaaa : ns_t_a, (uint16_t)clock_us(), 1,
 			      &query, &n_query, 0)) {
-		text_add(words, "rcode %d", ns_r_nxdomain); /* it is too long */
+		text_add(words, "rcode %d", ns_r_nxdomain); /* the name is too long */
 		return ns_r_nxdomain;
 	}
 	a->by_tcp = false;
@@ -101,7 +102,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 	return answer[3] & 0xf;
 }
 
-/* The first query shows that a program gets answers at all.  */
+/* First queries a cluster name, to check that the server answers at all. */
 void lookup_outside(const char *name, const struct ip *server, int pod_fd, struct text *facts)
 {
 	struct asker a = {*server, pod_fd};
@@ -116,7 +117,8 @@ void lookup_outside(const char *name, const struct ip *server, int pod_fd, struc
 
 /* ---- as a pod does ---- */
 
-/* Returns its inode; 0 = none. A pod can put anything there, also a FIFO or a link to our files. */
+/* Reads a file in /etc of a process. Returns a number that identifies its inode; 0 = it cannot be
+ * read. A pod can put anything there, including a FIFO or a symlink to this process's files. */
 static uint64_t read_etc(int pid, const char *name, char ret[FILE_SIZE])
 {
 	const bool ours = pid == 1 || pid == getpid();
@@ -131,7 +133,8 @@ static uint64_t read_etc(int pid, const char *name, char ret[FILE_SIZE])
 		       : 0;
 }
 
-/* One of the pod with a file of its own; 0 = none. Pods of one namespace have the same. */
+/* Returns a process of the pod that has its own resolv.conf; 0 = none. For a hostNetwork pod, any
+ * such pod of the same Kubernetes namespace will do, because their files are equal. */
 static int find_process(const struct lookup_ask *a)
 {
 	_cleanup_(file_close) int own = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
@@ -170,7 +173,8 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 	return false;
 }
 
-/* The servers behind the first one. */
+/* Queries the nameservers after the first one, and adds a fact for the first that does not
+ * answer. */
 static void ask_spares(const struct lookup_ask *a, const char servers[][IP_STRLEN],
 		       const char *name, struct text *facts)
 {

@@ -2,18 +2,19 @@
 #ifndef DIAG_OS_NODE_LOOKUP_H
 #define DIAG_OS_NODE_LOOKUP_H
 /* Looks a name up as the programs of a pod do: in its hosts file, then at the first server of its
- * resolv.conf, with each search domain. The questions are numbered in their order:
+ * resolv.conf, with each search domain. The queries are numbered in the order in which they are
+ * sent:
  *
  *	lookup/conf server 10.96.0.10 domain cluster.local
- *	lookup/search lan example.org			if it lacks the cluster's domain
+ *	lookup/search lan example.org			if the cluster domain is not in the list
  *	lookup/asked/1 www.example.org.svc.cluster.local rcode 3
  *	lookup/asked/2 www.example.org.lan rcode 0 address 203.0.113.9
- *	lookup/asked/3 www.example.org silent		or "refused"; "tcp": after a cut answer
+ *	lookup/asked/3 www.example.org silent		or "refused"; "tcp": after truncation
  *	lookup/other www.example.org silent		for the other family, if that fails
  *	lookup/spare 192.0.2.53 silent			a further server that does not answer
  *	lookup/hosts address 203.0.113.9
  *
- * "domain" is that of the cluster, if kubelet has written it.  */
+ * "domain" is the cluster domain. It appears only if kubelet has written the resolv.conf. */
 
 #include "model/health/facts.h"
 #include "os/net/resolv_conf.h"
@@ -23,12 +24,13 @@ void lookup_read_conf(int pid, struct resolv_conf *ret);
 
 struct lookup_ask {
 	const char *name;
-	int pod_fd;	   /* the sender's network namespace; -1 = this node's */
-	const char *space; /* of a hostNetwork pod that uses cluster DNS; else NULL */
+	int pod_fd; /* the sender's network namespace; -1 = this node's */
+	/* The Kubernetes namespace of a hostNetwork pod that uses cluster DNS, or NULL. */
+	const char *space;
 	bool v6;
-	bool all;      /* go on after an address has come */
-	bool spares;   /* also ask the further servers for the name that is found */
-	bool any;      /* ask also if the file is the node's */
+	bool all;      /* try the remaining search domains after an address is found */
+	bool spares;   /* also query the other nameservers for the name that is found */
+	bool any;      /* also query if the pod has no resolv.conf of its own */
 	bool is_alive; /* the server has just answered, so it gets more time */
 };
 
@@ -36,8 +38,8 @@ void lookup_name(const struct lookup_ask *ask, struct text *facts);
 /* Sends only the queries of lookup_name(), with the given settings. */
 void lookup_with(const struct lookup_ask *ask, const struct resolv_conf *conf, struct text *facts);
 
-/* Asks one server for a name outside of the cluster: "connect/outside rcode 2", or "silent". The
- * fact "connect/outside-name" has that name. */
+/* Queries one server for a name outside the cluster. Adds a fact such as "connect/outside rcode 2"
+ * or "connect/outside silent". The fact "connect/outside-name" holds the name. */
 void lookup_outside(const char *name, const struct ip *server, int pod_fd, struct text *facts);
 
 #endif

@@ -27,12 +27,13 @@ struct search {
 	const struct ip *ip; /* NULL = sweep the namespaces of the runtimes */
 	struct pod_netns *ret;
 	int own;
-	uint64_t last; /* the inode of the last namespace: processes of a pod are neighbours */
+	/* The inode of the previous namespace; a pod's processes have adjacent PIDs. */
+	uint64_t last;
 	uint32_t ifindex;
 	uint8_t rx[NLSOCK_RX_BYTES];
 };
 
-/* The kernel binds a socket only to an address that is there. */
+/* Returns whether the current namespace has the address. bind() fails for any other address. */
 static bool has_address(const struct ip *ip)
 {
 	union sockaddr_ip addr;
@@ -106,7 +107,7 @@ static void look(struct search *s, const char *path)
 			find_port(s);
 		}
 		if (netns_enter(s->own, NULL) < 0)
-			_exit(3); /* all that follows would be about the pod */
+			_exit(3); /* all later facts would wrongly describe the pod */
 	}
 	s->last = netns_inode(fd);
 	if (s->ret->fd != fd)
@@ -229,7 +230,7 @@ void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, stru
 
 /* ---- entering ---- */
 
-static int node_fd = -1; /* its namespace, while this process is in another one */
+static int node_fd = -1; /* the node's network namespace, while this process is in another one */
 
 bool pod_netns_is_entered(void)
 {
@@ -242,7 +243,7 @@ bool pod_netns_enter(int fd)
 		return (node_fd >= 0 || netns_open_own(&node_fd, NULL) == 0) &&
 		       netns_enter(fd, NULL) == 0;
 	if (node_fd >= 0 && netns_enter(node_fd, NULL) < 0)
-		_exit(3); /* all that follows would be about the pod */
+		_exit(3); /* all later facts would wrongly describe the pod */
 	file_close(&node_fd);
 	return true;
 }

@@ -9,16 +9,16 @@
 #include "model/link.h"
 
 struct pod_netns {
-	int fd;			   /* its network namespace; -1 = not found */
-	uint32_t port;		   /* the link on this node that leads there; 0 = not known */
-	uint32_t mtu_bytes;	   /* of its end in the pod */
-	char link[LINK_NAME_SIZE]; /* the name of that end */
+	int fd;		    /* its network namespace; -1 = not found */
+	uint32_t port;	    /* the ifindex of the node's end of the pod's veth; 0 = not known */
+	uint32_t mtu_bytes; /* of the pod interface */
+	char link[LINK_NAME_SIZE]; /* the name of the pod interface */
 };
 
-/* False: this process may not enter namespaces. */
+/* Returns whether this process is permitted to enter network namespaces. */
 bool pod_may_enter(void);
 void pod_find(const struct ip *ip, struct pod_netns *ret);
-/* Deletes the tables that killed runs left in any pod. */
+/* Deletes the nftables tables that killed runs of Loden's commands have left in any pod. */
 void pod_sweep_all(void);
 void pod_netns_close(struct pod_netns *pod);
 
@@ -26,13 +26,14 @@ void pod_netns_close(struct pod_netns *pod);
 bool pod_netns_enter(int fd);
 bool pod_netns_is_entered(void);
 
-/* The next process in that namespace. `at`: os/proc.h. */
+/* Finds the next process in the network namespace `fd`. `at` is the iterator of os/proc.h. */
 bool pod_next_process(int fd, DIR **at, int *ret_pid);
 
-/* Needs only CAP_NET_ADMIN, and finds a pod that has a veth link to this node. Sets `port` and
- * `mtu_bytes` if the address is on that link. Writes the pod's other links that are up:
+/* Finds a pod that has a veth to this node, without entering it, so CAP_NET_ADMIN is enough. Sets
+ * `port` and `mtu_bytes` if the address is on that veth. Adds a fact for each other interface of
+ * the pod that is up:
  *	LIST/net1 macvlan mtu 1500 address
- * "address": it is that link which has the address. */
+ * The word "address" marks the interface that has `ip`. */
 void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, struct text *facts);
 
 #endif

@@ -21,8 +21,8 @@
 
 /* ---- without an agent ---- */
 
-/* The kernel knows which links have this node's addresses. Behind NAT none has the public one: then
- * the uplink is that of the default route. */
+/* Adds the facts about the pod networks. The uplink and the bridge are found by their addresses.
+ * Behind NAT, no interface has the public address, so the uplink is that of the default route. */
 static void add_networks(const struct netconf *net, const struct lease *own, struct text *facts)
 {
 	const bool v6 = !net->enabled[IPV4];
@@ -93,7 +93,7 @@ static bool read_saved(const struct ip *ip, struct text *facts)
 	return known;
 }
 
-/* Returns whether the backend is known. */
+/* Adds the facts about the pod networks from subnet.env. Returns whether the backend is known. */
 static bool read_subnet_env(struct text *facts)
 {
 	struct envfile_previous env;
@@ -188,14 +188,15 @@ const struct pod_network *pod_network(void)
 
 	if (known.facts)
 		return &known;
-	/* An agent that has no configuration yet says nothing. */
+	/* An agent that has no configuration yet returns no facts. */
 	agent_ask("facts network\n", &facts);
 	if (!facts.len && !read_saved(NULL, &facts) && !read_subnet_env(&facts))
 		known.unknown = NOBODY;
 	take_networks(all, &known);
 	for (const char *at = all; facts_next(&at, "lease/", &f);)
 		take_peer(&f, &known);
-	/* One link may carry both families, and reach all nodes in only one of them. */
+	/* One WireGuard interface may carry IPv4 and IPv6, while all its endpoints are in one
+	 * family. The other family then has no peers. */
 	for (int v6 = 0; v6 < IPV__COUNT && known.encrypted; v6++) {
 		if (strcmp(known.of[IPV4].overlay, known.of[IPV6].overlay) == 0 &&
 		    handshakes_avoid(known.of[v6].overlay, v6))

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_NODE_POD_NETWORK_H
 #define DIAG_OS_NODE_POD_NETWORK_H
-/* How this node's pods are connected: the facts of backend/node_of.h, for doctor and why. No other
- * collector knows a backend.
+/* Describes how this node's pods are connected, as the facts of backend/node_of.h, for doctor and
+ * why. No other collector depends on the backend.
  *
- * The agent is asked. If it does not answer, the facts are made from the state that it has saved;
- * then the fact "saved" says of when. Without that, the backend is not known.
+ * The facts come from the agent. If the agent does not answer, they are derived from its saved
+ * state, and the fact "saved" holds the time of that state. Without either, the backend is unknown.
  */
 
 #include "backend/node_of.h"
 #include "model/health/facts.h"
 
-/* Adds the networks, and which node has the address. */
+/* Adds facts about the pod networks, and about the node that has the address. */
 void pod_network_ask(const struct ip *ip, struct text *facts);
 
 struct pod_network {
@@ -19,14 +19,14 @@ struct pod_network {
 	const char *unknown;	  /* why the backend is not known; NULL = it is */
 	bool joined;		  /* this node has a subnet */
 	bool encrypted, unrouted; /* see struct transport */
-	bool direct;		  /* it has an overlay, and plain routes to some peers */
-	char module[32];	  /* that the overlay needs; "" = none */
+	bool direct;		  /* the backend has an overlay, and direct routes to some peers */
+	char module[32];	  /* the kernel module that the overlay needs; "" = none */
 
 	struct pod_network_family {
 		struct cidr network, subnet; /* of the cluster, of this node; unset = none */
-		struct ip ip;		     /* that other nodes send to */
+		struct ip ip;		     /* the address that other nodes send to */
 		uint8_t protocol; /* of the overlay's packets in this family; 0 = there are none */
-		uint16_t port;	  /* if that is UDP */
+		uint16_t port;	  /* if the protocol is UDP */
 		char uplink[LINK_NAME_SIZE], overlay[LINK_NAME_SIZE], bridge[LINK_NAME_SIZE];
 
 		struct pod_network_peer {
@@ -38,14 +38,14 @@ struct pod_network {
 	} of[IPV__COUNT];
 };
 
-/* Asks once in each process. Of a node without agent and saved state, subnet.env gives the subnets.
- * A machine that is not in a cluster yet (agent_place.pre) gets the defaults of the usual backend.
- */
+/* Returns this node's pod network, which is read once in each process. Without an agent and saved
+ * state, the subnets come from subnet.env. A machine that is not in a cluster yet (agent_place.pre)
+ * gets the defaults of BACKEND_USUAL. */
 const struct pod_network *pod_network(void);
-/* From now on it answers as if this node had that configuration, and the same subnets and peers.
- * Returns whether that differs. */
+/* Makes pod_network() answer as if this node had the configuration `net`, with the same subnets and
+ * peers. Returns whether that changes the result. */
 bool pod_network_suppose(const struct netconf *net);
-/* Do packets for the pods of peer number `i` go there by a plain route, not through the overlay? */
+/* Returns whether packets for the pods of peer `i` take a direct route instead of the overlay. */
 bool pod_network_is_direct(const struct pod_network_family *f, size_t i);
 
 #endif

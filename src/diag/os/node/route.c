@@ -21,7 +21,7 @@ int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
 	static int owner;
 	int r;
 
-	if (owner != getpid()) /* a child must not take its parent's answers */
+	if (owner != getpid()) /* a child process must not read its parent's responses */
 		nlsock_close(&sock);
 	owner = getpid();
 	r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) : 0;

@@ -22,7 +22,7 @@ struct route_marks {
 
 struct route_marks route_list_marks(struct arena *a);
 /* Finds another program's tunnel that routing can choose for this address, for packets with one of
- * these marks. Whether packets get that mark is not known. */
+ * these marks. It does not check whether any packet gets that mark. */
 bool route_find_tunnel(const struct ip *to, const struct route_marks *marks,
 		       char ret_name[LINK_NAME_SIZE]);
 /* Returns the index of the interface that has this address; 0 = it is no address of this node. */
