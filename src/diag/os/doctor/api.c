@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The API server as this node's kubelet knows it: name, connection, TLS, answer. A step that fails
- * ends the way; the facts of later steps are then unknown. */
+/* Tests the API server that this node's kubelet uses, in four steps: name lookup, connection, TLS
+ * and request. If a step fails, the facts of the later steps are unknown. */
 #include <errno.h>
 #include <ifaddrs.h>
 #include <netinet/in.h>
@@ -28,7 +28,7 @@ struct api {
 	struct kubelet k;
 	struct arena arena;
 	struct api_server at;
-	const struct api_server_place *place; /* that has accepted the connection */
+	const struct api_server_place *place; /* the address that has accepted the connection */
 	bool known_ca;
 };
 
@@ -47,7 +47,7 @@ static bool same_address(const struct sockaddr *a, const struct sockaddr *b)
 				 memcmp(&a6->sin6_addr, &b6->sin6_addr, sizeof(a6->sin6_addr)) == 0;
 }
 
-/* The link that has the connection's address. */
+/* Adds a fact with the interface that has the connection's source address. */
 static void add_link(struct text *facts, int fd)
 {
 	struct sockaddr_storage own = {0};
@@ -66,7 +66,7 @@ static void add_link(struct text *facts, int fd)
 	freeifaddrs(all);
 }
 
-/* To the first place that accepts one. */
+/* Connects to the first address of the API server that accepts. Returns the socket, or -errno. */
 static int connect_any(struct api *api)
 {
 	int fd = -EINVAL;
@@ -118,7 +118,7 @@ static BIO *open_pem(const struct kubeconfig_data *data, const char *path)
 	return data->bytes ? BIO_new_mem_buf(data->bytes, (int)data->n) : BIO_new_file(path, "r");
 }
 
-/* Trusts the authorities of the kubeconfig. False: there are none. */
+/* Loads the kubeconfig's certificate authorities as trusted. Returns false if there are none. */
 static bool load_ca(const struct kubeconfig *c, SSL_CTX *ctx)
 {
 	BIO *pem = open_pem(&c->ca_data, c->ca_file);
@@ -138,7 +138,7 @@ static void load_client(const struct kubeconfig *c, SSL_CTX *ctx)
 {
 	BIO *cert_pem = open_pem(&c->cert_data, c->cert_file);
 	BIO *key_pem = open_pem(&c->key_data, c->key_file);
-	char nobody[] = ""; /* NULL = ask the terminal for a passphrase */
+	char nobody[] = ""; /* an empty passphrase; with NULL, OpenSSL would prompt for one */
 	X509 *cert = cert_pem ? PEM_read_bio_X509(cert_pem, NULL, NULL, NULL) : NULL;
 	EVP_PKEY *key = key_pem ? PEM_read_bio_PrivateKey(key_pem, NULL, NULL, nobody) : NULL;
 
@@ -174,7 +174,8 @@ static SSL *tls_new(struct api *api, int fd)
 	return ssl;
 }
 
-/* Go accepts a pattern such as "*.lan", OpenSSL only those with two dots. */
+/* Returns whether the certificate is valid for the host. Like Go, this accepts a wildcard such as
+ * "*.lan". OpenSSL alone accepts only wildcards with at least two dots. */
 static bool is_for(X509 *cert, const char *host)
 {
 	char pattern[SERVER_URL_HOST_SIZE + 1];
@@ -188,7 +189,7 @@ static bool is_for(X509 *cert, const char *host)
 	       X509_check_host(cert, pattern, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) == 1;
 }
 
-/* The server has its whole time for each answer. */
+/* Waits as client_tls_waits() does. Each wait gets the full timeout again. */
 static bool waits(SSL *ssl, int r)
 {
 	return client_tls_waits(ssl, r, clock_ms() + client_patience(ANSWER_MS));

@@ -17,8 +17,8 @@ static void add_place(struct api_server *s, const struct ip *ip, uint16_t port)
 		s->places[s->n++] = (struct api_server_place){*ip, port};
 }
 
-/* Agents of k3s and RKE2 balance the load by themselves: kubelet connects to its own node. The file
- * has the servers behind it: {"ServerAddresses":["10.0.0.1:6443"], …}. */
+/* Adds the servers behind the local load balancer of a k3s or RKE2 agent, to which kubelet
+ * connects. A file lists them: {"ServerAddresses":["10.0.0.1:6443"], …}. */
 static void find_balanced(const struct kubelet *k, struct api_server *s)
 {
 	static const char *const files[] = {"agent/etc/k3s-agent-load-balancer.json",
@@ -58,7 +58,7 @@ static void on_name(void *arg, const struct ip *found, size_t n, const char *pro
 	loop_stop(l->loop);
 }
 
-/* Twice, because one packet may get lost. */
+/* Resolves the API server's name. Tries twice, because one packet may get lost. */
 static bool look_up(struct text *facts, struct api_server *s)
 {
 	struct lookup l = {.server = s, .loop = loop_new()};

@@ -17,11 +17,12 @@ struct api_server {
 	struct server_url url;
 	struct api_server_place places[API_SERVER_PLACES_MAX];
 	size_t n;
-	char host[SERVER_URL_HOST_SIZE]; /* that its certificate must be for */
+	/* The name that the server's certificate must be valid for. */
+	char host[SERVER_URL_HOST_SIZE];
 };
 
-/* Looks a name up, which takes up to 0.7 s, and writes the fact "api/name". False: there is no
- * address. `s` is zeroed before. */
+/* Finds the addresses, and writes the fact "api/name". A DNS lookup takes up to 0.7 s. Returns
+ * false if there is no address. The caller must zero `s` first. */
 bool api_server_find(struct text *facts, const struct kubelet *k, struct api_server *s);
 
 #endif

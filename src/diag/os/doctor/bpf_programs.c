@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The eBPF programs of others on this node's interfaces, and the processes that use them:
+/* Lists third-party eBPF programs on this node's interfaces, and the processes that use them:
  *
  *	other/program/1 program monitor id 31 on eth0 hook tcx-ingress passes by agent
  *	other/program/2 program filter id 35 on eth0 hook xdp unused
@@ -35,7 +35,7 @@ struct interface {
 struct attached {
 	const char *link, *hook;
 	uint32_t id;
-	const char *name; /* NULL = it cannot be read */
+	const char *name; /* NULL = the name cannot be read */
 	bool is_read;	  /* the kernel has shown its maps and instructions */
 	bool passes;
 	uint32_t maps[MAPS_MAX];
@@ -48,7 +48,7 @@ struct survey {
 	struct interface *interfaces;
 	struct attached *programs;
 	size_t n_interfaces, interfaces_room, n_programs, programs_room;
-	struct attached filter; /* the place of the tc filters that are being listed */
+	struct attached filter; /* the interface and hook whose tc filters are being listed */
 	bool misses_processes;
 	const char *unknown; /* why the list is incomplete */
 };
@@ -79,7 +79,7 @@ static void read_program(struct attached *p, enum bpf_code_hook hook, struct are
 	p->is_read = true;
 	p->name = p->name ?: arena_strdup(a, info.name);
 	p->n_maps = MIN(info.nr_map_ids, (uint32_t)MAPS_MAX);
-	/* The kernel clears the address if it hides the instructions. */
+	/* The kernel zeroes xlated_prog_insns if it hides the instructions. */
 	if (info.xlated_prog_insns && info.xlated_prog_len <= sizeof(code))
 		p->passes = bpf_code_passes_all(code, info.xlated_prog_len / sizeof(*code), hook);
 }

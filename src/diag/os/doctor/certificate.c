@@ -17,8 +17,8 @@ static const char *date(const ASN1_TIME *t, char ret[DATE_SIZE])
 	return ret;
 }
 
-/* Names that a certificate is for. Nobody can write a blank into an address; in a name it would
- * only end the name. */
+/* Appends the certificate's subject alternative names, separated by blanks. An address cannot
+ * contain a blank. A blank in a DNS name would only end that name early. */
 static void add_names(struct text *t, const X509 *cert)
 {
 	GENERAL_NAMES *names = X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kubelet: its settings, and what can stop it on this node. */
+/* Collects kubelet's settings, and what can prevent kubelet from running on this node. */
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -22,7 +22,7 @@
 
 /* ---- files ---- */
 
-/* The devices and files that memory is swapped to. */
+/* Adds a fact that lists the swap devices and swap files. */
 static void add_swaps(struct text *facts)
 {
 	char text[4096], names[FACT_VALUE_SIZE] = "", *rest;
@@ -48,8 +48,8 @@ static void add_is_there(struct text *facts, const char *path)
 
 /* ---- kubelet's settings ---- */
 
-/* Writes a setting, and under NAME/in where it can be changed: "flag", a file,
- * or "none". False: it is not known. */
+/* Adds a kubelet setting as the fact `name`. The fact NAME/in holds where it is set: "flag", a
+ * file, or "none". Returns false if the setting is unknown. */
 static bool add_setting(struct text *facts, const char *name, const struct kubelet *k,
 			enum kubelet_config_key key)
 {
@@ -66,8 +66,8 @@ static bool add_setting(struct text *facts, const char *name, const struct kubel
 	return true;
 }
 
-/* The node's own list of nameservers, which kubelet gives to pods with `dnsPolicy: Default`, such
- * as CoreDNS. */
+/* Adds the node's nameservers, which kubelet gives to pods with `dnsPolicy: Default`, such as
+ * CoreDNS. */
 static void add_nameservers(struct text *facts, const struct kubelet *k)
 {
 	const char *path = k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text;
@@ -85,7 +85,7 @@ static void add_nameservers(struct text *facts, const struct kubelet *k)
 	facts_add(facts, "kubelet/nameserver/", "%zu", n);
 }
 
-/* The name under which kubelet looks for its Node. */
+/* Adds the name that kubelet uses for its Node object. */
 static void add_name(struct text *facts, const struct kubelet *k)
 {
 	char *const *args = k->of.kubelet.args;
@@ -107,7 +107,7 @@ static void add_name(struct text *facts, const struct kubelet *k)
 	facts_add(facts, "kubelet/name/in", set && *set ? "flag" : "none");
 }
 
-/* Would kubelet go through a proxy to its API server? */
+/* Adds a fact about whether kubelet would use a proxy to reach its API server. */
 static void add_proxy(struct text *facts, const struct kubelet *k)
 {
 	const char *variable = NULL;
@@ -128,7 +128,8 @@ static void add_proxy(struct text *facts, const struct kubelet *k)
 	facts_add(facts, "kubelet/proxy", "%s", variable ? variable : "none");
 }
 
-/* A kubelet whose files cannot be read does not start: the usual port shows that. */
+/* Queries kubelet's /healthz. If kubelet's files cannot be read, the default port is used: such a
+ * kubelet does not start, and the query shows that. */
 static void add_health(struct text *facts, const struct kubelet *k)
 {
 	const char *address = k->settings.of[KUBELET_CONFIG_HEALTHZ_ADDRESS].text;

@@ -69,7 +69,7 @@ static void add_runtime(struct text *facts, const struct runtime *r)
 		  r->cni.cri_off_in ? FACT_WORD(r->cni.cri_off_in) : "");
 }
 
-/* Tells whether the directory, or its nearest existing parent, is mounted read-only. */
+/* Returns whether the directory, or its nearest existing parent, is mounted read-only. */
 static bool is_read_only(const char *dir, struct arena *a)
 {
 	char *path = arena_strdup(a, dir), *slash;
@@ -118,11 +118,11 @@ static bool add_dirs(struct text *facts, const struct runtime *r)
 struct cni {
 	struct text *facts;
 	const struct runtime *runtime;
-	char plugins[PLUGINS_MAX][64]; /* that some configuration needs */
+	char plugins[PLUGINS_MAX][64]; /* the plugins that any configuration needs */
 	size_t n_plugins;
-	bool is_used[PLUGINS_MAX]; /* the configuration that the runtime uses needs it */
+	bool is_used[PLUGINS_MAX]; /* the runtime's active configuration needs this plugin */
 	struct pod_needs pods;
-	char used[FACT_NAME_SIZE]; /* the file of that configuration */
+	char used[FACT_NAME_SIZE]; /* the file of the active configuration */
 };
 
 static void need_plugin(struct cni *c, const char *type, bool is_used)
@@ -264,9 +264,9 @@ static void see_flannel(struct cni *c, const json_t *plugin)
 		(void)text_copy(c->pods.bridge, sizeof(c->pods.bridge), bridge);
 }
 
-/* Returns whether the runtime uses this valid file, and notes it if so. That is the first one, or
- * the first with CRI-O's configured network. For CRI-O, a network without a name has that of its
- * file. */
+/* Returns whether the runtime uses this valid file, and if so, records it in c->used. The runtime
+ * uses the first valid file, or with CRI-O the first that has the configured network name. If a
+ * network has no name, CRI-O uses the file name. */
 static bool see_file(struct cni *c, const json_t *root, const char *file)
 {
 	const char *name = "", *wanted = c->runtime->cni.network;
@@ -277,8 +277,9 @@ static bool see_file(struct cni *c, const json_t *root, const char *file)
 	return text_copy(c->used, sizeof(c->used), file);
 }
 
-/* Notes flannel's settings in a list, and returns whether CRI-O skips the list because a plugin is
- * missing. A missing plugin of our own configuration is a finding instead. */
+/* Records flannel's settings from a plugin list. Returns whether CRI-O skips the list because a
+ * plugin is missing. Loden's own list never counts as skipped, so that its missing plugin is
+ * reported as a finding. */
 static bool see_plugins(struct cni *c, const json_t *list)
 {
 	const struct runtime *r = c->runtime;
@@ -305,8 +306,8 @@ static bool see_plugins(struct cni *c, const json_t *list)
 	return lacks_plugin && !is_ours;
 }
 
-/* Writes the value of the file's fact. The file name tells whether it has a list or a single
- * plugin. The decoder takes only lists. */
+/* Writes the plugins of a configuration file to `value`. The file name determines whether the file
+ * has a list or a single plugin. A single plugin is converted to a list for the decoder. */
 static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *value,
 			struct err *err)
 {
@@ -388,7 +389,8 @@ static void add_confs(struct cni *c, const char *dir)
 		facts_add(c->facts, "cni/network/in", "%s", c->used[0] ? c->used : "none");
 }
 
-/* Returns the PATH in which a shell on the node looks for loden. That of a pod does not count. */
+/* Returns the PATH in which a shell on the node looks for loden. Inside a pod, returns the usual
+ * PATH instead of the pod's. */
 static const char *installer_path(void)
 {
 	const char *own = getenv("PATH");

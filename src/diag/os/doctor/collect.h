@@ -9,16 +9,17 @@
 /* Returns the facts of all collectors in `a`, as far as they get within `ms`. */
 const char *collect_all(unsigned ms, struct arena *a);
 
-/* A file each. */
+/* The collectors, which the files of this directory define. */
 collect_fn collect_kernel, collect_links, collect_cni, collect_cluster, collect_api,
 	collect_service, collect_host_ports, collect_dns, collect_pod_dns, collect_other_networks,
 	collect_bpf_programs, collect_k3s;
 
 /* Parts of collect_kernel(). collect_processes() writes each program that runs here as
- * "process/NAME". The kernel cuts names to 15 letters. */
+ * "process/NAME". The kernel truncates names to 15 characters. */
 collect_fn collect_sysctl_files, collect_load, collect_kernel_log, collect_processes;
 
-/* Parts of collect_links(): addresses and routes; what holds the overlay's UDP port. */
+/* Parts of collect_links(). The first collects addresses and routes. The second finds what uses the
+ * overlay's UDP port. */
 void collect_routing(struct text *facts, const struct links *l, struct nlsock *s);
 void collect_udp_port(struct text *facts, const struct links *l);
 

@@ -17,7 +17,7 @@
 #define ARGS_BYTES (64u << 10)
 #define K3S_SOCKET "/run/k3s/containerd/containerd.sock"
 
-/* What kubeadm's packages tell systemd. */
+/* The systemd unit of kubelet, as kubeadm's packages install it. */
 #define KUBEADM_UNIT                                                                             \
 	"[Service]\n"                                                                            \
 	"EnvironmentFile=/var/lib/kubelet/kubeadm-flags.env\n"                                   \
@@ -26,16 +26,17 @@
 	"ExecStart=kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGS " \
 	"$KUBELET_EXTRA_ARGS\n"
 
-/* Relative paths begin in `dir`. */
+/* The known distributions. Relative paths are relative to `dir`. */
 static const struct row {
 	const char *dir, *kubeconfig;
-	const char *config, *config_dir; /* kubelet's, if its flags are not seen */
-	const char *args;		 /* a file with its flags */
-	const char *programs[2];	 /* that have kubelet in them, or start it */
+	const char *config, *config_dir; /* kubelet's, used if its flags are not visible */
+	const char *args;		 /* a file with kubelet's flags */
+	const char *programs[2];	 /* programs that embed or start kubelet */
 	const char *service;
-	const char *server, *server_service; /* a file, and the service of a machine that has it */
+	/* If the file `server` exists, the service is `server_service`. */
+	const char *server, *server_service;
 	const char *containerd_config, *containerd_socket;
-	const char *containerd_service; /* NULL = that of kubelet starts it */
+	const char *containerd_service; /* NULL = kubelet's service starts containerd */
 } rows[] = {
 	{"/etc/kubernetes", "kubelet.conf", "/var/lib/kubelet/config.yaml", .service = "kubelet"},
 	{"/etc/kubernetes", "kubeconfig-kubelet", "kubelet.yaml", .service = "talos",
@@ -69,7 +70,7 @@ static const char *in(const struct choice *c, const char *path, struct arena *a)
 
 /* ---- which one ---- */
 
-/* Returns the data directory of k3s, or NULL. It runs from DIR/data/CHECKSUM/bin, also with
+/* Returns the data directory of k3s, or NULL. k3s runs from DIR/data/CHECKSUM/bin, also with
  * --data-dir. */
 static const char *dir_of_k3s(const struct program *p)
 {
@@ -168,8 +169,8 @@ static void read_args(const struct choice *c, struct program *p)
 	p->args = unit_command(&u);
 }
 
-/* Adds the distribution's usual --config or --config-dir if the flags give no file at all. Such
- * flags are not all that kubelet gets. */
+/* Adds the distribution's usual --config or --config-dir if the flags name no file at all. In that
+ * case, the visible flags are incomplete. */
 static void add_usual(const struct choice *c, struct program *p)
 {
 	const struct row *r = c->row;

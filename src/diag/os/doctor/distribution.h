@@ -6,13 +6,14 @@
 #include "diag/os/doctor/program.h"
 
 struct distribution {
-	/* kubelet's flags. Those of a kubelet that is a part of another program, or that does not
-	 * run, are the ones that the distribution gives it. */
+	/* kubelet's flags. If kubelet is embedded in another program or does not run, these are the
+	 * flags that the distribution would give it. */
 	struct program kubelet;
 	const char *kubeconfig;
-	const char *service; /* of systemd, that runs kubelet: "k3s-agent"; "talos" on Talos */
-	const char *dir;     /* of the distribution's own files */
-	/* The containerd that it brings; NULL = it brings none. */
+	/* The systemd service that runs kubelet, such as "k3s-agent"; "talos" on Talos. */
+	const char *service;
+	const char *dir; /* of the distribution's own files */
+	/* The containerd that the distribution bundles; NULL = it bundles none. */
 	const char *containerd_config, *containerd_socket, *containerd_service;
 };
 

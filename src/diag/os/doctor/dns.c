@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lookups at the cluster DNS. A fact has the last query of a lookup, and is named after its client:
+/* Tests lookups at the cluster DNS. Each fact is named after the client, and holds the result of
+ * the lookup's last query:
  *
  *	dns/inside/10.244.1.5 rcode 0 address 10.96.0.1
  *	dns/outside/node rcode 0 address 203.0.113.9 search lan
  *
- * Only the node's files choose the servers and the names. A pod with other settings is skipped. */
+ * The servers and names come only from the node's files, never from a pod's. A pod with other
+ * settings is skipped. */
 #include <net/if.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -25,10 +27,10 @@
 
 #define PODS_MAX	2 /* each may take a second */
 #define POD_NDOTS	5 /* kubelet's default */
-#define CLUSTER_DOMAINS 3 /* with which kubelet begins the search list */
+#define CLUSTER_DOMAINS 3 /* kubelet begins a pod's search list with this many domains */
 
-/* Derives what kubelet gives to pods, without the cluster's own search domains. Returns false if it
- * has no clusterDNS. */
+/* Derives the resolv.conf that kubelet gives to pods, without the cluster's own search domains.
+ * Returns false if kubelet has no clusterDNS. */
 static bool read_defaults(const struct kubelet *k, struct resolv_conf *ret)
 {
 	const char *domain = k->settings.of[KUBELET_CONFIG_DOMAIN].text;
@@ -189,7 +191,8 @@ void collect_dns(struct text *facts)
 	facts_add(facts, "service/dns", "%s", k.settings.of[KUBELET_CONFIG_DNS].text);
 	if (is_cache(&defaults.server))
 		facts_add(facts, "dns/cache", "yes");
-	/* The upstream server is asked first, so that it has the answer for the cluster DNS. */
+	/* Query the upstream server first, so that it has cached the answer when the cluster DNS
+	 * asks. */
 	resolv_conf_read(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
 	if (ip_is_set(&upstream.server) && *agent_place.probe_name)
 		add_lookup(facts, "dns/upstream",

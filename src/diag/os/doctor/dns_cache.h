@@ -7,7 +7,7 @@
 
 #define DNS_CACHE_ADDRESSES_MAX 4 /* its own and that of the DNS Service, in each IP family */
 
-/* Returns the number of addresses at which it listens. */
+/* Finds the addresses on which the cache listens, and returns their number. */
 size_t dns_cache_addresses(struct ip ret[DNS_CACHE_ADDRESSES_MAX]);
 
 #endif

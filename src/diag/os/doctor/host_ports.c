@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Host ports whose pods are gone. A running agent removes them by the same proof. */
+/* Lists host ports whose pods no longer exist. A running agent removes them, and uses the same
+ * test. */
 #include <linux/netlink.h>
 #include <netinet/in.h>
 
@@ -10,7 +11,8 @@
 
 #define LISTED_MAX 8
 
-/* "tcp port 80 at 192.168.0.1 to 10.244.1.5 family ip table loden_hostports set ports_at" */
+/* Adds a fact such as "protocol tcp port 80 at 192.168.0.1 to 10.244.1.5 family ip table
+ * loden_hostports set ports_at". */
 static void add_port(const struct nft_table *table, const struct hostport *p, size_t n,
 		     struct text *facts)
 {
@@ -58,7 +60,7 @@ void collect_host_ports(struct text *facts)
 
 	if (r == 0)
 		r = hostports_read(&sock, &arena, &tables, &err);
-	/* The links come second: a pod has its link before it has its ports. */
+	/* Read the interfaces after the host ports, because a new pod gets its interface first. */
 	if (r == 0 && tables.n)
 		r = kernel_open(&os, &err);
 	if (os)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether the flags and files of this node's k3s disable its network policy controller:
+/* Checks whether the flags and files of this node's k3s disable its network policy controller:
  *
  *	k3s/policies disabled in /etc/rancher/k3s/config.yaml
  *
@@ -27,12 +27,13 @@ struct reading {
 	struct arena *a;
 	int64_t started_s; /* of the process */
 	enum k3s_policies policies;
-	const char *place; /* that has set them */
+	const char *place; /* the file or command line that has set `policies` */
 	bool is_edited;
 	struct err err;
 };
 
-/* Returns the arguments from the subcommand "server" on, or NULL if the process has no such. */
+/* Returns the arguments from the subcommand "server" on, or NULL if the process has no such
+ * subcommand. */
 static char **server_args(char **args)
 {
 	for (; *args; args++) {
@@ -94,7 +95,8 @@ static bool is_drop_in(const char *path)
 	return strcasecmp(ending, ".yaml") == 0 || strcasecmp(ending, ".yml") == 0;
 }
 
-/* Reads the file, and then those of PATH.d by name. The last one with the setting wins. */
+/* Reads the file, and then the drop-in files in PATH.d in name order. The last file that has the
+ * setting takes precedence. */
 static int read_files(struct reading *r, const char *path)
 {
 	const char *dir = arena_printf(r->a, "%s.d", path);
@@ -114,7 +116,7 @@ static int read_files(struct reading *r, const char *path)
 	return result;
 }
 
-/* k3s erases its flags from its command line. Then those of its unit take their place. */
+/* Takes the flags from k3s's systemd unit if k3s has erased them from its command line. */
 static void recover_flags(struct reading *r, struct program *k3s)
 {
 	struct program_files drop_ins = {.n = 0};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The kernel: its settings, its modules, and what it runs out of. */
+/* Collects the kernel's settings, its modules, and the use of its limited resources. */
 #include <dirent.h>
 #include <errno.h>
 #include <glob.h>
@@ -76,8 +76,9 @@ static int64_t start_s(void)
 	return line ? strtoll(line + strlen("\nbtime "), NULL, 10) : 0;
 }
 
-/* Returns whether there are only modules of other kernels, installed since boot. Where the kernel
- * comes from outside, as with WSL, they were there before, and nothing is missing. */
+/* Returns whether /lib/modules only has modules of other kernels, which were installed since boot.
+ * If the kernel comes from outside, as with WSL, those modules are older, and nothing is
+ * missing. */
 static bool is_upgraded(const struct kernel_build *k)
 {
 	const int64_t start = start_s();
@@ -99,7 +100,7 @@ static bool is_upgraded(const struct kernel_build *k)
 }
 
 /* Returns whether the line is "blacklist NAME", or "install NAME /bin/false" as hardening guides
- * have it (modprobe.d(5)). */
+ * recommend (modprobe.d(5)). */
 static bool line_forbids(const char *line, const char *module)
 {
 	char verb[16], name[64], command[32] = "";
@@ -202,5 +203,5 @@ void collect_kernel(struct text *facts)
 	collect_load(facts);
 	collect_processes(facts);
 	collect_kernel_log(facts);
-	add_build(facts); /* last: it waits for the agent */
+	add_build(facts); /* this comes last, because it waits for the agent */
 }

@@ -41,8 +41,8 @@ static const char *mode_in_file(const char *path, struct arena *a)
 	return yaml_tree_end(&t) == 0 ? mode : NULL;
 }
 
-/* Returns the mode of a running kube-proxy. With --config, it ignores --proxy-mode, and reads that
- * file in its container. */
+/* Returns the mode of a running kube-proxy. With --config, kube-proxy ignores --proxy-mode, and
+ * reads that file in its container. */
 static const char *mode_of_process(const struct program *p)
 {
 	const char *config = flags_value(p->args, "config");

@@ -66,7 +66,8 @@ static void read_settings(struct kubelet *k, struct arena *a)
 
 /* ---- its kubeconfig ---- */
 
-/* Kubelet prefers the certificate that it has renewed itself to one that is in the kubeconfig. */
+/* Replaces a certificate that is embedded in the kubeconfig with kubelet's renewed one, as kubelet
+ * does. */
 static void prefer_renewed(struct kubelet *k, struct arena *a)
 {
 	const char *dir = path_flag(&k->of.kubelet, "cert-dir");
@@ -80,7 +81,7 @@ static void prefer_renewed(struct kubelet *k, struct arena *a)
 	c->cert_file = c->key_file = path;
 }
 
-/* "https://user:password@host" */
+/* Removes the credentials from a URL such as "https://user:password@host". */
 static const char *without_user(const char *url, struct arena *a)
 {
 	const char *at = strrchr(url, '@'), *scheme = strstr(url, "://");

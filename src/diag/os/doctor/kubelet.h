@@ -11,18 +11,19 @@
 struct kubelet {
 	struct distribution of;
 	struct kubelet_config settings;
-	bool has_files;		/* it has files with settings */
+	bool has_files;		/* kubelet has configuration files */
 	struct err err;		/* why settings are not known */
-	struct kubeconfig conf; /* its server has no user and no password */
+	struct kubeconfig conf; /* the server URL has its user and password removed */
 };
 
-/* The result is about `conf`; the rest of `ret` is set in each case. KUBELET_NONE: this node has no
- * kubelet that has ever joined a cluster. */
+/* Reads kubelet's kubeconfig and settings. The return value refers only to `conf`; the rest of
+ * `ret` is always set. Returns KUBELET_NONE if this node has no kubelet that has ever joined a
+ * cluster. */
 #define KUBELET_NONE 1
 int kubelet_read(struct arena *a, struct kubelet *ret, struct err *err);
 
-/* The name in its client certificate, "system:node:a"; "" = none that can be read. It also writes a
- * fact about the certificate, unless `facts` is NULL. */
+/* Returns the common name in kubelet's client certificate, such as "system:node:a"; "" = it cannot
+ * be read. Also adds a fact about the certificate, unless `facts` is NULL. */
 const char *kubelet_identity(const struct kubelet *k, struct arena *a, struct text *facts);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What this node runs out of: room in the kernel's tables, memory, and disk I/O. */
+/* Collects which resources this node is running out of: kernel tables, memory, and disk I/O. */
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -69,7 +69,7 @@ static void add_inotify(struct text *facts)
 
 static void add_clock(struct text *facts)
 {
-	/* systemd-timesyncd creates this file at its first answer. */
+	/* systemd-timesyncd creates this file when a time server first answers. */
 	static const char answered[] = "/run/systemd/timesync/synchronized";
 	struct timex t = {0};
 
@@ -106,7 +106,7 @@ struct kill {
 	char program[16];
 	unsigned n;
 	uint64_t last_us;
-	bool limit; /* its own memory was limited, and the node had more */
+	bool limit; /* the program hit its cgroup's limit, while the node had free memory */
 };
 
 struct kills {
@@ -164,8 +164,8 @@ static void count_kill(struct kills *k, const struct kill *kill)
 	k->v[i].n = before + 1;
 }
 
-/* Reads "6,1234,5140900,-;Memory cgroup out of memory: Killed process 812 (kubelet) total-vm: …".
- * The third number is the time since the start, in µs. */
+/* Parses a kmsg record such as "6,1234,5140900,-;Memory cgroup out of memory: Killed process 812
+ * (kubelet) total-vm: …". The third number is the time since boot, in µs. */
 static void read_record(struct kernel_log *log, const char *record)
 {
 	const char *text = strchr(record, ';'),
@@ -213,7 +213,8 @@ void collect_kernel_log(struct text *facts)
 		facts_unknown(facts, "killed-in-pod/", reason);
 		return;
 	}
-	/* Each read gives one record. EPIPE: the kernel has thrown the next one away. */
+	/* Each read() returns one record. EPIPE means that the kernel has overwritten the next
+	 * record. */
 	while ((n = read(fd, buf, sizeof(buf) - 1)) > 0 || (n < 0 && errno == EPIPE)) {
 		buf[MAX(n, 0)] = '\0';
 		for (rest = buf; (line = strsep(&rest, "\n"));)

@@ -185,7 +185,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 		return 0;
 	subnet = find_subnet(net, &route.dst);
 	if (route.protocol == RTPROT_BOOT && (!subnet || subnet->len == route.dst.len))
-		return 0; /* flanneld's */
+		return 0; /* a route of flanneld */
 	text_add(&t, "to %s proto %u", cidr_format(&route.dst, cidr), route.protocol);
 	if (route.type == RTN_UNICAST)
 		text_add(&t, " by %s", links_name(&s->links, route.oif));

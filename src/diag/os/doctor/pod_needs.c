@@ -22,7 +22,8 @@
 
 /* ---- disks ---- */
 
-/* Only directories that exist: in a pod, the others belong to its image. */
+/* Adds the free space of each directory that exists. The others are skipped, because in a pod they
+ * would be on the file system of its image. */
 static void add_disks(struct text *facts)
 {
 	size_t n = 0;
@@ -63,7 +64,8 @@ static struct cidr add_subnet(const struct pod_needs *p, struct text *facts)
 	return env.subnet;
 }
 
-/* host-local has a file for each address. Those of an earlier subnet do not matter. */
+/* Counts the reserved addresses of one CNI network. host-local has a file for each address.
+ * Addresses of an earlier subnet are ignored. */
 static void add_network(struct text *facts, const char *network, const struct cidr *subnet)
 {
 	char path[FILE_PATH_SIZE], name[FACT_NAME_SIZE];
@@ -156,8 +158,9 @@ static void add_bridges(struct text *facts)
 
 /* ---- control groups ---- */
 
-/* If kubelet names the group for systemd, and containerd makes it by itself, it gets the name that
- * was meant for systemd: "kubepods-pod1.slice:cri-containerd:2". */
+/* Finds a pod cgroup that shows a mismatch of cgroup drivers. If kubelet uses the systemd driver
+ * and containerd does not, the cgroup gets the name that was meant for systemd:
+ * "kubepods-pod1.slice:cri-containerd:2". */
 static void add_wrong_group(struct text *facts)
 {
 	char path[48], text[4096], *group;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_POD_NEEDS_H
 #define DIAG_OS_DOCTOR_POD_NEEDS_H
-/* What new pods need of the node: disks, the node's subnet, free addresses, a bridge; and the
- * control groups of those that run. */
+/* Collects what new pods need from the node: disk space, the node's subnet, free addresses and a
+ * bridge. Also checks the cgroups of running pods. */
 
 #include "model/link.h"
 #include "os/file.h"

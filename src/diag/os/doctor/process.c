@@ -28,7 +28,7 @@ bool process_next(void **at, struct host_process *ret)
 	return false;
 }
 
-/* The time between the machine's start and the start of the process. */
+/* Returns the time from boot to the start of the process. */
 static uint64_t started_s(const struct host_process *p)
 {
 	char text[1024], *at;
@@ -52,7 +52,7 @@ uint64_t process_age_s(const struct host_process *p)
 
 int64_t process_started_before_s(const struct host_process *p)
 {
-	const int64_t rounding_s = 2; /* each of the two times is cut to seconds */
+	const int64_t rounding_s = 2; /* each of the two times is rounded down to seconds */
 	FILE *stat = fopen("/proc/stat", "re");
 	int64_t boot_s = 0;
 	char line[256];
@@ -86,8 +86,8 @@ char **process_words(const struct host_process *p, const char *file, struct aren
 
 /* ---- the fact ---- */
 
-/* In a container, /proc has only the container's processes. The node's own /proc begins with its
- * init, or has the kernel's threads. */
+/* Returns whether this process shows that /proc is the node's: it is the node's init, or the
+ * kernel's kthreadd. In a container, /proc has only the container's processes. */
 static bool shows_the_node(const struct host_process *p)
 {
 	static const char *const inits[] = {
@@ -120,7 +120,7 @@ void collect_processes(struct text *facts)
 		complete |= shows_the_node(&p);
 		if (strchr(p.name, '/')) /* a thread of the kernel: "kworker/0:1" */
 			continue;
-		/* A program chooses its name, and can put anything into it. */
+		/* Replace unusual characters, because a program can choose any name. */
 		for (char *c = p.name + strspn(p.name, plain); *c; c += strspn(c, plain))
 			*c = '_';
 		snprintf(name, sizeof(name), "process/%s", p.name);

@@ -12,15 +12,15 @@ struct host_process {
 	char name[PROCESS_NAME_SIZE];
 };
 
-/* The next process. Start with *at = NULL; the last call frees what it needs. */
+/* Finds the next process. Start with *at = NULL. The call that returns false frees the iterator. */
 bool process_next(void **at, struct host_process *ret);
-/* 0 if it cannot be read. */
+/* Returns the time since the process started; 0 if it cannot be read. */
 uint64_t process_age_s(const struct host_process *p);
 /* Returns a Unix time at most 2 s after the start of the process. */
 int64_t process_started_before_s(const struct host_process *p);
 
-/* The words in "cmdline" or "environ" of the process, as an array that ends with NULL. It is empty
- * if the file cannot be read. */
+/* Returns the strings in the process's "cmdline" or "environ" file, as an array that ends with
+ * NULL. The array is empty if the file cannot be read. */
 char **process_words(const struct host_process *p, const char *file, struct arena *a);
 
 #endif

@@ -15,9 +15,9 @@
 #include "wire/proxy.h"
 
 #define UNIT_BYTES   (64u << 10)
-#define STATUS_BYTES 512 /* of /proc/PID/status, up to the users */
+#define STATUS_BYTES 512 /* of /proc/PID/status, enough for the line "Uid:" */
 
-/* ---- one that runs ---- */
+/* ---- a running program ---- */
 
 /* Returns whether the process is in another network namespace. Pods, and the nodes of kind or
  * minikube, can have a kubelet or a containerd, too. */
@@ -90,9 +90,9 @@ bool program_is_of_node(const struct program *p)
 	return own.st_dev == its.st_dev && own.st_ino == its.st_ino;
 }
 
-/* ---- one that systemd would start ---- */
+/* ---- a program that systemd would start ---- */
 
-/* The first one wins (systemd.unit(5)). */
+/* The directories of unit files, in order of precedence (systemd.unit(5)). */
 static const char *const unit_dirs[] = {
 	"/etc/systemd/system",	   "/run/systemd/system", "/usr/local/lib/systemd/system",
 	"/usr/lib/systemd/system", "/lib/systemd/system",
@@ -110,7 +110,7 @@ static bool read_into(struct unit *u, const char *path, void (*read)(struct unit
 	return true;
 }
 
-/* Returns the drop-in, of any directory, whose name follows that of `last`, or NULL. */
+/* Returns the next drop-in file after `last`, in name order across all directories, or NULL. */
 static const char *next_drop_in(const struct program_files *f, const char *last)
 {
 	const char *next = NULL;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_PROGRAM_H
 #define DIAG_OS_DOCTOR_PROGRAM_H
-/* How another program of this node is started, and its files. All texts are in the arena. */
+/* Finds out how another program of this node is started, and lists its files. All strings are
+ * allocated in the arena. */
 
 #include "base/arena.h"
 #include "diag/os/doctor/process.h"
@@ -9,7 +10,7 @@
 struct program {
 	struct host_process process; /* pid 0 = it does not run */
 	char **args, **environment;  /* end with NULL */
-	const char *dir;	     /* where its relative paths begin */
+	const char *dir;	     /* its working directory */
 	struct arena *a;
 };
 
@@ -18,13 +19,15 @@ bool program_read(const struct host_process *p, struct arena *a, struct program 
 /* Finds the next process of this name that runs on this node, and not in a container with a network
  * of its own. Start with *at = NULL. */
 bool program_next(void **at, const char *name, struct arena *a, struct program *ret);
-/* Finds the oldest such process. */
+/* Like program_next(), but finds the oldest process. */
 bool program_find(const char *name, struct arena *a, struct program *ret);
-/* Reads what systemd would start as NAME.service. Without a unit file, `usual` is its text. */
+/* Reads what systemd would start as NAME.service. If there is no unit file, `usual` is used as its
+ * text. */
 void program_of_unit(const char *name, const char *usual, struct arena *a, struct program *ret);
 
-/* Returns whether root has started the program, and it sees the same files as this process. Any
- * user or pod can give a process a name and flags. Returns true for what systemd would start. */
+/* Returns whether root has started the program, and it has the same root directory as this process.
+ * The name and flags prove nothing, because any user or pod can choose them. Returns true for a
+ * result of program_of_unit(). */
 bool program_is_of_node(const struct program *p);
 
 /* Returns the value of one of its environment variables, or NULL if that is unset or empty. */
@@ -45,7 +48,7 @@ struct program_files {
 
 /* Adds a file, unless the list has it already. */
 void program_files_add(struct program_files *f, const char *path, struct arena *a);
-/* Adds the files below `dir` whose names end so, in the order of Go's filepath.Walk. */
+/* Adds the files below `dir` whose names end with `ending`, in the order of Go's filepath.Walk. */
 void program_files_walk(struct program_files *f, const char *dir, const char *ending,
 			struct arena *a);
 

@@ -69,7 +69,8 @@ static bool is_own(const struct routing *r, const struct ip *ip)
 	return false;
 }
 
-/* Does the kernel drop what arrives on this link, if answers would leave by another one? */
+/* Adds the interface's rp_filter. That setting drops incoming packets whose replies would leave by
+ * another interface. */
 static void add_filter(const struct routing *r, uint32_t ifindex)
 {
 	char name[FACT_NAME_SIZE];
@@ -79,7 +80,8 @@ static void add_filter(const struct routing *r, uint32_t ifindex)
 	collect_file(r->facts, name);
 }
 
-/* "on wlan0 dynamic neighbours by eth0": the link by which this node sends to that network. */
+/* Adds a fact about an address, such as "on wlan0 dynamic neighbours by eth0". "neighbours by"
+ * names the interface through which this node sends to the address's network. */
 static void add_addr(struct routing *r, size_t i)
 {
 	const struct cidr *cidr = &r->addrs[i].cidr, network = cidr_masked(cidr);
@@ -131,7 +133,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* A host can be told to pass over routes whose link has no carrier. */
+/* If the best default route's interface has no carrier, asks the kernel which interface it really
+ * uses. A host can be configured to skip such routes. */
 static void pass_over_dead(struct routing *r)
 {
 	const struct ip far = route_far();
@@ -141,7 +144,7 @@ static void pass_over_dead(struct routing *r)
 		r->best.ifindex = route_to(&far).oif;
 }
 
-/* Settings of the link by which packets leave the node. */
+/* Adds the sysctls of the interface by which packets leave the node. */
 static void add_uplink(const struct routing *r)
 {
 	const char *name = links_name(r->links, r->best.ifindex);
@@ -207,8 +210,8 @@ static void add_ways_to_peers(struct routing *r, const struct pod_network_family
 	}
 }
 
-/* Adds the routes to a pod of this node: that of any packet, and that of replies from the node's
- * services. */
+/* Adds the routes to a pod of this node: for a packet without a source, and for replies from the
+ * node's own addresses. */
 static void add_ways_to_own_pods(struct routing *r, const struct pod_network_family *net)
 {
 	const struct pod_network_peer own = {.subnet = net->subnet};
@@ -240,7 +243,7 @@ static void add_ways(struct routing *r)
 	facts_add(r->facts, "way/", "%zu", r->n_ways);
 }
 
-/* The packets that the kernel has dropped because answers would leave by another link. */
+/* Adds the number of packets that the kernel's reverse path filter has dropped. */
 static void add_filtered(struct text *facts)
 {
 	const char *const name = "/proc/net/netstat/IPReversePathFilter";
@@ -254,9 +257,10 @@ static void add_filtered(struct text *facts)
 		facts_unknown(facts, name, "the kernel does not count them");
 }
 
-/* "by eth0 mtu 1500"; or "by eth1 mtu 1500 to eth0", if our address is on another link than that to
- * the peer. "direct": packets for its pods go there by a plain route, not through an overlay. One
- * peer for each such value is enough. Returns how many are written. */
+/* Adds facts about the routes to the peers, and returns their number. Peers with the same value
+ * share one fact. A value is "by eth0 mtu 1500", or "by eth1 mtu 1500 to eth0" if this node's
+ * address is on another interface than the route. "direct" is appended if packets for the peer's
+ * pods take a direct route instead of an overlay. */
 static size_t add_peers(struct routing *r, bool v6)
 {
 	const struct pod_network_family *net = &pod_network()->of[v6];

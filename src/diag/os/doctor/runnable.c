@@ -81,7 +81,7 @@ _Noreturn static void become(const struct runnable *r, const struct streams *s)
 	_exit(1);
 }
 
-/* Waits for the program, and kills what it leaves behind. Returns false on a timeout. */
+/* Waits for the program, and kills its process group. Returns false on a timeout. */
 static bool await(pid_t pid, int *ret_status)
 {
 	const uint64_t end_ms = clock_ms() + LIMIT_MS;

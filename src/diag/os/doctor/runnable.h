@@ -2,7 +2,7 @@
 #ifndef DIAG_OS_DOCTOR_RUNNABLE_H
 #define DIAG_OS_DOCTOR_RUNNABLE_H
 /* Runs a program of this node with a query that changes nothing, within limits for time and output.
- * The caller must know that only root can have chosen the program. */
+ * The caller must make sure that only root can have chosen the program. */
 
 #include "base/arena.h"
 #include "base/text.h"

@@ -141,9 +141,9 @@ static void read_containerd(const struct program *p, const struct distribution *
 	r->socket = either(socket, CONTAINERD_SOCKET);
 }
 
-/* Asks containerd for its built-in directories: Debian 13's differ from those of other builds. The
- * path through a descriptor keeps the child from being seen as a second containerd. k3s needs the
- * name in the first argument. */
+/* Runs `containerd config default` to get the built-in directories, which differ between Debian 13
+ * and other builds. The program is started through a descriptor, so that the child does not look
+ * like a second containerd. k3s needs the name "containerd" in argv[0]. */
 static void ask_containerd(struct runtime *r)
 {
 	struct arena *a = r->cni.a;
@@ -249,7 +249,8 @@ static bool is_same(const char *a, const char *b)
 	return *a && (strcmp(a, b) == 0 || (x.inode && file_id_eq(&x, &y)));
 }
 
-/* Returns how many runtimes run. `ret` becomes the one at the socket; without a socket, any. */
+/* Returns how many runtimes are running. Sets `ret` to the one that listens on `socket`, or to any
+ * of them if `socket` is NULL. */
 static size_t find_running(const char *socket, const struct distribution *d, struct runtime *ret)
 {
 	struct program p;
@@ -305,7 +306,8 @@ static const char *wanted_socket(const struct kubelet *k)
 	}
 	if (set && (k->has_files || k->of.kubelet.process.pid))
 		return CONTAINERD_SOCKET;
-	/* A machine that has kubelet, but is not in a cluster yet: kubeadm takes the only one. */
+	/* The machine has kubelet, but is not in a cluster yet. kubeadm will choose the only
+	 * runtime that runs. */
 	if (!k->has_files && !k->of.kubelet.process.pid && access("/usr/bin/kubelet", F_OK) == 0 &&
 	    find_running(NULL, &k->of, &found) == 1)
 		return found.socket;

@@ -10,17 +10,17 @@ struct runtime {
 	/* Where kubelet expects the runtime; "" = unknown, or there is no kubelet. */
 	const char *socket;
 	bool has_kubelet;
-	const char *name;      /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
-	const char *service;   /* that starts it, if the distribution brings it; else NULL */
+	const char *name;      /* "containerd", "crio" or "cri-dockerd"; NULL = it does not run */
+	const char *service;   /* its systemd service, if the distribution bundles it; else NULL */
 	const char *config;    /* its main configuration file; "" = none */
 	const char *path;      /* its variable PATH; NULL = unknown */
-	const char *why;       /* why its configuration is not known; NULL = it is */
+	const char *why;       /* why its configuration is unknown; NULL = it is known */
 	const char *bins_why;  /* the same, only for its plugin directories */
 	bool has_default_bins; /* these directories are its built-in default */
 	/* Root may not have started this process, so doctor must not run the programs that it
 	 * refers to (diag/os/doctor/program.h). */
 	bool is_unproven;
-	const char *program; /* of a containerd; NULL = unknown */
+	const char *program; /* the path of containerd's executable; NULL = unknown */
 	struct cni_runtime cni;
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kube-proxy, and the Service of the API server as this node reaches it. */
+/* Checks kube-proxy's health, and whether this node reaches the Service of the API server. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which file sets the kernel's forwarding at each start. systemd-sysctl reads the files of all
- * directories in the order of their names, and the last one wins (sysctl.d(5)). */
+/* Finds the file that sets IP forwarding at boot. systemd-sysctl reads the files of all directories
+ * in name order, and the last setting takes effect (sysctl.d(5)). */
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -60,7 +60,8 @@ static void add_dir(struct files *f, const char *dir)
 		closedir(d);
 }
 
-/* "net/ipv4/ip_forward" and "-net.ipv4.ip_forward" are the same key. Changes `key`. */
+/* Returns whether the key sets IPv4 forwarding. "net/ipv4/ip_forward" and "-net.ipv4.ip_forward"
+ * are the same key. Modifies `key`. */
 static bool is_forwarding(char *key)
 {
 	key += *key == '-';
@@ -115,8 +116,8 @@ void collect_sysctl_files(struct text *facts)
 	const struct file_id old_id = file_identify(old);
 	static struct files files;
 	struct setting read = {0}, unread = {0};
-	/* Debian 12 and others have a link to it in sysctl.d. Without that, systemd does not read
-	 * it; other inits do, and read it last. */
+	/* Debian 12 and others have a symlink to /etc/sysctl.conf in sysctl.d. Without the symlink,
+	 * systemd does not read that file. Other init systems read it last. */
 	const bool systemd = access("/run/systemd/system", F_OK) == 0;
 	bool linked = false;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which program has the UDP port that the overlay needs? */
+/* Finds the program or interface that uses the UDP port that the overlay needs. */
 #include <dirent.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +12,7 @@
 #include "diag/os/node/pod_network.h"
 #include "os/proc.h"
 
-/* Does the process have the file "socket:[5678]"? */
+/* Returns whether the process has a descriptor of `file`, such as "socket:[5678]". */
 static bool has_file(const struct host_process *p, const char *file)
 {
 	char path[64], target[64];
@@ -54,7 +54,7 @@ static void add_port(struct text *facts, const struct links *l, const struct pod
 	const char *name = FACT_NAME("udp/%u", of->port);
 	struct proc_net_socket socket;
 
-	/* A link has its port while it is up. */
+	/* A tunnel interface holds its UDP port only while it is up. */
 	for (size_t i = 0; i < l->n; i++) {
 		const struct link *link = &l->v[i].link;
 
