@@ -16,7 +16,7 @@
 
 #define WAIT_MS	 2500 /* TCP sends a lost SYN again after 1 s */
 #define PAUSE_MS 200
-#define ROUNDS	 8 /* enough to meet each replica of a Service, most of the time */
+#define ROUNDS	 8 /* usually enough to reach each endpoint of a Service */
 
 struct probing {
 	const struct conntest_check *check;
@@ -26,7 +26,7 @@ struct probing {
 	struct err detail;
 	struct loop *loop;
 	struct ip resolved;
-	bool resolves; /* in any family */
+	bool resolves; /* the name has an address in any IP family */
 };
 
 static int failed(struct probing *p, int error)
@@ -50,7 +50,8 @@ static int probe_pod(struct probing *p)
 	return CONNTEST_OK;
 }
 
-/* Silence proves a denial only if the allowed port replies before and after it. */
+/* Checks that the denied port cannot be reached. A timeout proves a denial only if the allowed port
+ * replies before and after it. */
 static int probe_denied(struct probing *p)
 {
 	_cleanup_(file_close) int fd = client_tcp_once(&p->ip, CONNTEST_DENIED_PORT, WAIT_MS);

@@ -7,7 +7,8 @@
 #include "base/text.h"
 #include "diag/model/conntest.h"
 
-/* Appends the line "result" of diag/wire/conntest/input.h. `space`: the pod's namespace. */
+/* Runs the check, and appends its "result" line (diag/wire/conntest/input.h). `space` is the pod's
+ * Kubernetes namespace. */
 void conntest_probe(const struct conntest_check *c, const char *space, unsigned settle_ms,
 		    struct text *t);
 

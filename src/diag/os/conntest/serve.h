@@ -5,7 +5,8 @@
 #include "base/err.h"
 
 /* Sends `name` on each TCP connection to the two ports of diag/model/conntest.h, and echoes UDP
- * packets to the first. Returns only if a port cannot be opened: -errno. */
+ * packets on CONNTEST_PORT. Returns -errno if a port cannot be opened, and otherwise never
+ * returns. */
 int conntest_serve(const char *name, struct err *err);
 
 #endif
