@@ -21,12 +21,12 @@
 #include "diag/os/node/pod.h"
 #include "diag/os/why/watch.h"
 
-#define OPEN_MS	 500 /* a node that has answered nothing else gets no more */
+#define OPEN_MS	 500 /* short, because the node has not answered any other probe */
 #define LEAVE_MS 300
 #define NEAR_MS	 100
 #define TALK_MS	 450
 
-#define SMALL_BYTES  536   /* RFC 9293 3.7.1: any host takes such segments */
+#define SMALL_BYTES  536   /* RFC 9293 3.7.1: every host accepts segments of this size */
 #define ENOUGH_BYTES 16000 /* more than a jumbo frame */
 
 static void add_answer(struct text *facts, const char *name, uint64_t from_us)
@@ -46,7 +46,8 @@ void connect_near(const char *name, const struct ip *to, uint16_t port, struct t
 		client_failed(facts, name, fd, NEAR_MS);
 }
 
-/* Any certificate will do: nothing is sent, and nothing is believed. */
+/* Creates a TLS client that accepts any certificate. That is safe: no data is sent, and no response
+ * is trusted. */
 static SSL *tls_new(int fd)
 {
 	SSL_CTX *ctx;
@@ -62,7 +63,8 @@ static SSL *tls_new(int fd)
 	return ssl;
 }
 
-/* Reads until the server has closed the connection, too: then it has not seen an error. */
+/* Shuts TLS down, and reads until the server closes the connection too, so that it sees no
+ * error. */
 static void leave(SSL *ssl)
 {
 	const uint64_t end_ms = clock_ms() + LEAVE_MS;
@@ -96,7 +98,8 @@ void connect_tls(const char *name, const struct ip *to, uint16_t port, struct te
 		   SSL_get_error(ssl, r) == SSL_ERROR_WANT_WRITE) {
 		facts_add(facts, name, "stuck for %u ms%s", CONNECT_MS, client_silence(fd));
 	} else {
-		add_answer(facts, name, from_us); /* it speaks something else, but it is there */
+		/* The server does not speak TLS, but it answers. */
+		add_answer(facts, name, from_us);
 	}
 	SSL_free(ssl);
 }
@@ -106,8 +109,8 @@ void connect_tls(const char *name, const struct ip *to, uint16_t port, struct te
 struct talk {
 	int fd;
 	SSL *ssl;	   /* NULL = HTTP */
-	size_t n;	   /* bytes that have come */
-	bool ended, plain; /* the answer to TLS is something else */
+	size_t n;	   /* bytes received */
+	bool ended, plain; /* `plain`: the answer to a TLS handshake is not TLS */
 	char head[16];
 };
 
@@ -134,7 +137,8 @@ static void talk_begin(struct talk *t, const struct ip *to, bool tls)
 		send(t->fd, request, text.len, MSG_NOSIGNAL);
 }
 
-/* Until the answer is whole, or has had large packets. */
+/* Receives for up to `ms`, until the response is complete or long enough to have needed large
+ * packets. */
 static void talk_on(struct talk *t, unsigned ms)
 {
 	const uint64_t end_ms = clock_ms() + ms;
@@ -159,7 +163,8 @@ static void talk_on(struct talk *t, unsigned ms)
 	}
 }
 
-/* With this source, or without one: with small segments. */
+/* Opens another connection from the source `from`, or with a small MSS if `from` is NULL. Returns
+ * the socket, or -1. */
 static int open_other(const struct ip *from, const struct ip *to, uint16_t port)
 {
 	union sockaddr_ip address, own;
@@ -202,7 +207,8 @@ static void talk(int fd, const struct ip *to, uint16_t port, bool tls, struct te
 	if (small.fd >= 0) {
 		talk_begin(&small, to, tls);
 		talk_on(&small, TALK_MS);
-		talk_on(&usual, NEAR_MS); /* a slow server has answered it by now */
+		/* A server that is only slow has answered this one by now. */
+		talk_on(&usual, NEAR_MS);
 	}
 	if (!usual.ended && small.n > usual.n + SMALL_BYTES)
 		text_add(&t, "small %d", SMALL_BYTES);

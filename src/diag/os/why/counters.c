@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What has no trace has counters: the rules of iptables-legacy, and the kernel's own losses. They
- * are read before and after. Other packets count, too. */
+/* Reads counters for what nftrace cannot show: iptables-legacy rules, and the kernel's own drops.
+ * The counters are read before and after the probes. They also count other packets. */
 #include <inttypes.h>
 #include <netinet/in.h>
 #include <stdlib.h>
@@ -41,8 +41,9 @@ static const char *next_word(const char *s)
 	return s + strspn(s, " ");
 }
 
-/* A line for each queue that has a program: its number, the program's port, the packets that wait,
- * two settings, two kinds of drops, and the id of the last packet. */
+/* Parses a line of /proc/net/netfilter/nfnetlink_queue. Its columns are the queue number, the
+ * program's netlink port, the waiting packets, two settings, two drop counters, and the id of the
+ * last packet. */
 static void add_queue(const struct watch_place *p, const char *line, struct text *all)
 {
 	uint64_t n[8];
@@ -55,7 +56,7 @@ static void add_queue(const struct watch_place *p, const char *line, struct text
 		 n[2] + n[5] + n[6]);
 }
 
-/* A name and a number on each line. */
+/* Files that have a name and a number on each line. */
 static const char *const lists[] = {"/proc/net/xfrm_stat", "/proc/net/snmp6"};
 
 static void add_list(const struct watch_place *p, const char *text, struct text *all)
@@ -69,7 +70,8 @@ static void add_list(const struct watch_place *p, const char *text, struct text 
 	}
 }
 
-/* Eight numbers are about what a link gets. Then: bytes, packets, errors, drops. */
+/* Adds the sum of an interface's transmit errors and drops. A line of /proc/net/dev has eight
+ * receive counters, and then the transmit bytes, packets, errors and drops. */
 static void add_unsent(struct watch_place *p, uint32_t ifindex, const char *text, struct text *all)
 {
 	const char *name = watch_link(p, ifindex)->name;
@@ -158,8 +160,8 @@ static void add_met(const struct chase *c, const char *verb, uint64_t n, const c
 	watch_add(c->facts, c->name, value);
 }
 
-/* Follows the rules that can match the packet, and have counted one. True: one has surely decided
- * about it. */
+/* Follows the rules that can match the packet and whose counters have risen. Returns true if a rule
+ * has certainly accepted or dropped the packet. */
 static bool chase(struct chase *c, const char *chain,
 		  unsigned depth) /* NOLINT(misc-no-recursion) */
 {
@@ -267,7 +269,8 @@ static int on_entry(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Of the first packet that was seen: from where the kernel expects its answer. */
+/* Adds the conntrack entry of the first packet that was seen. The fact holds the address and port
+ * from which the kernel expects the reply. */
 static void add_entry(struct watch_place *p, struct text *facts)
 {
 	const char *name = FACT_NAME("conntrack/%s", p->name);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What decides at an end of the path: the routes of a pod, and the listening sockets. */
+/* Collects what matters at each end of the path: a pod's routes, and the listening sockets. */
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 
 #define LIMIT_INSIDE_SOCKETS 8192
 #define LIMIT_INSIDE_PODS    8
-#define LIMIT_INSIDE_PORTS   12 /* beside the one that was asked about */
+#define LIMIT_INSIDE_PORTS   12 /* in addition to the port that was asked about */
 
 struct listeners {
 	const struct watch_place *place;
@@ -55,7 +55,8 @@ static void add_listeners(const struct watch_place *p, const struct packet *requ
 	}
 }
 
-/* NAT can lead to a pod that is gone. The bridge then floods its packets to other pods. */
+/* Adds a fact for each NAT destination whose pod no longer exists. The bridge floods packets for
+ * such an address to the other pods. */
 static void add_gone(const struct watch_place *p, struct text *facts)
 {
 	const struct probe_path *path = &p->watch->ask.path;

@@ -20,8 +20,8 @@ static void follow_all(struct text *facts)
 	}
 }
 
-/* A child reads, because the time of one dump grows with the square of the chains, and only a
- * signal ends it. */
+/* Reads the rules in a child process. The time for one dump grows with the square of the number of
+ * chains, and only a signal can interrupt it. */
 void firewall_read(const struct fw_question *questions, size_t n, struct text *facts)
 {
 	struct fact end;

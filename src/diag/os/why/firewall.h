@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_FIREWALL_H
 #define DIAG_OS_WHY_FIREWALL_H
-/* What the firewall of this node does with the packets of `loden why`:
+/* Evaluates what this node's firewall does with the packets of `loden why`. See
  * diag/os/node/firewall.h. */
 
 #include "model/firewall/fw_verdict.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watches ARP and neighbour discovery, and asks who has an address: the kernel knows only the one
- * that has answered last. */
+/* Captures ARP and neighbour discovery, and sends its own queries to find all owners of an address.
+ * The kernel remembers only the host that has answered last. */
 #include <linux/rtnetlink.h>
 #include <net/ethernet.h>
 #include <netinet/in.h>
@@ -15,7 +15,7 @@
 #include "os/probe/arp_probe.h"
 #include "wire/packet/packets.h"
 
-#define AGAIN_MS 1100 /* the kernel repeats a question after a second */
+#define AGAIN_MS 1100 /* the kernel repeats a request after a second */
 
 static bool ask_nd(const struct watch_arp_query *q, const struct mac *own)
 {
@@ -78,7 +78,8 @@ static bool concerns(const struct watch_ask *ask, const struct ip *ip)
 	return found;
 }
 
-/* A bridge sends each question to all its ports. */
+/* Returns whether outgoing requests on this interface matter: it is in a pod, or on the expected
+ * path. A bridge floods each request to all its ports. */
 static bool is_expected(const struct watch_place *p, uint32_t ifindex)
 {
 	bool found = p->fd >= 0;
@@ -132,8 +133,9 @@ void neighbours_read(struct watch_place *p)
 	}
 }
 
-/* Each MAC address once. Of a bridge, its port has the answer first. Behind a veth with both ends
- * here, this node answers itself. */
+/* Adds a fact that lists each MAC address that has answered the query once. On a bridge, the answer
+ * is seen on the port first, so the fact names the port. Answers on a veth with both ends in this
+ * namespace are skipped, because they come from this node itself. */
 static void add_owners(struct watch_place *p, const struct watch_arp_query *q, struct text *facts)
 {
 	char owners[FACT_VALUE_SIZE] = "", all[FACT_VALUE_SIZE] = "", mac[MAC_STRLEN];
@@ -155,7 +157,7 @@ static void add_owners(struct watch_place *p, const struct watch_arp_query *q, s
 		facts_add(facts, q->name, "%s", t.len ? owners : "silent");
 }
 
-/* The link that has this address, in that place; 0 = none. */
+/* Returns the index of the interface that has this address in the place's namespace; 0 = none. */
 static uint32_t link_with(struct watch_place *p, const struct ip *ip)
 {
 	struct nl_route route;

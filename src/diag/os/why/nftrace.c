@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Marks the packets of a path, and reads what nf_tables says about them. */
-/* Must come before the kernel's headers, which then leave out what it defines. */
+/* Turns on nftrace for the packets of a path, and reads the trace messages of nf_tables. */
+/* This include must precede the kernel's headers, which then omit the types that it defines. */
 #include <netinet/in.h>
 
 #include <errno.h>
@@ -19,7 +19,7 @@
 
 #define LIMIT_NFTRACE_LINKS 32 /* with chains of the family netdev */
 
-/* All packets come at once if they have waited for ARP. Each causes some 50 messages of 8 kB. */
+/* Packets that have waited for ARP all arrive at once. Each causes about 50 messages of 8 kB. */
 #define TRACE_ROOM_BYTES (32 << 20)
 
 /* ---- marking ---- */
@@ -68,7 +68,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Chains of bridges and of links see a packet before those of IP do. */
+/* Also turns on tracing in the bridge and netdev families, if they have tables. Their chains see a
+ * packet before the IP chains do. */
 static void mark_earlier(struct watch_place *p, struct trace_table *t)
 {
 	struct others o = {.chains = {&p->watch->arena}};
@@ -134,7 +135,9 @@ static struct traced *find(struct watch_place *p, uint32_t id)
 	return NULL;
 }
 
-/* Of an encapsulated packet the trace has only the outer headers. But our rule has matched it. */
+/* Returns the record of the probe packet that a trace message is about, or NULL. For an
+ * encapsulated packet, the trace has only the outer headers. It counts as a probe because Loden's
+ * trace rule has matched it. */
 static struct traced *recognise(struct watch_place *p, const struct trace *t, bool own, int hook)
 {
 	const struct watch_ask *ask = &p->watch->ask;
@@ -157,7 +160,8 @@ static struct traced *recognise(struct watch_place *p, const struct trace *t, bo
 		else
 			packet.kind = known->packet.kind;
 	} else if (!watch_takes(p->watch, &packet)) {
-		packet.kind = PACKET_HANDSHAKE; /* of no interest, either */
+		/* Label it as a handshake, so that the caller ignores it. */
+		packet.kind = PACKET_HANDSHAKE;
 	}
 	if (!known) {
 		known = &p->traced[p->n_traced++ % ARRAY_SIZE(p->traced)];
@@ -300,7 +304,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* As iptables asks for it. */
+/* Appends the name of the ipset with this index. It queries the kernel as iptables does. */
 static void add_ipset(uint16_t index, struct text *words)
 {
 	_cleanup_(file_close) int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -322,7 +326,9 @@ static int on_passed(void *sets, const struct nl_msg *m)
 	return 0;
 }
 
-/* kube-router allows by sets, in a chain for each NetworkPolicy, and rejects in another. */
+/* Appends the ipsets of the kube-router policy chain that the packet passed without a match.
+ * kube-router allows traffic by ipsets, in one chain for each NetworkPolicy, and rejects it in
+ * another chain. */
 static void add_passed(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	struct trace chain = *of->rule;
@@ -355,7 +361,8 @@ static int on_line(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* iptables identifies a rule by its position. kube-proxy's chains can take seconds to list. */
+/* Appends the rule's position in its chain, by which iptables identifies a rule. kube-proxy's
+ * chains are skipped, because listing them can take seconds. */
 static void add_line(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	struct line_search s = {of->rule->handle};

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What lies on the links that the packets have passed, or were about to; and policies of IPsec. */
+/* Lists what can block packets on the interfaces that they have passed or were about to pass. Also
+ * lists IPsec policies. */
 #include "wire/nl/between.h"
 
 #include <linux/netlink.h>
@@ -30,7 +31,7 @@ static void add(const struct look *l, const char *value)
 
 static int on_tc(void *arg, const struct nl_msg *m)
 {
-	/* These drop only when they are full. */
+	/* These qdiscs drop packets only when they are full. */
 	static const char usual[] = "noqueue\nmq\nclsact\ningress\npfifo_fast\nfq_codel\nfq";
 	const struct look *l = arg;
 	char value[FACT_VALUE_SIZE];
@@ -48,7 +49,8 @@ static int on_tc(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* The kernel uses the greater one of the link's setting and that of all. */
+/* Adds a sysctl of the interface and of "all", where it is not 0. The kernel uses the greater of
+ * the two values. */
 static void add_setting(const struct look *l, const char *name)
 {
 	const char *const links[] = {l->link->name, "all"};
@@ -63,7 +65,8 @@ static void add_setting(const struct look *l, const char *name)
 	}
 }
 
-/* Also of ports that no packet has passed. */
+/* Adds the settings of a bridge port that can block packets, even if no probe has passed the
+ * port. */
 static int on_port(void *arg, const struct nl_msg *m)
 {
 	const struct look *bridge = arg;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts the packets of an overlay into which nobody can look, to and from the other node. They are
- * those of all pods, so they are neither marked nor read. */
+/* Counts the packets of an encrypted overlay to and from the other node. They carry the traffic of
+ * all pods, so they are neither traced nor decoded. */
 #include <net/ethernet.h>
 #include <netinet/in.h>
 #include <netpacket/packet.h>
@@ -11,7 +11,9 @@
 #include "os/kernel/bpf.h"
 #include "wire/packet/packets.h"
 
-/* The last four bytes of the address are enough. NAT may change the other node's port. */
+/* Opens a packet socket that counts the overlay packets in one direction. Matching the last four
+ * bytes of the address is enough. Only the local port is matched, because NAT may change the other
+ * node's port. */
 static int open_counter(const struct ip *node, uint16_t port, bool leaves)
 {
 	const bool v6 = !ip_is_v4(node);
@@ -44,8 +46,7 @@ void outer_begin(struct watch *w)
 void outer_end(struct watch *w, struct text *facts)
 {
 	for (int leaves = 0; leaves < 2; leaves++) {
-		unsigned
-			counts[2]; /* struct tpacket_stats: the first has those without room, too */
+		unsigned counts[2]; /* struct tpacket_stats; [0] includes drops */
 
 		if (getsockopt(w->outer_fds[leaves], SOL_PACKET, PACKET_STATISTICS, counts,
 			       &(socklen_t){sizeof(counts)}) == 0)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A place that is watched: its links, and counting what is seen there. */
+/* Handles one watched network namespace: looks up its interfaces, and counts the packets seen
+ * there. */
 #include <errno.h>
 #include <net/ethernet.h>
 #include <netinet/in.h>
@@ -118,7 +119,7 @@ void watch_attach(int fd, const struct sock_fprog *filter)
 	setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
 }
 
-/* It gets nothing before it is bound. */
+/* The filter is attached before bind(), because the socket receives nothing until then. */
 int watch_open_links(const struct sock_fprog *filter)
 {
 	const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};

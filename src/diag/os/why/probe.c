@@ -31,19 +31,20 @@ struct probe_state {
 	struct packet packet;
 	int fd;	      /* -1 = it sends nothing */
 	bool by_link; /* sent from a probe veth, so the answers go to the pod */
-	int error;    /* of a packet */
-	struct ip by; /* who has reported it; unset = this kernel */
-	int unable;   /* why nothing could be sent: it says nothing about the path */
+	int error;    /* the errno of a failed packet */
+	struct ip by; /* the host that has reported the error; unset = this kernel */
+	int unable;   /* the errno if nothing could be sent, which says nothing about the path */
 	bool left, refused, decapsulated;
-	char via[LINK_NAME_SIZE]; /* the last interface by which it has left */
+	char via[LINK_NAME_SIZE]; /* the last interface by which the probe has left */
 	unsigned n_sent, n_reactions, dns_error;
 	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
 	uint32_t answered, failed;
 };
 
-/* What the first probe sends after its first answer: model/probe.h. */
+/* The state of the packet pairs that the first probe sends after its first answer
+ * (model/probe.h). */
 struct pairs {
-	struct probe_state pings; /* a raw socket has one protocol */
+	struct probe_state pings; /* separate, because a raw socket has only one protocol */
 	uint64_t begin_ms;	  /* 0 = there was no answer yet */
 	unsigned n_rounds;
 	uint32_t wanted, sent, answered, refused;
@@ -51,7 +52,7 @@ struct pairs {
 	struct packet opened[PROBE_PING_FULL - PROBE_LATER]; /* the answers to their SYNs */
 	size_t full_bytes;
 	uint16_t mtu[PROBE_PACKETS_MAX]; /* from an ICMP error about this packet; 0 = none */
-	bool fragmented;		 /* an IPv6 reply was, which only its sender can do */
+	bool fragmented; /* an IPv6 reply was fragmented, which only its sender can do */
 };
 
 struct run {
@@ -132,7 +133,7 @@ static void open_probe(struct run *r, const struct probe *p, int pod_fd, struct 
 		f->packet.from = p->from;
 	if (f->by_link || p->bare)
 		f->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	else if (pod_netns_enter(p->inside ? pod_fd : -1)) /* a socket stays where it was opened */
+	else if (pod_netns_enter(p->inside ? pod_fd : -1)) /* a socket keeps its namespace */
 		open_raw(r, f);
 	pod_netns_enter(-1);
 	if (f->fd >= 0 && p->inside)
@@ -410,8 +411,8 @@ static unsigned send_pairs(struct run *r)
 	return missing(s) & ~s->refused ? REACTION_MS : 0;
 }
 
-/* Counts an unanswered packet as not sent if its answer could not have arrived by `read_ms`.
- * On a busy node or a long path, the time can end right after a packet was sent. */
+/* Counts an unanswered packet as not sent if its answer could not have arrived by `read_ms`. On a
+ * busy node or a long path, the time limit can expire right after a packet was sent. */
 static void forget_recent_pairs(struct run *r, uint64_t read_ms)
 {
 	struct pairs *s = &r->pairs;

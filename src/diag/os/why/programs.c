@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* BPF programs that no netlink message shows: those of tcx, and those of cgroups. To list
- * them needs CAP_NET_ADMIN, and that seccomp allows bpf(). Their names need CAP_SYS_ADMIN. */
+/* Lists the BPF programs that no netlink message shows: those attached by tcx or to cgroups.
+ * Listing them needs CAP_NET_ADMIN, and a seccomp profile that allows bpf(). Reading their names
+ * needs CAP_SYS_ADMIN. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -48,7 +49,7 @@ void programs_of_link(const struct watch_place *p, const struct nl_link *l, stru
 	}
 }
 
-/* The directory of a process's cgroup, in version 2; -1 = none. */
+/* Opens the directory of a process's cgroup v2. Returns -1 if there is none. */
 static int open_cgroup(int pid)
 {
 	char text[4096] = "\n";
@@ -65,7 +66,8 @@ static int open_cgroup(int pid)
 		    O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* "unmet": our sockets are in another group, which does not have it. */
+/* Adds the programs of the cgroup `fd`. A program is marked "unmet" if the probes do not pass it,
+ * because this process is in another cgroup that does not have it. */
 static void add_cgroup(const struct watch_place *p, int fd, int own_fd, struct text *facts)
 {
 	const bool v6 = !ip_is_v4(&p->watch->ask.path.to);

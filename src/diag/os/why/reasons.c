@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why the kernel has dropped packets, from its tracepoint (diag/wire/why/reason.h). Any number of
- * programs can listen there, and it changes nothing. It needs CAP_PERFMON, which the agent's pod
- * lacks.
+/* Reads why the kernel has dropped packets, from the tracepoint skb:kfree_skb
+ * (diag/wire/why/reason.h). Any number of programs can listen to it without side effects. It needs
+ * CAP_PERFMON, which the agent's pod does not have.
  *
- * The record says nothing about the packet. So a drop counts as that of a packet which was sent or
- * seen just before. */
+ * A record does not identify the packet. So a drop is attributed to the probe packets that were
+ * sent or seen just before it. */
 #include <fcntl.h>
 #include <linux/mount.h>
 #include <linux/perf_event.h>
@@ -39,13 +39,14 @@ struct reasons {
 
 	struct event {
 		uint64_t us;
-		uint32_t what; /* a reason; the number of a packet */
+		uint32_t what; /* in `drops` the drop reason, in `moments` the packet's number */
 	} drops[LIMIT_EVENTS], moments[LIMIT_EVENTS];
 
 	size_t n_drops, n_moments;
 };
 
-/* A mount that nobody else sees. Before Linux 6.1 it would reset the modes of the others. */
+/* Creates a detached mount of tracefs, which no other process sees. Returns -1 before Linux 6.1,
+ * where a new mount would reset the file modes of the existing mounts. */
 static int mount_tracing(void)
 {
 	_cleanup_(file_close) int fs = -1;
@@ -109,7 +110,7 @@ void reasons_note(struct reasons *r, unsigned number, uint64_t us)
 		r->moments[r->n_moments++] = (struct event){us, number};
 }
 
-/* A record can go round the end of the ring. */
+/* Copies bytes out of the ring buffer. A record can wrap around its end. */
 static void copy(const struct ring *ring, uint64_t at, void *ret, size_t n)
 {
 	const uint8_t *bytes = (const uint8_t *)ring->head + getpagesize();

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_TABLES_H
 #define DIAG_OS_WHY_TABLES_H
-/* What the kernel of this node would do with a packet, as facts for diag/core/why: it is asked for
- * the route, and the other tables are read along the path.
+/* Collects what this node's kernel would do with a packet, as facts for diag/core/why. It looks up
+ * the route, and reads the other tables along the path:
  *
  *	route/from unicast 10.244.1.0/24 dev cni0 table 254
  *	route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1 table 254
- *	neighbour/to 02:00:00:00:00:02 permanent
+ *	neighbour/to 10.244.2.0 02:00:00:00:00:02 permanent
  *	fdb/to 192.168.0.2
  *	route/node unicast 192.168.0.0/24 dev eth0 table 254
  *	link/eth0 up running mtu 1500
@@ -18,12 +18,12 @@
 
 struct tables_ends {
 	struct ip from, to;
-	struct ip node; /* that has `to`; unset = this one, or it is not known */
-	char link[16];	/* of the overlay; "" = there is none */
+	struct ip node; /* the node that has `to`; unset = this node, or unknown */
+	char link[16];	/* the overlay interface; "" = there is none */
 	bool by_mac;	/* the overlay finds that node by a MAC address */
 	/* The interfaces that lead to the two pods, if they are on this node; 0 = not known. */
 	uint32_t from_port, to_port;
-	uint32_t mark;	/* of the packets, by which rules can choose their route */
+	uint32_t mark;	/* the packet mark, which routing rules can match */
 	uint32_t inlet; /* the ingress interface of a sender that is outside; else 0 */
 };
 

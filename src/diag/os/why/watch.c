@@ -34,7 +34,7 @@ static void add_tally(struct watch_place *p, const struct tally *t, struct text 
 
 /* ---- links ---- */
 
-/* Valid until the next call. */
+/* Builds a socket filter for the packets of the path. The result is valid until the next call. */
 static const struct sock_fprog *filter_of(const struct probe_path *path, size_t skip)
 {
 	static struct sock_fprog filter;
@@ -58,7 +58,8 @@ static const struct sock_fprog *filter_of(const struct probe_path *path, size_t 
 			code[n++] = (struct sock_filter)JUMP_EQ(t->value, 0, 0);
 		}
 		code[n++] = (struct sock_filter)RETURN(PACKET_HEAD_BYTES);
-		/* To load from beyond the end would end the whole filter. */
+		/* Check the length first, because a load beyond the packet's end would end the
+		 * whole filter. */
 		code[first] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_LEN, 0);
 		code[first + 1] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE, end, 0, 0);
 		for (unsigned short i = first + 1; i < n; i += 3)
@@ -98,8 +99,8 @@ static void count_on_link(struct watch_place *p, const struct packet *packet,
 		    words, packet, true);
 }
 
-/* When the last packet from this socket was on its link. The first call turns the time stamps
- * on. */
+/* Returns when the last packet read from this socket passed its interface. The first call turns
+ * timestamps on. */
 static uint64_t seen_us(int fd)
 {
 	const uint64_t now_us = clock_us();
