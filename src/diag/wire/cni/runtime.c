@@ -147,7 +147,7 @@ static void on_containerd(void *arg, const char *path, const char *value)
 }
 
 /* Merges one file into the result. Versions of containerd do that differently:
- *	1.x		The last `version` says which table counts. A later table replaces the whole
+ *	1.x		The last `version` selects the table. A later table replaces the whole
  *			earlier one. It has no bin_dirs, and no format 3.
  *	2.0 to 2.2	They merge the keys of all files. Old tables count only in old formats, and
  *			the new table wins.
@@ -197,7 +197,8 @@ int cni_runtime_containerd(const char *text, size_t n, const char *path, struct 
 	return 0;
 }
 
-/* The format of the defaults tells how this version merges files: 2 is 1.x, 3 is 2.0 to 2.2. */
+/* The format version of the defaults shows how this containerd merges files: 2 means 1.x, and 3
+ * means 2.0 to 2.2. */
 int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtime *r,
 				   struct err *err)
 {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_CNI_RUNTIME_H
 #define DIAG_WIRE_CNI_RUNTIME_H
-/* What the configuration of a container runtime says about CNI: where containerd and CRI-O look for
- * configurations and plugins.
+/* Decodes the CNI settings in a container runtime's configuration: where containerd and CRI-O look
+ * for configurations and plugins.
  *
- * Begin with CNI_RUNTIME, and decode the main file, then those that it imports or that lie beside
- * it, in the runtime's order. Builds of containerd differ in their default directory for plugins.
- * So if `needs_default` is set at the end, ask the program, and decode its answer.
+ * Begin with CNI_RUNTIME, and decode the main file, then its imports or drop-in files, in the
+ * runtime's order. Builds of containerd differ in their default directory for plugins. So if
+ * `needs_default` is set at the end, run `containerd config default`, and decode its output.
  */
 
 #include "base/arena.h"
@@ -19,7 +19,7 @@ struct cni_runtime_dirs {
 	const char *conf;
 	const char *bins[CNI_RUNTIME_DIRS]; /* in the order of search */
 	size_t n_bins;
-	const char *conf_in, *bins_in; /* the files that set them; NULL = none does */
+	const char *conf_in, *bins_in; /* the files that set them; NULL = no file does */
 };
 
 struct cni_runtime {
@@ -32,7 +32,8 @@ struct cni_runtime {
 	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
 	const char *cri_off_in;
 	bool has_internal_loopback; /* containerd: it does not run the plugin loopback */
-	/* CRI-O: the name of the network that it uses, wherever its file sorts; "" = the first. */
+	/* CRI-O: the name of the network that it uses, regardless of the order of files; "" = the
+	 * first network. */
 	const char *network;
 	/* containerd: what the last file imports. The names may have wildcards. */
 	const char *imports[CNI_RUNTIME_IMPORTS];
@@ -40,7 +41,7 @@ struct cni_runtime {
 
 	/* What the decoder remembers for the next file. */
 	unsigned version, newest;
-	bool has_bin_dirs;     /* a key that containerd has from 2.1 */
+	bool has_bin_dirs;     /* a file sets bin_dirs, which containerd has since 2.1 */
 	bool has_loopback_key; /* older versions ignore use_internal_loopback */
 	bool lost;	       /* a value could not be kept */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
