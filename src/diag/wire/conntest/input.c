@@ -88,8 +88,8 @@ static unsigned step_of(const char *reason)
 	return i + 1;
 }
 
-/* Keeps the first warning of the furthest step. The pod has passed the earlier steps, and later
- * warnings, such as BackOff, say less. */
+/* Keeps the first warning about the furthest startup step. The pod has already passed the earlier
+ * steps. Later warnings, such as BackOff, are less informative. */
 static void read_event(struct reader *r, const json_t *event, struct conntest_item *i)
 {
 	const unsigned step = step_of(lines_json_text(event, "reason"));

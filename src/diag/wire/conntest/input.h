@@ -14,14 +14,15 @@
  *	objects - JSON				a List of Pods, Services, NetworkPolicies and Events
  *	result KEY RESULT DESTINATION DETAIL	of a check
  *	why KEY JSON
- *	error KEY TEXT				the key "objects" stands for all missing ones
+ *	error KEY TEXT				the key "objects" stands for all missing objects
  */
 
 #include "base/arena.h"
 #include "base/err.h"
 #include "diag/model/conntest.h"
 
-/* 0, or -EINVAL: a value is invalid. Those that get into manifests need no escaping. */
+/* Returns 0, or -EINVAL if a value is invalid. Values that go into manifests are validated, so they
+ * need no escaping. */
 int conntest_input_read(const char *text, struct arena *a, struct conntest_input *ret,
 			struct err *err);
 

@@ -52,7 +52,7 @@ static void add_namespace(const struct conntest_input *in, struct text *t)
 		 "---\n{apiVersion: v1, kind: Namespace, metadata: {name: \"%s\",\n"
 		 " labels: {loden-part: test, pod-security.kubernetes.io/enforce: restricted}}}\n",
 		 in->space);
-	/* The ServiceAccount "default" appears only a moment later. */
+	/* Create a ServiceAccount, because "default" appears only a moment after the namespace. */
 	begin(in, "v1", "ServiceAccount", "test", t);
 	text_add(t, "automountServiceAccountToken: false}\n");
 	begin(in, "batch/v1", "Job", "owner", t);
