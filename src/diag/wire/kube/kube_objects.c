@@ -20,7 +20,8 @@ const char *kube_objects_resource(enum kube_objects_ask ask, enum kube_ref_kind 
 	return ask == KUBE_OBJECTS_SELECTED ? "pods" : resources[kind];
 }
 
-/* RFC 3986, 2.3 */
+/* Returns whether the character is a letter or digit, which needs no URL encoding (RFC 3986,
+ * 2.3). */
 static bool is_plain(char c)
 {
 	const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -71,8 +72,9 @@ const char *kube_objects_accept(enum kube_objects_ask ask)
 
 /* ---- answers ---- */
 
-/* Names, labels and addresses have no other characters. They get into commands that people copy, so
- * nothing else may pass, whoever the API server is. */
+/* Returns `s`, or "" if it has a character that no name, label or address can have. These strings
+ * appear in commands that users copy, so they are checked even if the API server is not
+ * trustworthy. */
 static const char *check(const char *s)
 {
 	for (const char *c = s; c && *c; c++) {
@@ -82,7 +84,7 @@ static const char *check(const char *s)
 	return s ? s : "";
 }
 
-/* The text at this key; "" = there is none. */
+/* Returns the checked string at this key; "" = there is none. */
 static const char *word(const json_t *o, const char *key)
 {
 	return check(json_string_value(json_object_get(o, key)));
@@ -107,7 +109,7 @@ static void add_ip(struct text *t, const char *value)
 		add_word(t, ip_is_v4(&ip) ? "ip4" : "ip6", value);
 }
 
-/* The name of the fact. False: the thing has none. */
+/* Writes the name of the object's fact. Returns false if the object has no valid name. */
 static bool name_of(const json_t *o, enum kube_ref_kind kind, char ret[KUBE_REF_SIZE])
 {
 	const json_t *meta = json_object_get(o, "metadata");
@@ -118,7 +120,8 @@ static bool name_of(const json_t *o, enum kube_ref_kind kind, char ret[KUBE_REF_
 	       kube_ref_format(&t, ret);
 }
 
-/* Why a pod does not run: the first container that waits, or the scheduler. */
+/* Returns why a pod does not run: the reason of the first waiting container, or of the
+ * scheduler. */
 static const char *why_not(const json_t *status)
 {
 	static const char *const lists[] = {"initContainerStatuses", "containerStatuses"};
@@ -157,8 +160,8 @@ static bool is_ready(const json_t *status)
 	return false;
 }
 
-/* Agents may not read Deployments. Their ReplicaSets are named DEPLOYMENT-HASH, and the pods have
- * that hash as a label. */
+/* Adds the name of the pod's Deployment, which is derived because agents may not read Deployments.
+ * A Deployment's ReplicaSets are named DEPLOYMENT-HASH, and the pods have that hash as a label. */
 static void add_deployment(const json_t *pod, struct text *t)
 {
 	const json_t *owners = json_object_get(json_object_get(pod, "metadata"), "ownerReferences");
@@ -191,8 +194,8 @@ static bool has_net_admin(const json_t *container)
 	return json_is_true(json_object_get(context, "privileged"));
 }
 
-/* Returns whether a service mesh has marked the pod. With a CNI plugin or a proxy on the node, it
- * needs no privileged container. */
+/* Returns whether a service mesh has marked the pod. With a CNI plugin or a proxy on the node, a
+ * mesh needs no privileged container in the pod. */
 static bool is_in_mesh(const json_t *pod)
 {
 	static const char *const marks[] = {
@@ -270,7 +273,7 @@ static void read_pod(const json_t *pod, struct text *t)
 		add_word(t, "dns", policy);
 }
 
-/* The addresses that the node's agent has published, or else the kubelet's. */
+/* Writes a Node's fact. The addresses that its agent has published come before kubelet's. */
 static void read_node(const json_t *node, const char *prefix, struct text *t)
 {
 	const json_t *anns = json_object_get(json_object_get(node, "metadata"), "annotations");
@@ -334,7 +337,8 @@ static void read_ports(const json_t *spec, struct text *facts)
 	}
 }
 
-/* Each cloud has its own annotation for it. */
+/* Returns whether the Service's load balancer uses the PROXY protocol. Each cloud has its own
+ * annotation for that. */
 static bool has_proxy_protocol(const json_t *service)
 {
 	const json_t *item;
@@ -410,8 +414,9 @@ static void read_host_ports(const json_t *pod, const char *name, struct text *fa
 	}
 }
 
-/* The address of a proxy can have a password, so it stays out. Exceptions that are not written in
- * the spec, or are too long, may be any. */
+/* Adds the proxy variables of the pod's first container. A proxy's URL is written as "*", because
+ * it can contain a password. NO_PROXY is also written as "*" if its value is not in the spec, or is
+ * too long. */
 static void read_proxies(const json_t *pod, struct text *facts)
 {
 	static const char names[] =
@@ -459,7 +464,8 @@ static void read_service(const json_t *service, struct text *t)
 	}
 }
 
-/* As kube-proxy: "ready" and "serving" are true unless they are false. */
+/* Returns an endpoint's state. As in kube-proxy, "ready" and "serving" count as true if they are
+ * absent. */
 static const char *state_of(const json_t *conditions)
 {
 	if (!json_is_false(json_object_get(conditions, "ready")))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_KUBE_KUBE_OBJECTS_H
 #define DIAG_WIRE_KUBE_KUBE_OBJECTS_H
-/* What the Kubernetes API says about pods, nodes and Services, as facts (model/health/facts.h) for
+/* Converts the Kubernetes API's pods, nodes and Services to facts (model/health/facts.h) for
  * diag/core/why:
  *
  *	pod/shop/cart-1 Running ready ip4 10.244.2.7 ip6 fd00::7 node b
@@ -21,9 +21,9 @@
  *
  * "internal" has a node's first InternalIP if the agent publishes another address.
  * "network host": a pod has hostNetwork.
- * "sidecar": a pod has a sign of a proxy that intercepts its connections.
- * "dns" has a pod's dnsPolicy if that keeps the cluster's DNS from it.
- * A port without a name is called "-". Only the name is known of what is "listed". An endpoint is
+ * "sidecar": a pod seems to have a proxy that intercepts its connections.
+ * "dns" has a pod's dnsPolicy if the pod does not use the cluster DNS.
+ * A port without a name is called "-". Of a "listed" object, only the name is known. An endpoint is
  * "ready", "unready", or "ending": its pod terminates, and still serves.
  */
 
@@ -32,18 +32,18 @@
 
 enum kube_objects_ask {
 	KUBE_OBJECTS_ITSELF,
-	KUBE_OBJECTS_NAMESAKES, /* of the same name, in all namespaces */
-	KUBE_OBJECTS_BESIDE,	/* the names in its namespace */
+	KUBE_OBJECTS_NAMESAKES, /* objects of the same name, in all namespaces */
+	KUBE_OBJECTS_BESIDE,	/* the names of the objects in its namespace */
 	KUBE_OBJECTS_ENDPOINTS, /* of a Service */
 	KUBE_OBJECTS_SELECTED,	/* the pods that a Service selects */
-	KUBE_OBJECTS_AT,	/* the Services whose address is the selector; Kubernetes 1.31 */
+	KUBE_OBJECTS_AT,	/* the Services whose ClusterIP is `selector`; Kubernetes 1.31 */
 	KUBE_OBJECTS_FRONTENDS, /* all Services, for their other addresses */
-	KUBE_OBJECTS_HOSTED,	/* the pods on the Node that is the selector */
+	KUBE_OBJECTS_HOSTED,	/* the pods on the Node that `selector` names */
 	KUBE_OBJECTS_ASK__COUNT,
 };
 
-/* Of one answer. As a tree, JSON takes up to 20 times as much, and `loden why` shares 32 MiB with
- * the agent. So lists come in pages. */
+/* The size limit for one response. Parsed JSON takes up to 20 times as much memory, and `loden why`
+ * shares 32 MiB with the agent. So lists are requested in pages. */
 #define LIMIT_KUBE_OBJECTS_BYTES (512u << 10)
 #define KUBE_OBJECTS_PAGE_ITEMS	 32
 
@@ -51,19 +51,20 @@ enum kube_objects_ask {
 
 struct kube_objects_page {
 	unsigned limit; /* items */
-	char next[800]; /* "" = the first page; in an answer: the last one */
+	char next[800]; /* the continue token; "" = the first page, or in a response the last */
 };
 
-/* The path to GET. `selector`: as in the fact about the Service, for KUBE_OBJECTS_SELECTED. */
+/* Writes the URL path to GET. For KUBE_OBJECTS_SELECTED, `selector` has the same form as in the
+ * Service's fact. */
 void kube_objects_path(enum kube_objects_ask ask, const struct kube_ref *t, const char *selector,
 		       const struct kube_objects_page *page, struct text *ret);
-/* "pods", "endpointslices" */
+/* Returns the name of the resource, such as "pods" or "endpointslices". */
 const char *kube_objects_resource(enum kube_objects_ask ask, enum kube_ref_kind kind);
-/* The header "accept". */
+/* Returns the value of the Accept header. */
 const char *kube_objects_accept(enum kube_objects_ask ask);
 
-/* Reads the answer. `prefix`: of flannel's annotations (model/kube.h); if a node has published its
- * address there, it is that one. */
+/* A response for kube_objects_read(). `prefix` is the prefix of flannel's annotations
+ * (model/kube.h). If a node has published an address in them, that address is used. */
 struct kube_objects_answer {
 	const char *json;
 	size_t n;

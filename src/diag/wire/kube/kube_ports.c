@@ -130,7 +130,7 @@ struct pod_ports kube_ports_decode(struct pb_bytes pod, struct arena *a)
 	for (struct pb_bytes spec = field(pod, RESOURCE_SPEC);
 	     pb_next_message(&spec, POD_SPEC_CONTAINERS, &container);)
 		add_container(&l, container);
-	/* Of the init containers, only sidecars go on running. */
+	/* Of the init containers, only sidecars keep running. */
 	for (struct pb_bytes spec = field(pod, RESOURCE_SPEC);
 	     pb_next_message(&spec, POD_SPEC_INIT_CONTAINERS, &container);) {
 		if (strcmp(word_at(&l, container, CONTAINER_RESTART_POLICY), "Always") == 0)

@@ -2,7 +2,7 @@
 #ifndef DIAG_WIRE_KUBE_KUBELET_CONFIG_H
 #define DIAG_WIRE_KUBE_KUBELET_CONFIG_H
 /* The settings of kubelet that matter to the network, read as kubelet reads them: its defaults,
- * then the file of --config, then those in --config-dir, and at last its flags. */
+ * then the file of --config, then those in --config-dir, and finally its flags. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -12,7 +12,7 @@ enum kubelet_config_key {
 	KUBELET_CONFIG_RESOLV_CONF,
 	KUBELET_CONFIG_HEALTHZ_ADDRESS,
 	KUBELET_CONFIG_HEALTHZ_PORT,
-	KUBELET_CONFIG_DNS, /* the first one */
+	KUBELET_CONFIG_DNS, /* the first address of clusterDNS */
 	KUBELET_CONFIG_DOMAIN,
 	KUBELET_CONFIG_RUNTIME,
 	KUBELET_CONFIG__COUNT,
@@ -21,7 +21,8 @@ enum kubelet_config_key {
 struct kubelet_config_value {
 	const char *text; /* NULL = not known, because a file cannot be read */
 	bool by_flag;
-	/* The file that sets it, or else the first file; NULL = there is none, or a flag wins. */
+	/* The file that sets the value, or else the first file; NULL = there is no file, or a flag
+	 * overrides it. */
 	const char *file;
 };
 
@@ -30,12 +31,13 @@ struct kubelet_config {
 };
 
 void kubelet_config_init(struct kubelet_config *ret);
-/* `text` ends with NUL. `path` is borrowed. 0, or -EINVAL: kubelet would refuse the file. */
+/* Applies one configuration file. `text` ends with NUL, and `path` is borrowed. Returns 0, or
+ * -EINVAL if kubelet would reject the file. */
 int kubelet_config_file(struct kubelet_config *c, const char *text, const char *path,
 			struct arena *a, struct err *err);
-/* A file could not be read: all that was read before is not known any more. */
+/* Marks all settings as unknown. Call it if a file cannot be read. */
 void kubelet_config_forget(struct kubelet_config *c);
-/* `args` as in diag/wire/flags.h; borrowed. */
+/* Applies kubelet's flags. `args` is as in diag/wire/flags.h, and is borrowed. */
 void kubelet_config_flags(struct kubelet_config *c, char *const args[], struct arena *a);
 
 #endif
