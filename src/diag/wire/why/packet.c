@@ -28,8 +28,9 @@
 /* A DNS id has only the first byte of the path, and the byte with probe and number. */
 #define DNS_ID_OF(tag) ((tag) >> 24 << 8 | ((tag) >> 8 & 0xff))
 
-/* The cluster's DNS answers this name by itself. Servers repeat the case of its letters, and other
- * clients do not write them so. So its first four bytes mark queries, and later segments, too. */
+/* The question of each DNS query. The cluster DNS answers this name without an upstream server.
+ * Servers preserve the case of the letters, and no other client writes "kU". So the first four
+ * bytes mark the probes' queries, and also their later segments. */
 static const uint8_t question[] = "\12kUbernetes\7default\3svc\7cluster\5local\0"
 				  "\0\1\0\1"; /* type A, class IN */
 #define MARK get_be32(question)
@@ -45,7 +46,7 @@ struct echo {
 	uint8_t tag_be[4], payload[sizeof(ICMP_PAYLOAD)];
 };
 
-/* The upper half of each tag. */
+/* Returns the upper half of each tag, which is a hash of the path. */
 static uint32_t tag_of(const struct probe_path *path)
 {
 	uint32_t hash = path->port;
@@ -154,7 +155,7 @@ size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf)
 
 /* ---- signs ---- */
 
-/* Up to four bytes, at an offset from the header that a sign has reached. */
+/* A field of up to four bytes. Its offset counts from the sign's current header (header_at). */
 struct field {
 	size_t at, n_bytes;
 };
@@ -192,7 +193,8 @@ static struct packet_sign after_ip(struct packet_sign s, bool v6, uint8_t protoc
 	return s;
 }
 
-/* Requires the tail of an address at the offset `at` of the preceding IP header. */
+/* Requires the last four bytes of `ip` at the offset `at` from the start of the preceding IP
+ * header. */
 static void match_address(struct packet_sign *s, bool v6, size_t at, const struct ip *ip)
 {
 	s->header_at -= IP_HEADER_BYTES(v6);
@@ -288,20 +290,23 @@ static size_t add_signs(const struct probe_path *path, bool v6, struct packet_si
 		      answer ? ICMP_ANSWER_TYPE(v6) : ICMP_REQUEST_TYPE(v6));
 		finish(s, answer ? PACKET_ANSWER : PACKET_REQUEST, FIELD(echo, tag_be), true);
 	}
-	/* Other servers answer what they like, and may repeat the query. */
+	/* Servers other than DNS can answer anything, including a copy of the query. So match their
+	 * answers by the ports alone. */
 	if (is_udp && path->port != DNS_PORT) {
 		*s = after_ip(outer, v6, IPPROTO_UDP);
 		match(s, FIELD(transport_ports, source_be), ALL, path->port);
 		match(s, FIELD(transport_ports, destination_be), PROBE_PORT_MIN, PROBE_PORT_MIN);
 		finish_untagged(s++, PACKET_ANSWER, v6, &path->from);
 	}
-	/* Without a look into the overlay, a query goes to its port. */
+	/* Match DNS queries and answers. If the overlay cannot be decoded, a query is also sent to
+	 * the overlay's port. */
 	for (int answer = 0; answer < 2 && (is_udp || !path->wrap.bytes); answer++, s++) {
 		*s = after_ip(outer, v6, IPPROTO_UDP);
 		match(s, FIELD(query, dns.id_be), DNS_ID_OF(mask), DNS_ID_OF(tag));
 		match(s, FIELD(query, dns.flags_be), DNS_RESPONSE, answer ? DNS_RESPONSE : 0);
 		match(s, WORD(offsetof(struct query, question)), ALL, MARK);
-		/* A trace ends before the name, and the overlay's header can look like the id. */
+		/* Also match a query's length: a trace ends before the name, and the overlay's
+		 * header can look like the id. */
 		if (!answer)
 			match(s, FIELD(query, udp.length_be), ALL, sizeof(struct query));
 		finish(s, answer ? PACKET_ANSWER : PACKET_REQUEST, FIELD(query, dns.id_be), false);
@@ -333,7 +338,8 @@ size_t packet_too_big_signs(const struct probe_path *path, struct packet_sign re
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX])
 {
-	/* These types are unreachable and time exceeded; in IPv6 "too big" lies between them. */
+	/* The mask matches "destination unreachable" and "time exceeded". In IPv6 it also matches
+	 * "too big", whose type lies between them. */
 	const uint32_t error_mask =
 		v6 ? ~ICMP6_TIME_EXCEEDED : ~(ICMP_DEST_UNREACH ^ ICMP_TIME_EXCEEDED);
 	struct packet_sign overlay = after_ip(any, v6, path->wrap.protocol);
@@ -362,7 +368,7 @@ size_t packet_neighbour_signs(const struct probe_path *path,
 					 IP6_TAIL};
 	size_t n = 0;
 
-	/* Each place has four signs: both types for both ends. */
+	/* Each address field has four signs: both message types for both ends. */
 	for (; n < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&path->to); n++) {
 		ret[n] = after_ip(any, IPV6, IPPROTO_ICMPV6);
 		match(&ret[n], FIELD(icmp_header, type), ALL,
@@ -374,8 +380,8 @@ size_t packet_neighbour_signs(const struct probe_path *path,
 
 /* ---- reading ---- */
 
-/* A trace of nf_tables ends before the name in a query, so a further test may lie beyond the
- * end. */
+/* Returns whether the packet matches the sign. The test for MARK may lie beyond the end, because an
+ * nftables trace ends before the name in a query. */
 static bool has_sign(const struct packet_sign *s, const uint8_t *bytes, size_t n)
 {
 	for (const struct packet_test *t = s->tests; t < s->tests + s->n; t++) {
@@ -386,14 +392,14 @@ static bool has_sign(const struct packet_sign *s, const uint8_t *bytes, size_t n
 	return s->number_at < n;
 }
 
-/* As the kernel tells programs: net/ipv4/icmp.c, net/ipv6/icmp.c. */
+/* Converts an ICMP error to the errno that the kernel reports: net/ipv4/icmp.c, net/ipv6/icmp.c. */
 static int error_of(bool v6, uint8_t type, uint8_t code)
 {
 	if (v6 ? type == ICMP6_PACKET_TOO_BIG
 	       : type == ICMP_DEST_UNREACH && code == ICMP_FRAG_NEEDED)
 		return EMSGSIZE;
 	if (type != (v6 ? ICMP6_DST_UNREACH : ICMP_DEST_UNREACH))
-		return ELOOP; /* too many hops; the kernel has no number for it */
+		return ELOOP; /* too many hops; the kernel has no separate errno for that */
 	if (v6 ? code == ICMP6_DST_UNREACH_NOPORT
 	       : code == ICMP_PROT_UNREACH || code == ICMP_PORT_UNREACH)
 		return ECONNREFUSED;
@@ -408,7 +414,8 @@ static void read_handshake(const struct tcp_syn *syn, size_t n, struct packet *r
 	if (n < sizeof(syn->tcp) || !(syn->tcp.flags & TH_SYN))
 		return;
 	if (ret->kind == PACKET_ANSWER) {
-		/* Our SYN has no other option, so the answer has none. */
+		/* The probe's SYN has no option besides the MSS, so the answer has no other option
+		 * either. */
 		const bool has_mss = n >= sizeof(*syn) && syn->option_kind == TCPOPT_MAXSEG &&
 				     syn->option_bytes == TCPOLEN_MAXSEG;
 

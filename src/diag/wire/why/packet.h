@@ -1,54 +1,56 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_WHY_PACKET_H
 #define DIAG_WIRE_WHY_PACKET_H
-/* The packets of `loden why`: an echo request, a TCP SYN, a DNS query.
+/* Writes and recognizes the packets of `loden why`: echo requests, TCP SYNs and DNS queries.
  *
- * Each has a tag in a place that NAT does not change, and that its answer repeats: the payload, the
- * sequence number, the query's id. The tag says which way, which probe and which packet it is. A
- * *sign* describes such packets by bytes at fixed places, so that a socket filter, a rule of
- * nf_tables and the decoder all recognise the same ones. */
+ * Each packet has a tag in a field that NAT does not change, and that its answer repeats: the
+ * payload, the sequence number or the query id. The tag identifies the path, the probe and the
+ * packet. A *sign* describes such packets by bytes at fixed offsets, so that a socket filter, an
+ * nftables rule and the decoder all recognize the same packets. */
 
 #include "model/probe.h"
 
-#define PACKET_HEAD_BYTES 256 /* have all that is decoded */
+#define PACKET_HEAD_BYTES 256 /* a packet's first bytes, which contain all that is decoded */
 #define PACKET_RUNS	  32
 
 enum packet_kind {
 	PACKET_REQUEST,
 	PACKET_ANSWER,
 	PACKET_RESET,	  /* TCP refuses the request */
-	PACKET_REACTION,  /* the sender's kernel refuses the answer that it has not asked for */
+	PACKET_REACTION,  /* the sender's kernel rejects an answer that it did not expect */
 	PACKET_ERROR,	  /* ICMP, about a request */
 	PACKET_HANDSHAKE, /* the SYN that a later segment needs, or its answer */
-	PACKET_NEIGHBOUR, /* a question or an answer of neighbour discovery */
+	PACKET_NEIGHBOUR, /* a neighbour solicitation or advertisement */
 };
 
 struct packet {
 	enum packet_kind kind;
 	uint8_t probe, number;
-	/* Tells runs apart: TCP repeats its answers for half a minute. PACKET_RUNS = not known. */
+	/* Identifies the run of `loden why`, because TCP retransmits its answers for half a minute.
+	 * PACKET_RUNS = unknown. */
 	uint8_t run;
-	bool wrapped; /* then addresses, protocol and ports are the overlay's */
+	bool wrapped; /* encapsulated; the addresses, protocol and ports are then the outer ones */
 	struct ip from, to;
 	uint8_t protocol;
 	uint16_t from_port, to_port;
-	int error;	   /* of PACKET_ERROR, as errno; `wrapped` is about its request */
+	int error; /* of PACKET_ERROR, as errno; `wrapped` then refers to the quoted request */
 	uint8_t dns_error; /* RCODE of an answer */
-	/* Of the answer to a SYN, and so of the segments that follow it. mss 0 = it is none. */
+	/* The sequence number and MSS of the answer to a SYN, which the later segments use.
+	 * mss_bytes is 0 for all other packets. */
 	uint32_t sequence;
 	uint16_t mss_bytes;
 	uint16_t mtu; /* of the error EMSGSIZE */
 };
 
-/* Writes request p->number of probe p->probe, with its IP header. `size_bytes`: of an echo request
- * or a later segment; 0 = small. PACKET_RESET ends the connection of such a segment.
- * Returns the length. `buf` has room for 65535 bytes. */
+/* Writes request p->number of probe p->probe, with its IP header, and returns its length.
+ * `size_bytes` is the size of an echo request or a later segment; 0 = small. With PACKET_RESET, it
+ * writes the RST that ends a later segment's connection. `buf` must have room for 65535 bytes. */
 size_t packet_write(const struct probe_path *path, const struct packet *p, size_t size_bytes,
 		    uint8_t *buf);
-/* Puts only the sum of the pseudo header into a TCP or UDP packet of `n` bytes. Returns where that
- * is, behind the IP header. */
+/* Prepares a TCP or UDP packet of `n` bytes for checksum offload: its checksum field gets only the
+ * sum of the pseudo header. Returns the offset of that field from the end of the IP header. */
 size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf);
-/* Is it one of PROBE_SEGMENTS? */
+/* Returns whether the packet is a later TCP segment, that is, one of PROBE_SEGMENTS. */
 bool packet_is_later(const struct packet *p);
 
 #define PACKET_TESTS_MAX 8
@@ -56,34 +58,38 @@ bool packet_is_later(const struct packet *p);
 
 struct packet_sign {
 	struct packet_test {
-		uint8_t at; /* of four bytes, from the start of the IP header */
+		uint8_t at; /* the offset of a 32-bit word from the start of the IP header */
 		uint32_t mask, value;
 	} tests[PACKET_TESTS_MAX];
 
 	size_t n;
 	enum packet_kind kind;
 	bool wrapped, has_run;
-	bool stops; /* drop it: it would end a probe's connection, or change the path MTU */
+	bool stops; /* drop the packet: it would end a probe's connection, or change the path MTU */
 	uint8_t number_at, number_mask;
-	uint8_t header_at; /* of the innermost header that it describes */
+	uint8_t header_at; /* the offset of the innermost header that the sign describes */
 };
 
-/* `few`: no errors, and of wrapped packets only those of the first probe. Returns how many. */
+/* Lists the signs of the path's packets, and returns their number. With `few`, it omits ICMP
+ * errors, and encapsulated packets other than those of the first probe. */
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX]);
 
-/* Of the ICMP errors that call a probe too big. The sender's kernel must not see them: it would
- * cache the path MTU, which hides the fault from this one pod. Returns how many. */
+/* Lists the signs of ICMP "too big" errors about a probe, and returns their number. The sender's
+ * kernel must not see these errors: it would cache the path MTU, which hides the fault from this
+ * one pod. */
 size_t packet_too_big_signs(const struct probe_path *path,
 			    struct packet_sign ret[PACKET_SIGNS_MAX]);
 
 #define PACKET_NEIGHBOUR_SIGNS 12
 
-/* Of IPv6's neighbour discovery by the two ends, and about them. Returns how many. */
+/* Lists the signs of IPv6 neighbour discovery from, to or about the two ends, and returns their
+ * number. */
 size_t packet_neighbour_signs(const struct probe_path *path,
 			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS]);
 
-/* False: it is none of this way. Then *ret has what the headers say, if they are there. */
+/* Decodes a packet. Returns false if it does not belong to this path. *ret then still has the
+ * addresses and ports, if the headers are complete. */
 bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, struct packet *ret);
 
 #endif

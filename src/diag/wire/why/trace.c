@@ -113,7 +113,7 @@ static void put_chain(struct nft_batch *batch, const struct trace_table *t, cons
 	nl_put_str(b, NFTA_CHAIN_TYPE, "filter");
 	nest = nl_nest(b, NFTA_CHAIN_HOOK);
 	nl_put_be32(b, NFTA_HOOK_HOOKNUM, hook);
-	/* Conntrack and bridges have the very first and last places, and need them. */
+	/* Conntrack and the bridge use the very first and last priorities, and must keep them. */
 	nl_put_be32(b, NFTA_HOOK_PRIORITY, (uint32_t)(last ? INT32_MAX - 2 : INT32_MIN + 2));
 	if (t->link)
 		nl_put_str(b, NFTA_HOOK_DEV, t->link);

@@ -1,25 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_WHY_TRACE_H
 #define DIAG_WIRE_WHY_TRACE_H
-/* The trace of nf_tables: a table that turns it on for some packets, and what the kernel then
- * says of each rule that they meet.
+/* Encodes an nftables table that turns on tracing for some packets, and decodes the kernel's trace
+ * messages about each rule that they match.
  *
- * In the family inet the table has two chains at each hook, before and after all others. So the
- * trace also shows a packet that gets lost in a hook, but not in nf_tables. In the families bridge
- * and netdev it only marks the packets in time. Only the rule of a sign that stops has a
- * verdict. */
+ * In the inet family, the table has two chains at each hook, before and after all others. So the
+ * trace also shows a packet that is lost in a hook, but outside nf_tables. In the bridge and netdev
+ * families, the table only turns on tracing early enough. Its rules have no verdict, except that
+ * they drop the packets of a sign with `stops`. */
 
 #include "diag/wire/why/packet.h"
 #include "model/firewall/nft.h"
 #include "wire/nft/msg.h"
 
 #define TRACE_HOOKS 5
-/* By the kernel's numbers. Also the names of the first chains; the last ones end with "-end". */
+/* The names of the hooks, indexed by the kernel's numbers. The first chain at a hook has the same
+ * name, and the last chain has "-end" appended. */
 extern const char *const trace_hooks[TRACE_HOOKS];
 
 struct trace_table {
 	struct nft_table table;
-	uint64_t until_s; /* of the wall clock; later the rules match nothing */
+	uint64_t until_s; /* Unix time; after it, the rules match nothing */
 	const struct packet_sign *signs;
 	size_t n_signs;
 	const char *link; /* for the family netdev */
@@ -33,7 +34,7 @@ bool trace_put_table(struct nl_buf *b, uint32_t seq, const struct trace_table *t
 bool trace_get_link_chains(struct nl_buf *b, uint32_t seq);
 
 enum trace_verdict {
-	TRACE_GOES_ON, /* in this base chain */
+	TRACE_GOES_ON, /* evaluation continues in this base chain */
 	TRACE_ACCEPTS,
 	TRACE_DROPS,
 	TRACE_QUEUES,
@@ -52,11 +53,10 @@ struct trace {
 	size_t n_head;
 };
 
-/* False: it is another message, or an invalid one. */
+/* Decodes a trace message. Returns false for any other message, or an invalid one. */
 bool trace_decode(const struct nl_msg *m, struct trace *ret);
 
-/* Requests the rule of a trace. */
-/* With the handle 0, all rules of the chain. */
+/* Requests the rule of a trace. If the handle is 0, requests all rules of the chain. */
 bool trace_get_rule(struct nl_buf *b, uint32_t seq, const struct trace *t);
 
 struct trace_rule {
@@ -69,8 +69,8 @@ struct trace_rule {
 };
 
 void trace_read_rule(const struct nft_msg_rule *msg, struct trace_rule *ret);
-/* What a rule that uses these does with a packet: "translates" an address, "untracks" it, or
- * "queues" it; else NULL. */
+/* Returns what a rule with these `uses` does to a packet: "translates", "untracks" or "queues";
+ * otherwise NULL. */
 const char *trace_verb(const char *uses);
 
 #endif
