@@ -13,7 +13,7 @@ enum bpf_code_hook {
 };
 
 /* Returns whether the program provably passes each packet on, as a simple monitor does: it has no
- * tail call, and each exit directly follows the assignment of such a verdict. */
+ * tail call, and each exit directly follows the assignment of a passing verdict. */
 bool bpf_code_passes_all(const struct bpf_insn *code, size_t n, enum bpf_code_hook hook);
 
 #endif

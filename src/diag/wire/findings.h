@@ -5,7 +5,7 @@
 
 #include "model/health/finding.h"
 
-/* The caller frees it. */
+/* Returns the JSON text, which the caller frees. */
 char *findings_json(const struct findings *f);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Is the word, of `n` letters, one of those in the list? */
+/* Returns whether the word, of `n` characters, is in the blank-separated list. "_" matches "-". */
 static bool is_in(const char *word, size_t n, const char *list)
 {
 	for (size_t len; *list; list += len + (list[len] == ' ')) {
@@ -18,7 +18,8 @@ static bool is_in(const char *word, size_t n, const char *list)
 	return false;
 }
 
-/* `alone`: the value of the flag without "="; NULL = the next word. */
+/* Returns the flag's next value. `alone` is the value of a flag without "="; NULL = the next word
+ * is the value. */
 static const char *next(char *const **at, const char *names, const char *alone)
 {
 	while (**at && strcmp(**at, "--") != 0) {
@@ -57,7 +58,7 @@ const char *flags_value(char *const args[], const char *names)
 	return last(args, names, NULL);
 }
 
-/* The words of Go's strconv.ParseBool. */
+/* Accepts the same spellings as Go's strconv.ParseBool. */
 const char *flags_bool(char *const args[], const char *names)
 {
 	const char *value = last(args, names, "true");

@@ -14,9 +14,9 @@ enum k3s_policies {
 	K3S_POLICIES_DISABLED,
 };
 
-/* `args` as in diag/wire/flags.h. */
+/* Reads the setting from a command line. `args` is as in diag/wire/flags.h. */
 enum k3s_policies k3s_read_flags(char *const args[]);
-/* Reads config.yaml, or a file of config.yaml.d. Returns 0, or -EINVAL if it is no YAML. */
+/* Reads config.yaml, or a file of config.yaml.d. Returns 0, or -EINVAL if it is not YAML. */
 int k3s_read_file(const char *bytes, size_t n, const char *path, struct arena *a,
 		  enum k3s_policies *ret, struct err *err);
 /* Reads the whole HTTP/1.0 response for K3S_CONFIG_PATH. An error counts as unset. */

@@ -12,7 +12,7 @@
 #define LAST_APPLIED "kubectl.kubernetes.io/last-applied-configuration"
 #define SHOWN_NOTES  20 /* of a topic, on standard error */
 
-/* Without a heading, suggested_notes() prints a topic in another form. */
+/* suggested_notes() prints the topics without a heading in another form, or not at all. */
 static const struct {
 	const char *key, *heading;
 } topics[SUGGESTION_TOPIC__COUNT] = {

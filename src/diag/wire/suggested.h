@@ -17,7 +17,7 @@ void suggested_yaml(const struct suggestion *s, struct text *t);
 /* Writes a List. The notes are in its field "notes", by topic, and closed ports in "closed_ports".
  * It has no comments. */
 void suggested_json(const struct suggestion *s, struct text *t);
-/* Writes the end of the report of `why`. All from the first "---" on is YAML. */
+/* Writes the end of the report of `why`. Everything from the first "---" on is YAML. */
 void suggested_advice(const struct suggestion_advice *advice, struct text *t);
 /* Writes the notes for standard error, with the warnings last. */
 void suggested_notes(const struct suggestion *s, struct text *t);

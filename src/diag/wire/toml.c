@@ -25,7 +25,7 @@ static int fail(const struct reader *r, const char *what)
 	return err_set(r->err, -EINVAL, "line %zu: %s", line, what);
 }
 
-/* '\0' at the end. */
+/* Returns the next character without consuming it; '\0' at the end. */
 static char next(const struct reader *r)
 {
 	return r->at < r->end ? *r->at : '\0';
@@ -47,7 +47,7 @@ static void skip_blanks(struct reader *r)
 		r->at++;
 }
 
-/* Also comments and ends of lines. */
+/* Skips blanks, comments and line ends. */
 static void skip_space(struct reader *r)
 {
 	for (skip_blanks(r); next(r) == '\n' || next(r) == '#'; skip_blanks(r)) {
@@ -57,7 +57,7 @@ static void skip_space(struct reader *r)
 	}
 }
 
-/* Forgets what was added after `len`. */
+/* Truncates the text to `len`, and sets its `cut` flag. */
 static void cut_back(struct text *t, size_t len, bool cut)
 {
 	t->len = len;
@@ -81,7 +81,7 @@ static int read_code(struct reader *r, size_t n_digits, struct text *t)
 	if (code > 0 && code < 0x80)
 		text_add(t, "%c", (char)code);
 	else
-		t->cut = true; /* nobody writes a path so: better no value than a wrong one */
+		t->cut = true; /* unlikely in a path; no value is better than a wrong one */
 	return 0;
 }
 
@@ -105,7 +105,8 @@ static int read_escape(struct reader *r, struct text *t)
 	return 0;
 }
 
-/* Of three quotes, the last ones of a longer row end the string. */
+/* Consumes the closing quotes, if they come next. In a multi-line string, only the last three
+ * quotes of a longer run close it. */
 static bool take_end(struct reader *r, const char *quotes)
 {
 	return !(quotes[1] && r->end - r->at > 3 && r->at[3] == quotes[0]) && take(r, quotes);
@@ -164,7 +165,7 @@ static int read_key(struct reader *r)
 	return code;
 }
 
-/* Can it be a number, a date or a boolean? */
+/* Returns whether the text can be a number, a date or a boolean. */
 static bool is_literal(const char *s)
 {
 	static const char *const words[] = {"true", "false", "inf", "nan"};
@@ -195,7 +196,7 @@ static int read_pair(struct reader *r)
 	return code;
 }
 
-/* An array or a table within a value. */
+/* Reads an array or an inline table. */
 static int read_several(struct reader *r, const char *end, int (*read_one)(struct reader *))
 {
 	int code = 0;

@@ -14,12 +14,14 @@
 #define TOML_TEXT_SIZE	 512
 #define LIMIT_TOML_DEPTH 32 /* arrays and tables inside of a value */
 
-/* Called for each value, in their order. Each item of an array has the array's path. Numbers, dates
- * and booleans are as in the file. `value` is NULL if it does not fit into TOML_TEXT_SIZE, or has
- * an escape for a letter outside of ASCII. With such a path there is no call. */
+/* Called for each value, in file order. Each item of an array has the array's path. Numbers, dates
+ * and booleans are passed as written. `value` is NULL if it does not fit into TOML_TEXT_SIZE, or
+ * has an escape for a non-ASCII character. If the path has one of these problems, the value is
+ * skipped. */
 typedef void toml_fn(void *arg, const char *path, const char *value);
 
-/* 0, or -EINVAL: `err` names the line. Values before it were passed on. */
+/* Parses the text, and calls `fn` for each value. Returns 0, or -EINVAL with the line number in
+ * `err`. `fn` has then been called for the values before the error. */
 int toml_read(const char *text, size_t n, toml_fn *fn, void *arg, struct err *err);
 
 #endif

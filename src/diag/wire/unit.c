@@ -28,14 +28,15 @@ static char *trim(char *s)
 	return s;
 }
 
-/* A copy to work on, without a byte-order mark. */
+/* Returns a writable copy of the text, without a byte-order mark. */
 static char *copy(const char *text, struct arena *a)
 {
 	return arena_strdup(a, text + (text_begins(text, "\xef\xbb\xbf") ? 3 : 0));
 }
 
-/* Cuts off the text up to one of `ends` that is not in quotes, and takes quotes and backslashes out
- * of it. `anywhere`: a quote counts also behind other letters. */
+/* Returns the text up to the first unquoted character of `ends`, without quotes and backslashes,
+ * and advances *at. With `anywhere`, a quote also counts after other characters, not only at the
+ * start. */
 static char *cut(char **at, const char *ends, bool anywhere)
 {
 	char *begin = *at, *to = begin, *c = begin, quote = '\0';
@@ -58,7 +59,7 @@ static char *cut(char **at, const char *ends, bool anywhere)
 	return begin;
 }
 
-/* NULL = there is no more. */
+/* Returns the next word; NULL = there are no more. */
 static char *next_word(char **at)
 {
 	*at += strspn(*at, BLANKS);
@@ -112,7 +113,8 @@ void unit_read_variables(struct unit *u, const char *text)
 
 /* ---- the unit ---- */
 
-/* Cuts off a line, and joins those that continue it. Comments may lie between them. */
+/* Returns the next line, joined with its continuation lines. Comment lines between them are
+ * skipped. */
 static char *next_line(char **at)
 {
 	char *begin = *at, *to = begin;
@@ -137,7 +139,7 @@ static char *next_line(char **at)
 	return begin;
 }
 
-/* An empty value empties a list. */
+/* Applies one setting of the section [Service]. An empty value clears a list. */
 static void take(struct unit *u, const char *key, char *value)
 {
 	if (strcmp(key, "ExecStart") == 0) {
@@ -177,7 +179,7 @@ void unit_read(struct unit *u, const char *text)
 
 /* ---- its command ---- */
 
-/* ${NAME} stays a part of its word. */
+/* Expands each ${NAME} in the word. The value stays a part of the word, and is not split. */
 static char *expand(const struct unit *u, const char *word)
 {
 	char buf[WORD_SIZE] = "";
@@ -203,7 +205,7 @@ char **unit_command(const struct unit *u)
 			add(&args, expand(u, word), u->a);
 			continue;
 		}
-		/* $NAME becomes as many words as it has. */
+		/* $NAME is split into words at blanks. */
 		value = arena_strdup(u->a, value_of(u, word + 1, strlen(word + 1)));
 		for (char *part; (part = next_word(&value));)
 			add(&args, part, u->a);

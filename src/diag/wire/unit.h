@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_UNIT_H
 #define DIAG_WIRE_UNIT_H
-/* The command that systemd starts for a service: systemd.service(5), systemd.exec(5).
+/* Works out the command that systemd starts for a service: systemd.service(5), systemd.exec(5).
  *
  *	struct unit u = {.a = arena};
  *	unit_read(&u, text);		the unit's file, then each drop-in
@@ -11,7 +11,7 @@
 
 #include "base/arena.h"
 
-#define LIMIT_UNIT_WORDS 1000 /* of each list; more are left out */
+#define LIMIT_UNIT_WORDS 1000 /* in each list; further words are dropped */
 
 /* `v` ends with NULL, or is NULL. */
 struct unit_words {
@@ -29,7 +29,7 @@ struct unit {
 
 void unit_read(struct unit *u, const char *text);
 void unit_read_variables(struct unit *u, const char *text);
-/* Its words, with the values of variables. The array ends with NULL. */
+/* Returns the words of ExecStart, with variables expanded. The array ends with NULL. */
 char **unit_command(const struct unit *u);
 
 #endif

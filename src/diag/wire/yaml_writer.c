@@ -21,8 +21,8 @@ static void add_comment(struct text *t, int indent, const char *s)
 	}
 }
 
-/* Returns whether YAML 1.1 reads it as a string without quotes. A CIDR is safe, because a number
- * has at most one dot, and no slash. */
+/* Returns whether YAML 1.1 reads the text as a string without quotes. A CIDR is safe, because a
+ * number has at most one dot, and no slash. */
 static bool is_plain(const char *s)
 {
 	static const char *const keywords[] = {"y",   "n",    "yes",   "no",  "on",
