@@ -8,7 +8,7 @@
 
 /* Each step has a time limit, so one that hangs leaves time for the next ones. */
 #define TOTAL_MS	 9700
-#define TRACE_MS	 8000 /* with the two steps below */
+#define TRACE_MS	 8000 /* includes the next two limits */
 #define LOCATE_MS	 2500
 #define WATCHERS_READY_S 2
 
@@ -18,8 +18,9 @@
 
 /* ---- one trace ---- */
 
-/* Returns the route with the nodes that should watch. The probes leave from `node`, and go to the
- * given ends, whatever another agent says. They are also sent if no agent can locate them. */
+/* Returns the route, with the nodes that should watch. The probes always leave from `node` and use
+ * the ends in `q`, even if the locating agent names others. They are also sent if no agent can
+ * locate the ends. */
 static struct trace_route find_route(struct session *s, const char *node,
 				     const struct trace_question *q)
 {
@@ -76,7 +77,8 @@ static struct cause_trace trace_probe(struct session *s, const struct symptom *s
 				      symptom->is_udp ? "/udp" : "");
 	struct cause_trace t = trace(s, symptom->node, from, to);
 
-	/* For that probe, a refusal shows that the host is reachable. */
+	/* For the probe of an outside host, a refused connection shows that the host is
+	 * reachable. */
 	if (symptom->outcome == OUTCOME_OUTSIDE && fault_is(t.observed, FAULT_CONNECTION_REFUSED))
 		t.result = CAUSE_ARRIVES;
 	return t;
@@ -107,7 +109,8 @@ static const char *find_pod(struct session *s, const char *node, bool v6)
 		       ?: find_address(s, arena_printf(&s->a, "/api/v1/%s", pods), v6);
 }
 
-/* Returns the lost node, or any other one for pods that are cut off from all; NULL = none. */
+/* Returns the node that the symptom names as unreachable. If the pods are cut off from all nodes,
+ * returns any other node; NULL = none. */
 static const char *find_peer(struct session *s, const struct symptom *symptom)
 {
 	_cleanup_(census_fini) struct census census = {0};
@@ -141,7 +144,8 @@ static struct cause_trace trace_pods(struct session *s, const struct symptom *sy
 	/* A node may drop only the connections to its pods. */
 	if (t.result == CAUSE_ARRIVES && symptom->fault == FAULT_PODS_CUT_OFF)
 		t = trace(s, peer, there, here);
-	/* Policies apply to these two pods, and not to the agents' probes. */
+	/* A policy drop proves nothing: policies apply to these two pods, but not to the agents'
+	 * probes. */
 	if (fault_is(t.observed, FAULT_POLICY_DENIED))
 		t.result = CAUSE_UNPROVEN;
 	return t;
@@ -208,7 +212,7 @@ static struct cause_log examine_add_on(struct session *s, const struct symptom *
 
 static struct cause_trace trace_symptom(struct session *s, const struct symptom *symptom)
 {
-	/* Cluster names resolve then, so the path to CoreDNS works. */
+	/* With this fault, cluster names still resolve, so the path to CoreDNS works. */
 	const bool is_upstream = symptom->fault == FAULT_DNS_OUTSIDE_FAILING;
 
 	if (symptom->is_unreachable || is_upstream)

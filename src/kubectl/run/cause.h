@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_RUN_CAUSE_H
 #define KUBECTL_RUN_CAUSE_H
-/* Goes on from a symptom of `status` to its cause (docs/design/plugin.md). */
+/* Finds the cause of a symptom that `status` reports (docs/design/plugin.md). */
 
 #include "kubectl/session.h"
 #include "view/cause.h"

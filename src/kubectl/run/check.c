@@ -7,11 +7,11 @@
 #include "kubectl/run/migration.h"
 #include "wire/lines_json.h"
 
-#ifndef LODEN_IMAGE_CPUS /* `./dev image` sets those of its image */
+#ifndef LODEN_IMAGE_CPUS /* `./dev image` defines this as the architectures of its image */
 # define LODEN_IMAGE_CPUS "amd64,arm64"
 #endif
 
-/* What the pod cannot see, as the facts of cli/check.h. */
+/* Facts that the check's pod cannot find out itself (cli/check.h). */
 struct check_facts {
 	struct session *s;
 	struct words words;

@@ -27,7 +27,7 @@ int run_doctor_on(struct session *s, struct targets *t, struct words flags, bool
 	return r;
 }
 
-/* ---- agents that do not run: doctor sees that, and the taints or the log say why ---- */
+/* ---- agents that do not run: the taints or the log explain why ---- */
 
 static void explain_missing(struct session *s, struct targets_node *n)
 {
@@ -90,8 +90,8 @@ static int risks_first(const void *one, const void *other)
 	return b->exit_code - a->exit_code ?: strcmp(a->name, b->name);
 }
 
-/* Moves the nodes without a fault to the end, and sorts them. Their order came from reports, which
- * doctor has found to be old. */
+/* Moves the nodes without a fault to the end, and sorts them. Their previous order came from the
+ * agents' reports, which doctor's results have shown to be outdated. */
 static void put_healthy_last(struct session *s, struct targets *t)
 {
 	struct targets_node *healthy = arena_array(&s->a, struct targets_node, t->n);
@@ -121,7 +121,8 @@ static int check_cluster(struct session *s)
 	return left == MIGRATION_POLICIES_LEFT ? EXIT_RISK : 0;
 }
 
-/* Returns the flag for -n, or NULL. If -n has selected the agents, that is all that it does. */
+/* Returns the --namespace flag that passes -n on to doctor, or NULL. If -n has selected the agents,
+ * it is not passed on. */
 static const char *namespace_flag(struct session *s)
 {
 	const struct request *r = &s->request;
@@ -133,7 +134,8 @@ static const char *namespace_flag(struct session *s)
 	return arena_printf(&s->a, "--namespace=%s", r->namespace);
 }
 
-/* Runs doctor again on the nodes that have refused the flag for -n, as agents before 0.7.0 do. */
+/* Runs doctor again without --namespace on the nodes that have rejected that flag, as agents before
+ * 0.7.0 do. */
 static int repeat_without_namespace(struct session *s, struct targets *t)
 {
 	struct targets old = {0};

@@ -4,7 +4,8 @@
 
 #include "kubectl/targets.h"
 
-/* Runs doctor in temporary pods if `on_hosts`, and in the agent pods where that has not worked. */
+/* Runs doctor on the targets: in temporary pods if `on_hosts` is set, and in the agent pod of each
+ * target that has no result then. */
 int run_doctor_on(struct session *s, struct targets *t, struct words flags, bool on_hosts);
 /* Prints the merged findings, with the reasons why agents do not run. */
 void run_doctor_print(struct session *s, struct targets *t, struct merge_conf conf);

@@ -12,7 +12,8 @@
 #include "kubectl/messages.h"
 
 #define PAUSE_MS 4000
-/* An agent records a connection up to 25 s after it was seen, or once it knows its pods. */
+/* The overlap between rounds. An agent records a connection up to 25 s after it was seen, or later,
+ * once it knows the connection's pods. */
 #define LATE_S	 210
 
 /* ---- names ---- */
@@ -50,7 +51,7 @@ static int find_selector(struct session *s, const char *answer, struct view_end 
 }
 
 /* Reads the agents and the Nodes, and completes the query. An agent looks up Services, because the
- * user's role may lack them. */
+ * user's role may not allow reading them. */
 static int prepare(struct session *s, struct census *census, struct flow_query *q)
 {
 	struct view_filter *f = &q->filter;
@@ -98,7 +99,7 @@ static void name_policies(struct session *s, const struct flow_query *q, struct 
 struct watched_node {
 	uint64_t key; /* the hash of its name */
 	struct exports_cache cache;
-	uint64_t answered_ms; /* when the last round began in which it has answered; 0 = in none */
+	uint64_t answered_ms; /* the start of the last round in which it answered; 0 = never */
 };
 
 struct history_watch {
@@ -151,7 +152,8 @@ static void on_export(void *arg, const char *node, const char *lines)
 	exports_cache_combine(&node_in(&w->nodes, node)->cache, lines, &w->combine);
 }
 
-/* Notes `key` as shown in this round, and returns whether the previous round lacked it. */
+/* Records `key` as shown in this round, and returns whether it was not shown in the previous
+ * round. */
 static bool is_new(struct history_watch *w, const char *key)
 {
 	const uint64_t hash = hash_text(HASH_SEED, key);
@@ -264,7 +266,8 @@ static int watch(struct session *s, struct census *census, struct flow_query *q)
 	_cleanup_(watch_fini) struct history_watch w = {s, q, census};
 	int r;
 
-	arena_adopt(&s->lasting, &s->a); /* it has parts of the census */
+	/* Keep the parts of the census in s->a beyond this round. */
+	arena_adopt(&s->lasting, &s->a);
 	r = watch_round(&w);
 	if (r < 0)
 		return r;

@@ -8,7 +8,7 @@
 
 #define LABEL	    "%-11s "
 #define NODES_NAMED 10
-#define PODS_NAMED  3 /* of a node */
+#define PODS_NAMED  3 /* for each node */
 
 /* ---- during a migration ---- */
 
@@ -82,7 +82,7 @@ static void print_progress(struct session *s, struct cluster_inventory *inv, con
 
 /* ---- after it ---- */
 
-/* Returns whether such policies exist. */
+/* Reports the policies of this kind, which nothing enforces any more. Returns whether any exist. */
 static bool report_policies(struct session *s, struct inventory_kind *kind, struct buffer *out)
 {
 	const char *network = kind->meaning.network->name;
@@ -103,8 +103,8 @@ static bool report_policies(struct session *s, struct inventory_kind *kind, stru
 	return kind->n_objects;
 }
 
-/* Reports objects that may be network policies. Another program may enforce them, so they are no
- * risk. The agent's own doctor reports AdminNetworkPolicies. */
+/* Reports objects that may be network policies. Another program may enforce them, so they are not
+ * reported as a risk. The agent's own doctor reports AdminNetworkPolicies. */
 static void report_unrecognized(struct session *s, struct cluster_inventory *inv,
 				struct buffer *out)
 {

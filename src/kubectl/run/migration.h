@@ -14,8 +14,9 @@ enum migration_leftovers {
 	MIGRATION_TAINTS_LEFT,
 };
 
-/* Prints the pods that another network still has, or what an uninstalled one has left in the API.
- * Returns the worst leftover. With `removes_taints`, it removes those of s->request.node. */
+/* Prints the pods that another pod network still serves, or what an uninstalled network has left in
+ * the API. Returns the worst leftover. With `removes_taints`, it removes the leftover taints of
+ * s->request.node. */
 enum migration_leftovers run_migration_report(struct session *s, bool removes_taints,
 					      struct buffer *out);
 

@@ -13,13 +13,13 @@
 #define FELIX_FALSE "false\n0\nno\nn\nf"
 #define FELIX_TRUE  "true\n1\nyes\ny\nt"
 
-/* Felix's settings that select a mode (felix/config/config_params.go). With nftablesMode Auto, it
- * follows kube-proxy, so cli/check.c looks for its table on the node. */
+/* Felix's settings that select a mode (felix/config/config_params.go). With nftablesMode Auto,
+ * Felix follows kube-proxy's mode, so cli/check.c looks for Felix's table on the node. */
 static const struct setting {
 	const char *field;    /* of a FelixConfiguration */
 	const char *variable; /* of calico-node, in lower case */
-	const char *covered;  /* values in lower case, a line each */
-	const char *mode;     /* that other values select */
+	const char *covered;  /* the values that the migration covers, in lower case, a line each */
+	const char *mode;     /* the mode that any other value selects */
 } settings[] = {
 	{"bpfEnabled", "felix_bpfenabled", FELIX_FALSE, "the eBPF data plane"},
 	{"nftablesMode", "felix_nftablesmode", "disabled\nauto", "the nftables data plane"},
@@ -156,7 +156,7 @@ static void check_bgp(struct migration_check *x, const char *name, const json_t 
 
 /* ---- the data plane ---- */
 
-/* `place` says where the setting has this value. */
+/* Reports a setting whose value the migration does not cover. `place` describes where it is set. */
 static void check_setting(struct migration_check *x, const struct setting *setting,
 			  const char *value, const char *place)
 {
@@ -195,7 +195,8 @@ static void check_installation(struct migration_check *x, const char *name, cons
 
 /* ---- the variables of calico-node, which override the FelixConfigurations ---- */
 
-/* Felix ignores the case of a variable's name. Returns NULL if it selects no mode. */
+/* Returns the setting of a variable, or NULL if the variable selects no mode. Felix ignores the
+ * case of a variable's name. */
 static const struct setting *find_setting(const char *variable, struct arena *a)
 {
 	const char *name = lower_case(variable, a);

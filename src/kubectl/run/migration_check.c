@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a migration from another pod network needs of the cluster. */
+/* Checks whether the cluster meets the needs of a migration from another pod network. */
 #include "kubectl/run/migration_check.h"
 
 #include <stdarg.h>

@@ -9,7 +9,7 @@ struct migration_check {
 	struct session *s;
 	struct cluster_inventory inv;
 	struct words facts; /* of cli/check.h */
-	struct cidr *pools; /* from which the present network assigns addresses, if known */
+	struct cidr *pools; /* the present pod network's IP pools, if known */
 	size_t n_pools, pools_room;
 };
 

@@ -34,7 +34,8 @@ static void mark_unmerged(struct session *s, struct targets *t)
 	}
 }
 
-/* Fails each result that announces more checks, and lacks their end (docs/design/plugin.md). */
+/* Marks a result as truncated if it announces more checks, but does not have their end tag
+ * (docs/design/plugin.md). */
 static void expect_ends(struct session *s, struct targets *t)
 {
 	for (struct targets_node *n = t->v; n < t->v + t->n; n++) {
@@ -139,7 +140,8 @@ static void add_export(void *document, const char *node, const char *lines)
 	answers_add_untagged(lines, document);
 }
 
-/* Copies an agent's policies without their tags. Agents up to 0.5.0 mark neither end. */
+/* Copies an agent's policies without their tags. Agents up to 0.5.0 send neither "@begin" nor
+ * "@end". */
 static int take_policies(struct session *s, const char *answer, struct buffer *policies)
 {
 	_cleanup_(buffer_fini) struct buffer untagged = {0};
@@ -151,8 +153,8 @@ static int take_policies(struct session *s, const char *answer, struct buffer *p
 	return 0;
 }
 
-/* Fails unless kubectl reads the text as NetworkPolicies of the namespace: the user will apply
- * it. */
+/* Fails unless kubectl reads the text as NetworkPolicies of the namespace. This is checked because
+ * the user will apply the text. */
 static int check_suggestion(struct session *s, const struct buffer *text, const char *speaker)
 {
 	const struct kubectl_call *c =
@@ -179,8 +181,8 @@ static int check_suggestion(struct session *s, const struct buffer *text, const 
 		speaker, s->request.namespace);
 }
 
-/* Lets an agent write the policies, because that needs all Pods, Services and policies. Agents have
- * the command since the release `since`. */
+/* Lets an agent write the policies, because that needs all Pods, Services and policies. `since` is
+ * the first release whose agents have the command. */
 static int print_policies(struct session *s, const char *command, const char *since)
 {
 	_cleanup_(buffer_fini) struct buffer document = {0};
@@ -232,7 +234,7 @@ int run_policy_suggest(struct session *s)
 	return print_policies(s, "suggest-policies", "0.4.0");
 }
 
-/* Any pod can cause drops, so the user must choose. */
+/* Requires --from or --to: any pod can cause drops, so the user must choose which ones to allow. */
 int run_policy_allow(struct session *s)
 {
 	if (!request_value(&s->request, "--from") && !request_value(&s->request, "--to"))

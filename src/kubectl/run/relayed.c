@@ -61,7 +61,8 @@ int run_history(struct session *s)
 	return r ?: print_results(s, &t, true);
 }
 
-/* Only kubectl lists the agents, because none of them may decide which node gets a new key. */
+/* Lists the agent pods with kubectl, never through an agent, because no agent may decide which node
+ * gets a new key. */
 int run_rotate_key(struct session *s)
 {
 	_cleanup_(census_fini) struct census census = {0};

@@ -8,7 +8,7 @@
 #include "kubectl/run.h"
 #include "view/report_page.h"
 
-#define PAGE_SIZE_BYTES (16u << 20) /* only what is written counts as memory */
+#define PAGE_SIZE_BYTES (16u << 20) /* only the pages that are written use memory */
 
 /* ---- the nodes ---- */
 

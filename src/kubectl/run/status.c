@@ -15,12 +15,12 @@
 #include "wire/lines_json.h"
 
 #define WAIT_S	      300 /* without --timeout */
-#define REQUEST_S     15  /* with --wait, where --timeout is the total */
-#define FIRST_CHECK_S 10  /* also with a shorter --timeout, so that there is a result */
+#define REQUEST_S     15  /* the limit for each request with --wait, where --timeout is the total */
+#define FIRST_CHECK_S 10  /* applies even with a shorter --timeout, to get a result */
 #define PAUSE_MS      2000
 #define EXIT_FAULT    1
 #define REPORT_SIZE \
-	(256u << 10) /* --all also needs a multiple of the records, and for each node: */
+	(256u << 10) /* --all adds 4 times the records' size, and NODE_SIZE for each node */
 #define NODE_SIZE 4096
 #define LABEL	  "%-11s "
 
@@ -221,8 +221,8 @@ static int check_cluster(struct session *s, const struct kubectl_call *forbidden
 
 /* ---- one node ---- */
 
-/* Returns the exit code for the agent's answer in JSON. That of `loden status` says only whether
- * the node is ready. */
+/* Returns the exit code for the agent's JSON answer. The exit code of `loden status` is not enough,
+ * because it only shows whether the node is ready. */
 static int judge_node(struct session *s, const struct targets_node *n, struct symptom *ret_symptom)
 {
 	_cleanup_(node_records_fini) struct node_records all = {0};
@@ -237,7 +237,8 @@ static int judge_node(struct session *s, const struct targets_node *n, struct sy
 	return overview_needs_attention(&node) ? EXIT_FAULT : 0;
 }
 
-/* A report has a part of the members of the agent's own JSON, so the same queries work. */
+/* Prints a report as JSON. It has a subset of the members of the agent's own JSON, so the same
+ * queries work. */
 static void print_report_json(const char *report, int64_t age_s, struct buffer *out)
 {
 	json_t *status = json_loads(report, JSON_DISABLE_EOF_CHECK, NULL) ?: json_object();
@@ -336,7 +337,8 @@ static int wait_until_ready(struct session *s, int code, struct status_round *la
 				  (unsigned)MIN(s->deadline_ms - now_ms, (uint64_t)PAUSE_MS));
 		r = check(s, &next);
 		if (system_now_ms() > s->deadline_ms) {
-			/* Its lists may still run, and their census is gone. */
+			/* End this round's calls: they may still write to its census, which is
+			 * already freed. */
 			calls_fini(&s->calls);
 			s->failure = failure;
 			break;
@@ -361,8 +363,8 @@ static bool add_cause(struct session *s, struct status_round *round)
 	return cause.trace.result == CAUSE_PROVEN;
 }
 
-/* Prints the status, and what another pod network has left. Returns whether that includes taints,
- * which are a fault, and so come first. */
+/* Prints the status, and the leftovers of another pod network. Returns whether the leftovers
+ * include taints. Taints are a fault, so they are printed before the status. */
 static bool print_with_migration(struct session *s, int code, const struct buffer *status)
 {
 	_cleanup_(buffer_fini) struct buffer migration = {0};

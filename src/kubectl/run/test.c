@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `kubectl loden test` (docs/connectivity-test.md). It collects the lines of
- * diag/wire/conntest/input.h, from which each step plans the test again. The probes get the same
- * lines. */
+/* Implements `kubectl loden test` (docs/connectivity-test.md). It collects its state as the lines
+ * of diag/wire/conntest/input.h, and each step plans the test again from them. The client pods get
+ * the same lines. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -123,7 +123,8 @@ static int add_nodes(struct test_run *t)
 
 /* ---- objects ---- */
 
-/* Creates the objects, and prints each refusal. The output has this field of each object. */
+/* Creates the objects, and prints any errors. The call's output has the value of `field` for each
+ * object. */
 static struct kubectl_call *create(struct session *s, const char *manifests, const char *field)
 {
 	_cleanup_(buffer_fini) struct buffer input = {0};
@@ -172,7 +173,8 @@ static int create_namespace(struct test_run *t)
 		arena_printf(&s->lasting, "Cannot delete the namespace %s", t->namespace));
 	c = create_next(t, ".metadata.uid");
 	uids = words_split(&s->a, buffer_text(&c->out), ' ');
-	if (c->code == 1 && !uids.n) /* it was refused, so one of that name is not ours */
+	/* Creation was refused, so a namespace of that name is not ours. */
+	if (c->code == 1 && !uids.n)
 		s->deletions = earlier;
 	if (c->code != 0 || !uids.n)
 		return session_fail(s, "cannot create the namespace %s and its Job: %s",
@@ -207,8 +209,8 @@ static void copy_secret(struct test_run *t, const char *from, const char *name)
 			      messages_reason(c, &s->a));
 }
 
-/* Makes the IPAddress of one of the namespace's Services its owner (Kubernetes 1.33). The Job
- * cannot own a namespace. */
+/* Makes the IPAddress of one of the test's Services the owner of the namespace (Kubernetes 1.33).
+ * The Job cannot own a namespace. */
 static void give_namespace_an_owner(struct test_run *t, const char *address)
 {
 	struct session *s = t->s;
@@ -251,8 +253,8 @@ static void create_workloads(struct test_run *t)
 }
 
 /* Adds the agents' status, the API Service, the image and the pull secrets to the lines. The image
- * is the DaemonSet's, because a node can forge a mirror pod. The secrets are the pod's, which
- * include those of the ServiceAccount. */
+ * comes from the DaemonSet, because a node can forge a mirror pod. The secrets come from the pod,
+ * because they then include those of the ServiceAccount. */
 static int read_cluster(struct test_run *t, const struct agents_pod *agent)
 {
 	struct session *s = t->s;

@@ -9,8 +9,9 @@
 
 /* ---- locating ---- */
 
-/* Returns whether an agent must choose a pod of a Deployment or Service. An agent of 0.3.0 would
- * misread such an end, so it is sent with a command that this version refuses. */
+/* Returns whether an agent must choose a pod of a Deployment or Service. Such an end is sent with
+ * `cluster resolve`, which an agent of 0.3.0 rejects. That agent would misread the end in `cluster
+ * where`. */
 static bool needs_pod_of_workload(const struct trace_question *q)
 {
 	static const char deployments[] = "deploy\ndeployment\ndeployments";
@@ -98,7 +99,8 @@ struct attempt {
 static void start_watchers(struct attempt *a)
 {
 	struct session *s = a->s;
-	/* A watcher that is ready must outlast the wait for the others, and then the probes. */
+	/* A watcher's time limit must cover the wait for the other watchers, and then the
+	 * probes. */
 	const struct call_conf conf = {.awaits_input = true,
 				       .limit_s = 2 * (s->request.timeout_s + SEND_MORE_S)};
 	const unsigned ready_s = a->question->watchers_ready_s ?: s->request.timeout_s;
@@ -119,7 +121,8 @@ static void start_watchers(struct attempt *a)
 	}
 }
 
-/* Copies a watcher's facts. An "end" among them would hide those of the later watchers. */
+/* Copies a watcher's facts, except for a line "end", which would hide the facts of later
+ * watchers. */
 static void add_seen(const struct kubectl_call *watcher, struct buffer *seen)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
@@ -175,7 +178,8 @@ static struct kubectl_call *watch_and_send(struct attempt *a, bool is_tagged)
 	return sender;
 }
 
-/* Chooses at most `most` paths to watch. The last one, of the Service's own address, always is. */
+/* Chooses at most `most` paths to watch. The last path, to the Service's own address, is always
+ * chosen. */
 static void choose_paths(struct attempt *a, size_t most, struct buffer *remarks)
 {
 	const struct answers_ends *ends = &a->route->ends;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_RUN_TRACE_H
 #define KUBECTL_RUN_TRACE_H
-/* Sends the probes of `why`: agents on the target's nodes watch, the one on the client's node
- * sends, and then it is told what they saw (docs/design/plugin.md). */
+/* Runs the probes of `why` (docs/design/plugin.md). The agents on the target's nodes watch, while
+ * the agent on the client's node sends. The sender then receives what the watchers saw. */
 
 #include "kubectl/answers.h"
 #include "kubectl/targets.h"
@@ -11,13 +11,14 @@ struct trace_question {
 	const char *from, *to; /* as the user has typed them */
 	const char *namespace;
 	bool json;
-	unsigned watchers_ready_s; /* how long the probes wait for them; 0 = --timeout */
+	/* How long to wait until the watchers are ready; 0 = --timeout. */
+	unsigned watchers_ready_s;
 };
 
-/* A located connection. */
+/* A connection, with the nodes of its ends. */
 struct trace_route {
 	struct answers_ends ends;
-	struct targets nodes; /* the client's first, then each that has a path */
+	struct targets nodes; /* the client's node first, then the node of each path */
 };
 
 struct trace_result {
@@ -26,8 +27,8 @@ struct trace_result {
 	bool is_unreachable; /* the client's agent has not answered */
 };
 
-/* Asks an agent for the nodes of both ends. A positive result is the exit code: that agent has
- * reported what is wrong, and *ret_commands has its suggested commands. */
+/* Asks an agent for the nodes of both ends. A positive result is the command's exit code. The agent
+ * has then reported what is wrong, and *ret_commands has its suggested commands. */
 int trace_locate(struct session *s, const struct trace_question *q, struct trace_route *ret,
 		 const char **ret_commands);
 /* Sends the probes. The paths beyond `most_watchers` are not watched, and the report says so. */

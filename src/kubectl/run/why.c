@@ -26,8 +26,8 @@ enum {
 struct inquiry {
 	struct trace_question question;
 	struct trace_route route;
-	struct trace_result result; /* the one that counts */
-	bool lacks_inside_view;	    /* privileged pods could tell more, and have not run */
+	struct trace_result result; /* the result to report */
+	bool lacks_inside_view;	    /* privileged pods could find out more, but have not run */
 	bool is_observed;	    /* the client itself has tried the connection */
 };
 
@@ -136,7 +136,7 @@ static bool amend_json(struct session *s, struct inquiry *q, const char *result,
 	return true;
 }
 
-/* Turns the verdict into an unknown result. */
+/* Changes the result to unknown, with this reason. */
 static void make_unsure(struct session *s, struct inquiry *q, const char *reason)
 {
 	const char **report = &q->result.story.report;
@@ -146,8 +146,8 @@ static void make_unsure(struct session *s, struct inquiry *q, const char *reason
 		*report = arena_printf(&s->a, "NOT SURE: %s%s\n", without_label(*report), reason);
 }
 
-/* Judges a verdict about probes that only have the client's address. It holds for the client,
- * unless there is a sign that its own packets take another path. */
+/* Qualifies a verdict about probes that only borrow the client's address. The verdict stays, unless
+ * there is a sign that the client's own packets take another path. */
 static void judge_blind(struct session *s, struct inquiry *q)
 {
 	if (q->result.story.has_sidecar)
@@ -247,8 +247,8 @@ static void print_limits(const struct inquiry *q, struct buffer *out)
 
 /* ---- after the verdict ---- */
 
-/* Traces the next path that the agent has suggested: if a name does not resolve, the DNS server's
- * node can tell more. The verdict and the exit code stay. */
+/* Traces the next path that the agent has suggested. For example, if a name does not resolve, the
+ * path to the DNS server can show why. The verdict and the exit code do not change. */
 static int inquire_next(struct session *s, struct inquiry *q)
 {
 	const struct trace_result first = q->result;
