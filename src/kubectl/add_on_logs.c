@@ -11,7 +11,7 @@
 #define NAMESPACE      SERVICE_DNS_NAMESPACE
 #define PATH	       "/api/v1/namespaces/" NAMESPACE
 #define DNS_SELECTOR   SERVICE_DNS_LABEL "=" SERVICE_DNS_APP
-#define PODS_MAX       3   /* whose logs are read */
+#define PODS_MAX       3   /* the most pods whose logs are read */
 #define RECENT_MINUTES "5" /* both programs repeat a lasting error at least once a minute */
 #define READ_JOURNAL                                                                 \
 	"journalctl --since=-" RECENT_MINUTES "m -u 'k3s*' -u 'snap.microk8s.*' -u " \
@@ -20,7 +20,7 @@
 struct add_on_pods {
 	struct listings_add_on *v;
 	size_t n;
-	const char *failure; /* NULL = they are listed */
+	const char *failure; /* why the pods could not be listed; NULL = they were */
 };
 
 /* ---- the pods ---- */
@@ -50,7 +50,8 @@ static bool has_ready_pod(const struct add_on_pods *pods)
 	return false;
 }
 
-/* Chooses the DNS pods that get queries, or all if none does. Those on `node` come first. */
+/* Chooses the ready DNS pods, which get the queries, or all pods if none is ready. Those on `node`
+ * come first. */
 static struct add_on_pods choose_dns_pods(struct session *s, const struct add_on_pods *all,
 					  const char *node)
 {
@@ -229,7 +230,7 @@ struct cause_log add_on_logs_dns(struct session *s, const char *node,
 	if (!chosen.n)
 		return (struct cause_log){0};
 	l = examine_pods(s, "CoreDNS", &chosen, is_about_upstream);
-	/* A server that works as configured logs nothing. */
+	/* Without an error in the log, the cause may be in the configuration. */
 	if (l.error || l.command || !has_ready_pod(&chosen))
 		return l;
 	return add_setting(s, is_about_upstream ? "forward " : "kubernetes ", l);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_ADD_ON_LOGS_H
 #define KUBECTL_ADD_ON_LOGS_H
-/* Finds out what CoreDNS or kube-proxy complains about. The results are in the round's arena. */
+/* Finds the errors that CoreDNS or kube-proxy reports. The results are in the arena `s->a`. */
 
 #include "kubectl/session.h"
 #include "view/cause.h"
 
 enum add_on_logs_suspicion {
-	ADD_ON_LOGS_IF_UNREADY, /* nothing points to CoreDNS, unless no pod is ready */
-	ADD_ON_LOGS_SERVER,	/* the queries end there */
+	ADD_ON_LOGS_IF_UNREADY, /* examine CoreDNS only if none of its pods is ready */
+	ADD_ON_LOGS_SERVER,	/* the queries reach the DNS pods, or these are not ready */
 	ADD_ON_LOGS_UPSTREAM,	/* only outside names fail */
 };
 

@@ -10,8 +10,8 @@
 #include "kubectl/session.h"
 
 #define SPEAKERS_MAX	   3
-#define POD_SUFFIX_BYTES   5  /* that a DaemonSet appends to the name of a pod */
-#define POD_PREFIX_MAX	   58 /* it cuts the rest to this length */
+#define POD_SUFFIX_BYTES   5  /* the random suffix of a DaemonSet's pod names */
+#define POD_PREFIX_MAX	   58 /* Kubernetes truncates the part before the suffix to this length */
 #define ALWAYS_TRUSTED	   "namespace/kube-flannel\nnamespace/kube-system\n"
 #define NAME_THE_NAMESPACE "--loden-namespace NAME"
 
@@ -46,7 +46,8 @@ static void read_sets(struct session *s, const char *lines)
 	}
 }
 
-/* Lists the DaemonSets of a namespace; NULL = of all. With FORBIDDEN, s->failure has the reason. */
+/* Lists the DaemonSets of a namespace; NULL = all namespaces. If it returns FORBIDDEN, s->failure
+ * has the reason. */
 static int list_sets(struct session *s, const char *namespace)
 {
 	const char *scope = namespace ? arena_printf(&s->a, "--namespace=%s", namespace) : "-A";
@@ -74,8 +75,9 @@ static bool is_listed(const struct listings_daemon_set *set, const char *namespa
 	return text_has_line(namespaces, line, strlen(line));
 }
 
-/* Removes the DaemonSets that a tenant may have created: Pod Security rejects only their pods. Only
- * an administrator can use kube-flannel and kube-system, or label a namespace as privileged. */
+/* Removes the DaemonSets that a tenant may have created: Pod Security rejects only their pods, not
+ * the DaemonSets. Those in kube-flannel, kube-system and privileged namespaces stay, because only
+ * an administrator can use the first two, or label a namespace as privileged. */
 static void keep_trusted(struct session *s, struct daemon_set_list *l,
 			 struct kubectl_call **privileged, const char **ret_ignored)
 {
@@ -208,8 +210,9 @@ bool agents_are_many(const struct session *s)
 
 /* ---- their pods ---- */
 
-/* Lists the pods through an agent. Returns a call that has the lines; NULL = it failed. kubectl
- * always gets each pod's metadata, which takes 4 s for 5,000. An agent can get the table alone. */
+/* Lists the pods through an agent. Returns a call whose output has the lines; NULL = it failed.
+ * kubectl always fetches each pod's metadata, which takes 4 s for 5,000 pods. An agent can fetch
+ * only the table. */
 static struct kubectl_call *list_by_agent(struct session *s, const struct listings_daemon_set *set)
 {
 	const struct call_conf briefly = {.limit_s = s->request.timeout_s / 3 + 1};
@@ -245,7 +248,8 @@ static struct kubectl_call *start_list(struct session *s, const struct listings_
 				"wide", "--show-labels", "--no-headers", "--chunk-size=0"));
 }
 
-/* Returns whether the pod's name is one of this DaemonSet's. Selectors of two may overlap. */
+/* Returns whether the pod's name shows that it belongs to this DaemonSet. The selectors of two
+ * DaemonSets may overlap. */
 static bool is_pod_of(const char *pod, const struct listings_daemon_set *set)
 {
 	char prefix[POD_PREFIX_MAX + 1];
@@ -371,7 +375,7 @@ struct kubectl_call *agents_start(struct session *s, const struct agents_pod *ag
 
 	if (!agent)
 		return call_refuse(s, "the node has no agent pod");
-	/* Another container of the pod may be the one that crashes. */
+	/* Also try a pod in CrashLoopBackOff, because the crashing container may be another one. */
 	if (!agents_is_running(agent) && strcmp(agent->pod.state, "CrashLoopBackOff") != 0)
 		return call_refuse(
 			s, arena_printf(&a, "its pod %s is %s", agent->pod.name, agent->pod.state));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_AGENTS_H
 #define KUBECTL_AGENTS_H
-/* Finds the DaemonSets and their pods, and runs loden in those. */
+/* Finds the DaemonSets of Loden and flannel and their pods, and runs loden in these pods. */
 
 #include "kubectl/call.h"
 #include "kubectl/listings.h"
@@ -25,20 +25,22 @@ struct agents_pod {
 
 /* The agent pods. The arrays are in the arena of the round. */
 struct agents {
-	struct agents_pod *v; /* the best to ask come first */
+	struct agents_pod *v; /* the agents most likely to answer come first */
 	size_t n;
-	struct agents_pod **by_node; /* the best one of each node, by the node's name */
+	struct agents_pod **by_node; /* the best pod of each node, sorted by node name */
 	size_t n_nodes;
 };
 
-/* Sets s->sets. It leaves out DaemonSets that a tenant may have made. If -n is the agents'
- * namespace, it also selects the agents. */
+/* Sets s->sets, without the DaemonSets that a tenant may have created. If the namespace of -n has a
+ * DaemonSet of Loden, -n also selects the agents. */
 int agents_find_sets(struct session *s);
-/* Sets s->sets unless that is done, and fails unless exactly one namespace has Loden. */
+/* Sets s->sets unless it is already set. Fails unless exactly one namespace has Loden. */
 int agents_find_loden(struct session *s);
-/* Returns whether the cluster is so large that an agent lists pods and Nodes: kubectl is slow. */
+/* Returns whether the cluster is so large that kubectl would be too slow, and an agent should list
+ * the pods and Nodes instead. */
 bool agents_are_many(const struct session *s);
-/* Sets s->agents to the pods of these DaemonSets. By default kubectl lists them. */
+/* Sets s->agents to the pods of these DaemonSets. kubectl lists them, unless `may_ask_agent` is set
+ * and a DaemonSet is large. */
 int agents_list(struct session *s, const struct daemon_set_list *sets, bool may_ask_agent);
 /* Calls agents_find_loden(), and then agents_list(). */
 int agents_find(struct session *s);
@@ -58,7 +60,7 @@ struct kubectl_call *agents_start_log(struct session *s, const struct agents_pod
 struct agents_answer {
 	struct kubectl_call *call; /* the last one; NULL = no agent pod runs */
 	const char *node;
-	const char *failure; /* NULL = it has answered */
+	const char *failure; /* why no agent has answered; NULL = one has */
 	bool is_too_old;
 };
 

@@ -133,7 +133,8 @@ const char *answers_without_clear(const char *text, struct arena *a, bool *ret_h
 
 /* ---- why ---- */
 
-/* Takes the last two words of a line. Returns false if they are invalid, or more follows. */
+/* Parses the remaining two words of a line. Returns false if they are invalid, or if more words
+ * follow. */
 static bool take_operands(char *line, struct arena *a, const char **ret_from, const char **ret_to)
 {
 	const char *from = text_take_word(&line), *to = text_take_word(&line);
@@ -215,11 +216,12 @@ struct answers_story answers_read_story(const char *text, struct arena *a)
 }
 
 /* ---- suggested commands ----
- * They run with the user's permissions, so only the Corefile's command and this grammar pass:
+ * They run with the user's permissions. So a command must read the Corefile, or have this form:
  *
  *	kubectl [-n WORD] VERB [RESOURCE] [NAME] [FLAG]… [[-o yaml] | grep -wF WORD] */
 
-/* Takes these words from the front of `rest`. In `wanted`, NULL stands for a flag's value. */
+/* Consumes the words `wanted` from the front of `rest`, and returns whether they were there. In
+ * `wanted`, NULL matches a flag's value. */
 static bool take(struct words *rest, struct words wanted)
 {
 	if (rest->n < wanted.n)

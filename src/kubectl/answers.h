@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_ANSWERS_H
 #define KUBECTL_ANSWERS_H
-/* Decodes what agents print. Root on a node controls that, so each word that can become an argument
- * or a part of an object is checked here (docs/design/plugin.md). Results are in `a`. */
+/* Decodes what agents print. Root on a node controls that output, so each word that can become an
+ * argument or a part of an object is validated here (docs/design/plugin.md). Results are in `a`. */
 
 #include "kubectl/listings.h"
 
@@ -15,12 +15,13 @@
 bool answers_read_pods(const char *json, const char *speaker, struct buffer *lines);
 /* Reads the output of `loden cluster nodes`. Returns false if it is invalid or incomplete. */
 bool answers_read_nodes(const char *text, struct node_records *all);
-/* Returns the selector of a Service in that output, as in model/netpol/netpol.h; NULL = there is
- * none. */
+/* Returns the selector of a Service from the output of `loden cluster nodes`, in the form of
+ * model/netpol/netpol.h; NULL = there is none. */
 const char *answers_read_selector(const char *text, const char *service, struct arena *a);
 /* Returns whether the text begins a JSON object, and does not complete it. */
 bool answers_is_truncated(const char *text);
-/* Copies the lines that are not tags, so that a node cannot forge another node's part. */
+/* Copies all lines except tags, which begin with "@". So a node cannot forge another node's
+ * part. */
 void answers_add_untagged(const char *text, struct buffer *out);
 /* Returns the lines between "@NAME" and the next tag in the output of `loden cluster records`. */
 const char *answers_read_part(const char *text, const char *tag, struct arena *a);
@@ -59,7 +60,7 @@ struct answers_story {
 
 struct answers_story answers_read_story(const char *text, struct arena *a);
 
-/* A suggested kubectl command that only reads, and no Secrets. */
+/* A kubectl command that an agent suggests. It is read-only, and never reads Secrets. */
 struct answers_read {
 	const char *line;
 	struct words words; /* for kubectl */
@@ -72,7 +73,8 @@ struct answers_read {
 	} verb;
 };
 
-/* Reads the first distinct valid commands in lines with the tag @command. Returns their number. */
+/* Parses the lines with the tag @command, and keeps the first valid commands, without duplicates.
+ * Returns their number. */
 size_t answers_read_commands(const char *text, struct arena *a,
 			     struct answers_read ret[ANSWERS_READS_MAX]);
 

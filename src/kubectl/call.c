@@ -49,8 +49,8 @@ static struct system_child *start_program(const struct session *s, const struct 
 
 static void begin(struct session *s, struct kubectl_call *c)
 {
-	/* kubectl sets it for its plugins. It is the second choice, because it may name a program
-	 * that is kubectl only under that name. */
+	/* kubectl sets this variable for its plugins. It is only the fallback, because it may name
+	 * a multi-call program that acts as kubectl only under that name. */
 	const char *caller = getenv("KUBECTL_PATH");
 
 	if (s->request.is_verbose)

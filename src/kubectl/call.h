@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_CALL_H
 #define KUBECTL_CALL_H
-/* Calls of kubectl. They run side by side, and each has a time limit, because a dead node does not
- * answer. Beyond SYSTEM_CHILDREN_MAX they wait in a queue, and begin as others end. So a command
- * starts all its calls, and then waits for each in turn. They make progress only during a wait. */
+/* Runs kubectl. Calls run in parallel, and each has a time limit, because a dead node does not
+ * answer. Calls beyond SYSTEM_CHILDREN_MAX wait in a queue, and start as others end. So a command
+ * starts all its calls, and then waits for each in turn. Calls make progress only during a wait. */
 
 #include "base/buffer.h"
 #include "kubectl/system.h"
@@ -31,7 +31,7 @@ struct call_conf {
 struct kubectl_call {
 	int code;		/* -1 = it has not ended */
 	struct buffer out, err; /* without NUL bytes */
-	uint64_t deadline_ms;	/* by system_now_ms(); the caller may move it once it runs */
+	uint64_t deadline_ms;	/* on the clock of system_now_ms(); the caller may change it */
 
 	struct call_conf conf;
 	struct words words;
@@ -58,7 +58,7 @@ bool call_wait(struct session *s, struct kubectl_call *c);
 struct kubectl_call *call_run(struct session *s, const struct buffer *input, struct words words);
 /* Waits until the call has printed this line. Returns false if it ends without it. */
 bool call_wait_for_line(struct session *s, struct kubectl_call *c, const char *line);
-/* Gives a call its awaited input, and restarts its time limit at --timeout. */
+/* Provides the input of a call with `awaits_input`, and restarts its time limit at --timeout. */
 void call_send(struct session *s, struct kubectl_call *c, const struct buffer *input);
 void call_extend(struct kubectl_call *c, unsigned limit_s);
 /* Releases the output of a call that has ended. */

@@ -10,7 +10,7 @@
 #include "model/service.h"
 #include "view/overview_outcomes.h"
 
-/* From the API server's cache. */
+/* resourceVersion=0 reads from the API server's cache. */
 #define NODES_PATH "/api/v1/nodes?resourceVersion=0"
 #define EVENTS_PATH \
 	"/api/v1/namespaces/default/events?fieldSelector=source=loden,involvedObject.kind=Node"
@@ -81,8 +81,9 @@ static void on_report(void *arg, const json_t *lease)
 			listings_text_at(lease, "metadata.annotations." STATUS_REPORT_ANNOTATION));
 }
 
-/* Returns the API server's time, which dates the reports. It stamps each SelfSubjectReview, which
- * all users may create since Kubernetes 1.28. Otherwise this returns the local time. */
+/* Returns the API server's time, against which the reports' age is measured. It is the timestamp of
+ * a SelfSubjectReview, which all users may create since Kubernetes 1.28. If that fails, this
+ * returns the local time. */
 static int64_t server_time_s(struct session *s)
 {
 	const struct kubectl_call *c = call_run(
@@ -191,8 +192,8 @@ void census_add_failure(struct census *census, const char *node, const char *rea
 	census->has_failure = true;
 }
 
-/* Keeps the report of an agent that has not answered only if it is current, and the Node is Ready.
- * Otherwise the failure says more. */
+/* Keeps the report of an agent that has not answered only if the report is current, and the Node is
+ * Ready. Otherwise the failure is more informative. */
 static void drop_doubtful_reports(struct node_records *all)
 {
 	for (size_t i = 0; i < all->by_name.n; i++) {
@@ -240,8 +241,8 @@ static void ask_each(struct session *s, struct census *census, struct agents_pod
 	}
 }
 
-/* Asks the worst of the agents that have no current report. A Node that is not Ready would only
- * make the command wait. */
+/* Queries the agents that have no current report, worst nodes first, up to nodes_max. Nodes that
+ * are not Ready are skipped, because they would only make the command wait. */
 static void ask_unreported(struct session *s, struct census *census)
 {
 	const struct overview all = census_judge(s, census, NULL);
@@ -257,8 +258,8 @@ static void ask_unreported(struct session *s, struct census *census)
 	ask_each(s, census, agents, n);
 }
 
-/* Takes only the settings from one agent's status, because they are probably those of all. Its node
- * is evaluated like the others. This is for clusters without any report. */
+/* Takes only the settings from one agent's status, because all agents probably have the same. That
+ * agent's node is evaluated like the others. This is for clusters without any report. */
 static void take_settings(struct session *s, struct census *census, struct kubectl_call *c)
 {
 	call_wait(s, c);

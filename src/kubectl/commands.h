@@ -10,7 +10,7 @@ struct session;
 
 struct commands_flag {
 	const char *name;  /* "--since"; NULL ends a list */
-	const char *value; /* what it takes, such as "DURATION"; NULL = nothing */
+	const char *value; /* the name of its value, such as "DURATION"; NULL = it takes none */
 	const char *help;
 	const char *letter; /* its short form, such as "-w"; may be NULL */
 };
@@ -24,11 +24,11 @@ enum commands_operands {
 	COMMANDS_TEXT,
 };
 
-/* The nodes without whose answer a command fails, unless it gets --allow-partial. */
+/* Which nodes must answer for a command to succeed, unless --allow-partial is given. */
 enum commands_coverage {
-	COMMANDS_EACH_AGENT, /* it shows what agents have, so only one that fails is missing */
-	COMMANDS_EACH_NODE,  /* its result is unsafe without each node of the pod network */
-	COMMANDS_ANY_NODE,   /* a node that does not answer is a part of its result */
+	COMMANDS_EACH_AGENT, /* each node that has an agent with data to show */
+	COMMANDS_EACH_NODE,  /* each node of the pod network, or the result would be unsafe */
+	COMMANDS_ANY_NODE,   /* none in particular: the result shows the nodes that do not answer */
 };
 
 struct commands_row {
@@ -47,7 +47,8 @@ struct commands_row {
 extern const struct commands_row commands_table[];
 extern const struct commands_flag commands_common_flags[];
 
-/* Find a command or a flag by its name; NULL = there is none. `list` may be NULL. */
+/* These functions find a command or a flag by its name; NULL = there is none. `list` may be
+ * NULL. */
 const struct commands_row *commands_find(const char *name);
 const struct commands_flag *commands_find_flag(const struct commands_flag *list, const char *name);
 

@@ -6,14 +6,14 @@
 
 #include "diag/core/explain/ids.h"
 
-#define FILES	 ":0" /* directives of cobra: the shell adds the names of files, or not */
+#define FILES	 ":0" /* cobra's directives: the shell also offers file names, or it does not */
 #define NO_FILES ":4"
 
 struct completion {
 	struct session *s;
-	const char *typed; /* the words that are no flags, each followed by a blank */
+	const char *typed; /* the words that are not flags, each followed by a blank */
 	const char *previous, *current;
-	const struct commands_row *command; /* NULL = it is not complete */
+	const struct commands_row *command; /* NULL = the command's name is not complete yet */
 	const char *last_choice;
 };
 
@@ -50,7 +50,7 @@ static void offer_flags(struct completion *c, const struct commands_flag *list)
 	}
 }
 
-/* Offers the next word of each command that begins with those that are typed. */
+/* Offers the next word of each command that begins with the typed words. */
 static void offer_commands(struct completion *c)
 {
 	for (const struct commands_row *row = commands_table; row->name; row++) {

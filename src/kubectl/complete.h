@@ -2,7 +2,8 @@
 #ifndef KUBECTL_COMPLETE_H
 #define KUBECTL_COMPLETE_H
 /* Shell completion. kubectl runs the program kubectl_complete-loden with the words after "loden",
- * of which the last one is incomplete. It reads a choice from each line, and then a directive. */
+ * of which the last one is incomplete. The program prints one choice on each line, and then a
+ * directive for the shell. */
 
 #include "kubectl/session.h"
 

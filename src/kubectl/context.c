@@ -14,7 +14,8 @@
 struct login {
 	struct session *s;
 	struct buffer lines;
-	const char *failure; /* kubectl's report of an outage, which waits for the last attempt */
+	/* kubectl's message about an outage; printed only after the last attempt. */
+	const char *failure;
 };
 
 static void on_error_line(void *arg, const char *line)
@@ -37,8 +38,8 @@ static void on_error_bytes(void *arg, const char *bytes, size_t n)
 		buffer_fini(&l->lines);
 }
 
-/* Makes one request with the user's terminal and kuberc. kubectl limits the request, but lets the
- * login program finish. */
+/* Makes one request with the user's terminal and kuberc. kubectl limits the request's time, but
+ * lets the credential plugin finish. */
 static int request_version(struct session *s)
 {
 	struct login l = {s, {.on_line = on_error_line, .arg = &l}, ""};
@@ -54,7 +55,8 @@ static int request_version(struct session *s)
 	return c->code == 0 ? 0 : session_fail(s, "kubectl cannot reach the cluster%s", l.failure);
 }
 
-/* Lets the login program ask the user. If that outlasts the request, a second request follows. */
+/* Logs in, and lets the credential plugin prompt the user. If the request times out during the
+ * prompt, it is repeated once. */
 static int log_in(struct session *s)
 {
 	const uint64_t outlasted_ms = system_now_ms() + (s->request.timeout_s + 1) * 1000ull;
@@ -64,7 +66,7 @@ static int log_in(struct session *s)
 }
 
 /* Copies the context to a private file, with `interactiveMode: IfAvailable`. With Always, kubectl
- * refuses each call that has an input, even if the login program has cached its token. */
+ * refuses each call that has standard input, even if the credential plugin has cached its token. */
 static void write_relaxed(struct session *s)
 {
 	const char *dir = getenv("TMPDIR") ?: getenv("TEMP") ?: "/tmp";
@@ -88,7 +90,7 @@ static void write_relaxed(struct session *s)
 
 /* ---- the context ---- */
 
-/* Takes the output of `config view`. Returns whether its user has a login program. */
+/* Parses the output of `config view`. Returns whether its user has a credential plugin. */
 static bool take_config(struct session *s, const char *json)
 {
 	json_auto_t *config = json_loads(json, 0, NULL);
@@ -125,8 +127,9 @@ int context_open(struct session *s)
 	r = may_log_in ? log_in(s) : 0;
 	if (r < 0)
 		return r;
-	/* The defaults in a kuberc change kubectl's output. But it can also forbid a login program,
-	 * so it is turned off only if there is none, or it has allowed that one. */
+	/* Turn off the kuberc, because its defaults change kubectl's output. A kuberc can also
+	 * forbid a credential plugin. So it is turned off only if there is no plugin, or if it has
+	 * allowed the plugin. */
 	if (c->code == 0)
 		putenv(no_kuberc);
 	else

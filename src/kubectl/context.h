@@ -7,17 +7,19 @@
 
 struct session;
 
-/* All zero = it is not read yet. */
+/* All zero = the context has not been read yet. */
 struct kubectl_context {
-	const char *namespace; /* "" = it names none */
-	bool needs_terminal;   /* its login program refuses to run without one */
-	const char *relaxed; /* then a temporary kubeconfig that needs none; NULL = there is none */
-	bool is_open;	     /* it is read, and the login has succeeded */
+	const char *namespace; /* the context's default namespace; "" = none */
+	bool needs_terminal;   /* its credential plugin refuses to run without a terminal */
+	/* A temporary kubeconfig that needs no terminal; NULL = there is none. */
+	const char *relaxed;
+	bool is_open; /* the context has been read, and the login has succeeded */
 };
 
-/* Sets s->context unless that is done, pins the context for all later calls, and logs in. */
+/* Sets s->context, pins the context for all later calls, and logs in. Does nothing if that has been
+ * done already. */
 int context_open(struct session *s);
-/* Sets the namespace of workloads to kubectl's default, unless -n has. It may stay NULL. */
+/* Sets the namespace of workloads to kubectl's default, unless -n has set it. It may stay NULL. */
 int context_choose_namespace(struct session *s);
 
 #endif

@@ -70,8 +70,8 @@ static int add_file(struct session *s, struct files *f, const char *path)
 	return read_bytes(s, path, &bytes) ?: add_bytes(s, f, path, &bytes);
 }
 
-/* Adds a file that a directory has. A hidden one may be an editor's lock or the metadata of macOS,
- * so it may fail. */
+/* Adds a file from a directory. A hidden file that cannot be read is skipped with a note, because
+ * it may be an editor's lock file or macOS metadata. */
 static int add_listed_file(struct session *s, struct files *f, const char *path, const char *name)
 {
 	const int r = add_file(s, f, path);
@@ -150,8 +150,8 @@ static bool is_url_or_pattern(const char *path)
 	return !file && (strstr(path, "://") || strpbrk(path, "*?["));
 }
 
-/* Adds what only kubectl can find. Removing an annotation prints each object, and unlike a dry run
- * it needs no CRDs. */
+/* Lets kubectl read a URL or a glob pattern, and adds the result. It removes an unused annotation
+ * locally, because that prints each object and, unlike a dry run, needs no CRDs. */
 static int add_by_kubectl(struct session *s, struct files *f, const char *path)
 {
 	/* kubectl reads the value of -f as CSV. */

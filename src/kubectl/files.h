@@ -16,10 +16,11 @@ struct files {
 void files_fini(struct files *f);
 /* Reads one file as it is, or with "-" the standard input. */
 int files_read(struct session *s, struct files *f, const char *path);
-/* Adds only the policies and Namespaces of `path`, which is what `kubectl apply -f` takes. */
+/* Adds only the policies and Namespaces of `path`. The path may be anything that `kubectl apply -f`
+ * accepts. */
 int files_add_policies(struct session *s, struct files *f, const char *path);
-/* Returns whether the first node that has run has rejected the stream, as all would. If so, it
- * prints the errors with the names of the files and objects. */
+/* Returns whether the first node that ran the command has rejected the input, in which case all
+ * nodes would. If so, it prints the errors with the names of the files and objects. */
 bool files_were_refused(struct session *s, const struct files *f, const struct targets *t);
 
 #endif

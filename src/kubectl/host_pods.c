@@ -9,7 +9,7 @@
 #include "wire/lines_json.h"
 
 #define CONTAINER  "loden"
-#define POD_MIN_S  90 /* for a pod to end */
+#define POD_MIN_S  90 /* the least time that a pod gets to finish */
 #define JOB_MORE_S 30
 #define EAGER_S	   5 /* the pods are polled more often for this time */
 #define EAGER_MS   300
@@ -260,7 +260,8 @@ static const char *failure_of(const struct batch *b, const struct listings_progr
 }
 
 /* Takes the pod's log as the result. Logs come from port 10250 of the node, which a firewall may
- * block. Then it uses the pod's status, which has the last 2 kB of a failure. */
+ * block. In that case it uses the pod's status, which has the last 2 kB of a failed pod's
+ * output. */
 static void take_log(struct session *s, struct targets_node *n, const struct listings_progress *p)
 {
 	n->exit_code = p->exit_code;

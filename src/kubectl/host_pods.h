@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_HOST_PODS_H
 #define KUBECTL_HOST_PODS_H
-/* Temporary privileged pods, which see all of a node.
+/* Runs temporary privileged pods, which have full access to their node.
  *
  * Their owner is a Job that starts nothing, and only waits for its deadline. Then Kubernetes
  * deletes both, so no pod stays even if the plugin is killed or loses its connection. */
@@ -11,21 +11,22 @@
 struct host_pods_spec {
 	struct words words; /* for loden */
 	bool is_tagged;
-	/* Provides namespace, image, ServiceAccount and pull secrets; NULL = the agent's do. */
+	/* The DaemonSet whose namespace, image, ServiceAccount and pull secrets the pod uses; NULL
+	 * = that of the agent. */
 	const struct listings_daemon_set *like;
-	/* The pod also gets the token, and the variables and mounts of this container, with these
-	 * volumes. NULL = it does not. */
+	/* If `container` is set, the pod also gets the ServiceAccount token, this container's
+	 * variables and mounts, and these volumes. */
 	const json_t *container, *volumes;
 };
 
 /* Runs a pod on each target, and stores its output or a failure in the target. The output comes
- * from the pod's log, so the pod continues if the connection breaks, as when it changes a
+ * from the pod's log, so the pod keeps running if the connection breaks, as when the pod changes a
  * firewall. */
 int host_pods_run(struct session *s, struct targets *t, const struct host_pods_spec *spec);
 
-/* Starts a pod on each target in which loden can be run, until the session deletes it. Each that
- * starts becomes the target's agent. Returns their number; if none starts, *ret_refusal says why
- * they were not created, or is NULL. */
+/* Starts an idle pod on each target, in which loden can be run until the session deletes it. Each
+ * pod that starts replaces the target's agent. Returns their number. *ret_refusal is the reason why
+ * creating the pods has failed, or NULL. */
 size_t host_pods_start_agents(struct session *s, struct targets *t, const char **ret_refusal);
 
 #endif

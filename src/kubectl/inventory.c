@@ -7,30 +7,31 @@
 #include "base/text.h"
 #include "kubectl/messages.h"
 
-/* NAME ,PODCIDR, ,TAINT, ADDRESS… */
+/* Prints a line for each Node: NAME ,PODCIDR, ,TAINT, ADDRESS… */
 static const char node_format[] =
 	"go-template={{range .items}}{{.metadata.name}} ,{{range .spec.podCIDRs}}{{.}},{{end}} ,"
 	"{{range .spec.taints}}{{.key}},{{end}}{{range .status.addresses}}"
 	"{{if eq .type `InternalIP`}} {{urlquery .address}}{{end}}{{end}}{{println}}{{end}}";
 
-/* NAMESPACE/NAME NODE ADDRESS… */
+/* Prints a line for each pod: NAMESPACE/NAME NODE ADDRESS… */
 static const char pod_format[] =
 	"go-template={{range .items}}{{if not .spec.hostNetwork}}{{if .status.podIPs}}"
 	"{{.metadata.namespace}}/{{.metadata.name}} {{.spec.nodeName}}"
 	"{{range .status.podIPs}} {{.ip}}{{end}}{{println}}{{end}}{{end}}{{end}}";
 
-/* KIND, and "rules" if the object has the fields of a NetworkPolicy. */
+/* Prints each object's kind, and "rules" if the object has the fields of a NetworkPolicy. */
 static const char object_format[] =
 	"go-template={{range .items}}{{urlquery .kind}}{{with .spec}}"
 	"{{if or .ingress .egress}} rules{{end}}{{end}}{{println}}{{end}}";
 
-/* The groups of aggregated APIs that are down. */
+/* Prints the groups of the aggregated APIs that are unavailable. */
 static const char unavailable_format[] =
 	"go-template={{range .items}}{{$group := .spec.group}}{{range .status.conditions}}"
 	"{{if and (eq .type `Available`) (ne .status `True`)}}{{println $group}}{{end}}"
 	"{{end}}{{end}}";
 
-/* NAMESPACE CONTAINER. A tenant can create such a DaemonSet, but Pod Security rejects its pods. */
+/* Prints NAMESPACE CONTAINER for each hostNetwork DaemonSet that has scheduled pods. A tenant can
+ * create a hostNetwork DaemonSet, but Pod Security rejects its pods. */
 static const char daemon_set_format[] =
 	"go-template={{range .items}}{{$set := .}}"
 	"{{if and .spec.template.spec.hostNetwork .status.currentNumberScheduled}}"
@@ -184,7 +185,8 @@ const char *inventory_read_kinds(struct session *s, struct cluster_inventory *in
 	return resources.n ? NULL : inv->discovery_failure;
 }
 
-/* Not every kubectl fails if an aggregated API is down, so this reads the APIServices. */
+/* Reads the APIServices, because not every version of kubectl fails if an aggregated API is
+ * down. */
 const char *inventory_find_gap(struct session *s, const struct cluster_inventory *inv)
 {
 	struct words groups;

@@ -10,7 +10,7 @@
 struct inventory_node {
 	const char *name;
 	struct cidr pod_cidr[IPV__COUNT];
-	struct ip address; /* its first InternalIP of IPv4 */
+	struct ip address; /* its first IPv4 InternalIP */
 	bool has_taint[OTHER_NETWORK__COUNT];
 };
 
@@ -40,22 +40,25 @@ struct cluster_inventory {
 	struct inventory_kind *kinds; /* those that the API server has */
 	size_t n_nodes, n_pods, n_kinds;
 	const char *resources;	       /* all that the API server has, a line each */
-	const char *discovery_failure; /* why that list is incomplete; NULL = it is complete */
-	const char *namespace[OTHER_NETWORK__COUNT]; /* of its agents; NULL = it has none */
-	bool has_kube_proxy;			     /* as a DaemonSet */
+	const char *discovery_failure; /* why `resources` is incomplete; NULL = it is complete */
+	/* Of each network's agents; NULL = it has none. */
+	const char *namespace[OTHER_NETWORK__COUNT];
+	bool has_kube_proxy; /* as a DaemonSet */
 };
 
-/* Each of these reads one part. It returns NULL, or why it has failed. */
+/* Each of these functions reads one part of the inventory. It returns NULL, or the reason for a
+ * failure. */
 const char *inventory_read_nodes(struct session *s, struct cluster_inventory *inv);
 const char *inventory_read_kinds(struct session *s, struct cluster_inventory *inv);
 const char *inventory_read_daemon_sets(struct session *s, struct cluster_inventory *inv);
-/* It needs the Nodes. It leaves out the canaries: a node that has only one is empty. */
+/* Call inventory_read_nodes() first. Canary pods are left out, so a node with only a canary counts
+ * as empty. */
 const char *inventory_read_pods(struct session *s, struct cluster_inventory *inv);
 
-/* Starts to list the kind's objects, so that several kinds are listed side by side. */
+/* Starts to list the kind's objects, so that several kinds are listed in parallel. */
 void inventory_start_count(struct session *s, struct inventory_kind *kind);
-/* Counts the objects. Rules for ingress or egress in one of them turn OTHER_KINDS_SOME_POLICY into
- * OTHER_KINDS_UNRECOGNIZED. */
+/* Counts the kind's objects. If one of them has ingress or egress rules, the class
+ * OTHER_KINDS_SOME_POLICY becomes OTHER_KINDS_UNRECOGNIZED. */
 void inventory_count(struct session *s, struct inventory_kind *kind);
 /* Returns why the list of resources may lack kinds of network policies, or NULL. */
 const char *inventory_find_gap(struct session *s, const struct cluster_inventory *inv);

@@ -10,14 +10,14 @@
 
 struct judgment {
 	uint64_t key; /* the hash of the record's lines */
-	const char
-		*line;	/* of `loden cluster deniers` (cli/deniers.h); NULL = it is not asked yet */
-	uint64_t count; /* of the record at that time */
+	/* The answer of `loden cluster deniers` (cli/deniers.h); NULL = not queried yet. */
+	const char *line;
+	uint64_t count; /* the record's count when it was judged */
 };
 
 struct question {
 	struct buffer lines;
-	uint64_t *keys; /* in their order */
+	uint64_t *keys; /* of the records in `lines`, in the same order */
 	size_t n;
 };
 
@@ -72,8 +72,8 @@ static void add_record(const struct flow_record *r, struct buffer *out)
 	add_line(&line, out);
 }
 
-/* Returns whether the record must be judged, or judged again. One that was allowed, and has more
- * drops now, may have met a new policy. */
+/* Returns whether the record must be judged, or judged again. If a record was judged as allowed and
+ * has more drops now, a new policy may be dropping it. */
 static bool is_outdated(const struct judgment *known, const struct flow_record *r)
 {
 	return !known->line ||

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_JUDGMENTS_H
 #define KUBECTL_JUDGMENTS_H
-/* Lets an agent judge recorded drops by today's policies. That needs all Pods and policies, so the
- * answers are kept for the next round of --watch. */
+/* Lets an agent evaluate recorded drops against the current policies. The agent must read all Pods
+ * and policies for that, so its answers are cached for the next round of --watch. */
 
 #include "base/map.h"
 #include "kubectl/session.h"

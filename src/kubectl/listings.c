@@ -32,7 +32,7 @@ static bool has_text(const json_t *o, const char *key, const char *text)
 
 /* ---- DaemonSets ---- */
 
-/* Prints a line for each hostNetwork container. What users choose freely is escaped or quoted:
+/* Prints a line for each hostNetwork container. Free-form values are escaped or quoted:
  *	NAMESPACE NAME CONTAINER IMAGE ACCOUNT ,SECRET, ,LABEL=VALUE, PODS "WORD"… env=NAME… */
 const char listings_daemon_set_format[] =
 	"go-template={{range .items}}{{$set := .}}{{$pod := .spec.template.spec}}"
@@ -45,7 +45,7 @@ const char listings_daemon_set_format[] =
 	"{{range .command}} {{printf `%q` .}}{{end}}{{range .args}} {{printf `%q` .}}{{end}}"
 	"{{range .env}} env={{urlquery .name}}{{end}}{{end}}{{end}}{{end}}";
 
-/* Restores the separators of an image's name. Other bytes stay escaped. */
+/* Decodes the URL-escaped "/", ":" and "@" in an image name. Other bytes stay escaped. */
 static const char *unescape_image(const char *word, struct arena *a)
 {
 	char *image = arena_strdup(a, word), *to = image;
@@ -139,7 +139,8 @@ static const char *take_last_word(char *line)
 	return at;
 }
 
-/* RESTARTS may have three words, and a kubelet chooses STATUS. So NODE is found from the end. */
+/* Finds the column NODE from the end of the line, because RESTARTS may have three words, and a
+ * kubelet can put anything into STATUS. */
 bool listings_read_pod(char *line, struct arena *a, struct listings_pod *ret)
 {
 	const char *name = text_take_word(&line), *ready = text_take_word(&line);
@@ -194,7 +195,8 @@ struct listings_progress listings_read_progress(const json_t *pod, struct arena 
 
 /* ---- Nodes ---- */
 
-/* Returns the usual prefix, unless only another one has a lease. */
+/* Returns the prefix of flannel's annotations: the default one, unless the Node has a lease only
+ * under another prefix. */
 static const char *find_prefix(json_t *annotations, char buf[KUBE_PREFIX_SIZE])
 {
 	const char *suffix = kube_ann_suffixes[KUBE_ANN_SUBNET_MANAGER], *key;
@@ -368,7 +370,8 @@ const char *listings_read_selector(const json_t *o, struct arena *a)
 /* ---- add-ons ---- */
 
 /* Returns the status of the first container that is not ready, or else of the first one. Init
- * containers come first, because the others wait for them. NULL = the pod has not begun. */
+ * containers come first, because the others wait for them. NULL = the pod has no container status
+ * yet. */
 static const json_t *choose_container(const json_t *pod)
 {
 	static const char *const lists[] = {"status.initContainerStatuses",

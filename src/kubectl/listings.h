@@ -21,8 +21,8 @@ struct listings_daemon_set {
 
 /* The option -o that makes kubectl print a line for listings_read_daemon_set(). */
 extern const char listings_daemon_set_format[];
-/* Reads such a line. Returns false if the container runs neither Loden nor flannel. It modifies
- * `line`, as listings_read_pod() does. */
+/* Parses a line of that format. Returns false if the container runs neither Loden nor flannel. It
+ * modifies `line`, as listings_read_pod() does. */
 bool listings_read_daemon_set(char *line, struct arena *a, struct listings_daemon_set *ret);
 
 struct listings_pod {
@@ -50,20 +50,21 @@ struct listings_progress {
 	enum listings_phase {
 		LISTINGS_ABSENT,
 		LISTINGS_WAITING,  /* for its kubelet */
-		LISTINGS_STARTING, /* kubelet has taken it */
+		LISTINGS_STARTING, /* kubelet has accepted the pod */
 		LISTINGS_RUNNING,
 		LISTINGS_ENDED,
 		LISTINGS_FAILED, /* it does not start */
 	} phase;
 
 	int exit_code;
-	const char *message; /* why it has failed; the end of its output if it has ended */
+	const char *message; /* why the pod has failed, or the end of its output if it has ended */
 };
 
 /* Reads a temporary pod, which has one container. */
 struct listings_progress listings_read_progress(const json_t *pod, struct arena *a);
 
-/* A pod of CoreDNS or kube-proxy, and the container of it that matters. */
+/* A pod of CoreDNS or kube-proxy. `container` is its first container that is not ready, or else its
+ * first one. */
 struct listings_add_on {
 	const char *name, *container;
 	const char *node;    /* "" = it is not scheduled */
@@ -75,12 +76,13 @@ struct listings_add_on {
 	int exit_code; /* of its last run; 0 = none */
 };
 
-/* Returns false if the pod is invalid, or is being deleted, or has ended for good. */
+/* Reads an add-on's pod. Returns false if it is invalid, is being deleted, or has the phase Failed
+ * or Succeeded. */
 bool listings_read_add_on(const json_t *pod, struct arena *a, struct listings_add_on *ret);
 /* Returns the reason and the message of the latest in a list of Events; NULL = it is empty. */
 const char *listings_read_last_event(const json_t *list, struct arena *a);
-/* Returns an address in the pod network from a list of pods, if possible of this IP family; unset =
- * they have none. */
+/* Returns the address of a pod in the list that is not hostNetwork, preferably of this IP family;
+ * unset = there is none. */
 struct ip listings_read_pod_ip(const json_t *list, bool v6);
 
 /* Returns the value at a path such as "spec.template.spec"; NULL = there is none. */

@@ -8,14 +8,14 @@
 #include "wire/kube/manifest.h"
 
 #define DOCUMENT_LINES 2 /* in the stream: "---", and the JSON */
-#define LISTS_MAX      8 /* inside each other */
+#define LISTS_MAX      8 /* the deepest nesting of Lists */
 
 struct selection {
 	struct manifests *m;
 	struct yaml_tree tree;
 	const struct buffer *bytes;
 	size_t n_read_bytes;
-	unsigned n_lists; /* around the current object */
+	unsigned n_lists; /* the Lists that enclose the current object */
 };
 
 /* ---- kinds ---- */
@@ -40,8 +40,9 @@ static bool is_policy_list(const char *kind)
 	       strcmp(kind, "ClusterNetworkPolicyList") == 0;
 }
 
-/* Returns whether an object of another kind has the fields of a policy, so that its kind is missing
- * or misspelled. Other API groups have a podSelector, too. */
+/* Returns whether an object of another kind has the fields of a policy, which suggests that its
+ * kind is missing or misspelled. Other API groups do not count, because they can have a
+ * podSelector, too. */
 static bool looks_like_policy(struct yaml_tree *t, const yaml_node_t *object, const char *kind)
 {
 	static const char *const fields[] = {"podSelector", "policyTypes", "subject"};
@@ -73,8 +74,8 @@ static const char *place_of(struct selection *s, const yaml_node_t *object, cons
 			    TEXT_ESCAPED(name));
 }
 
-/* Copies the values that agents read. Other keys get null, so that agents report misspelled
- * ones. */
+/* Copies the values that agents read. Other keys are kept with the value null, so that agents can
+ * report misspelled keys. */
 static json_t *copy_object(struct yaml_tree *t, const yaml_node_t *object)
 {
 	static const char *const kept[] = {"apiVersion", "kind", "spec"};

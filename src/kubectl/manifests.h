@@ -2,8 +2,8 @@
 #ifndef KUBECTL_MANIFESTS_H
 #define KUBECTL_MANIFESTS_H
 /* Selects what agents need from the user's manifests: the policies, and the names of Namespaces.
- * Nothing else leaves the laptop, because a chart has Secrets. It uses the agents' own reader, so
- * both accept the same files. */
+ * Nothing else is sent to the agents, because a chart can have Secrets. It uses the agents' own
+ * reader, so both accept the same files. */
 
 #include "base/arena.h"
 #include "base/buffer.h"
@@ -20,10 +20,11 @@ struct manifests {
 	size_t n, room;
 };
 
-/* Adds the objects of one file. It fails for an object that may be a policy, and cannot be read. */
+/* Adds the objects of one file. Fails if an object that may be a policy cannot be parsed. */
 int manifests_add(struct manifests *m, const char *file, const struct buffer *bytes,
 		  struct err *err);
-/* Returns the place of the object in this line of the stream; NULL = there is no such line. */
+/* Returns the origin (see `places`) of the object in this line of the stream; NULL = there is no
+ * such line. */
 const char *manifests_place(const struct manifests *m, uint64_t line);
 
 #endif

@@ -7,7 +7,7 @@
 
 #define TERMINATED     "command terminated"
 #define NO_COMMAND     "there is no command"
-#define FIRST_OF_SHELL 126 /* from this exit code on, the command has not run */
+#define FIRST_OF_SHELL 126 /* exit codes from this one up mean that the command has not run */
 
 /* ---- kubectl ---- */
 
@@ -68,7 +68,7 @@ static const char *without_prefix(const char *line)
 	return rest ? rest + strlen("\": ") : line;
 }
 
-/* Returns what follows ` cannot VERB resource `; NULL = the text lacks that. */
+/* Returns what follows ` cannot VERB resource `; NULL = the text does not contain that phrase. */
 static const char *forbidden_resource(const char *text)
 {
 	while ((text = strstr(text, " cannot "))) {

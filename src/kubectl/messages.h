@@ -4,7 +4,8 @@
 /* The only module that parses human-readable text: kubectl's errors, which have no codes, the
  * refusals of older agents, and the agents' advice.
  *
- * An older agent refuses what it does not know, and the plugin falls back:
+ * An older agent rejects what it does not support, and the plugin falls back. The columns are the
+ * last version that rejects it, the command or flag, and the fallback:
  *
  *	0.4.0	cluster nodes		kubectl lists the Nodes, and reads a filter's Service
  *	0.4.0	cluster records,	a report takes three calls for each node, and shows no
@@ -23,7 +24,7 @@ const char *messages_warnings(const struct kubectl_call *c, struct arena *a);
 
 bool messages_is_exec_forbidden(const struct kubectl_call *c);
 bool messages_is_list_forbidden(const char *errors);
-/* Returns whether it is a line of client-go's log. */
+/* Returns whether the line is from client-go's log. */
 bool messages_is_log(const char *line);
 /* Returns whether the API server was down, so that the same call may succeed later. */
 bool messages_is_outage(const char *errors);
@@ -42,8 +43,8 @@ const char *messages_input_error(const char *line);
 /* Returns the line without its "loden COMMAND: ". */
 const char *messages_without_program(const char *line);
 
-/* Copies text, and turns its advice to run loden on that node into commands of the plugin.
- * With "" as the node, they ask all nodes. */
+/* Copies the text, and rewrites its advice to run loden on `node` as commands of the plugin. If
+ * `node` is "", the commands query all nodes. */
 void messages_adapt_advice(const char *text, const char *node, struct buffer *out);
 
 #endif

@@ -21,7 +21,7 @@ static const struct vendor {
 	enum other_network_id network;
 	const char *group;
 	const char *prefix;   /* of its plurals. Tetragon shares Cilium's group */
-	const char *internal; /* plurals, a line each, that hold its state or serve other kinds */
+	const char *internal; /* plurals of its internal and supporting kinds, one on each line */
 } vendors[] = {
 	{OTHER_NETWORK_CILIUM, "cilium.io", "cilium",
 	 "bgpadvertisements\nbgpnodeconfigoverrides\nbgpnodeconfigs\nbgppeerconfigs\ncidrgroups\n"
@@ -58,7 +58,7 @@ static const char *const unrelated_groups[] = {
 	"gateway", "istio.io", "linkerd.io", "kuma.io", "nginx.org",
 	/* Resources of cloud providers. */
 	"crossplane.io", "upbound.io", "cnrm.cloud.google.com", "services.k8s.aws",
-	/* Views of objects that another group has. */
+	/* Read-only views of objects that belong to another group. */
 	"controlplane.antrea.io", "stats.antrea.io", NULL};
 
 /* Parts of plurals. */

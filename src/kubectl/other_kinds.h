@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_OTHER_KINDS_H
 #define KUBECTL_OTHER_KINDS_H
-/* Decides by its name what a resource of the API server means for a migration. A kind of another
- * pod network, or one that may be a policy, is reported unless a list here says that it is
- * harmless. So a gap in these lists causes a needless line, and hides nothing. */
+/* Classifies a resource of the API server for a migration, by its name. A kind of another pod
+ * network, or one that may be a policy, is reported unless a list here marks it as harmless. So a
+ * gap in these lists only causes a needless line of output, and hides nothing. */
 
 #include "model/other_network.h"
 
@@ -18,8 +18,9 @@ enum other_kinds_class {
 
 struct other_kinds_meaning {
 	enum other_kinds_class class;
-	const struct other_network *network; /* that defines the kind; NULL = none that is known */
-	const char *feature;		     /* of OTHER_KINDS_FEATURE */
+	/* The pod network that defines the kind; NULL = unknown. */
+	const struct other_network *network;
+	const char *feature; /* of OTHER_KINDS_FEATURE */
 };
 
 /* `resource` is "PLURAL.GROUP", as `kubectl api-resources -o name` prints it. */

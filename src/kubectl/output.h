@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_OUTPUT_H
 #define KUBECTL_OUTPUT_H
-/* All that the plugin prints passes one of these streams. They remove control characters, because
- * much of the text comes from pods. */
+/* Everything that the plugin prints passes through one of these streams. They remove control
+ * characters, because much of the text comes from pods. */
 
 #include "view/layout.h"
 
 #define OUTPUT_PROGRESS_COLUMNS 62
 
 struct output_conf {
-	/* Such as " --context=lab". Printed commands get them, so that they reach this cluster. */
+	/* Flags such as " --context=lab". They are inserted into printed commands, so that these
+	 * reach the same cluster. */
 	const char *cluster_flags;
-	bool lays_out;	     /* on a terminal */
-	bool shows_progress; /* on a terminal */
+	bool lays_out;	     /* wrap and colour the text, if the output is a terminal */
+	bool shows_progress; /* show progress messages, if standard error is a terminal */
 };
 
 struct output {
 	struct buffer text;  /* human-readable; line-wrapped and coloured */
-	struct buffer plain; /* the same, for tables that must keep their lines */
-	struct buffer data;  /* JSON, YAML and HTML, whose commands stay as they are */
+	struct buffer plain; /* human-readable, but not wrapped; for tables */
+	struct buffer data;  /* JSON, YAML and HTML; cluster_flags are not inserted */
 	struct buffer notes; /* to standard error */
 	bool is_quiet;	     /* notes are dropped */
 
@@ -26,8 +27,8 @@ struct output {
 	struct layout layout;
 	struct buffer laid_out, line;
 	int write_errno; /* of the first failed write to standard output; 0 = none */
-	char progress[OUTPUT_PROGRESS_COLUMNS + 1]; /* that is on the screen; "" = none */
-	uint64_t began_ms, progress_ms;		    /* of the command; of the last drawing */
+	char progress[OUTPUT_PROGRESS_COLUMNS + 1]; /* the message on the screen; "" = none */
+	uint64_t began_ms, progress_ms;		    /* the start of the command; the last redraw */
 };
 
 /* `o` must not move afterwards. */
@@ -41,7 +42,8 @@ void output_progress(struct output *o, const char *fmt, ...) _printf_(2, 3);
 /* Redraws that message once a second, with the command's running time. Each wait calls it. */
 void output_tick(struct output *o);
 /* Copies text without its control characters, but keeps tabs and line feeds. Of the bytes above
- * ASCII it keeps only UTF-8 from U+00A0 on, because terminals also obey the controls below that. */
+ * ASCII it keeps only UTF-8 from U+00A0 on, because terminals also act on the C1 controls below
+ * that. */
 void output_clean(const char *text, struct buffer *out);
 
 #endif

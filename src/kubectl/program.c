@@ -7,7 +7,7 @@
 #include "kubectl/usage.h"
 
 #define COMPLETER	 "kubectl_complete"
-#define COMPLETE_COMMAND "__complete" /* for a launcher, which cannot choose the name */
+#define COMPLETE_COMMAND "__complete" /* for a launcher that cannot set argv[0] */
 #define COMPLETE_S	 5
 
 /* Returns whether the output may be laid out for a terminal. Facts, fixes and bundles are saved or

@@ -88,7 +88,7 @@ static int add_flag(struct parser *p, const char *word)
 	return check_plain(p, word);
 }
 
-/* Reads "90", "30s", "1.5h" or "1h30m" as seconds; 0 = it is no duration. */
+/* Parses "90", "30s", "1.5h" or "1h30m" as seconds; 0 = it is not a duration. */
 static unsigned seconds_of(const char *text)
 {
 	static const char units[] = "smhd";
@@ -148,7 +148,8 @@ static int take_own_value(struct parser *p, const char *name, const char *value)
 	}
 	if (is(name, "--for") && earlier)
 		value = arena_printf(p->a, "%s,%s", earlier, value);
-	/* The value of an unknown flag may be a secret, so no message has it. */
+	/* The value of an unknown flag may be a secret, so it is dropped before a message can show
+	 * it. */
 	return add_flag(p, arena_printf(p->a, "%s=%s", name, find_anywhere(name) ? value : "-"));
 }
 

@@ -14,19 +14,20 @@ struct request {
 	const char *node;   /* the operand NODE or --node; NULL = none */
 	struct words flags; /* the command's own, as "--all" or "--since=90m"; with --json */
 
-	struct words connection;   /* kubectl's flags */
-	const char *cluster_flags; /* the same to print, without secrets; "" or " --context=a" */
-	const char *kuberc;	   /* "--kuberc=FILE", for kubectl/context.h; NULL = not given */
-	bool names_user;	   /* with --user */
-	const char *namespace;	   /* of workloads; NULL = not given, also in the next two */
+	struct words connection; /* kubectl's flags */
+	/* `connection` for printing, without secrets: "" or " --context=a". */
+	const char *cluster_flags;
+	const char *kuberc;    /* "--kuberc=FILE", for kubectl/context.h; NULL = not given */
+	bool names_user;       /* with --user */
+	const char *namespace; /* of workloads; here and in the next two, NULL = not given */
 	const char *loden_namespace;
-	const char *maybe_loden_namespace; /* -n, which selects the agents if they are there */
+	const char *maybe_loden_namespace; /* -n; selects the agents if that namespace has them */
 	unsigned timeout_s, given_timeout_s;
 
-	/* Tests set these by variables, such as LODEN_TEST_NODES_MAX. */
-	unsigned nodes_max; /* that a diagnostic command visits */
-	unsigned list_max;  /* agents and Nodes that kubectl lists itself */
-	unsigned job_s;	    /* after which Kubernetes deletes temporary pods; 0 = by --timeout */
+	/* Tests override these with environment variables, such as LODEN_TEST_NODES_MAX. */
+	unsigned nodes_max; /* the most nodes that a diagnostic command visits */
+	unsigned list_max;  /* the most agents and Nodes that kubectl lists itself */
+	unsigned job_s;	    /* the lifetime of temporary pods; 0 = derived from --timeout */
 };
 
 /* Parses the arguments after the program's name. Returns 0 or -EINVAL; `ret` is always usable. */

@@ -50,7 +50,8 @@ void session_delete_now(struct session *s, struct session_deletion *kept)
 	struct kubectl_call **calls = NULL;
 	size_t n = 0, room = 0;
 
-	/* A kuberc can make `delete` interactive. Old versions refuse --interactive=false. */
+	/* Answer "y", because a kuberc can make `delete` interactive. Old versions of kubectl
+	 * reject --interactive=false. */
 	buffer_add_line(&yes, "y");
 	for (const struct session_deletion *d = s->deletions; d != kept; d = d->earlier) {
 		calls = arena_room(&s->a, calls, n, &room, sizeof(struct kubectl_call *));

@@ -17,10 +17,10 @@
 #define SESSION_EXIT_UNKNOWN	 3 /* of why, test, policy and check */
 #define SESSION_EXIT_INTERRUPTED 130
 
-/* An object that the plugin has created, and deletes however it ends. */
+/* An object that the plugin has created. It is deleted however the plugin ends. */
 struct session_deletion {
 	struct words words;  /* for kubectl */
-	const char *warning; /* is printed if that fails, before the reason; NULL = nothing is */
+	const char *warning; /* printed before the reason if the deletion fails; may be NULL */
 	struct session_deletion *earlier;
 };
 
@@ -28,14 +28,14 @@ struct session {
 	struct request request;
 	struct output output;
 	struct arena lasting;
-	struct arena a; /* of a round. Most commands have only one */
+	struct arena a; /* for one round of a wait or watch; most commands have only one round */
 	struct calls calls;
 	struct kubectl_context context;
 	struct daemon_sets sets;
 	struct agents agents;
 	struct session_deletion *deletions; /* the latest first */
 	const char *failure;
-	bool prints_document; /* so remarks are no part of the output */
+	bool prints_document; /* standard output is a document, so remarks go to standard error */
 	uint64_t deadline_ms; /* at which all calls time out; 0 = none */
 	bool saw_outage;      /* a call of this round timed out, or found the API server down */
 	bool is_retrying, is_ending;

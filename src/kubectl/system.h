@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_SYSTEM_H
 #define KUBECTL_SYSTEM_H
-/* All that differs between operating systems. Only system_wait() blocks. All texts are UTF-8. */
+/* Wraps everything that differs between operating systems. Only system_wait() blocks. All strings
+ * are UTF-8. */
 
 #include <stdio.h>
 
@@ -46,13 +47,14 @@ void system_release(struct system_child *c);
 
 /* Reads a child's output. Returns the number of bytes; 0 = none yet, or the stream has ended. */
 size_t system_read(struct system_child *c, enum system_stream stream, char *buf, size_t size_bytes);
-/* Writes to a child's input. Returns the number of bytes consumed: all if it no longer reads. */
+/* Writes to a child's input. Returns the number of bytes consumed: all of them if the child no
+ * longer reads. */
 size_t system_write(struct system_child *c, const char *bytes, size_t n);
 void system_close_input(struct system_child *c);
 /* Returns the child's exit code, or 128 + a signal; -1 = it runs. Its output can still be read. */
 int system_exit_code(struct system_child *c);
 
-/* Returns once a child has output, has ended, or takes the rest of a write. It also returns after
+/* Waits until a child has output, has ended, or can take the rest of a write. It also returns after
  * `ms` or an interrupt, and may return earlier. */
 void system_wait(struct system_child *const children[], size_t n, unsigned ms);
 

@@ -13,7 +13,7 @@
 
 #include "kubectl/system.h"
 
-#define N_PIPES 3 /* by the number of the child's descriptor */
+#define N_PIPES 3 /* indexed by the child's descriptor number */
 
 extern char **environ;
 
@@ -36,7 +36,7 @@ static void on_interrupt(int number _unused_)
 
 void system_begin(int *argc _unused_, char ***argv _unused_)
 {
-	/* Without SA_RESTART, so that reading the standard input ends, too. */
+	/* No SA_RESTART, so that a signal also interrupts a read from the standard input. */
 	const struct sigaction action = {.sa_handler = on_interrupt};
 
 	for (size_t i = 0; i < ARRAY_SIZE(interrupts); i++) {
@@ -235,7 +235,8 @@ void system_wait(struct system_child *const children[], size_t n, unsigned ms)
 			fds[n_fds++] = (struct pollfd){pipes[STDIN_FILENO], POLLOUT};
 		fds[n_fds++] = (struct pollfd){pipes[STDOUT_FILENO], POLLIN};
 		fds[n_fds++] = (struct pollfd){pipes[STDERR_FILENO], POLLIN};
-		/* It is about to exit, which poll() does not report. */
+		/* A child that has closed both outputs is about to exit, and poll() does not report
+		 * an exit. */
 		if (pipes[STDOUT_FILENO] < 0 && pipes[STDERR_FILENO] < 0)
 			ms = MIN(ms, 1u);
 	}

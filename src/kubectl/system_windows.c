@@ -12,11 +12,11 @@
 #include "base/buffer.h"
 #include "kubectl/system.h"
 
-#define N_STREAMS	  3 /* by the number of the descriptor */
+#define N_STREAMS	  3 /* indexed by the descriptor number */
 #define INPUT_PIPE	  0
 #define PIPE_BYTES	  (1u << 20)
 #define WRITE_BYTES	  4096u /* a pipe refuses a whole write that does not fit */
-#define POLL_MS		  5u	/* no function waits for an anonymous pipe */
+#define POLL_MS		  5u	/* Windows has no function that waits for an anonymous pipe */
 #define HIGHEST_EXIT_CODE 255u
 
 struct system_child {

@@ -39,7 +39,7 @@ int targets_check_node(struct session *s, const char *node)
 }
 
 /* Adds the Linux nodes that have a subnet of the pod network, but no agent pod. A Node on which no
- * agent or flanneld has announced itself, such as a virtual kubelet, is no part of the network. */
+ * agent or flanneld has announced itself, such as a virtual kubelet, is not part of the network. */
 static void add_without_agent(struct session *s, const struct census *census, struct targets *t)
 {
 	const struct overview all = census_judge(s, census, NULL);
@@ -244,7 +244,8 @@ int targets_exit_code(const struct targets *t)
 	return worst;
 }
 
-/* Notes what the result lacks, and returns the number of nodes with a failure. */
+/* Prints which nodes are missing from the result, and returns the number of nodes with a
+ * failure. */
 static size_t note_gaps(struct session *s, const struct targets *t)
 {
 	struct buffer *notes = &s->output.notes;

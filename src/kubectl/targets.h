@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_TARGETS_H
 #define KUBECTL_TARGETS_H
-/* The nodes that a command visits, and its result on each. All is in the arena of the round. */
+/* The nodes that a command visits, and its result on each. Everything is allocated in the arena of
+ * the round. */
 
 #include "kubectl/census.h"
 #include "view/merge.h"
@@ -9,33 +10,35 @@
 struct targets_node {
 	const char *name;
 	struct agents_pod *agent;  /* NULL = it has none */
-	struct kubectl_call *call; /* of the visit under way */
+	struct kubectl_call *call; /* the running call of the current visit */
 
 	const char *output;   /* NULL = there is no result yet */
 	const char *warnings; /* from standard error */
 	int exit_code;	      /* -1 = loden has not run there */
 	const char *failures; /* a line for each thing that has not worked */
 	const char *appendix; /* what the plugin adds to the output */
-	bool has_no_data;     /* its failure is that it has no agent pod, or no flow history */
-	bool is_untagged;     /* an agent before 0.4.0 has refused --tagged */
+	bool has_no_data; /* it has failed only because it has no agent pod, or no flow history */
+	bool is_untagged; /* an agent before 0.4.0 has refused --tagged */
 };
 
 struct targets {
 	struct targets_node *v;
 	size_t n, room;
-	const char *unlisted; /* why the Nodes are unknown, so that some may be missing; or NULL */
+	/* Why the Nodes could not be listed, so some may be missing; or NULL. */
+	const char *unlisted;
 };
 
 struct targets_node *targets_add(struct session *s, struct targets *t, const char *node);
-/* Adds the nodes that have an agent pod, or `only` one; first those whose pod is not ready. */
+/* Adds the nodes that have an agent pod, or just the node `only`. Nodes whose pod is not ready come
+ * first. */
 void targets_add_agents(struct session *s, struct targets *t, const char *only);
-/* Chooses the operand NODE, or else each node of the pod network; those without an agent pod come
- * last. It needs s->agents, and without NODE census->nodes. */
+/* Chooses the operand NODE, or else all nodes of the pod network. Nodes without an agent pod come
+ * last. It needs s->agents. Without NODE, it also needs census->nodes. */
 int targets_choose_all(struct session *s, const struct census *census, struct targets *ret);
 /* Finds the agents and the Nodes, and calls targets_choose_all(). */
 int targets_find_all(struct session *s, struct targets *ret);
-/* Finds the agents, and chooses the operand NODE. Without that it reads `census`, and chooses the
- * worst nodes. */
+/* Finds the agents, and chooses the operand NODE. Without NODE, it fills `census`, and chooses the
+ * nodes in the worst state. */
 int targets_choose_worst(struct session *s, enum census_depth depth, struct census *census,
 			 struct targets *ret);
 /* Fails unless the Node exists and runs Linux. */
@@ -46,13 +49,14 @@ int targets_check_node(struct session *s, const char *node);
 struct targets_visit {
 	struct words words;	    /* for loden */
 	const struct buffer *input; /* may be NULL */
-	unsigned extra_s;	    /* beyond --timeout */
+	unsigned extra_s;	    /* time that the command gets in addition to --timeout */
 	bool is_tagged;
 };
 
 /* Runs loden in the agent pod of each target that has no result yet. */
 void targets_visit(struct session *s, struct targets *t, const struct targets_visit *visit);
-/* The same in steps, so that memory holds few results: start all, then take and release each. */
+/* The steps of targets_visit(), for callers that keep few results in memory: start all targets,
+ * then take and release each. */
 void targets_start(struct session *s, struct targets *t, const struct targets_visit *visit);
 void targets_start_one(struct session *s, struct targets_node *n,
 		       const struct targets_visit *visit);
@@ -62,14 +66,16 @@ void targets_release(struct targets_node *n);
 bool targets_refuses_tags(const struct kubectl_call *c);
 
 void targets_fail(struct session *s, struct targets_node *n, const char *reason);
-/* Turns the result into a failure. kubectl exec can lose the end of the output, and exit with 0. */
+/* Marks the result as truncated, which is a failure. kubectl exec can lose the end of the output,
+ * and still exit with 0. */
 void targets_fail_truncated(struct session *s, struct targets_node *n);
 /* Calls targets_fail_truncated() if the result, which should be JSON, is incomplete. */
 void targets_expect_json(struct session *s, struct targets_node *n);
 /* Returns the worst exit code. A node with a failure counts as 2. */
 int targets_exit_code(const struct targets *t);
-/* Returns the command's exit code, and says what its result lacks. That is 0 only if the nodes of
- * the command's coverage have answered completely, or with --allow-partial at least one. */
+/* Prints which nodes are missing from the result, and returns the command's exit code. The code is
+ * 0 only if all nodes of the command's coverage have answered completely. With --allow-partial, one
+ * node is enough. */
 int targets_conclude(struct session *s, const struct targets *t);
 
 /* ---- output ---- */
