@@ -38,7 +38,7 @@ int etcd_endpoint_parse_list(const char *list, struct etcd_endpoints *ret, struc
 	enum server_url_scheme scheme = SERVER_URL_NONE;
 	char item[300];
 
-	if (strchr(list, '@')) /* show no part of it: a password may have a comma */
+	if (strchr(list, '@')) /* do not print the list: a password may contain a comma */
 		return err_set(err, -EINVAL,
 			       "remove user and password from the endpoint: use --etcd-username "
 			       "and --etcd-password-file");

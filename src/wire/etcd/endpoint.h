@@ -27,7 +27,7 @@ struct etcd_endpoints {
 	bool mixed;		       /* another endpoint has another scheme */
 };
 
-/* 0, or -EINVAL: `err` names the endpoint. */
+/* Returns 0, or -EINVAL with the invalid endpoint named in `err`. */
 int etcd_endpoint_parse_list(const char *list, struct etcd_endpoints *ret, struct err *err);
 
 #endif

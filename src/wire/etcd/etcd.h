@@ -3,15 +3,14 @@
 #define WIRE_ETCD_ETCD_H
 /* Messages of etcd's v3 API: encodes requests, decodes responses.
  *
- * Only the messages and fields that Loden needs. Field numbers are those of etcd's rpc.proto and
- * kv.proto, the same in versions 3.0 to 3.6. All reads are ranges. All writes are transactions,
- * because a write without a condition could overwrite another client's value. A range comes in
- * pages that name the same revision, so that they belong to one snapshot.
+ * It covers only the messages and fields that Loden needs. Field numbers are those of etcd's
+ * rpc.proto and kv.proto, the same in versions 3.0 to 3.6. All reads are ranges. All writes are
+ * transactions, because a write without a condition could overwrite another client's value. A range
+ * comes in pages that name the same revision, so that they belong to one snapshot.
  *
  * A response is decoded field by field as it arrives (pb_stream_next()). pb_apply() stores scalars,
  * by the response's table. The caller decodes the repeated fields (ETCD_RANGE_KVS,
- * ETCD_WATCH_EVENTS) one by one. Field 1 of each response is the header.
- */
+ * ETCD_WATCH_EVENTS) one by one. Field 1 of each response is the header. */
 
 #include "wire/pb.h"
 
@@ -37,7 +36,7 @@ struct etcd_kv {
 
 /* ---- requests: each function writes one complete message ---- */
 
-/* The keys from `key` up to, but without, `end`. end.n 0 = only `key`. */
+/* The keys from `key` (inclusive) to `end` (exclusive). If `end` is empty, only `key` itself. */
 struct etcd_range {
 	struct pb_bytes key, end;
 	int64_t limit;	  /* 0 = none */
@@ -72,11 +71,11 @@ struct etcd_txn {
 
 void etcd_encode_range(const struct etcd_range *r, struct pb_out *ret);
 void etcd_encode_txn(const struct etcd_txn *t, struct pb_out *ret);
-/* Asks for events from `start_revision` on and for progress notifications. Does not use the limit
- * and the revision of `r`. */
+/* Requests events from `start_revision` on, and progress notifications. Ignores r->limit and
+ * r->revision. */
 void etcd_encode_watch(const struct etcd_range *r, int64_t start_revision, struct pb_out *ret);
 void etcd_encode_lease_grant(int64_t ttl_s, struct pb_out *ret);
-/* For LEASE_REVOKE, LEASE_RENEW and LEASE_TTL: the lease's id is field 1 in all of them. */
+/* Encodes a LEASE_REVOKE or LEASE_RENEW request. Both have the lease's id in field 1. */
 void etcd_encode_lease_id(int64_t lease, struct pb_out *ret);
 
 void etcd_encode_authenticate(const char *name, const char *password, struct pb_out *ret);
@@ -93,10 +92,10 @@ struct etcd_range_reply {
 
 struct etcd_txn_reply {
 	struct etcd_header header;
-	int64_t succeeded; /* it wrote; header.revision is then the mod_revision of the keys */
+	int64_t succeeded; /* the keys were written; header.revision is their mod_revision */
 };
 
-/* For GRANT, RENEW and TTL. If the lease does not exist, ttl_s is 0 for RENEW and -1 for TTL. */
+/* The response to LEASE_GRANT or LEASE_RENEW. Renewing a nonexistent lease gives ttl_s 0. */
 struct etcd_lease_reply {
 	struct etcd_header header;
 	int64_t id;
@@ -126,8 +125,8 @@ extern const struct pb_want etcd_lease_wants[];
 extern const struct pb_want etcd_auth_wants[];
 extern const struct pb_want etcd_watch_wants[];
 
-/* Decodes one ETCD_RANGE_KVS. 0 or -EBADMSG; ret->key is also set then, if it comes before the
- * error. */
+/* Decodes one ETCD_RANGE_KVS. Returns 0 or -EBADMSG. After an error, ret->key is still set if the
+ * key precedes the invalid field. */
 int etcd_decode_kv(struct pb_bytes in, struct etcd_kv *ret);
 
 struct etcd_event {

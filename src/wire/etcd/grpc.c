@@ -79,7 +79,7 @@ static void message_decode(const char *value, struct text *ret)
 	}
 }
 
-/* Decimal, at most `max`. */
+/* Parses a decimal number of at most `max`. */
 static bool number_decode(const char *value, unsigned max, unsigned *ret)
 {
 	unsigned n = 0;

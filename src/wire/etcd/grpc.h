@@ -50,12 +50,12 @@ struct grpc_split {
 	size_t left; /* bytes of the current message that are still to come */
 };
 
-/* 1 = `ret` is the next part of the current message. It is borrowed from `piece` and may be empty;
- * *ret_last: the message ends with it. 0 = the piece is used up. -EBADMSG = the message is
- * compressed. */
+/* Returns 1 and sets `ret` to the next part of the current message, which points into `piece` and
+ * may be empty. *ret_last is true for the message's last part. Returns 0 if the piece is used up,
+ * or -EBADMSG if the message is compressed. */
 int grpc_split_next(struct grpc_split *s, struct pb_bytes *piece, struct pb_bytes *ret,
 		    bool *ret_last);
-/* Is the body complete, if it ends here? */
+/* Returns whether the body may end here, that is, between two messages. */
 bool grpc_split_at_end(const struct grpc_split *s);
 
 /* How a call ended, collected from its headers and trailers. Begins as zero. */
@@ -69,8 +69,8 @@ struct grpc_status {
 
 /* Call it for each header and trailer of the response, also for ":status". */
 void grpc_status_header(struct grpc_status *s, const char *name, const char *value);
-/* Call it when the stream has ended. GRPC_UNKNOWN also if the response is not gRPC or has no
- * status. `err` has the reason, except for GRPC_OK. */
+/* Returns the call's result; use it after the stream has ended. A response that is not gRPC or has
+ * no status gives GRPC_UNKNOWN. `err` has the reason, except for GRPC_OK. */
 enum grpc_code grpc_status_result(const struct grpc_status *s, struct err *err);
 
 #endif

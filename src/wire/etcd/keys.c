@@ -7,8 +7,8 @@
 
 #include "base/text.h"
 
-/* As Go's path.Clean(), because flannel makes its keys with path.Join(): removes empty parts, "."
- * and "..". Keeps a slash at the beginning and adds none. */
+/* Removes empty parts, "." and ".." like Go's path.Clean(), because flannel builds its keys with
+ * path.Join(). A leading slash is kept, but never added. */
 static void clean(const char *path, struct text *ret)
 {
 	const size_t root = *path == '/';

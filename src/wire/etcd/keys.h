@@ -14,7 +14,8 @@ struct etcd_keys {
 	char end[ETCD_KEYS_KEY_SIZE];	 /* the first possible key after all leases */
 };
 
-/* Cleans the prefix as flannel does: //a//b/ becomes /a/b. 0, or -EINVAL: `err` names the flag. */
+/* Builds the keys, and normalizes the prefix as flannel does: //a//b/ becomes /a/b. Returns 0, or
+ * -EINVAL with the flag named in `err`. */
 int etcd_keys_make(const char *prefix, struct etcd_keys *ret, struct err *err);
 
 #endif

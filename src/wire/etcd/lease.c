@@ -178,8 +178,8 @@ static int value_decode(struct pb_bytes value, struct lease *ret, struct offer *
 	json_t *object;
 	int r = gojson_parse((const char *)value.p, value.n, &object, NULL);
 
-	/* The message of gojson_parse() is not used: it quotes the input, and so does the one of
-	 * etcd_lease_decode(). */
+	/* Discard the message of gojson_parse(), which quotes the input. etcd_lease_decode()
+	 * already adds the input to the error. */
 	if (r < 0)
 		return err_set(err, -EINVAL, "no JSON object");
 	r = object_decode(object, ret, ret_offer, err);

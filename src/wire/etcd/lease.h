@@ -22,12 +22,12 @@
 #define ETCD_LEASE_KEY_SIZE   100 /* both subnets and a terminator, without the prefix */
 #define ETCD_LEASE_VALUE_SIZE 640 /* the longest value that we write, with a terminator */
 
-/* The key without "<prefix>/subnets/": "10.5.52.0-24". */
+/* Formats the key without "<prefix>/subnets/": "10.5.52.0-24". */
 void etcd_lease_key_format(const struct lease *l, struct text *ret);
-/* Sets only the subnets of `ret`. 0 or -EINVAL. */
+/* Parses a key into the subnets of `ret`, and changes nothing else. Returns 0 or -EINVAL. */
 int etcd_lease_key_parse(struct pb_bytes key, struct lease *ret, struct err *err);
 
-/* The value of our own lease. */
+/* Formats the value of this node's lease. */
 void etcd_lease_value_format(const struct claim *c, struct text *ret);
 /* Sets everything in `ret` but its subnets. JSON follows Go's rules: names match in any case,
  * unknown names are ignored, null leaves a field unset. A backend that this build does not have
