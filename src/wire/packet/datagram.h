@@ -10,11 +10,13 @@ struct datagram {
 	uint8_t protocol, hops; /* `hops` is only written */
 };
 
-/* Returns false if this is no IP packet. `*ret_payload_at` comes from the header, unchecked. */
+/* Parses an IP header. Returns false if this is not an IP packet. *ret_payload_at is taken from the
+ * header, and is not checked against `n`. */
 bool datagram_read(const uint8_t *packet, size_t n, struct datagram *ret, size_t *ret_payload_at);
 /* Writes the header for the `n` bytes that follow it in `buf`. */
 void datagram_write_header(const struct datagram *d, size_t n, uint8_t *buf);
-/* Also writes their checksum, to `sum_at` in them. Returns the length of the packet. */
+/* Writes the header, and the checksum of the `n` payload bytes at their offset `sum_at`. Returns
+ * the length of the packet. */
 size_t datagram_finish(const struct datagram *d, size_t n, size_t sum_at, uint8_t *buf);
 
 #endif

@@ -10,7 +10,7 @@
 /* Writes the probe's query, and returns its length. It asks for PTR if the name ends with .arpa,
  * and otherwise for an address of the server's IP family. */
 size_t dns_query_write(const struct round_probe *p, uint16_t id, uint8_t buf[DNS_QUERY_BYTES]);
-/* Decodes the header of a response. SERVICE_REPLY_NONE = it is none to query `id`. */
+/* Decodes a response's header. Returns SERVICE_REPLY_NONE if it does not answer query `id`. */
 enum service_reply dns_query_read_reply(const uint8_t *message, size_t n, uint16_t id);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_PACKET_ICMP_H
 #define WIRE_PACKET_ICMP_H
-/* ICMP echo requests and their answers (RFC 792, RFC 4443), as raw sockets take and give them. The
- * payload begins with ICMP_PAYLOAD, so that people see in a packet dump who sends this. */
+/* ICMP echo requests and their answers (RFC 792, RFC 4443), in the format of raw sockets. The
+ * payload begins with ICMP_PAYLOAD, so that a packet capture shows who sent them. */
 
 #include "base/base.h"
 
@@ -14,7 +14,7 @@ uint16_t icmp_checksum(const uint8_t *p, size_t n);
 /* Writes a request of n bytes, at least ICMP_HEADER_BYTES. For IPv6 the kernel adds the
  * checksum. */
 void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq);
-/* Replaces the payload of such a request. */
+/* Replaces the payload of a request that icmp_request() has written. */
 void icmp_set_payload(uint8_t *buf, size_t n, bool v6, const char *payload);
 /* Returns whether the packet is an echo reply with this id. IPv4 packets include the IP header. */
 bool icmp_is_answer(const uint8_t *packet, size_t n, bool v6, uint16_t id, uint16_t *ret_seq);

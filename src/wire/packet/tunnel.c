@@ -84,7 +84,8 @@ static void count_hop(uint8_t *packet)
 		IP(packet)->ttl--;
 }
 
-/* The size of the IPv4 packet with which the bytes begin, if it may make one more hop; else 0. */
+/* Returns the size of the IPv4 packet at `p`, or 0 if it is invalid or its TTL allows no more
+ * hop. */
 static size_t ip_size(const uint8_t *p, size_t n)
 {
 	if (n < IP_BYTES || IP_VERSION(p[0]) != 4 || IP(p)->ttl <= 1 ||
@@ -94,7 +95,7 @@ static size_t ip_size(const uint8_t *p, size_t n)
 	return get_be16(IP(p)->length_be);
 }
 
-/* The size of both headers of a TCP segment with data; else 0. */
+/* Returns the size of the IP and TCP headers, or 0 if this is not a TCP segment with data. */
 static size_t tcp_header_bytes(const uint8_t *packet, size_t n)
 {
 	const size_t ip = ip_header_bytes(packet);
@@ -149,7 +150,7 @@ static size_t whole(struct tunnel_cut *c, uint8_t *out)
 	return c->n;
 }
 
-/* As a network card does it. */
+/* Writes the next TCP segment, as a NIC with segmentation offload does. */
 static size_t segment(struct tunnel_cut *c, uint8_t *out)
 {
 	const size_t before = c->at - c->header_bytes, data = MIN(c->step_bytes, c->n - c->at);
@@ -195,9 +196,9 @@ size_t tunnel_datagram_decode(uint8_t *datagram, size_t n)
 	return n;
 }
 
-/* The size of its headers, if it is a plain segment from the middle of a stream; else 0. The
- * kernel numbers the packets anew if it cuts a frame again: harmless, if they cannot become
- * fragments (RFC 6864, 4.1). */
+/* Returns the size of the headers of a plain TCP segment from the middle of a stream, or 0 for any
+ * other packet. DF must be set: the kernel assigns new IP IDs when it segments a frame again, which
+ * is harmless only for packets that cannot be fragmented (RFC 6864, 4.1). */
 static size_t joinable(const uint8_t *packet, size_t n)
 {
 	const size_t header_bytes = tcp_header_bytes(packet, n);
@@ -217,7 +218,7 @@ static bool same_ip_header(const struct ip4_header *a, const struct ip4_header *
 	       SAME(a, b, destination);
 }
 
-/* Returns whether it is the next segment, and its headers are the same in all else. */
+/* Returns whether the packet is the frame's next segment, with otherwise equal headers. */
 static bool continues(const struct tunnel_join *j, const uint8_t *packet, size_t n)
 {
 	const uint8_t *first = j->frame + TUNNEL_HEAD_BYTES;
@@ -253,14 +254,14 @@ bool tunnel_join_add(struct tunnel_join *j, const uint8_t *packet, size_t n)
 		j->open = j->header_bytes > 0;
 		return true;
 	}
-	/* The kernel does not check the sum of a joined frame. */
+	/* Verify the checksums here, because the kernel does not verify that of a joined frame. */
 	if (!continues(j, packet, n) || tcp_sum(packet, n) != UINT16_MAX ||
 	    (!is_joined(j) && tcp_sum(first, j->n) != UINT16_MAX))
 		return false;
 	memcpy(first + j->n, packet + h, n - h);
 	j->n += n - h;
 	j->open = n - h == j->step_bytes;
-	TCP(first)->flags = TCP(packet)->flags; /* none continues a PSH */
+	TCP(first)->flags = TCP(packet)->flags; /* a PSH flag prevents further joining */
 	return true;
 }
 
