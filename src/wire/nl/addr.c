@@ -29,8 +29,8 @@ void nl_addr_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uin
 	struct ifaddrmsg head = {
 		.ifa_family = ip_is_v4(&c->ip) ? AF_INET : AF_INET6,
 		.ifa_prefixlen = c->len,
-		/* No duplicate detection, during which packets wait for a second: no other node has
-		 * addresses of this subnet. */
+		/* Skip duplicate address detection, which delays packets for a second. No other
+		 * node has addresses of this subnet. */
 		.ifa_flags = ip_is_v4(&c->ip) ? 0 : IFA_F_NODAD,
 		/* The kernel must not choose a relay address as the source of other packets. */
 		.ifa_scope = wg_peer_is_relay_address(&c->ip) ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE,

@@ -33,7 +33,7 @@ bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool 
 	return nl_end(b);
 }
 
-/* The attribute `inner` in the attribute `outer`; empty = there is none. */
+/* Returns the attribute `inner` that is nested in `outer`, or an empty one. */
 static struct nl_attr find_in(struct nl_bytes attrs, uint16_t outer, uint16_t inner)
 {
 	struct nl_attr nest = {0}, a = {0};
@@ -70,7 +70,7 @@ bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret)
 	return true;
 }
 
-/* Is the attribute there, with this byte? */
+/* Returns whether the nested attribute exists, and is one byte with this value. */
 static bool says(struct nl_bytes info, uint16_t outer, uint16_t inner, uint8_t value)
 {
 	const struct nl_attr a = find_in(info, outer, inner);

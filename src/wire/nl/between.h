@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_BETWEEN_H
 #define WIRE_NL_BETWEEN_H
-/* What can take a packet without a word in the trace: filters and queues of tc, programs of XDP,
- * and policies of IPsec. Decoders return false for other messages, and for invalid ones. */
+/* Reads the kernel objects that can drop a packet without leaving a sign in a trace: tc filters and
+ * qdiscs, XDP programs, and IPsec policies. Decoders return false for other messages, and for
+ * invalid ones. */
 
 #include "wire/nl/nl.h"
 
 bool between_get_queues(struct nl_buf *b, uint32_t seq);
-/* `out`: those that see what leaves by the link. */
+/* Requests a link's tc filters: for egress if `out`, otherwise for ingress. */
 bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool out);
 
 /* A queue or a filter. */
@@ -21,39 +22,39 @@ struct between_tc {
 	uint32_t n_drops;    /* of a queue, so far */
 };
 
-/* False also for the head of a list of filters. */
+/* Decodes a qdisc or a filter. Also returns false for the head of a list of filters. */
 bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret);
 
 struct between_link {
 	uint32_t xdp;	   /* the id of its program; 0 = none */
 	int32_t namespace; /* of its other end; -1 = this one */
-	bool no_arp;	   /* it neither asks nor answers */
-	bool stp, vlans;   /* a bridge runs the spanning tree protocol; filters by VLAN */
-	const char *held;  /* the state of a port that runs, but does not forward; else NULL */
-	bool locked;	   /* a port takes only MAC addresses that the bridge has been told */
+	bool no_arp;	   /* IFF_NOARP: it neither sends nor answers ARP requests */
+	bool stp, vlans;   /* whether a bridge runs STP, and whether it filters by VLAN */
+	const char *held;  /* STP state of a port that is up but not forwarding; else NULL */
+	bool locked;	   /* the port accepts only MAC addresses that are already in the FDB */
 	bool unflooded;	   /* a port does not get broadcasts, or multicasts */
 };
 
 bool between_decode_link(const struct nl_msg *m, struct between_link *ret);
 
-/* With CAP_NET_ADMIN the kernel lists the links and addresses of a namespace that a link leads to.
- * It has a number here. */
+/* These two request the links and addresses of another network namespace, which needs
+ * CAP_NET_ADMIN. `namespace` is its id in this namespace, as in struct between_link. */
 bool between_get_links_in(struct nl_buf *b, uint32_t seq, int32_t namespace);
 bool between_get_addresses_in(struct nl_buf *b, uint32_t seq, int32_t namespace, bool v6);
 
-/* The name of a table of nf_tables, if its family is arp. */
+/* Decodes the name of an nf_tables table. Returns false unless its family is arp. */
 bool between_decode_arp_table(const struct nl_msg *m, char *ret, size_t size_bytes);
 
-/* For NETLINK_XFRM. */
+/* Requests all IPsec policies. Send it on a NETLINK_XFRM socket. */
 bool between_get_policies(struct nl_buf *b, uint32_t seq);
 
 struct between_policy {
 	struct cidr from, to;
 	const char *direction; /* "in", "out", "fwd" */
-	bool blocks;	       /* else it asks for encryption */
+	bool blocks;	       /* false = the policy requires encryption */
 };
 
-/* False also for a policy that lets packets pass as they are, or is one of a socket. */
+/* Also returns false for a policy that lets packets pass unchanged, and for a socket's policy. */
 bool between_decode_policy(const struct nl_msg *m, struct between_policy *ret);
 
 #endif

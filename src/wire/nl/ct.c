@@ -14,8 +14,8 @@
 
 #include "model/firewall/own_traffic.h"
 
-/* Which fields of a tuple must match: bits of the kernel's CTA_FILTER_F_…, which no header for
- * programs has. */
+/* These bits select the tuple fields that must match. They are the kernel's CTA_FILTER_F_…, which
+ * no userspace header defines. */
 #define FILTER_IP_DST	(1u << 1)
 #define FILTER_PROTO	(1u << 3)
 #define FILTER_DST_PORT (1u << 5)
@@ -342,7 +342,8 @@ static void begin_one(struct nl_buf *b, uint32_t seq, unsigned type, const struc
 	const struct connection *c = &ct->connection;
 
 	begin(b, seq, !ip_is_v4(&c->to), type, 0);
-	/* A kernel without zones refuses both. */
+	/* Send the two zone attributes only if they are set: a kernel without zones refuses
+	 * them. */
 	put_tuple(b, CTA_TUPLE_ORIG,
 		  &(struct tuple){
 			  .from = ct->from,
@@ -371,7 +372,8 @@ bool nl_ct_get_same(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 
 /* ---- for the fast path ---- */
 
-/* The kernel stores this bit with the flags of a direction, but reads it only in another field. */
+/* A spare bit for labelling an entry. The kernel stores it in the TCP flags of a direction, but
+ * only tests it in another field. */
 #define FAST_LABEL IP_CT_EXP_CHALLENGE_ACK
 
 static void begin_fast(struct nl_buf *b, uint32_t seq, unsigned type, const struct fast_tuple *t)

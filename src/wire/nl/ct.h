@@ -14,8 +14,8 @@ bool nl_ct_get(struct nl_buf *b, uint32_t seq, bool v6, uint8_t proto, uint16_t 
 /* Requests the connections that have neither an answer nor DNAT. Kernels before 5.15 send all. */
 bool nl_ct_get_unanswered(struct nl_buf *b, uint32_t seq, bool v6);
 
-/* Requests the connections to this address that have both. Check them in the answer: older kernels
- * send all, and an IPv6 address selects only the family. */
+/* Requests the connections to this address that have both a reply and DNAT. The caller must filter
+ * the answer again: older kernels send all, and an IPv6 address selects only the family. */
 bool nl_ct_get_translated(struct nl_buf *b, uint32_t seq, const struct ip *to);
 
 /* Requests all IPv4 and IPv6 connections. */
@@ -23,8 +23,8 @@ bool nl_ct_get_all(struct nl_buf *b, uint32_t seq);
 
 struct nl_ct {
 	struct connection connection;
-	struct ip from;		 /* of the first packet */
-	struct ip leaves_from;	 /* the same after NAT */
+	struct ip from;		 /* source of the first packet */
+	struct ip leaves_from;	 /* that source after NAT */
 	uint16_t from_port;	 /* of a ping: its id */
 	uint16_t zone, own_zone; /* of both directions, or only of the first packet's; 0 = none */
 	uint32_t id;		 /* a later connection with the same addresses has another one */
@@ -39,7 +39,8 @@ struct nl_ct {
 #define NL_CT_OTHER 1
 int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret);
 
-/* Sets the bits `mask` of the mark. `listed`: the message that nl_ct_decode() has accepted. */
+/* Sets the `mask` bits of a connection's mark to `bits`. `listed` is the connection's message,
+ * which nl_ct_decode() has accepted. */
 bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uint32_t bits,
 		uint32_t mask);
 
@@ -64,8 +65,8 @@ bool nl_ct_get_same(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
 bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t);
 /* Decodes a connection for the fast path. Returns as nl_ct_decode() does. */
 int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret);
-/* Updates a TCP entry as `how` says. The kernel forgets that data was not acknowledged and, unless
- * `strict`, which RST would be too old. */
+/* Updates a TCP entry according to `how`. Clears conntrack's flag for unacknowledged data. Unless
+ * `strict` is set, it also disables the check for a RST with an old sequence number. */
 bool nl_ct_adjust(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t,
 		  struct fast_adjustment how);
 

@@ -179,7 +179,7 @@ int nl_link_decode(const struct nl_msg *m, struct nl_link *ret)
 	l->ifindex = (uint32_t)head.ifi_index;
 	l->type = head.ifi_type;
 	l->up = head.ifi_flags & IFF_UP;
-	/* IFF_RUNNING follows the carrier late: a new veth has it, although its peer is down. */
+	/* IFF_RUNNING alone lags behind the carrier: a new veth has it while its peer is down. */
 	l->running = (head.ifi_flags & IFF_RUNNING) && (head.ifi_flags & IFF_LOWER_UP);
 	l->promisc = head.ifi_flags & IFF_PROMISC;
 	l->allmulti = head.ifi_flags & IFF_ALLMULTI;

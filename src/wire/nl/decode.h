@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_DECODE_H
 #define WIRE_NL_DECODE_H
-/* The one decoder of each rtnetlink message. Links are named by their indexes here; the other files
- * of this folder map them to roles, and say whose an object is.
+/* The shared decoders of rtnetlink messages, one for each type. They identify links by index. The
+ * other files of this folder map indexes to roles, and decide who owns an object.
  *
- * Decoders take RTM_NEW… and RTM_DEL…. They return 0, 1 for any other message, or -EBADMSG.
- */
+ * Decoders take RTM_NEW… and RTM_DEL…. They return 0, 1 for any other message, or -EBADMSG. */
 
 #include "model/link.h"
 #include "model/route_lookup.h"
@@ -31,10 +30,10 @@ enum nl_link_kind {
 
 /* The kernel's names: "bridge", "veth" …; "" for others. */
 extern const char *const nl_link_kind_names[NL_LINK_KIND__COUNT];
-/* The attribute of each kind that has nl_link.mode; size 0 = none. */
+/* For each kind, the attribute that holds nl_link.mode; size 0 = none. */
 extern const struct nl_field nl_link_modes[NL_LINK_KIND__COUNT];
 
-/* IFLA_IPTUN_…: linux/if_tunnel.h clashes with net/if.h. */
+/* Copies of IFLA_IPTUN_…, because linux/if_tunnel.h clashes with net/if.h. */
 enum {
 	NL_IPTUN_LOCAL = 2,
 	NL_IPTUN_REMOTE = 3,
@@ -52,15 +51,15 @@ struct nl_gso_sizes {
 struct nl_link {
 	uint32_t ifindex, master;
 	uint32_t peer;	     /* a veth's other end, as an index in its namespace */
-	bool peer_elsewhere; /* that is another namespace */
-	uint32_t peer_nsid;  /* its id */
+	bool peer_elsewhere; /* the other end is in another namespace */
+	uint32_t peer_nsid;  /* the id of that namespace */
 	uint32_t mtu_bytes, txqlen;
 	struct nl_gso_sizes gso;
 	uint16_t type;		    /* ARPHRD_… */
-	bool up, promisc, allmulti; /* IFF_…; a program such as tcpdump does not count */
+	bool up, promisc, allmulti; /* IFF_…; not set by a capture program such as tcpdump */
 	bool running;		    /* has carrier, and is not dormant */
-	bool is_virtual;  /* made by a request: it has a kind, also if `kind` is NL_LINK_OTHER */
-	bool operational; /* operstate is UP */
+	bool is_virtual;	    /* the kernel reports a kind, even if `kind` is NL_LINK_OTHER */
+	bool operational;	    /* operstate is UP */
 	uint8_t operstate;
 	enum nl_link_kind kind, master_kind;
 	uint32_t mode; /* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID; vrf: its table */
@@ -83,7 +82,7 @@ struct nl_addr {
 	struct cidr cidr;
 	bool global; /* not only valid on the link or the host */
 	bool permanent, temporary, deprecated, no_prefix_route;
-	bool tentative, duplicate; /* duplicate address detection is running; has failed */
+	bool tentative, duplicate; /* duplicate address detection is running, or has failed */
 };
 
 int nl_addr_decode(const struct nl_msg *m, struct nl_addr *ret);
@@ -101,19 +100,19 @@ struct nl_route {
 	bool cloned;	    /* a cached exception, or the answer to a lookup */
 	bool indirect;	    /* by a gateway of the other family, or by an encapsulation */
 	bool selective;	    /* it has a source prefix or a realm */
-	bool other_metrics; /* than the MTU */
+	bool other_metrics; /* it has metrics other than the MTU */
 };
 
 /* Decodes a route. Returns 1 also for families other than IPv4 and IPv6. */
 int nl_route_decode(const struct nl_msg *m, struct nl_route *ret);
-/* Takes the next hop off `hops`. Returns false at the end. */
+/* Decodes and removes the next hop from `hops`. Returns false at the end. */
 bool nl_route_hop(struct nl_bytes *hops, uint32_t *ret_oif, struct ip *ret_via);
 
 enum nl_neigh_what {
 	NL_NEIGH_PLAIN,
 	NL_NEIGH_FDB, /* of the link itself; `ip` is where a VXLAN link sends to */
 	NL_NEIGH_PROXY,
-	/* The kernel's own, as for multicast; or of the bridge that the link belongs to. */
+	/* An entry that the kernel generates, as for multicast, or one of the link's bridge. */
 	NL_NEIGH_OTHER,
 };
 
@@ -123,7 +122,7 @@ struct nl_neigh {
 	struct ip ip;
 	struct mac mac;
 	uint8_t protocol; /* who has made it; 0 = unspecified */
-	bool permanent;	  /* and it has no port, VNI, link or nexthop of its own */
+	bool permanent;	  /* NUD_PERMANENT, and without its own port, VNI, link or nexthop */
 	bool stale;	  /* the kernel has learned `mac`, but not confirmed it lately */
 };
 
@@ -136,7 +135,7 @@ struct nl_rule {
 	struct cidr from, to; /* length 0 = any */
 	char iif[LINK_NAME_SIZE];
 	uint32_t mark; /* 0 = none */
-	bool more;     /* it selects by more than addresses and iif, such as by that mark */
+	bool more;     /* it has selectors other than addresses and iif, such as `mark` */
 };
 
 int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret);

@@ -102,7 +102,8 @@ bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint
 
 /* ---- writing ---- */
 
-/* Newer kernels use the last port of the range, and older ones do not (udp_flow_src_port). */
+/* Writes the range of UDP source ports. Newer kernels use its last port, and older ones do not
+ * (udp_flow_src_port). */
 static void put_source_ports(struct nl_buf *b, struct link_ports ports)
 {
 	const struct ifla_vxlan_port_range range = {
@@ -131,7 +132,8 @@ static void put_vxlan(struct nl_buf *b, const struct link_vxlan *v, uint32_t low
 	nl_nest_end(b, data);
 }
 
-/* As flannel's, without discovery of the path's MTU: routers may cut its packets. */
+/* Writes the tunnel's attributes. Path MTU discovery is off, as in flannel, so routers may fragment
+ * the packets. */
 static void put_ipip(struct nl_buf *b, const struct link_ipip *ipip)
 {
 	const size_t data = nl_nest(b, IFLA_INFO_DATA);

@@ -17,10 +17,11 @@ struct nl_role {
 	struct link link; /* dev = DEV_NONE: only the caller knows the role */
 };
 
-/* As nl_link_decode(). The lower link of a VXLAN link is given as its role in `map`. */
+/* Decodes a link, and returns as nl_link_decode() does. The lower link of a VXLAN link is given as
+ * its role in `map`. */
 int nl_role_decode(const struct nl_msg *m, const struct devmap *map, struct nl_role *ret);
 
-/* Begins any message about a link. `set`: the flags IFF_… that it turns on. */
+/* Begins a message about a link. `set` has the IFF_… flags to turn on. */
 void nl_link_begin(struct nl_buf *b, uint16_t type, uint16_t flags, uint32_t ifindex, unsigned set,
 		   uint32_t seq);
 /* Requests a link by its index, or by its name if `ifindex` is 0. The answer is RTM_NEWLINK or
@@ -35,8 +36,8 @@ bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex,
 			     uint64_t ret_packets[2]);
 
 /* Creates a link that is down and has no alias; nl_link_set() must follow. The kernel ignores an
- * alias here. And a link that cannot go up, because its port is in use, must exist all the same. A
- * bridge gets no MTU: it then follows the MTU of its ports (net/bridge/br_device.c,
+ * alias at creation. The link starts down so that it is created even if its port is in use. A
+ * bridge gets no MTU, so that it follows the MTU of its ports (net/bridge/br_device.c,
  * br_change_mtu()). */
 int nl_link_create(struct nl_buf *b, const struct link *l, const struct devmap *map, uint32_t seq);
 /* Changes a link from `old` to `l`: name, MTU, MAC, alias, up, learning. It writes only values that

@@ -8,8 +8,8 @@
 #define METRIC_MARKER 1000000 /* plus the index */
 #define LOOPBACK      1	      /* LOOPBACK_IFINDEX of Linux */
 
-/* A pod can take the carrier from its link. Linux then goes on using a route of the type local in
- * IPv6, and one of the scope host in IPv4. */
+/* The type of the route on the link. The route must stay in use if the pod makes the link lose its
+ * carrier. Linux allows that for the type local in IPv6, and for the scope host in IPv4. */
 #define TYPE_LINK(v6) ((v6) ? RTN_LOCAL : RTN_ANYCAST)
 
 static struct rtmsg head_of(bool v6)

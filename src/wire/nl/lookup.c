@@ -13,7 +13,7 @@ bool nl_lookup_ask(struct nl_buf *b, const struct nl_lookup_packet *p, uint32_t 
 		.rtm_family = v6 ? AF_INET6 : AF_INET,
 		.rtm_dst_len = bits,
 		.rtm_src_len = ip_is_set(&p->from) ? bits : 0,
-		/* IPv6 names the table always, and refuses the flag. */
+		/* IPv6 always reports the table, and refuses RTM_F_LOOKUP_TABLE. */
 		.rtm_flags = (v6 ? 0 : RTM_F_LOOKUP_TABLE) | (p->match ? RTM_F_FIB_MATCH : 0),
 	};
 

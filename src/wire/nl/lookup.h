@@ -9,14 +9,14 @@ struct nl_lookup_packet {
 	struct ip to, from; /* from unset = the kernel chooses it */
 	uint32_t iif;	    /* the link where it comes in; 0 = this node sends it */
 	uint32_t oif;	    /* the link to leave by; 0 = any */
-	/* Ask for the route as it is in the table, not for what follows from it (Linux 4.13; older
-	 * kernels ignore it). */
+	/* Request the matching table entry instead of the resolved route (Linux 4.13; older kernels
+	 * ignore this). */
 	bool match;
 	uint32_t mark;
 };
 
-/* False: the message does not fit. The answer is one RTM_NEWROUTE, or an error that says why the
- * kernel would not send the packet. */
+/* Encodes a route lookup. Returns false if it does not fit. The answer is one RTM_NEWROUTE, or an
+ * error that explains why the kernel would not send the packet. */
 bool nl_lookup_ask(struct nl_buf *b, const struct nl_lookup_packet *p, uint32_t seq);
 
 enum nl_lookup_neigh_verb {

@@ -57,7 +57,8 @@ bool nl_nflog_packet(struct nl_bytes packet, struct netpol_packet *ret)
 	return true;
 }
 
-/* A kernel without br_netfilter has the port where others have the bridge. */
+/* Returns the ifindex of the bridge port. A kernel without br_netfilter reports the port in the
+ * `logical` attribute, where other kernels report the bridge. */
 static uint32_t port_of(struct nl_bytes attrs, uint16_t physical, uint16_t logical)
 {
 	struct nl_attr link;
@@ -80,7 +81,8 @@ static bool is_untagged_ip(struct nl_bytes attrs)
 	return type == ETH_P_IP || type == ETH_P_IPV6;
 }
 
-/* Only the source check of ptp pods logs at this hook, which follows the EtherType. */
+/* Returns whether the packet was logged at prerouting, which only the source check of ptp pods
+ * does. In the packet header attribute, the hook follows the EtherType. */
 static bool is_at_prerouting(struct nl_bytes attrs)
 {
 	struct nl_attr a;

@@ -11,7 +11,8 @@
 
 /* ---- writing ---- */
 
-/* Room for n bytes, padded to 4 with zeroes. NULL: the message does not fit. */
+/* Reserves n bytes, and pads them with zeroes to a multiple of 4. Returns NULL if they do not
+ * fit. */
 static uint8_t *reserve(struct nl_buf *b, size_t n)
 {
 	size_t padded = ALIGN4(n);
@@ -345,7 +346,7 @@ bool nl_ack_decode(const struct nl_msg *m, struct nl_ack *ret)
 	ack.code = code > 0 ? 0 : code; /* in NLMSG_DONE the number may be a length */
 	advance(&rest, sizeof(code));
 	if (m->type == NLMSG_ERROR) {
-		/* The request follows; of a capped one (NETLINK_CAP_ACK), only its header. */
+		/* The request is echoed here. With NETLINK_CAP_ACK, only its header is. */
 		if (rest.n < sizeof(echoed))
 			return false;
 		memcpy(&echoed, rest.p, sizeof(echoed));

@@ -30,27 +30,29 @@ struct nl_buf {
 };
 
 #define NL_BUF(array) ((struct nl_buf){.bytes = (array), .size_bytes = sizeof(array)})
-/* Room for any one request, until the end of the block. The largest ones repeat a route. */
+/* A buffer for any single request, valid until the end of the enclosing block. The largest requests
+ * contain a copy of a route from a dump. */
 #define NL_REQUEST    NL_BUF((uint8_t[4096]){0})
 
 /* Begins a message: netlink header, then the family's header (n bytes). The caller gives all flags,
  * also NLM_F_REQUEST. */
 void nl_begin(struct nl_buf *b, uint16_t type, uint16_t flags, uint32_t seq, const void *header,
 	      size_t n);
-/* Ends the message. False: it did not fit, and the buffer is as it was before nl_begin(). */
+/* Ends the message. Returns false if it did not fit; the buffer is then as it was before
+ * nl_begin(). */
 bool nl_end(struct nl_buf *b);
 
 void nl_put(struct nl_buf *b, uint16_t type, const void *value, size_t n);
 void nl_put_u8(struct nl_buf *b, uint16_t type, uint8_t v);
 void nl_put_u16(struct nl_buf *b, uint16_t type, uint16_t v);
 void nl_put_u32(struct nl_buf *b, uint16_t type, uint32_t v);
-/* Host order becomes network order. */
+/* These three convert `v` from host to network byte order. */
 void nl_put_be16(struct nl_buf *b, uint16_t type, uint16_t v);
 void nl_put_be32(struct nl_buf *b, uint16_t type, uint32_t v);
 void nl_put_be64(struct nl_buf *b, uint16_t type, uint64_t v);
-/* With its terminator. */
+/* Writes a string, including its terminator. */
 void nl_put_str(struct nl_buf *b, uint16_t type, const char *s);
-/* 4 or 16 bytes. */
+/* Writes an address as 4 or 16 bytes. */
 void nl_put_ip(struct nl_buf *b, uint16_t type, const struct ip *ip);
 /* Begins a nested attribute (NLA_F_NESTED). Give the returned value to nl_nest_end(). */
 size_t nl_nest(struct nl_buf *b, uint16_t type);
@@ -76,14 +78,15 @@ struct nl_attr {
 	struct nl_bytes value;
 };
 
-/* Takes the next message or attribute off `rest`. False at the end; if rest->n is not 0 then, the
- * rest is invalid: it is cut, or has a wrong length. */
+/* These two remove the next message or attribute from `rest`. They return false at the end. If
+ * rest->n is not 0 then, the remaining bytes are truncated or have a wrong length. */
 bool nl_msg_next(struct nl_bytes *rest, struct nl_msg *ret);
 bool nl_attr_next(struct nl_bytes *rest, struct nl_attr *ret);
-/* Copies the family header (n bytes); *ret_attrs is what follows it and its padding. False: the
- * body is shorter. */
+/* Copies the family header (n bytes); *ret_attrs is what follows it and its padding. Returns false
+ * if the body is too short. */
 bool nl_header(const struct nl_msg *m, void *ret_header, size_t n, struct nl_bytes *ret_attrs);
-/* The first attribute of a type. False: there is none, and *ret is unchanged. */
+/* Finds the first attribute of a type. Returns false, and leaves *ret unchanged, if there is
+ * none. */
 bool nl_attr_find(struct nl_bytes attrs, uint16_t type, struct nl_attr *ret);
 
 uint8_t nl_get_u8(const struct nl_attr *a);
@@ -92,7 +95,8 @@ uint16_t nl_get_be16(const struct nl_attr *a); /* in host order */
 uint32_t nl_get_be32(const struct nl_attr *a);
 uint64_t nl_get_be64(const struct nl_attr *a);
 struct ip nl_get_ip(const struct nl_attr *a); /* 4 or 16 bytes; unset for any other size */
-/* The text up to its terminator or the end. False, and dst is "": it does not fit. */
+/* Copies a string, which need not be terminated. If it does not fit, sets dst to "" and returns
+ * false. */
 bool nl_get_str(const struct nl_attr *a, char *dst, size_t size_bytes);
 
 /* ---- tables ---- */
@@ -128,9 +132,9 @@ struct nl_field {
 		.size = sizeof(((struct struct_ *)0)->member_), \
 	}
 
-/* Reads the attributes that are in the table into the struct `ret`; rows of one type must stand
- * together. Members without an attribute keep their value. An attribute of the wrong size is
- * ignored. False: invalid attributes. */
+/* Reads the attributes that the table lists into the struct `ret`. Rows of the same type must be
+ * adjacent. Members without an attribute keep their value, and an attribute of the wrong size is
+ * ignored. Returns false if the attributes are malformed. */
 bool nl_read(const struct nl_field *fields, size_t n, struct nl_bytes attrs, void *ret);
 
 /* ---- acknowledgements ---- */
@@ -146,7 +150,7 @@ struct nl_ack {
 	char text[NL_ACK_TEXT_SIZE]; /* the kernel's explanation (extended ack), escaped; or "" */
 };
 
-/* False: `m` has another type, or is too short. */
+/* Returns false if `m` has another type, or is too short. */
 bool nl_ack_decode(const struct nl_msg *m, struct nl_ack *ret);
 
 #endif

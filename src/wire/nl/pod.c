@@ -56,7 +56,7 @@ bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_chang
 	put_mtu(b, c->mtu_bytes);
 	if (c->master)
 		nl_put_u32(b, IFLA_MASTER, c->master);
-	/* Without its terminator: an empty alias is then no alias. */
+	/* Omit the terminator, so that "" removes the alias. */
 	if (c->alias)
 		nl_put(b, IFLA_IFALIAS, c->alias, strlen(c->alias));
 	return nl_end(b);
@@ -149,8 +149,8 @@ bool nl_pod_add_link(struct nl_buf *b, const struct nl_pod_new *l, uint32_t seq)
 	return nl_end(b);
 }
 
-/* Otherwise Linux >= 5.15 allocates a queue for each CPU, then reduces them to one, and waits until
- * all CPUs have seen that (veth_init_queues()). */
+/* Requests one queue in each direction. Otherwise Linux >= 5.15 allocates a queue for each CPU,
+ * then reduces them to one, and waits until all CPUs have seen that (veth_init_queues()). */
 static void put_one_queue(struct nl_buf *b)
 {
 	nl_put_u32(b, IFLA_NUM_TX_QUEUES, 1);

@@ -12,7 +12,7 @@
 #include "model/cni.h"
 #include "wire/nl/link.h"
 
-/* The state of RFC 2863, with the names of the reference plugins: "up", "lower-layer-down" … */
+/* Returns the reference plugins' name for an RFC 2863 state: "up", "lower-layer-down" … */
 const char *nl_pod_operstate_name(uint8_t operstate);
 
 bool nl_pod_del(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
@@ -28,25 +28,25 @@ struct nl_pod_change {
 };
 
 bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_change *c, uint32_t seq);
-/* Sets the sizes that are given. */
+/* Sets the link's GSO size limits. A size of 0 is left unchanged. */
 bool nl_pod_set_gso(struct nl_buf *b, uint32_t ifindex, struct nl_gso_sizes sizes, uint32_t seq);
 /* Sets a link up or down. */
 bool nl_pod_set_up(struct nl_buf *b, uint32_t ifindex, bool up, uint32_t seq);
 
 /* Creates a bridge. mtu_bytes 0 = the kernel's default. A bridge with its own MAC keeps it when
- * ports come and go. `filter_vlans`: it separates VLANs. */
+ * ports come and go. `filter_vlans` turns on VLAN filtering. */
 bool nl_pod_add_bridge(struct nl_buf *b, const char *name, uint32_t mtu_bytes,
 		       const struct mac *mac, bool filter_vlans, uint32_t seq);
 /* Sets a bridge up; sets it promiscuous if `promisc`, and its MAC if `mac` is set. */
 bool nl_pod_set_bridge(struct nl_buf *b, uint32_t ifindex, bool promisc, const struct mac *mac,
 		       uint32_t seq);
 
-/* A link without another end. */
+/* A new link that is not a veth pair. */
 struct nl_pod_new {
 	enum nl_link_kind kind;
 	const char *name;
-	uint32_t lower; /* the link on which it lies, in the namespace of the request; 0 = none */
-	uint32_t mode;	/* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID */
+	uint32_t lower;	    /* the parent link, in the namespace of the request; 0 = none */
+	uint32_t mode;	    /* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID */
 	uint32_t queue_len; /* macvlan: for broadcasts; 0 = the kernel's default */
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	struct mac mac;	    /* unset = the kernel's choice */
@@ -69,8 +69,8 @@ struct nl_pod_veth {
  * cannot create it up. Since Linux 6.2 the answer has an RTM_NEWLINK with the host's end before the
  * acknowledgement. */
 bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq);
-/* Sets the alias of the host's end, and the two flags of its bridge port. A new port has neither
- * flag: a false one is not written. */
+/* Sets the alias of the host's end, and the two flags of its bridge port. If both flags are false
+ * they are not sent, because that is the default of a new port. */
 bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool hairpin,
 		     bool isolated, uint32_t seq);
 
@@ -86,7 +86,7 @@ bool nl_pod_del_addr(struct nl_buf *b, uint32_t ifindex, const struct cidr *c, u
 /* Adds a route by the gateway r->gw, or directly on the link if r->gw is unset. The answer is
  * -EEXIST if there is already such a route. */
 bool nl_pod_add_route(struct nl_buf *b, uint32_t ifindex, const struct cni_route *r, uint32_t seq);
-/* `r` is as the kernel has listed it. */
+/* Sets the MTU of a route. `r` must come from a dump. */
 bool nl_pod_set_route_mtu(struct nl_buf *b, const struct nl_route *r, uint32_t mtu_bytes,
 			  uint32_t seq);
 

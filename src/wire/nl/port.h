@@ -25,17 +25,19 @@ bool nl_port_dump_addrs(struct nl_buf *b, const struct nl_port *p, bool v6, uint
 /* Makes a link a port of the bridge, and sets it up: programs that take a link out of a bridge
  * often also set it down. */
 bool nl_port_attach(struct nl_buf *b, uint32_t ifindex, uint32_t bridge, uint32_t seq);
-/* Changes a port. */
+/* Sets a port's hairpin and isolated flags. */
 bool nl_port_set(struct nl_buf *b, uint32_t ifindex, bool hairpin, bool isolated, uint32_t seq);
-/* Writes the attributes of such a change into the open message. */
+/* Writes the hairpin and isolated flags into the open message. */
 void nl_port_put(struct nl_buf *b, bool hairpin, bool isolated);
 
-/* Puts a port into VLANs, or takes it out. To take it out of those where it is not is no error. */
+/* These two add a port to VLANs, or remove it. Removing it from a VLAN that it is not in
+ * succeeds. */
 bool nl_port_add_vlans(struct nl_buf *b, uint32_t ifindex, const struct port_vlans *v,
 		       uint32_t seq);
 bool nl_port_del_vlans(struct nl_buf *b, uint32_t ifindex, const struct port_vlans *v,
 		       uint32_t seq);
-/* The bridge then passes nothing from other ports to this one. */
+/* Turns off learning and flooding, so that the bridge forwards nothing from other ports to this
+ * one. */
 bool nl_port_mute(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 
 #endif

@@ -7,7 +7,7 @@
 #include "wire/nl/decode.h"
 
 bool nl_proxy_dump(struct nl_buf *b, uint32_t seq);
-/* Adds an IPv6 entry with the plugin's mark, or deletes one. */
+/* Adds an IPv6 entry with the protocol ROUTE_PROTO_LODEN, or deletes an entry. */
 bool nl_proxy_put(struct nl_buf *b, uint32_t ifindex, const struct ip *ip, bool add, uint32_t seq);
 
 #endif

@@ -6,8 +6,8 @@
 
 #define MTU_LOCK (1u << RTAX_MTU)
 
-/* Has it an attribute that Loden never sets? Of the metrics Loden sets only the MTU, and locks it:
- * IPv6 ignores it for the packets of pods otherwise (ip6_dst_mtu_maybe_forward). */
+/* Returns whether the route has an attribute that Loden never sets. Loden's only metric is a locked
+ * MTU. Without the lock, IPv6 ignores it for forwarded pod packets (ip6_dst_mtu_maybe_forward). */
 static bool is_special(const struct nl_route *r)
 {
 	return r->indirect || r->selective || ip_is_set(&r->src) || r->other_metrics ||
@@ -28,8 +28,8 @@ static enum route_type route_type(const struct nl_route *r)
 #define SUBNET_LEN_MAX	30
 #define SUBNET_LEN6_MAX 126
 
-/* Can a foreign route be in the place of a peer's route? Most cannot: a host may have a route for
- * each pod, or the routes of a routing daemon. */
+/* Returns whether a foreign route to `dst` could occupy the slot of a peer's route. This filters
+ * out most routes of a host that has one for each pod, or that runs a routing daemon. */
 static bool may_be_in_our_slot(const struct nl_ours *ours, const struct cidr *dst)
 {
 	if (dst->len > (ip_is_v4(&dst->ip) ? SUBNET_LEN_MAX : SUBNET_LEN6_MAX))

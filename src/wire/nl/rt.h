@@ -38,7 +38,7 @@ enum {
 };
 
 /* Decodes RTM_NEW* and RTM_DEL* messages. 0, NL_NOT_OURS or -EBADMSG. `ret` is valid only for 0. Do
- * not copy it: it points into itself. */
+ * not copy *ret, because it contains a pointer into itself. */
 int nl_rt_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
 
 /* Requests a dump of `kind`. The kernel filters neighbours and FDB entries by `ifindex`, and routes

@@ -10,7 +10,7 @@ static uint8_t family_of(const struct ip *ip)
 	return ip_is_v4(ip) ? AF_INET : AF_INET6;
 }
 
-/* The header has room for one byte. A larger number is in an attribute. */
+/* Returns the table number for the header's one-byte field. A larger number needs an attribute. */
 static uint8_t short_table(uint32_t table)
 {
 	return table < 256 ? (uint8_t)table : RT_TABLE_UNSPEC;
@@ -51,7 +51,8 @@ bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq)
 
 /* ---- routes ---- */
 
-/* The kernel refuses flags that only describe a state, such as RTNH_F_LINKDOWN. */
+/* Sends a route from a dump back, for `table`. All flags but onlink are cleared, because the kernel
+ * refuses flags that only describe a state, such as RTNH_F_LINKDOWN. */
 static bool put_route(struct nl_buf *b, uint16_t type, uint16_t flags, const struct nl_route *r,
 		      uint32_t table, uint32_t seq)
 {

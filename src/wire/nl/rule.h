@@ -3,17 +3,16 @@
 #define WIRE_NL_RULE_H
 /* rtnetlink messages of policy routing: rules, and routes that move to another table.
  *
- * A route is sent back as it came in a dump, so it keeps attributes that nobody here knows. That is
- * also how `ip route save` and `ip route restore` work. Functions that write append one message;
- * false: it does not fit.
- */
+ * A route is sent back as it came in a dump, so it keeps attributes that this code does not decode.
+ * That is also how `ip route save` and `ip route restore` work. Functions that write append one
+ * message; false: it does not fit. */
 
 #include "wire/nl/decode.h"
 
 bool nl_rule_dump(struct nl_buf *b, bool v6, uint32_t seq);
-/* Packets from `src` look for their route in `table`. */
+/* Adds a rule that routes packets from `src` by `table`. */
 bool nl_rule_add(struct nl_buf *b, const struct ip *src, uint32_t table, uint32_t seq);
-/* `m` is the rule as it came in a dump. */
+/* Deletes a rule. `m` is its message from a dump. */
 bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq);
 
 /* Adds the route to `table`, in place of one to the same destination. */

@@ -89,7 +89,7 @@ bool nl_shaper_add(struct nl_buf *b, uint32_t ifindex, const struct shaper *s, u
 		.tcm_handle = HANDLE_SHAPER,
 		.tcm_parent = TC_H_ROOT,
 	};
-	/* Without a link layer, the kernel wants a table for the rate. */
+	/* Set `linklayer`, because the kernel otherwise requires a rate table. */
 	const struct tc_tbf_qopt opt = {
 		.rate = {.rate = (uint32_t)MIN(s->rate_bytes, (uint64_t)UINT32_MAX),
 			 .linklayer = TC_LINKLAYER_ETHERNET},
@@ -102,7 +102,8 @@ bool nl_shaper_add(struct nl_buf *b, uint32_t ifindex, const struct shaper *s, u
 	options = nl_nest(b, TCA_OPTIONS);
 	nl_put(b, TCA_TBF_PARMS, &opt, sizeof(opt));
 	nl_put(b, TCA_TBF_RATE64, &s->rate_bytes, sizeof(s->rate_bytes));
-	/* In bytes. tc_tbf_qopt.buffer is a time, and overflows if the burst is large. */
+	/* Give the burst in bytes. tc_tbf_qopt.buffer is a time, which overflows for a large
+	 * burst. */
 	nl_put_u32(b, TCA_TBF_BURST, s->burst_bytes);
 	nl_nest_end(b, options);
 	return nl_end(b);
@@ -113,7 +114,7 @@ static bool del(struct nl_buf *b, uint32_t ifindex, uint32_t parent, const char 
 	const struct tcmsg head = {.tcm_ifindex = (int)ifindex, .tcm_parent = parent};
 
 	begin(b, RTM_DELQDISC, 0, &head, seq);
-	nl_put_str(b, TCA_KIND, kind); /* another kind is not ours, and stays */
+	nl_put_str(b, TCA_KIND, kind); /* so that a qdisc of another kind is not deleted */
 	return nl_end(b);
 }
 
@@ -250,7 +251,7 @@ int nl_shaper_decode(const struct nl_msg *m, struct nl_shaper *ret)
 		.shaper = {.rate_bytes = opt.rate.rate, .queue_bytes = opt.limit},
 		.burst_ticks = opt.buffer,
 	};
-	/* Only with a rate that needs it. */
+	/* The kernel sends this attribute only if the rate exceeds 32 bits. */
 	if (nl_attr_find(raw.options, TCA_TBF_RATE64, &a) && a.value.n == sizeof(uint64_t))
 		memcpy(&ret->shaper.rate_bytes, a.value.p, sizeof(uint64_t));
 	return 0;

@@ -3,9 +3,9 @@
 #define WIRE_NL_SHAPER_H
 /* rtnetlink messages that limit the rate of a link: qdiscs, a filter, and links of type ifb.
  *
- * A qdisc shapes what its link sends. What a link receives is redirected to an ifb, which sends it,
- * and then goes its usual way. Functions that write append one message; false: it does not fit.
- */
+ * A qdisc shapes only egress traffic. So ingress traffic is redirected to an ifb and shaped there,
+ * and then continues on its normal path. Functions that write append one message; false: it does
+ * not fit. */
 
 #include "model/shaper.h"
 #include "wire/nl/nl.h"
@@ -18,15 +18,16 @@ bool nl_shaper_del_ifb(struct nl_buf *b, const char *name, uint32_t seq);
 /* Requests all links of type ifb. Old kernels answer with all links. */
 bool nl_shaper_dump_ifbs(struct nl_buf *b, uint32_t seq);
 
-/* The link sends through this shaper. */
+/* Adds the shaper as the link's root qdisc (tbf). */
 bool nl_shaper_add(struct nl_buf *b, uint32_t ifindex, const struct shaper *s, uint32_t seq);
 bool nl_shaper_del(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
-/* The place for filters of received packets. */
+/* Adds the ingress qdisc, which holds the filters for received packets. */
 bool nl_shaper_add_ingress(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 bool nl_shaper_del_ingress(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 /* Redirects all that the link receives to the ifb `to`. Needs nl_shaper_add_ingress(). */
 bool nl_shaper_redirect(struct nl_buf *b, uint32_t ifindex, uint32_t to, uint32_t seq);
-/* Likewise, but only packets from this port (0 = any), and the link `to` seems to receive them. */
+/* Redirects received packets with this source port (0 = any) to the ingress of the link `to`. Needs
+ * nl_shaper_add_ingress(). */
 bool nl_shaper_hand_over(struct nl_buf *b, uint32_t ifindex, uint32_t to, bool v6, uint16_t port,
 			 uint32_t seq);
 

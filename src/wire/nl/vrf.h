@@ -15,7 +15,7 @@ bool nl_vrf_add(struct nl_buf *b, const char *name, uint32_t table, uint32_t seq
  * IPv6 addresses and all routes with a gateway. */
 bool nl_vrf_move(struct nl_buf *b, uint32_t ifindex, uint32_t vrf, uint32_t seq);
 
-/* Adds an address again: `m` as it came in a dump. -EEXIST: it is there. */
+/* Restores an address from its message `m` in a dump. The answer is -EEXIST if it still exists. */
 bool nl_vrf_restore_addr(struct nl_buf *b, const struct nl_msg *m, uint32_t seq);
 
 #endif

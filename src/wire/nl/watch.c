@@ -81,8 +81,8 @@ static void route_news(const struct nl_msg *m, const struct nl_watch *w, struct 
 	}
 	if (nl_rt_decode(m, &w->ours, &o) == 0)
 		news->kinds = OBJECT_BIT(OBJECT_ROUTE);
-	/* The nodes themselves may have addresses of Network. So only the mark says whose route it
-	 * is. */
+	/* Node addresses may lie inside the pod network, so only the protocol number shows whether
+	 * a route is ours. */
 	news->uplink = head.rtm_dst_len == 0
 			       ? !news->kinds
 			       : w->host_routes && head.rtm_protocol != ROUTE_PROTO_LODEN;

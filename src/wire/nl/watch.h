@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_WATCH_H
 #define WIRE_NL_WATCH_H
-/* rtnetlink notifications: which kinds of objects must be read again?
+/* Maps rtnetlink notifications to the kinds of objects that must be read again.
  *
- * A notification only says where something changed. It is not enough to know the new state: a link
+ * A notification only shows where something changed. It does not give the whole new state: a link
  * that goes down and up loses all its routes, and the kernel announces none of them. So:
  *
  *	notification about				read again
@@ -39,10 +39,10 @@ struct nl_news {
 	unsigned kinds; /* to read again: OBJECT_BIT()s */
 	bool uplink;	/* the choice of the uplink may change */
 	bool host;	/* another link of the host got or lost an address */
-	uint32_t port;	/* netlink port of the program that made it; 0 = kernel or unknown */
+	uint32_t port;	/* netlink port of the program behind the change; 0 = kernel or unknown */
 };
 
-/* False: the message does not concern us, or is invalid. */
+/* Classifies a notification. Returns false if it is irrelevant or invalid. */
 bool nl_watch_decode(const struct nl_msg *m, const struct nl_watch *w, struct nl_news *ret);
 
 #endif

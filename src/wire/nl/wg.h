@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_WG_H
 #define WIRE_NL_WG_H
-/* WireGuard's messages of generic netlink (linux/wireguard.h). They contain secrets; the objects
- * that they become do not. */
+/* WireGuard's messages of generic netlink (linux/wireguard.h). The messages contain secrets, but
+ * the decoded peers do not. */
 
 #include "model/plan.h"
 #include "wire/nl/nl.h"
 
-/* The kernel chooses the type of these messages when the module is loaded. */
+/* Requests WireGuard's generic netlink family id, which is the type of its messages. The kernel
+ * assigns it when the module is loaded. */
 bool nl_wg_type_get(struct nl_buf *b, uint32_t seq);
-/* 0 = the answer has none. */
+/* Returns the family id from the answer, or 0 if it is missing. */
 uint16_t nl_wg_type_decode(const struct nl_msg *m);
 
 /* Where a request goes. */
@@ -40,14 +41,15 @@ struct nl_wg_reader {
 
 /* 0 or -EBADMSG. */
 int nl_wg_read(struct nl_wg_reader *r, const struct nl_msg *m);
-/* Passes the last peer on. */
+/* Calls `fn` for the last peer. Use it at the end of the dump. */
 void nl_wg_read_end(struct nl_wg_reader *r);
 
-/* `private_key` NULL = it stays. */
+/* Sets the link's listen port, and its private key unless that is NULL. */
 bool nl_wg_set_link(struct nl_buf *b, const struct nl_wg_to *to, const struct wg_key *private_key,
 		    uint16_t port);
-/* One message with the first ops of a plan, which are about peers of one link. Returns how many.
- * The kernel stops at the first peer that it refuses, and does not say which. */
+/* Encodes the plan's first ops as one message, as long as they are for peers of the same link.
+ * Returns how many it has encoded. The kernel stops at the first peer that it refuses, and does not
+ * report which one. */
 size_t nl_wg_set_peers(struct nl_buf *b, const struct nl_wg_to *to, const struct plan *plan,
 		       const struct wg_key *psk);
 
