@@ -7,8 +7,8 @@
 #include <linux/netlink.h>
 #include <string.h>
 
-/* The type of a comment in user data, which is type, length and value. libnftnl has the same number
- * for rules, tables, chains and elements. */
+/* The type number of a comment in user data, which consists of type-length-value records. libnftnl
+ * has the same number for rules, tables, chains and elements. */
 #define UDATA_COMMENT 0
 
 uint8_t nft_batch_proto(enum fw_family family)

@@ -15,7 +15,7 @@
 /* The attribute with the name of the table, in each message that has one. */
 #define NFT_BATCH_TABLE 1
 
-/* The kernel's numbers. */
+/* These two return the kernel's number for a family or a hook. */
 uint8_t nft_batch_proto(enum fw_family family);
 uint32_t nft_batch_hook(enum fw_hook hook);
 /* Begins a message of nf_tables outside of a batch. */
@@ -35,12 +35,12 @@ struct nft_batch {
 	bool fits;
 };
 
-/* `generation` for which the batch is made; 0 = any. */
+/* Begins a batch that is valid only for this ruleset generation; 0 = any. */
 struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t generation);
 /* Begins a request about a table. The caller writes its attributes, and ends it with nl_end(). */
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
 			const struct nft_table *table);
-/* False: the batch does not fit into the buffer. */
+/* Ends the batch. Returns false if it does not fit into the buffer. */
 bool nft_batch_end(struct nft_batch *t);
 
 /* Writes bytes as the NFTA_DATA_VALUE in an attribute. */

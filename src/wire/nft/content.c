@@ -12,8 +12,8 @@
 
 #include "wire/nft/batch.h"
 
-/* An expression that loads or sets a field, and its attributes: the register for each, and up to
- * three that say which field. */
+/* An expression that loads or sets a field. It has the attribute types of the destination and
+ * source registers, and of up to three attributes that select the field. */
 struct loader {
 	const char *name;
 	uint16_t reg, from_reg, which[3];
@@ -92,8 +92,8 @@ static size_t bytes_of(enum nft_field field)
 	return nft_type_bytes(nft_field_type(field));
 }
 
-/* The register that begins so many bytes after the first, by the number that the kernel gives it:
- * every fourth has the number of an old register of 16 bytes. */
+/* Returns the number of the register at this byte offset, as the kernel reports it. Every fourth
+ * 32-bit register has the number of an old 16-byte register. */
 static uint32_t reg_at(size_t bytes)
 {
 	const uint32_t n = (uint32_t)(bytes + 3) / 4;
@@ -101,7 +101,7 @@ static uint32_t reg_at(size_t bytes)
 	return n % 4 ? NFT_REG32_00 + n : NFT_REG_1 + n / 4;
 }
 
-/* The register for the next field after the first n of a key. */
+/* Returns the register for the next field after the first n of a key. */
 static uint32_t reg_after(const enum nft_field *key, size_t n)
 {
 	size_t bytes = 0;
@@ -111,7 +111,7 @@ static uint32_t reg_after(const enum nft_field *key, size_t n)
 	return reg_at(bytes);
 }
 
-/* The data of a map for DNAT is an address and a port. */
+/* Returns the register of the port in a DNAT map's data, which is an address and a port. */
 static uint32_t reg_of_port(enum fw_family family)
 {
 	return reg_at(family == FW_IP6 ? 16 : 4);
@@ -348,7 +348,7 @@ void nft_content_put(struct nl_buf *b, enum fw_family family, const struct nft_r
 #define LIMIT_MATCHES 32
 #define ABSENT	      UINT32_MAX
 
-/* Each function that reads an expression returns whether we write it so. */
+/* Each function that reads an expression returns whether it has a form that Loden writes. */
 struct reader {
 	enum fw_family family;
 	struct arena *arena;
@@ -358,7 +358,7 @@ struct reader {
 	struct nft_match done[LIMIT_MATCHES];
 	struct nft_match open; /* its fields are loaded, but not yet tested */
 	size_t n_loaded;
-	size_t bytes;		   /* of the last field that are loaded */
+	size_t bytes;		   /* how many bytes of the last field are loaded */
 	struct nl_bytes immediate; /* what the expression before has loaded; n 0 = nothing */
 	bool link_loaded;	   /* a property of a link, but not its name */
 };
@@ -370,7 +370,7 @@ static uint32_t number(struct nl_bytes attrs, uint16_t type)
 	return nl_attr_find(attrs, type, &a) ? nl_get_be32(&a) : ABSENT;
 }
 
-/* Flags that are absent are 0. */
+/* Returns a flags attribute, or 0 if it is absent. */
 static uint32_t flags(struct nl_bytes attrs, uint16_t type)
 {
 	return number(attrs, type) == ABSENT ? 0 : number(attrs, type);
@@ -392,7 +392,7 @@ static const char *text(struct reader *r, struct nl_bytes attrs, uint16_t type)
 	return s[0] ? arena_strdup(r->arena, s) : NULL;
 }
 
-/* A value for the last field that is loaded. A name may end after its terminator. */
+/* Reads a value for the last loaded field. A name may be shorter if it has its terminator. */
 static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
 {
 	const struct nl_bytes v = inner(inner(r->attrs, type), NFTA_DATA_VALUE);
@@ -406,7 +406,7 @@ static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
 	return true;
 }
 
-/* How many bytes of the field the expression loads; 0 = it loads another one. */
+/* Returns how many bytes of `field` the expression loads; 0 = it loads another field. */
 static size_t loads(const struct reader *r, enum nft_field field)
 {
 	const struct field *f = &fields[field];
@@ -603,7 +603,7 @@ static bool read_masq(struct reader *r)
 	       number(r->attrs, NFTA_MASQ_REG_PROTO_MIN) == ABSENT;
 }
 
-/* The kernel adds two flags itself, and the ends of both ranges. */
+/* Reads a DNAT. Ignores the two flags and the two range ends that the kernel adds itself. */
 static bool read_nat(struct reader *r)
 {
 	const uint32_t own = NF_NAT_RANGE_MAP_IPS | NF_NAT_RANGE_PROTO_SPECIFIED;
@@ -615,7 +615,7 @@ static bool read_nat(struct reader *r)
 	       !(flags(r->attrs, NFTA_NAT_FLAGS) & ~own);
 }
 
-/* Others log and then drop, in one rule. */
+/* Accepts a log only as the last expression, because other programs log and drop in one rule. */
 static bool read_log(struct reader *r)
 {
 	const struct nl_bytes group = inner(r->attrs, NFTA_LOG_GROUP);
@@ -627,7 +627,7 @@ static bool read_log(struct reader *r)
 	return ours;
 }
 
-/* NFT_FIELD_NONE: the expression sets none. */
+/* Returns the field that the expression sets, or NFT_FIELD_NONE. */
 static enum nft_field field_that_is_set(const struct reader *r, const char *name)
 {
 	for (enum nft_field field = NFT_FIELD_NONE + 1; field < NFT_FIELD__COUNT; field++) {
@@ -649,7 +649,8 @@ static bool is_snat(const struct reader *r, const char *name)
 		       NF_NAT_RANGE_PROTO_RANDOM_FULLY;
 }
 
-/* The value comes from the expression before: a constant, a map, or the field itself. */
+/* Reads an expression that sets a field or does SNAT. The new value comes from the previous
+ * expression: a constant, a map lookup, or the masked field itself. */
 static bool read_set(struct reader *r, const char *name)
 {
 	const bool snat = is_snat(r, name);
@@ -717,7 +718,8 @@ static bool loads_link(const struct reader *r)
 	       number(r->attrs, NFTA_META_DREG) == NFT_REG_1;
 }
 
-/* Older iptables take the protocol from the IP header (RFC 791, 8200), and a port from xtables. */
+/* Reads a UDP match of older iptables versions. They load the protocol from the IP header (RFC 791,
+ * 8200), and match the port with an xtables extension. */
 static bool read_udp(struct reader *r, const char *name)
 {
 	const struct nl_bytes info = inner(r->attrs, NFTA_MATCH_INFO);
@@ -741,7 +743,8 @@ static bool read_udp(struct reader *r, const char *name)
 	       udp.dpts[0] == udp.dpts[1] && end_match(r, NFT_TEST_EQUAL, false);
 }
 
-/* What is not known counts as a condition, because many expressions end the rule if they fail. */
+/* Reads an expression that Loden does not write. An unknown one counts as a condition, because many
+ * expressions end the rule if they fail. */
 static void read_other(struct reader *r, const char *name)
 {
 	const bool link = r->link_loaded ? is_one_of(name, "bitwise\ncmp")

@@ -4,11 +4,11 @@
 /* The content of a rule: struct nft_rule ↔ expressions (linux/netfilter/nf_tables.h).
  *
  * A match is up to three steps: load the fields into registers, mask them, test them. Loden writes
- * forms that nft and iptables-nft both show correctly. It also reads what they make of these when
- * rules are saved and restored:
+ * forms that nft and iptables-nft both show correctly. It also reads the forms that these tools
+ * produce when rules are saved and restored:
  *
- *	- For a /8, /16 or /24 they load only the bytes that they need. That is not written, because
- *	  iptables-nft before 1.8.7 shows such a rule with a single host.
+ *	- For a /8, /16 or /24 they load only the bytes that they need. Loden does not write that,
+ *	  because iptables-nft before 1.8.7 shows such a rule with a single host.
  *	- iptables writes a comment as the xt match "comment", and a name with only one zero.
  */
 
@@ -17,8 +17,8 @@
 
 /* Writes NFTA_RULE_EXPRESSIONS and NFTA_RULE_USERDATA into the open message. */
 void nft_content_put(struct nl_buf *b, enum fw_family family, const struct nft_rule *rule);
-/* What the result points to is in `a`. Of an opaque rule all that struct nft_rule can say is
- * still read; a reject is a drop. */
+/* Decodes a rule, and allocates its parts from `a`. An opaque rule is still decoded as far as
+ * struct nft_rule can express it. A reject is decoded as a drop. */
 struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a);
 
 #endif

@@ -2,7 +2,8 @@
 #ifndef WIRE_NFT_FIELDS_H
 #define WIRE_NFT_FIELDS_H
 /* Finds the header fields that a part of a rule uses, and that the packet's permit does not record
- * (struct fw_packet). The lists name what is known to be harmless, so anything else counts. */
+ * (struct fw_packet). The tables list what is known to be harmless; anything else counts as
+ * unrecorded. */
 
 #include "model/firewall/fw_verdict.h"
 

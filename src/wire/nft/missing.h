@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_MISSING_H
 #define WIRE_NFT_MISSING_H
-/* Did nf_tables refuse a change because a kernel module is missing? Which one?
+/* Finds the missing kernel module that made nf_tables refuse a change.
  *
  * nf_tables loads a module for some types of chains and some expressions of rules. If there is no
  * such module, it answers ENOENT, as for a table that does not exist. */
@@ -10,7 +10,8 @@
 
 #define NFT_MODULE_SIZE 32
 
-/* `sent` is the batch, `ack` its first error. False: the cause is another one. */
+/* Names the missing module. `sent` is the batch, and `ack` its first error. Returns false if the
+ * error has another cause. */
 bool nft_missing(const struct nl_buf *sent, const struct nl_ack *ack,
 		 char ret_module[NFT_MODULE_SIZE]);
 

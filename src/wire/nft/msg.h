@@ -33,8 +33,8 @@ bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, con
 /* Requests the elements of a set. If there is no such table or set, the answer is an error. */
 bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			  const char *set);
-/* The kernel looks the key up as it does for a packet, also in ranges. The answer is the element,
- * or -ENOENT. An empty key asks for the element that catches all others. */
+/* Requests one element. The kernel looks the key up as it does for a packet, also in ranges. The
+ * answer is the element, or -ENOENT. An empty key asks for the element that catches all others. */
 bool nft_msg_get_element(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			 const char *set, struct nl_bytes key);
 
@@ -57,7 +57,7 @@ struct nft_msg_table {
 	bool owned;	     /* only its owner's socket may change it */
 	uint32_t owner_port; /* netlink port of that socket, usually the owner's pid */
 	uint32_t use;	     /* number of chains, sets, objects and flowtables in it */
-	uint64_t handle;     /* another one when the table is made again */
+	uint64_t handle;     /* changes when the table is recreated */
 	char name[NFT_NAME_SIZE];
 };
 
@@ -66,10 +66,10 @@ struct nft_msg_chain {
 	bool base, nat, policy_drop;
 	enum fw_hook hook; /* of base chains */
 	int32_t priority;
-	uint32_t hook_number;  /* as its family counts */
+	uint32_t hook_number;  /* the kernel's number, whose meaning depends on the family */
 	uint32_t use;	       /* its rules, and jumps to it */
 	struct nl_bytes links; /* borrowed from the message, for nft_msg_has_link() */
-	uint64_t n_packets;    /* that met the policy, if the kernel counts them */
+	uint64_t n_packets;    /* packets that reached the chain's policy, if counted */
 	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
 };
 
@@ -87,11 +87,11 @@ struct nft_msg_gen {
 	char comm[16]; /* TASK_COMM_LEN; a process can choose its name */
 };
 
-/* wire/nft/set.h reads these two further. */
+/* wire/nft/set.h decodes the details of these two structs. */
 struct nft_msg_set {
 	enum fw_family family;
 	uint32_t flags, key_type, key_bytes, data_type, data_bytes;
-	uint64_t handle; /* another one when the set is made again */
+	uint64_t handle; /* changes when the set is recreated */
 	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
 };
 
@@ -117,13 +117,13 @@ struct nft_msg {
 	};
 };
 
-/* False: an invalid nf_tables message. */
+/* Decodes a message. Returns false if it is an invalid nf_tables message. */
 bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret);
-/* The same, also for the family netdev, in which Loden has nothing. */
+/* Like nft_msg_decode(), but also decodes the family netdev, which Loden does not use. */
 bool nft_msg_decode_any(const struct nl_msg *m, struct nft_msg *ret);
-/* Is a chain at hook ingress or egress attached to this link? */
+/* Returns whether an ingress or egress chain with these `links` is attached to `link`. */
 bool nft_msg_has_link(struct nl_bytes links, const char *link);
-/* NFTA_SET_ELEM_DATA of the first element; empty = it has none. */
+/* Returns NFTA_SET_ELEM_DATA of the first element; empty = it has none. */
 struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e);
 /* Returns whether an element has an expression that may decide a match, such as a limit. */
 bool nft_msg_has_limits(const struct nft_msg_elements *e);

@@ -42,8 +42,8 @@ struct plan nft_ops_next_set(struct plan *rest)
 	return part;
 }
 
-/* The types of a set cannot be changed, and rules may use it. So the rules of its table go, and
- * the next plan brings them back. */
+/* Writes an op on a set. A set's types cannot change, so OP_SET recreates it. That first deletes
+ * all rules of the table, because they may use the set. The next plan restores them. */
 static void put_set(struct nft_batch *t, const struct op *op)
 {
 	const struct nft_set *set = op->object.nft_set;
@@ -71,8 +71,8 @@ static void put_elements(struct nft_batch *t, const struct plan *plan)
 	nft_set_put_elements(t, false, all, plan->n);
 }
 
-/* A chain stays if it can: if it is the only one at its hook, its removal takes milliseconds (the
- * kernel patches a static key). */
+/* Writes an op on a chain, and keeps the existing chain if possible. Deleting the only chain at a
+ * hook takes milliseconds, because the kernel patches a static key. */
 static void put_chain(struct nft_batch *t, const struct op *op)
 {
 	const struct nft_chain *c = op->object.nft_chain;
@@ -110,14 +110,15 @@ void nft_ops_put(struct nft_batch *t, const struct plan *plan)
 	}
 	for (size_t i = 0; kind == OBJECT_NFT_SET && i < plan->n; i++)
 		put_set(t, &plan->ops[i]);
-	/* Chains that are deleted may jump to each other. */
+	/* Delete the rules first, because the chains to delete may jump to each other. */
 	for (size_t i = 0; kind == OBJECT_NFT_CHAIN && first->verb == OP_DEL && i < plan->n; i++)
 		nft_put_del_rule(t, plan->ops[i].object.nft_chain, 0);
 	for (size_t i = 0; kind == OBJECT_NFT_CHAIN && i < plan->n; i++)
 		put_chain(t, &plan->ops[i]);
 }
 
-/* Ours accept one network, as source or destination (core/want/fw.h). */
+/* Writes one of our accept rules. Each matches one network, as source or destination
+ * (core/want/fw.h). */
 static void put_accept(struct nft_batch *t, const struct nft_chain *c, uint64_t before,
 		       const struct fw_rule *ours)
 {

@@ -3,8 +3,8 @@
 #define WIRE_NFT_OPS_H
 /* Writes ops of a plan into a batch of nf_tables.
  *
- * An op also makes what its object lies in or jumps to, if that is missing. So it does not depend
- * on an earlier batch. */
+ * An op also creates any missing table or set that contains its object, and any chain that it jumps
+ * to. So it does not depend on an earlier batch. */
 
 #include "model/firewall/fw_walk.h"
 #include "model/plan.h"
@@ -12,17 +12,17 @@
 
 #define NFT_OPS_MAX 512
 
-/* How many ops from the first on can share a batch: they have one kind and table. Elements also
- * have one verb, and come in the order of their keys. Only those of policies may be of several
- * sets, and in any order. At most NFT_OPS_MAX. */
+/* Returns how many ops at the start of the plan can share a batch, at most NFT_OPS_MAX. They must
+ * have the same kind and table. Ops on elements must also have the same verb. Except in policy
+ * tables, they must also be for one set, and sorted by key. */
 size_t nft_ops_alike(const struct plan *plan);
-/* Takes the first ops off a plan of elements, as long as they are of one set. */
+/* Removes and returns the leading ops of an element plan that are for the same set. */
 struct plan nft_ops_next_set(struct plan *rest);
-/* For ops that are alike. */
+/* Writes ops that can share a batch according to nft_ops_alike(). */
 void nft_ops_put(struct nft_batch *t, const struct plan *plan);
 
-/* An op on OBJECT_FW_CHAIN: replaces or deletes our accepts. A chain of flannel's is deleted, with
- * the jumps to it. */
+/* Writes an op on OBJECT_FW_CHAIN, which replaces or deletes our accept rules in a foreign chain.
+ * If the chain is flannel's, deletes it and the jumps to it. */
 void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct fw_place *at);
 
 #endif

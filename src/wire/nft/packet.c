@@ -57,7 +57,8 @@ static size_t room_at(size_t at, size_t n)
 	return MIN(n, REG_BYTES - at);
 }
 
-/* Marks the rule if unrecorded bits are left in these registers, so that it has used them. */
+/* Marks the rule as needing every packet if these registers still hold unrecorded bits, because the
+ * rule has then used them. */
 static void watch_unrecorded(struct machine *m, size_t at, size_t n)
 {
 	for (size_t i = 0; i < room_at(at, n); i++) {
@@ -161,7 +162,7 @@ static void fill_ip(struct header *h, size_t at, const struct fw_packet *p, bool
 /* Builds the IP header (RFC 791 3.1, RFC 8200 3). */
 static void network_header(const struct fw_packet *p, struct header *h)
 {
-	static const uint8_t whole[2] = {0x40, 0}; /* it may not be fragmented, and is not */
+	static const uint8_t whole[2] = {0x40, 0}; /* DF is set, and it is not a fragment */
 
 	fill(h, p->v6 ? 6 : 9, &p->protocol, 1);
 	fill_ip(h, p->v6 ? 8 : 12, p, true);
@@ -223,8 +224,8 @@ static void mark_unrecorded(struct machine *m, const struct expr *e)
 	}
 }
 
-/* Checks that a write changes only recorded fields. To set one that is no whole word, nft loads the
- * word, and writes its other bits back. */
+/* Checks that a write changes only recorded fields. To set a field that is smaller than a word, nft
+ * loads the whole word, and writes its other bits back unchanged. */
 static void write_payload(struct machine *m, const struct expr *e)
 {
 	const size_t at = reg_at(e->sreg), n = room_at(at, e->len);

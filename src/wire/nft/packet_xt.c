@@ -108,7 +108,7 @@ static enum fw_meets match_multiport(const struct fw_packet *p, unsigned revisio
 	return meets(found != m->invert);
 }
 
-/* Chooses between a rule's results for a tracked and an untracked packet, as this packet is. */
+/* Returns the result `tracked` or `untracked`, depending on whether conntrack tracks the packet. */
 static enum fw_meets by_tracking(const struct fw_packet *p, bool tracked, bool untracked)
 {
 	const struct fw_bits note = p->notes[FW_NOTE_UNTRACKED];
@@ -227,7 +227,7 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 
 	_Alignas(uint64_t) uint8_t copy[sizeof(struct xt_conntrack_mtinfo2)];
 
-	if (strcmp(name, "comment") == 0 || strcmp(name, "rt") == 0) /* it has no routing header */
+	if (strcmp(name, "comment") == 0 || strcmp(name, "rt") == 0) /* no routing header */
 		return meets(name[0] == 'c');
 	for (size_t i = 0; i < ARRAY_SIZE(matches); i++) {
 		if (strcmp(name, matches[i].name) != 0)

@@ -9,7 +9,8 @@
 #include "base/byte_order.h"
 #include "wire/nft/content.h"
 
-/* False: the mask is no prefix, or `net` is set already. */
+/* Converts an address match to `net`. Returns false if its mask is not a prefix, or if `net` is
+ * already set. */
 static bool take_net(const struct nft_match *m, struct cidr *net, bool *negated)
 {
 	const size_t n = nft_type_bytes(nft_field_type(m->key[0]));
@@ -29,7 +30,7 @@ static bool take_net(const struct nft_match *m, struct cidr *net, bool *negated)
 	return true;
 }
 
-/* Does it ask for this one value? */
+/* Returns whether the match is for exactly one value: not negated, and without a mask. */
 static bool is_plain(const struct nft_match *m)
 {
 	static const struct nft_value zero;
@@ -59,7 +60,8 @@ static bool take_mark(const struct nft_match *m, struct fw_rule *rule)
 	return true;
 }
 
-/* Returns which packets it matches. `packets`: the family of those that get so far. */
+/* Adds a match to `rule` and `step`, and returns its scope. `packets` is the IP family of the
+ * packets that reach this match. */
 static enum fw_scope take(const struct nft_match *m, enum fw_family packets, struct fw_rule *rule,
 			  struct fw_step *step)
 {
@@ -81,7 +83,8 @@ static enum fw_scope take(const struct nft_match *m, enum fw_family packets, str
 	return link || nft_field_type(f) == NFT_TYPE_INDEX ? FW_SCOPE_PLACE : FW_SCOPE_SOME;
 }
 
-/* In a table of inet an address needs the family before it. That is no condition of its own. */
+/* Returns whether match i is the family check that precedes an address match in an inet table. That
+ * check does not count as a separate condition. */
 static bool is_family(const struct nft_rule *r, size_t i)
 {
 	bool address = false;

@@ -5,8 +5,8 @@
 #include <linux/netlink.h>
 #include <string.h>
 
-/* The kernel only stores the number of a type, and nft shows the elements by it (enum datatypes of
- * libnftables). That of several fields has 6 bits for each. */
+/* Type ids, from enum datatypes of libnftables. The kernel only stores the id, and nft uses it to
+ * print the elements. The id of a concatenation has 6 bits for each field. */
 #define TYPE_BITS 6
 
 static const uint8_t type_ids[NFT_TYPE__COUNT] = {
@@ -15,7 +15,7 @@ static const uint8_t type_ids[NFT_TYPE__COUNT] = {
 	[NFT_TYPE_INDEX] = 20, [NFT_TYPE_CLASS] = 23, [NFT_TYPE_NAME] = 41,
 };
 
-/* In one request: an attribute has at most 64 KiB. */
+/* The most elements in one request, because an attribute holds at most 64 KiB. */
 #define ELEMENTS_MAX 200
 
 static uint32_t id_of(const enum nft_type types[NFT_KEY_FIELDS])
@@ -35,9 +35,9 @@ static bool is_in_host_order(const enum nft_type types[NFT_KEY_FIELDS])
 			     types[0] == NFT_TYPE_INDEX || types[0] == NFT_TYPE_CLASS);
 }
 
-/* nft turns the bytes of a single name or number around, unless the set's user data says that they
- * are in host order: type, length, value (NFTNL_UDATA_SET_KEYBYTEORDER and _DATABYTEORDER,
- * BYTEORDER_HOST_ENDIAN). */
+/* Records in the set's user data that a key or value is in host byte order
+ * (NFTNL_UDATA_SET_KEYBYTEORDER and _DATABYTEORDER, BYTEORDER_HOST_ENDIAN, as type, length, value).
+ * Otherwise nft reverses the bytes of a single name or number. */
 static void put_byte_order(struct nl_buf *b, const struct nft_set *set)
 {
 	const uint32_t host = 1;
@@ -124,7 +124,7 @@ void nft_set_put_elements(struct nft_batch *t, bool del, const struct nft_elemen
 
 /* ---- reading ---- */
 
-/* False: we have no such types, or they have another length. */
+/* Decodes a type id. Returns false if a type is unknown, or if their length is not `bytes`. */
 static bool get_types(uint32_t id, uint32_t bytes, enum nft_type ret[NFT_KEY_FIELDS])
 {
 	memset(ret, 0, NFT_KEY_FIELDS * sizeof(*ret));
@@ -149,7 +149,7 @@ void nft_set_get(const struct nft_msg_set *msg, struct nft_set *ret)
 		      !ret->key[0] || (!ret->brief && (msg->flags & ~(uint32_t)NFT_SET_MAP));
 }
 
-/* False: the value has another length. */
+/* Copies an element's key or data. Returns false if its length is not `n`. */
 static bool get_value(struct nl_bytes element, uint16_t type, size_t n, uint8_t *ret)
 {
 	struct nl_attr outer, value;
