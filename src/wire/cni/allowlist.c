@@ -10,7 +10,7 @@
 #define BLANKS	    " \t\r\v\f"
 #define LIMIT_REGEX 1000 /* bytes of one expression */
 
-/* The characters of \d, \w and \s, for use between brackets; NULL: no such class. */
+/* Returns the characters of \d, \w and \s, for use between brackets; NULL: no such class. */
 static const char *class_of(char letter)
 {
 	switch (letter) {
@@ -30,7 +30,7 @@ static bool is_alnum(char c)
 	return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
 }
 
-/* Copies a set in brackets. Returns its last character, or NULL for syntax of Go's. */
+/* Copies a set in brackets. Returns its last character, or NULL for Go-only syntax. */
 static const char *translate_set(const char *p, struct text *t)
 {
 	const size_t open = strspn(p + 1, "^") > 0 ? 2 : 1;
@@ -58,7 +58,7 @@ static const char *translate_set(const char *p, struct text *t)
 	return *p ? p : NULL;
 }
 
-/* Writes Go's expression as a POSIX extended one. False: it has syntax that only Go knows. */
+/* Writes Go's expression as a POSIX extended one. Returns false for Go-only syntax. */
 static bool translate(const char *p, struct text *t)
 {
 	for (; *p; p++) {
@@ -79,7 +79,8 @@ static bool translate(const char *p, struct text *t)
 			return false;
 		} else {
 			text_add(t, "%c", *p);
-			/* Lazy or not, the same texts match. */
+			/* Drop the "?" of a lazy repetition, which does not affect whether a text
+			 * matches. */
 			p += strchr("*+?}", *p) && p[1] == '?';
 		}
 	}
@@ -101,7 +102,7 @@ static int match(const char *regex, const char *key)
 	return r;
 }
 
-/* Takes the next line off a text, without blanks around it. */
+/* Returns the next line without surrounding blanks, and moves *text past it. */
 static const char *next_line(const char **text, struct arena *a)
 {
 	const char *begin = *text + strspn(*text, BLANKS), *end = begin + strcspn(begin, "\n");

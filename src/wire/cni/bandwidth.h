@@ -13,7 +13,8 @@ struct cni_bandwidth {
 	struct cni_bandwidth_limit ingress, egress; /* into the pod, out of it */
 };
 
-/* The plugin's own keys win over runtimeConfig.bandwidth, all together. 0, or -EINVAL and `err`. */
+/* Decodes the limits. If any of the plugin's own keys is set, all of runtimeConfig.bandwidth is
+ * ignored. Returns 0, or -EINVAL and `err`. */
 int cni_bandwidth_conf(const json_t *root, struct cni_bandwidth *ret, struct err *err);
 
 #endif

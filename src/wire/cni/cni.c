@@ -57,8 +57,8 @@ int cni_decode_ipam_type(const json_t *root, const char **ret, struct err *err)
 	return 0;
 }
 
-/* "[1.0.0 1.1.0]", as Go prints a list: all versions whose results have the same format as those of
- * `v`. The list of the oldest format begins with a blank, because its version may be absent. */
+/* Lists the versions that have the same result format as `v`, as Go prints a list: "[1.0.0 1.1.0]".
+ * The list of the oldest format begins with a blank, because its version may be absent. */
 static const char *family_list(enum cni_version v, char buf[64])
 {
 	struct text t = {.buf = buf, .size_bytes = 64};

@@ -7,7 +7,7 @@
 
 #include "base/hash.h"
 
-/* The numbers are a part of the hash, and so of the names of tables. */
+/* Do not renumber these: the values are hashed into table names. */
 enum field {
 	SADDR,
 	DADDR,
@@ -30,7 +30,7 @@ struct said {
 	uint32_t mark, mask;
 };
 
-/* One reading of the words, from the first to the last. */
+/* The state of the parser. */
 struct reader {
 	char *rest; /* words that are not taken yet */
 	const char *word;
@@ -242,7 +242,7 @@ static int read_iptables(struct reader *r)
 	return read_value(r, &c);
 }
 
-/* The word after the family or the protocol: "saddr" in "ip saddr". */
+/* Returns the field that the word after the family or protocol names: "saddr" in "ip saddr". */
 static enum field nft_field(const struct reader *r)
 {
 	static const struct {

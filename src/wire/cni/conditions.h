@@ -13,7 +13,7 @@
 #include "model/cni.h"
 #include "model/hostport.h"
 
-/* Are the words those of iptables? False also if there are none. */
+/* Returns whether the words use iptables syntax; false if there are none. */
 bool cni_conditions_are_iptables(const struct cni_strings *words);
 /* 0, or -EINVAL: `err` names the word that is not supported. */
 int cni_conditions_decode(const struct cni_strings *words, bool v6, struct arena *a,

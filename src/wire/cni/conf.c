@@ -87,7 +87,7 @@ static bool is_vlan(int32_t id)
 	return id > 0 && id <= PORT_VLAN_MAX;
 }
 
-/* An element of vlanTrunk: marks its VLANs in `set`. */
+/* Decodes an element of vlanTrunk, and marks its VLANs in `set`. */
 static int decode_trunk_item(const json_t *item, bool set[PORT_VLAN_MAX + 2], struct err *err)
 {
 	int32_t min = 0, max = 0, id = 0;
@@ -121,7 +121,7 @@ static int decode_trunk_item(const json_t *item, bool set[PORT_VLAN_MAX + 2], st
 
 static int decode_trunk(const json_t *root, struct arena *a, struct bridge_conf *c, struct err *err)
 {
-	bool set[PORT_VLAN_MAX + 2] = {false}; /* the last one ends the last range */
+	bool set[PORT_VLAN_MAX + 2] = {false}; /* the extra false entry ends the last range */
 	struct port_vlans *ranges;
 	json_t *items = NULL;
 	int r;
@@ -134,7 +134,7 @@ static int decode_trunk(const json_t *root, struct arena *a, struct bridge_conf 
 		r = decode_trunk_item(json_array_get(items, i), set, err);
 	if (r < 0 || json_array_size(items) == 0)
 		return r;
-	ranges = arena_array(a, struct port_vlans, PORT_VLAN_MAX / 2); /* no two touch */
+	ranges = arena_array(a, struct port_vlans, PORT_VLAN_MAX / 2); /* no two are adjacent */
 	for (uint16_t i = 1; i <= PORT_VLAN_MAX; i++) {
 		if (set[i] && !set[i - 1])
 			ranges[c->n_trunk].first = i;
@@ -145,7 +145,7 @@ static int decode_trunk(const json_t *root, struct arena *a, struct bridge_conf 
 	return 0;
 }
 
-/* The reference plugin does not have this key. */
+/* Decodes localTraffic, a key that the reference plugin does not have. */
 static int decode_local_traffic(const json_t *root, struct bridge_conf *c, struct err *err)
 {
 	const char *text = local_traffic_names[LOCAL_TRAFFIC_AUTO];
@@ -166,7 +166,7 @@ static int decode_local_traffic(const json_t *root, struct bridge_conf *c, struc
 	return err_set(err, -EINVAL, "localTraffic: must be auto, bridged or routed: \"%s\"", text);
 }
 
-/* runtimeConfig wins over args.cni, and that over CNI_ARGS. */
+/* Decodes the pod's MAC address. runtimeConfig overrides args.cni, which overrides CNI_ARGS. */
 static int decode_mac(const json_t *root, const char *args, struct arena *a, struct mac *ret,
 		      struct err *err)
 {
@@ -282,7 +282,8 @@ static int append_sets(const json_t *array, const char *key, struct arena *a, st
 	return 0;
 }
 
-/* The order of the sets: runtimeConfig, the single range (the older form), ipam.ranges. */
+/* Decodes the range sets in this order: runtimeConfig, the single range (the older form),
+ * ipam.ranges. */
 static int decode_sets(const json_t *ipam, const json_t *runtime, struct arena *a,
 		       struct ipam_conf *c, struct err *err)
 {

@@ -15,27 +15,26 @@
 /* `args` is the value of CNI_ARGS. */
 int cni_conf_bridge(const json_t *root, const char *args, struct arena *a, struct bridge_conf *ret,
 		    struct err *err);
-/* The name of the bridge; the default also if it is invalid. */
+/* Returns the name of the bridge, or the default if it is absent or invalid. */
 const char *cni_conf_bridge_name(const json_t *root);
-/* macspoofchk, for DEL. False also if it is invalid. */
+/* Returns the value of macspoofchk, for DEL. An invalid value counts as false. */
 bool cni_conf_mac_check(const json_t *root);
 
 /* ---- keys that several plugins have ---- */
 
-/* ipMasq, for DEL. False also if it is invalid. */
+/* Returns the value of ipMasq, for DEL. An invalid value counts as false. */
 bool cni_conf_masq(const json_t *root);
-/* Checks ipMasqBackend, which counts only with ipMasq. With either backend, the rules are those of
- * nftables. */
+/* Checks ipMasqBackend, which matters only with ipMasq. Loden uses nftables for either backend. */
 int cni_conf_masq_backend(const json_t *root, struct err *err);
-/* mtu; 0 = the kernel's default. */
+/* Decodes mtu; 0 = the kernel's default. */
 int cni_conf_mtu(const json_t *root, uint32_t *ret, struct err *err);
 
 /* ---- host-local ---- */
 
-/* The configuration of host-local. ipam_check() (core/cni/ipam.h) must check its ranges. */
+/* Decodes the configuration of host-local. ipam_check() (core/cni/ipam.h) must check its ranges. */
 int cni_conf_ipam(const json_t *root, const char *args, struct arena *a, struct ipam_conf *ret,
 		  struct err *err);
-/* Only the data directory of host-local, for verbs that need no ranges. */
+/* Decodes only the data directory of host-local, for verbs that need no ranges. */
 int cni_conf_ipam_dir(const json_t *root, const char **ret, struct err *err);
 
 /* Reads n bytes of a resolv.conf. Copies the texts into `a`. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_CNI_DEVICE_H
 #define WIRE_CNI_DEVICE_H
-/* What the plugin host-device records of an interface while it is in a pod: how it was on the host,
- * as JSON in a file. */
+/* The state that an interface had on the host. The plugin host-device keeps it in a JSON file while
+ * the interface is in a pod. */
 
 #include "base/arena.h"
 #include "base/err.h"

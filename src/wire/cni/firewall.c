@@ -6,13 +6,14 @@
 
 #define LIMIT_CHAIN_NAME 28 /* of iptables: XT_EXTENSION_MAXNAMELEN */
 
-/* As in the reference plugin, "" is the default, and an unknown backend counts as none. */
+/* Returns `fallback` for "", as the reference plugin does. It also treats an unknown backend as
+ * unset. */
 static const char *or_default(const char *text, const char *fallback)
 {
 	return *text ? text : fallback;
 }
 
-/* As iptables has it. "" is the default. */
+/* Returns whether iptables accepts this chain name. "" is valid, and selects the default. */
 static bool is_chain_name(const char *name)
 {
 	return strlen(name) <= LIMIT_CHAIN_NAME && name[strcspn(name, " \t\n\v\f\r")] == '\0' &&

@@ -6,7 +6,7 @@
 #include "wire/gojson.h"
 
 enum cni_firewall_backend {
-	CNI_FIREWALL_AUTO, /* firewalld, too, if it runs */
+	CNI_FIREWALL_AUTO, /* iptables, and also firewalld if it runs */
 	CNI_FIREWALL_IPTABLES,
 	CNI_FIREWALL_FIREWALLD,
 	CNI_FIREWALL__COUNT,

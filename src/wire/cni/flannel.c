@@ -235,7 +235,8 @@ static void append_routes(json_t *routes, const struct cidr *nets, size_t n)
 	}
 }
 
-/* The delegate's ipam object: that of the plugin flannel, with type, ranges and routes. */
+/* Builds the delegate's ipam object: a copy of the flannel plugin's, plus type, ranges and
+ * routes. */
 static int build_ipam(const struct cni_flannel *c, const struct flannel_env *env, json_t **ret,
 		      struct err *err)
 {

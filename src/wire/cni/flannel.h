@@ -16,13 +16,13 @@ struct cni_flannel {
 	const char *subnet_file, *data_dir;
 	json_t *delegate, *ipam, *runtime; /* objects, borrowed; NULL = absent */
 	bool builtin_plugins, has_builtin_key;
-	bool big_tcp; /* pods may inherit it */
+	bool big_tcp; /* pods may inherit the node's BIG TCP settings */
 };
 
-/* Does the key builtinPlugins apply to a plugin of this type? */
+/* Returns whether the key builtinPlugins applies to a plugin of this type. */
 bool cni_flannel_is_builtin(const char *type);
 
-/* The plugin's own configuration. 0, or -EINVAL and `err`. */
+/* Decodes the plugin's own configuration. Returns 0, or -EINVAL and `err`. */
 int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *err);
 
 /* Decodes n bytes of subnet.env. It must have all values that flannel writes, for at least one

@@ -15,7 +15,7 @@ enum cni_keys_plugin {
 };
 
 extern const char *const cni_keys_plugin_names[CNI_KEYS__COUNT];
-/* Sentences, the last one without full stop, as all help here. */
+/* A description of each plugin. Like all help texts here, it has no final full stop. */
 extern const char *const cni_keys_plugin_help[CNI_KEYS__COUNT];
 
 struct cni_key {

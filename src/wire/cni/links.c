@@ -51,7 +51,7 @@ static int decode_mode(const json_t *root, const char *kind, const struct mode *
 	return err_set(err, -EINVAL, "unknown %s mode: \"%s\"", kind, text);
 }
 
-/* runtimeConfig wins over CNI_ARGS, and that over the plugin's own key. */
+/* Decodes the MAC address. runtimeConfig overrides CNI_ARGS, which overrides the plugin's key. */
 static int decode_mac(const json_t *root, const char *args, struct arena *a, struct mac *ret,
 		      struct err *err)
 {
@@ -71,7 +71,7 @@ static int decode_mac(const json_t *root, const char *args, struct arena *a, str
 	return 0;
 }
 
-/* Keys that all of these plugins have. */
+/* Decodes the keys that macvlan, ipvlan and vlan share. */
 static int decode_upper(const json_t *root, struct arena *a, struct cni_upper_conf *c,
 			struct err *err)
 {
@@ -154,7 +154,7 @@ int cni_links_vlan(const json_t *root, struct arena *a, struct cni_upper_conf *r
 
 /* ---- host-device ---- */
 
-/* Becomes a part of a path in sysfs. */
+/* Decodes a device ID. It becomes part of a sysfs path, so "/" and a leading "." are refused. */
 static int get_id(const json_t *o, const char *key, const char **ret, struct err *err)
 {
 	int r = gojson_get_text(o, key, ret, err);

@@ -18,11 +18,11 @@ struct cni_ptp_conf {
 
 int cni_links_ptp(const json_t *root, struct arena *a, struct cni_ptp_conf *ret, struct err *err);
 
-/* For a link on top of another one, its master. */
+/* The configuration of a macvlan, ipvlan or vlan link, which is stacked on a master link. */
 struct cni_upper_conf {
 	const char *master;	  /* "" = that of the default route */
 	bool in_pod;		  /* the master is in the pod */
-	int32_t mtu_bytes;	  /* unchecked: at most the master's; 0 = the same */
+	int32_t mtu_bytes;	  /* not yet checked against the master's MTU; 0 = the master's */
 	const char *mode_text;	  /* as configured, or the default; the ID of a VLAN */
 	uint32_t mode, queue_len; /* as in struct nl_pod_new (wire/nl/pod.h) */
 	struct mac mac;		  /* unset = random */
@@ -39,7 +39,7 @@ int cni_links_vlan(const json_t *root, struct arena *a, struct cni_upper_conf *r
 
 /* ---- host-device ---- */
 
-/* Which interface to move. Only one of these counts, in this order; "" or unset = not given. */
+/* Which interface to move. The first member that is given is used; "" or unset = not given. */
 struct cni_device_conf {
 	const char *device; /* its name */
 	struct mac mac;

@@ -10,7 +10,7 @@
 #include "wire/cni/flannel.h"
 #include "wire/cni/result.h"
 
-/* `fallback` is the type if the key is absent; NULL = none. */
+/* Adds the type of `o`. `fallback` is the type if the key is absent; NULL = none. */
 static int add_type(struct cni_list *l, const json_t *o, const char *fallback, struct err *err)
 {
 	const char *type = fallback;
@@ -41,7 +41,7 @@ static int add_ipam(struct cni_list *l, const json_t *o, const char *fallback, s
 
 /* ---- errors for libcni ---- */
 
-/* A value in quotes and escaped. */
+/* Returns the value escaped and in quotes. */
 static const char *shown(const char *value, char buf[120])
 {
 	struct text t = {.buf = buf, .size_bytes = 120};
@@ -65,7 +65,7 @@ static int check_spelling(const json_t *root, struct err *err)
 	return 0;
 }
 
-/* `newer`: also accepts a version that is newer than those that Loden knows. */
+/* Checks a version. With `newer`, versions newer than those that Loden knows are accepted too. */
 static int check_version(const json_t *v, const char *key, bool newer, struct err *err)
 {
 	const char *text = json_string_value(v);
@@ -85,7 +85,8 @@ static int check_version(const json_t *v, const char *key, bool newer, struct er
 		       shown(text, buf));
 }
 
-/* From cniVersions, a runtime takes the newest version that it supports. */
+/* Checks cniVersion and cniVersions. The latter may list newer versions, because a runtime picks
+ * the newest one that it supports. */
 static int check_versions(const json_t *root, struct err *err)
 {
 	const json_t *one = json_object_get(root, "cniVersion"), *item;
@@ -104,7 +105,7 @@ static int check_versions(const json_t *root, struct err *err)
 	return r;
 }
 
-/* These booleans may be strings. */
+/* Checks the list's boolean keys, which may also be the strings "true" and "false". */
 static int check_switches(const json_t *root, struct err *err)
 {
 	static const char *const keys[] = {"disableCheck", "disableGC", "loadOnlyInlinedPlugins"};

@@ -10,7 +10,7 @@ static json_t *plugins_of(const json_t *list)
 	return json_object_get(list, "plugins");
 }
 
-/* "" = none. */
+/* Returns the plugin's type; "" = none. */
 static const char *type_of(const json_t *plugin)
 {
 	const char *type = "";
@@ -20,7 +20,7 @@ static const char *type_of(const json_t *plugin)
 	return type;
 }
 
-/* The first plugin of this type, at `from` or later; the number of plugins = none. */
+/* Returns the index of the first plugin of this type at or after `from`, or the array's size. */
 static size_t find_type(const json_t *plugins, const char *type, size_t from)
 {
 	while (from < json_array_size(plugins) &&
@@ -29,7 +29,7 @@ static size_t find_type(const json_t *plugins, const char *type, size_t from)
 	return from;
 }
 
-/* `among`: only plugins that are marked there; NULL = all. */
+/* Counts the plugins of this type that are marked in `among`; NULL = all of this type. */
 static size_t count_type(const json_t *plugins, const char *type, const bool *among)
 {
 	size_t n = 0;
@@ -48,7 +48,8 @@ static bool contains(const json_t *plugins, const json_t *plugin)
 	return false;
 }
 
-/* All three are arrays of plugins. With `exact` it marks only entries that nobody has changed. */
+/* Marks the entries of `there` that are ours; with `exact`, only unchanged ones. The first three
+ * arguments are arrays of plugins. */
 static void mark_ours(const json_t *ours, const json_t *before, const json_t *there, bool exact,
 		      bool *is_ours)
 {
@@ -63,7 +64,8 @@ static void mark_ours(const json_t *ours, const json_t *before, const json_t *th
 	}
 }
 
-/* A foreign entry stays in front of the entry of ours that followed it, or else at the end. */
+/* Merges the plugin arrays. A foreign entry stays in front of our entry that followed it. If none
+ * did, it goes to the end. */
 static json_t *merge_plugins(const json_t *ours, const json_t *before, const json_t *there)
 {
 	json_t *all = json_array(), *waiting = json_array();

@@ -1,33 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_CNI_MERGE_H
 #define WIRE_CNI_MERGE_H
-/* CNI configurations beside those of others. Service meshes add their plugin to the list that we
- * install, and Multus or Cilium put a file in front of it. */
+/* Lets our CNI configuration coexist with those of other programs. Service meshes add their plugin
+ * to the list that we install. Multus and Cilium install a file that sorts before ours. */
 
 #include "wire/gojson.h"
 
 #define LIMIT_CNI_MERGE_PLUGINS 256 /* a longer list is taken as damaged */
 
-/* The list `ours`, with all that others have added to the installed list `there`: plugins, which
- * keep their places, and keys of the list. `before` is what `ours` was when it was last installed;
- * NULL = not known.
+/* Returns the list `ours` plus everything that other programs have added to the installed list
+ * `there`: top-level keys, and plugins, which keep their positions. `before` is the version of
+ * `ours` that was last installed; NULL = not known.
  *
- * The installed name stays unless ours has changed. host-local keeps its reservations under that
- * name, and under another one it would give the addresses of running pods out again.
+ * The installed name is kept unless our name has changed. host-local stores its reservations under
+ * that name. With a new name, it would hand out the addresses of running pods again.
  *
- * An entry is ours if `ours` or `before` has one of its type; of several, first those that are
- * equal to one there. Nothing is kept of a file that is no list, or lacks our first plugin: it has
- * replaced ours, and not extended it. `there` may be NULL. The caller must json_decref() the
- * result. */
+ * An entry counts as ours if `ours` or `before` has an entry of its type. Among several of one
+ * type, unchanged entries are chosen first. If `there` is not a list, or lacks our first plugin,
+ * nothing of it is kept: it has replaced our list instead of extending it. `there` may be NULL. The
+ * caller must json_decref() the result. */
 json_t *cni_merge(const json_t *ours, const json_t *before, const json_t *there);
 
-/* Does this configuration call the plugin flannel? It may name it anywhere, also as a delegate.
- * Multus may name another file instead: *ret_file is then its name, without the directory; else
- * NULL. If Multus names a network of the cluster, nothing speaks against it, and the answer is yes.
- */
+/* Returns whether this configuration calls the flannel plugin anywhere, including as a delegate. If
+ * Multus refers to another file instead, *ret_file is that file's name without the directory;
+ * otherwise it is NULL. If Multus refers to a network that is defined in the cluster, that network
+ * cannot be checked here, and the result is true. */
 bool cni_merge_calls_flannel(const json_t *root, const char **ret_file);
 
-/* Does a container runtime read a file of this name as a CNI configuration? */
+/* Returns whether a container runtime reads a file of this name as a CNI configuration. */
 bool cni_merge_is_conf(const char *name);
 
 #endif

@@ -79,8 +79,8 @@ static int decode_ports(const json_t *root, struct arena *a, struct portmap_conf
 	return 0;
 }
 
-/* How packets are marked and which program writes the rules makes no difference here. The values
- * are checked all the same. */
+/* Validates the keys for the backend and for packet marks, although they have no effect in
+ * Loden. */
 static int check_backend(const json_t *root, const struct cni_strings conditions[IPV__COUNT],
 			 struct err *err)
 {

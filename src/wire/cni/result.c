@@ -191,7 +191,7 @@ static int decode_lists(const json_t *root, enum cni_version version, struct are
 			struct cni_result *ret, struct err *err)
 {
 	json_t *ifaces = NULL, *ips = NULL;
-	const char *family; /* "4" or "6", before 1.0.0; not used, because the address tells it */
+	const char *family; /* "4" or "6", before 1.0.0; unused, as the address has the family */
 	int r;
 
 	if ((r = gojson_get_array(root, "interfaces", &ifaces, err)) < 0 ||
@@ -327,7 +327,7 @@ json_t *cni_result_route_json(const struct cni_route *r)
 	return o;
 }
 
-/* The block of one family, or NULL. Its routes have only the fields of 0.2.0. */
+/* Returns the "ip4" or "ip6" block, or NULL. Its routes have only the fields of 0.2.0. */
 static json_t *block_json(const struct cni_result *r, bool v4)
 {
 	json_t *o = NULL, *routes;

@@ -15,27 +15,28 @@
 #include "model/cni.h"
 #include "wire/gojson.h"
 
-/* Decodes `root` in the format of its version; if it has none, of `assumed`. *ret_version is that
- * version. Strings point into `root`. 0, or -EINVAL and `err`. */
+/* Decodes `root` in the format of its cniVersion, or of `assumed` if it has none. *ret_version is
+ * that version. Strings point into `root`. 0, or -EINVAL and `err`. */
 int cni_result_decode(const json_t *root, enum cni_version assumed, struct arena *a,
 		      struct cni_result *ret, enum cni_version *ret_version, struct err *err);
 
-/* -EINVAL: that version has no format for `r`. 0.1.0 and 0.2.0 need an address. */
+/* Encodes a result. Returns -EINVAL if the version cannot express it: 0.1.0 and 0.2.0 need an
+ * address. */
 int cni_result_encode(const struct cni_result *r, enum cni_version version, struct arena *a,
 		      const char **ret, struct err *err);
 
 /* ---- parts that results and configurations have in common ---- */
 
-/* An absent key and null leave *ret alone; so does "", but not for a CIDR. In an array of strings,
- * null becomes "". `err` names `key`. */
+/* These getters leave *ret unchanged if the key is absent or null. cni_result_get_ip() does so for
+ * "", too. In an array of strings, null becomes "". `err` names `key`. */
 int cni_result_get_ip(const json_t *o, const char *key, struct ip *ret, struct err *err);
 int cni_result_get_cidr(const json_t *o, const char *key, struct cidr *ret, struct err *err);
 int cni_result_get_strings(const json_t *o, const char *key, struct arena *a,
 			   struct cni_strings *ret, struct err *err);
-/* The array of routes under "routes". */
+/* Decodes the array of routes under "routes". */
 int cni_result_get_routes(const json_t *o, struct arena *a, struct cni_route **ret, size_t *ret_n,
 			  struct err *err);
-/* The object under "dns". *ret_any: it has a field with a value. */
+/* Decodes the object under "dns". *ret_any is whether any of its fields has a value. */
 int cni_result_get_dns(const json_t *o, struct arena *a, struct cni_dns *ret, bool *ret_any,
 		       struct err *err);
 json_t *cni_result_route_json(const struct cni_route *r);

@@ -49,7 +49,7 @@ int cni_sbr_conf(const json_t *root, struct arena *a, struct cni_sbr *ret, struc
 			       "failed to parse network configuration: table: %d is out of range",
 			       table);
 	c.table = (uint32_t)table;
-	/* With a table, nothing needs them. */
+	/* The gateways are not used if a table is given. */
 	r = table ? 0 : decode_gateways(root, a, c.gateways, err);
 	if (r == 0)
 		*ret = c;

@@ -7,7 +7,7 @@
 #include "wire/gojson.h"
 
 struct cni_sbr {
-	uint32_t table;			/* only a rule for this table; 0 = tables are made */
+	uint32_t table;			/* only add rules for this table; 0 = create tables */
 	struct ip gateways[IPV__COUNT]; /* unset = those of the result */
 	bool hints;
 };

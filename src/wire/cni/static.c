@@ -30,7 +30,7 @@ static int decode_address(const json_t *o, struct cni_ip *ret, struct err *err)
 
 /* ---- CNI_ARGS ---- */
 
-/* Takes the next item off a list with commas, without blanks around it. NULL: there is none. */
+/* Removes and returns the next item of a comma-separated list, without blanks; NULL at the end. */
 static const char *next_item(const char **list, struct arena *a)
 {
 	const char *begin = *list, *end;
@@ -86,8 +86,8 @@ static int append_args(const char *ips, const char *gateways, struct arena *a,
 
 /* ---- all of it ---- */
 
-/* The addresses of the configuration, then those of CNI_ARGS. The first ones are not used if the
- * runtime asks for others, so they need not be valid then. */
+/* Decodes the addresses of the configuration, then those of CNI_ARGS. `used` is false if the
+ * runtime requests other addresses. The configured ones are then not validated. */
 static int decode_configured(const json_t *ipam, const char *args, bool used, struct arena *a,
 			     struct cni_result *result, struct err *err)
 {
@@ -106,7 +106,7 @@ static int decode_configured(const json_t *ipam, const char *args, bool used, st
 	return r;
 }
 
-/* The runtime's list replaces all other addresses. */
+/* Decodes the addresses that the runtime requests. They replace all others. */
 static int decode_asked(const struct cni_strings *ips, struct arena *a, struct cni_result *result,
 			struct err *err)
 {
@@ -123,7 +123,7 @@ static int decode_asked(const struct cni_strings *ips, struct arena *a, struct c
 	return 0;
 }
 
-/* CNI 0.1.0 and 0.2.0 have one address for each family. */
+/* Checks the number of addresses: CNI 0.1.0 and 0.2.0 allow only one for each family. */
 static int check_number(const struct cni_result *result, enum cni_version version, struct err *err)
 {
 	size_t n[IPV__COUNT] = {0};

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_CNI_STATIC_H
 #define WIRE_CNI_STATIC_H
-/* The configuration of the plugin static: it is the plugin's result.
+/* The configuration of the plugin static, which directly becomes the plugin's result.
  *
  * The addresses come from runtimeConfig.ips, or else from args.cni.ips, or else from ipam.addresses
- * followed by IP in CNI_ARGS. `args` is the value of CNI_ARGS.
- */
+ * followed by IP in CNI_ARGS. `args` is the value of CNI_ARGS. */
 
 #include "model/cni.h"
 #include "wire/gojson.h"

@@ -30,7 +30,8 @@ static int get_number(const json_t *o, enum nl_setting which, uint32_t *v, struc
 	return r;
 }
 
-/* Takes over what `o` has. The MAC stays text, because the result shows it as given. */
+/* Copies the link settings that `o` has. The MAC stays text, because the result shows it as
+ * given. */
 static int decode_link(const json_t *o, const char **mac, struct nl_settings *s, struct err *err)
 {
 	int r;
@@ -75,7 +76,7 @@ void cni_tuning_show(const struct nl_settings *s, enum nl_setting which, struct 
 
 /* ---- sysctls ---- */
 
-/* jansson's error about a key that comes twice ends right behind that key. */
+/* Finds the duplicate key by the position of jansson's error, which is directly after that key. */
 int cni_tuning_refuse_twice(const json_t *root, const char *text, size_t n, struct err *err)
 {
 	json_t *again, *value;
@@ -133,7 +134,7 @@ int cni_tuning_path(const char *key, const char *ifname, struct arena *a, const 
 
 	for (char *p = slashed; *p; p++)
 		*p = *p == '.' ? '/' : *p;
-	/* The name of an interface may contain dots. */
+	/* Substitute IFNAME only now, because an interface name may contain dots. */
 	at = strstr(slashed, "IFNAME");
 	if (at)
 		slashed = arena_printf(a, "%.*s%s%s", (int)(at - slashed), slashed, ifname,

@@ -3,9 +3,8 @@
 #define WIRE_CNI_TUNING_H
 /* The plugin tuning: its configuration, and the file with the old settings of a link.
  *
- * Runtimes may ask for other values than the configuration has. The order, the last one wins: the
- * configuration, MAC in CNI_ARGS, runtimeConfig.mac, args.cni.
- */
+ * Runtimes may override the configured values. From lowest to highest precedence, the sources are:
+ * the configuration, MAC in CNI_ARGS, runtimeConfig.mac, args.cni. */
 
 #include "model/cni.h"
 #include "wire/gojson.h"
@@ -25,27 +24,28 @@ struct cni_tuning {
 /* `args` is the value of CNI_ARGS. 0, or -EINVAL and `err`. */
 int cni_tuning_conf(const json_t *root, const char *args, struct arena *a, struct cni_tuning *ret,
 		    struct err *err);
-/* A sysctl that comes twice is an error. `text` is what `root` was parsed from, n bytes: jansson
- * keeps only the last of equal keys. */
+/* Returns -EINVAL if a sysctl key occurs twice. This needs `text`, the n bytes from which `root`
+ * was parsed, because jansson keeps only the last of equal keys. */
 int cni_tuning_refuse_twice(const json_t *root, const char *text, size_t n, struct err *err);
-/* Only the directory of the files. */
+/* Decodes only dataDir, the directory of the files with old settings. */
 int cni_tuning_dir(const json_t *root, const char **ret, struct err *err);
 
-/* The file of a sysctl: "/proc/sys/net/ipv4/conf/eth0/arp_filter". -EINVAL: it is not below
- * /proc/sys/net. */
+/* Builds the path of a sysctl, such as "/proc/sys/net/ipv4/conf/eth0/arp_filter". Returns -EINVAL
+ * if it is not below /proc/sys/net. */
 int cni_tuning_path(const char *key, const char *ifname, struct arena *a, const char **ret,
 		    struct err *err);
-/* Are the values of a sysctl equal? The kernel writes a tab where people write a blank. */
+/* Returns whether two sysctl values have the same words. The kernel separates words with tabs,
+ * where people write blanks. */
 bool cni_tuning_same(const char *x, const char *y);
 
 /* The settings' names, as keys. */
 extern const char *const cni_tuning_keys[NL_SETTING__COUNT];
-/* "1400", "true" or a MAC. */
+/* Appends a setting's value: "1400", "true" or a MAC address. */
 void cni_tuning_show(const struct nl_settings *s, enum nl_setting which, struct text *t);
 
-/* The file with old settings. That of the reference plugin names no network. */
+/* Encodes the file with old settings. Unlike the reference plugin's file, it names the network. */
 const char *cni_tuning_save(const struct nl_settings *s, const char *network, struct arena *a);
-/* *ret_network "": it names none. 0, or -EINVAL if it is invalid. */
+/* Decodes that file. *ret_network is "" if it names no network. Returns 0 or -EINVAL. */
 int cni_tuning_load(const char *text, struct arena *a, struct nl_settings *ret,
 		    const char **ret_network);
 
