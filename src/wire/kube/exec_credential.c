@@ -56,7 +56,7 @@ static bool zone_parse(const char **p, int64_t *ret_s)
 	return hours < 24 && minutes < 60;
 }
 
-/* "2006-01-02T15:04:05.9+07:00"; ignores fractions of a second. */
+/* Parses a time such as "2006-01-02T15:04:05.9+07:00". Ignores fractions of a second. */
 static bool time_parse(const char *p, int64_t *ret_s)
 {
 	int64_t year, month, day, hour, minute, second, fraction, zone_s;
@@ -78,7 +78,7 @@ static bool time_parse(const char *p, int64_t *ret_s)
 
 /* ---- output of the plugin ---- */
 
-/* "" if the key is absent. Refuses a text with a zero byte. */
+/* Copies a string member, or "" if the key is absent. Refuses a text with a zero byte. */
 static int get(const json_t *o, const char *key, struct arena *a, const char **ret, struct err *err)
 {
 	const char *text = "";

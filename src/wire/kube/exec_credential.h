@@ -24,8 +24,8 @@ struct exec_credential {
 int exec_credential_decode(const char *json, size_t n, enum kubeconfig_version want,
 			   struct arena *a, struct exec_credential *ret, struct err *err);
 
-/* Encodes the input, the value of KUBERNETES_EXEC_INFO. `ca`: certificates of the authorities, PEM,
- * from the kubeconfig or from a file that it names. */
+/* Encodes the input, the value of KUBERNETES_EXEC_INFO. `ca` has the CA certificates in PEM, from
+ * the kubeconfig or from a file that it names. */
 const char *exec_credential_info(const struct kubeconfig *c, const struct kubeconfig_data *ca,
 				 struct arena *a);
 

@@ -64,7 +64,8 @@ static const struct field exec_fields[] = {
 	FIELD("provideClusterInfo", BOOL, exec.with_cluster),
 };
 
-/* Without these keys, Loden would use another identity than the file demands. */
+/* Keys that Loden does not support. Ignoring them would mean using another identity than the file
+ * demands. */
 static const char *const unsupported[] = {"auth-provider", "as", "as-uid", "as-groups",
 					  "as-user-extra"};
 
@@ -182,7 +183,8 @@ static void get_exec(struct yaml_tree *t, const yaml_node_t *user, struct kubeco
 	get_env(t, map, &c->exec);
 }
 
-/* The cluster's configuration for plugins. Extensions are a list of {name, extension: anything}. */
+/* Returns the cluster's configuration for credential plugins, as JSON. Extensions are a list of
+ * {name, extension: anything}. */
 static const char *get_cluster_config(struct yaml_tree *t, const yaml_node_t *cluster)
 {
 	const yaml_node_t *list = yaml_tree_get_list(t, cluster, "extensions");
@@ -243,7 +245,8 @@ static void add_names(struct yaml_tree *t, const yaml_node_t *list, struct text 
 		text_add(to, "none");
 }
 
-/* The item that `from` names. NULL: it names none, or there is no such item, which is reported. */
+/* Returns the list item that `from` refers to. Returns NULL if `from` refers to none, or if the
+ * item is missing, which is reported. */
 static const yaml_node_t *find_named(struct yaml_tree *t, const yaml_node_t *root,
 				     const yaml_node_t *from, const struct kind *kind,
 				     const char **ret_name)
@@ -274,7 +277,7 @@ static const yaml_node_t *find_named(struct yaml_tree *t, const yaml_node_t *roo
 	return found;
 }
 
-/* The content of an item. From here on, messages name the item. */
+/* Returns the content of an item, and makes later error messages name that item. */
 static const yaml_node_t *enter(struct yaml_tree *t, const yaml_node_t *item,
 				const struct kind *kind)
 {

@@ -3,13 +3,13 @@
 #define WIRE_KUBE_KUBECONFIG_H
 /* A kubeconfig: the address of the API server, how to verify it, and our credentials.
  *
- * The file is YAML or JSON (wire/yaml_tree.h), read as in client-go (tools/clientcmd): only
- * the context that current-context names is used, unknown keys are ignored, paths are relative to
- * the file's directory, and data in the file wins over the name of another file.
+ * The file is YAML or JSON (wire/yaml_tree.h), read as in client-go (tools/clientcmd): only the
+ * context that current-context names is used, unknown keys are ignored, paths are relative to the
+ * file's directory, and embedded data overrides a reference to a file.
  *
- * Loden accepts more files than client-go: a number in place of a string, data together with a
- * file's name, and merge keys (<<) at any place: a mapping's own keys always win.
- */
+ * Loden accepts more files than client-go: a number in place of a string, embedded data together
+ * with a file reference, and merge keys (<<) at any place. A mapping's own keys always override
+ * merged ones. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -68,9 +68,9 @@ struct kubeconfig {
 	const char *unsupported; /* a key of the user that Loden does not support; "" = none */
 };
 
-/* Copies all strings into `a`, also in case of an error. `path` is the file's name, for messages
- * and for relative paths. 0, or -EINVAL: `err` begins with "PATH:LINE:COLUMN: " if the problem has
- * such a place, and shows no secret. O(n). */
+/* Decodes a kubeconfig. Copies all strings into `a`, also in case of an error. `path` is the file's
+ * name, for messages and for relative paths. 0, or -EINVAL: `err` begins with "PATH:LINE:COLUMN: "
+ * if the problem has such a place, and shows no secret. O(n). */
 int kubeconfig_decode(const char *bytes, size_t n, const char *path, struct arena *a,
 		      struct kubeconfig *ret, struct err *err);
 

@@ -246,7 +246,7 @@ static enum lease_ipv6_key ipv6_key_decode(const struct kube_anns *anns)
 	const char *subnet = kube_anns_get(anns, KUBE_ANN_IPV6_SUBNET);
 	char version[REACH_VERSION_SIZE];
 
-	/* After a rollback, the annotation is still there. */
+	/* Check the version first, because the annotation survives a rollback. */
 	kube_lease_version(anns, version);
 	if (strverscmp(version, IPV6_KEY_SINCE) < 0)
 		return LEASE_KEY_UNKNOWN;
@@ -274,7 +274,7 @@ static int data_decode(const struct kube_node *n, enum kube_ann ann, uint8_t bac
 
 	if (r < 0)
 		return r;
-	/* The message of gojson_parse() is not used: it quotes the input, and so does ours. */
+	/* Discard the message of gojson_parse(): it quotes the input, and so does complain(). */
 	if (gojson_parse(text, strlen(text), &data, NULL) < 0)
 		return complain(err, n, kube_ann_suffixes[ann], "no JSON", text);
 	r = backend_data_decode(backend, json_is_object(data) ? data : NULL, ret, ret_offer, &why);
@@ -346,7 +346,7 @@ static void also_decode(const struct kube_node *n, struct lease *l, struct offer
 	const char *text = kube_anns_get(&n->anns, KUBE_ANN_ALSO);
 	json_t *also;
 
-	l->changes = text && strcmp(text, "{}") == 0; /* nearly always, so no parser is needed */
+	l->changes = text && strcmp(text, "{}") == 0; /* the usual value, which needs no parser */
 	if (!text || l->changes || gojson_parse(text, strlen(text), &also, NULL) < 0)
 		return;
 	backend_data_decode_also(also, l, offer);

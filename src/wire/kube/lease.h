@@ -34,17 +34,17 @@ int kube_lease_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *r
 /* Stores an annotation with our prefix, if its suffix is known. */
 void kube_lease_take_annotation(struct kube_node *n, const char *suffix, const char *value,
 				bool cut);
-/* Takes the podCIDRs from one manager's fields. They are a set, so the API server names each value:
+/* Extracts the podCIDRs from one entry of managedFields. They are a set, so each value is named:
  *	"f:podCIDRs":{".":{},"v:\"10.244.1.0/24\"":{}}
  * "." marks the manager that created the set, which cannot change later. Any other form is ignored.
- * Each heartbeat has this text, so it is not parsed as JSON. */
+ * The text is not parsed as JSON, because it arrives with every heartbeat of a Node. */
 void kube_lease_take_managed(struct kube_node *node, const char *fields);
-/* Reads the podCIDRs from the annotation in which the Node's agent repeats them, or without one
- * from managedFields. Use it only if n->metadata_only: whoever may write the metadata can name any
- * network, so kube_lease_cidrs() of the complete Node wins. Returns WHOLE, or UNASSIGNED if the
- * metadata have no valid podCIDRs. */
+/* Reads the podCIDRs from the annotation in which the Node's agent repeats them, or else from
+ * managedFields. Use it only if n->metadata_only. Anyone who may write the metadata can name any
+ * network, so kube_lease_cidrs() of the complete Node takes precedence. Returns WHOLE, or
+ * UNASSIGNED if the metadata has no valid podCIDRs. */
 int kube_lease_metadata_cidrs(const struct kube_node *n, struct cidr *ret, struct cidr *ret6);
-/* Sets this annotation for the Node `n`, which must be complete. */
+/* Sets the annotation that repeats the podCIDRs of the Node `n`, which must be complete. */
 void kube_lease_annotate_cidrs(const struct kube_node *n, struct kube_anns *ret);
 
 /* Returns the IPv6 subnet that the Node's agent has derived; unset = none. It replaces an IPv6
@@ -69,8 +69,8 @@ int kube_lease_address(const struct kube_anns *anns, enum kube_ann ann, bool v6,
 
 /* Returns the address by which other nodes know the Node; unset = it has none of this family. */
 struct ip kube_lease_node_address(const struct kube_node *n, bool v6);
-/* Returns whether the Node has this IPv4 address where its agent may not write: in
- * status.addresses, or in an administrator's annotation. With n->metadata_only, only annotations
+/* Returns whether the Node has this IPv4 address in a place that its agent may not write:
+ * status.addresses, or an administrator's annotation. With n->metadata_only, only annotations
  * count. */
 bool kube_lease_node_has(const struct kube_node *n, const struct ip *ip);
 

@@ -15,7 +15,7 @@ struct input {
 	uint8_t raw[BOM_BYTES + CHUNK_BYTES + 2]; /* the file's first bytes stay in front */
 	const char *text;			  /* what is left of the chunk, in UTF-8 */
 	size_t n;
-	char first, last; /* characters that are no blanks */
+	char first, last; /* the first and the latest character that is not blank */
 	char recent[4];
 	unsigned n_tags;
 };
@@ -57,9 +57,10 @@ static void read_chunk(struct stream *s)
 		yaml_tree_bad(s->t, NULL, "", why.text, true);
 }
 
-/* JSON differs from YAML in two points. Objects follow each other without "---", as jq prints
- * them: the input then ends, and a new parser goes on. And libyaml refuses escaped surrogates. No
- * name or label has one, so they become other characters. */
+/* Feeds the input to libyaml, and works around two differences of JSON. First, objects may follow
+ * each other without "---", as jq prints them. The input then ends, and a new parser continues.
+ * Second, libyaml refuses escaped surrogates. No name or label contains one, so they are replaced
+ * by other characters. */
 static int give_bytes(void *arg, unsigned char *buf, size_t size_bytes, size_t *ret_n)
 {
 	struct stream *s = arg;
@@ -81,14 +82,14 @@ static int give_bytes(void *arg, unsigned char *buf, size_t size_bytes, size_t *
 		in->last = strchr(" \t\r\n", c) ? in->last : c;
 		in->first = in->first ? in->first : in->last;
 	}
-	if (in->n_tags > LIMIT_YAML_ANCHORS) /* libyaml compares each with all before it */
+	if (in->n_tags > LIMIT_YAML_ANCHORS) /* libyaml's time is quadratic in their number */
 		yaml_tree_bad(s->t, NULL, "", "has too many %TAG directives", true);
 	return !s->t->failed;
 }
 
 /* ---- nodes ---- */
 
-/* False: it is the event `end`, or there is a problem. */
+/* Parses the next event. Returns false if its type is `end`, or after an error. */
 static bool next_event(struct stream *s, yaml_event_type_t end)
 {
 	yaml_event_delete(&s->event);
@@ -194,7 +195,8 @@ static void compose_sequence(struct stream *s, int id, enum role role, unsigned 
 	}
 }
 
-/* Of a value in an object. kubectl prints the kind of a List after its items. */
+/* Returns the role of a value in an object. `kind` may still be "" at the key "items", because
+ * kubectl prints the kind of a List after its items. */
 static enum role role_of(struct stream *s, const yaml_node_t *key, const char *kind, bool is_root)
 {
 	if (is_root && yaml_tree_is(key, "items") && (!kind[0] || text_ends(kind, "List")))
@@ -210,7 +212,7 @@ static const char *take_kind(struct stream *s, int value, const char *earlier, b
 {
 	const char *kind;
 
-	if (earlier[0]) /* it has decided what is skipped */
+	if (earlier[0]) /* the first kind has already decided what is skipped */
 		refuse(s, "kind is given twice: put a line --- between two objects");
 	kind = arena_strdup(s->a, yaml_tree_text(s->t, node_at(s, value), "kind", false));
 	if (is_root)
@@ -246,7 +248,7 @@ static void compose_mapping(struct stream *s, int id, bool is_object, unsigned d
 /* Reads the node that begins with the current event. Returns its id; 0 = it is not kept. */
 static int compose(struct stream *s, enum role role, unsigned depth)
 {
-	const char *anchor = (const char *)s->event.data.alias.anchor; /* all four begin with it */
+	const char *anchor = (const char *)s->event.data.alias.anchor; /* first in all 4 events */
 	int id;
 
 	if (s->event.type == YAML_ALIAS_EVENT)

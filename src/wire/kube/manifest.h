@@ -2,7 +2,8 @@
 #ifndef WIRE_KUBE_MANIFEST_H
 #define WIRE_KUBE_MANIFEST_H
 /* Streams the objects of a file for `kubectl apply`: YAML or JSON, with several documents or a
- * List, in UTF-8 or UTF-16. Memory holds one object at a time, and List items with YAML anchors. */
+ * List, in UTF-8 or UTF-16. Only one object is in memory at a time, plus earlier List items that
+ * have YAML anchors. */
 
 #include "wire/yaml_tree.h"
 
@@ -13,13 +14,14 @@
 typedef size_t kube_manifest_read_fn(void *file, void *buf, size_t size_bytes);
 
 struct kube_manifest {
-	struct yaml_tree
-		*tree; /* with its first three members; its arena is reset for each object */
+	/* The caller sets the tree's first three members. Its arena is reset for each object. */
+	struct yaml_tree *tree;
 	kube_manifest_read_fn *read;
 	void *file;
-	const char
-		*kind; /* objects whose kind does not end in it may lack all but their metadata */
-	/* `list`: the kind of its List; "" = none, or it comes later and the object has its own. */
+	/* An object whose kind does not end with this text may have nothing but its metadata. */
+	const char *kind;
+	/* Called for each object. `list` is the kind of the enclosing List. It is "" if there is
+	 * none, or if the List's kind comes later in the file and the object has its own kind. */
 	void (*object)(void *arg, const yaml_node_t *root, const char *list);
 	void *arg;
 };

@@ -202,7 +202,8 @@ static bool read_numbers(struct reader *r, uint8_t protocol, const json_t *from)
 	return true;
 }
 
-/* Reads an entry of `protocols`. A named port is added for each protocol, as its pod decides. */
+/* Reads an entry of `protocols`. A named port is added for every protocol, because the pod's spec
+ * decides which one it has. */
 static bool read_protocol(struct reader *r, const json_t *from)
 {
 	const char *name = json_string_value(json_object_get(from, "destinationNamedPort"));

@@ -77,7 +77,8 @@ static const struct key spec[] = {
 	{0},
 };
 
-/* Of a ClusterNetworkPolicy. Its decoder reads JSON, so these only give mistakes a place. */
+/* The keys of a ClusterNetworkPolicy. Its decoder reads JSON, so these tables only serve to report
+ * the line and column of a mistake. */
 static const struct key pods[] = {{"namespaceSelector", 0, SHAPE_MESSAGE, false, selector},
 				  {"podSelector", 0, SHAPE_MESSAGE, false, selector},
 				  {0}};
@@ -133,7 +134,8 @@ struct reader {
 	struct netpol_yaml *y;
 	struct yaml_tree tree;
 	struct pb_out out;
-	size_t left_bytes; /* of all specs: aliases could make them far larger than the file */
+	/* Budget for all specs; aliases could expand far beyond the file's size. */
+	size_t left_bytes;
 };
 
 static bool goes_on(const struct reader *r)
@@ -144,7 +146,8 @@ static bool goes_on(const struct reader *r)
 static void put_message(struct reader *r, const struct key *keys, const yaml_node_t *map,
 			const char *name);
 
-/* Without quotes, kubectl takes true and 1.0 for no text, and the API server refuses them. */
+/* Returns whether kubectl reads the value as a string. It reads an unquoted true or 1.0 as a
+ * boolean or number, which the API server then refuses. */
 static bool is_text(struct reader *r, const yaml_node_t *node, const char *name)
 {
 	json_t *value =
@@ -175,7 +178,8 @@ static void put_label(struct reader *r, const struct labels *l, const yaml_node_
 	pb_end(&r->out, begin);
 }
 
-/* `part` has some of the keys: it is the mapping, or what that merges in. A key may come twice. */
+/* Writes the labels in `part`, which is the label mapping itself or something that it merges in. A
+ * key may be written twice. */
 static void put_labels(struct reader *r, struct labels *l, const yaml_node_t *part)
 {
 	if (!part)
@@ -239,7 +243,8 @@ static bool is_rule(const struct key *keys)
 	return keys == ingress || keys == egress;
 }
 
-/* Reads the field that begins at `at` as if a policy had nothing else. So its flaw has a place. */
+/* Decodes the field at offset `at` as a policy of its own, so that a flaw can be reported with the
+ * field's position in the file. */
 static void check_field(struct reader *r, const struct key *key, const yaml_node_t *node, size_t at,
 			bool in_rule)
 {
@@ -377,7 +382,7 @@ static bool is_whole_real(const json_t *value)
 	       number == (int32_t)number;
 }
 
-/* As kubectl and the API server do: null is absent, and 10.0 is 10. */
+/* Removes null members, and turns 10.0 into 10, as kubectl and the API server do. */
 static void normalize(json_t *json)
 {
 	const char *key;
@@ -444,7 +449,7 @@ static void read_cluster_policy(struct reader *r, const yaml_node_t *root)
 		add_policy(r->y, &item);
 }
 
-/* Antrea has a kind of the same name. */
+/* Checks kind and apiVersion first, because Antrea also has a kind ClusterNetworkPolicy. */
 static void read_cluster_object(struct reader *r, const yaml_node_t *root, const char *kind)
 {
 	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);
@@ -479,7 +484,8 @@ static bool is_admin_kind(const char *kind)
 	return false;
 }
 
-/* Calico has a kind of the same name. Items of a list of one kind need not name it. */
+/* Reads one object. Checks its apiVersion, because Calico also has a kind NetworkPolicy. Items of a
+ * typed list, such as NetworkPolicyList, need not name their kind. */
 static void read_object(void *arg, const yaml_node_t *root, const char *list)
 {
 	struct reader *r = arg;

@@ -2,8 +2,8 @@
 #ifndef WIRE_KUBE_NETPOL_YAML_H
 #define WIRE_KUBE_NETPOL_YAML_H
 /* NetworkPolicies and ClusterNetworkPolicies in a file for `kubectl apply` (wire/kube/manifest.h).
- * They are turned into what the API server sends, so that the decoders alone say what a policy
- * means. A key that the API does not know is an error, as it is for kubectl. */
+ * They are converted to the form that the API server sends, so that only the usual decoders
+ * interpret a policy. A key that the API does not know is an error, as it is for kubectl. */
 
 #include "base/err.h"
 #include "model/netpol/netpol.h"
@@ -15,7 +15,7 @@ struct netpol_yaml {
 	const char *path;      /* for messages */
 	const char *namespace; /* of policies that name none */
 	struct arena *a;
-	/* If set, it gets the policies in place of `v`, and the names of Namespaces. Borrowed. */
+	/* If set, receives the policies instead of `v`, and also Namespaces. Items are borrowed. */
 	void (*put)(void *arg, const struct netpol_item *item);
 	void *arg;
 	/* Results: */
@@ -29,7 +29,7 @@ struct netpol_yaml {
 int netpol_yaml_stream(struct netpol_yaml *y, kube_manifest_read_fn *read, void *file,
 		       struct err *err);
 
-/* The id that a policy of this namespace and name has if it comes from a file. */
+/* Returns the id that a policy of this namespace and name has if it comes from a file. */
 uint64_t netpol_yaml_id(const struct netpol_item *policy);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "model/health/status_report.h"
 
-/* JSON needs valid UTF-8: any other text is escaped. */
+/* Returns a JSON string. Text that is not UTF-8 is escaped, because JSON must be UTF-8. */
 static json_t *text_json(const char *s)
 {
 	char buf[4 * KUBE_ANN_SIZE] = "";
@@ -72,8 +72,8 @@ void kube_patch_condition(const struct kube_patch_condition *c, struct text *ret
 	print(json_pack("{s:{s:[o]}}", "status", "conditions", condition), ret);
 }
 
-/* `kubectl describe node` asks for Events with the Node's name or its UID as uid; kubelet uses the
- * name, too. */
+/* Uses the Node's name as the uid of involvedObject, as kubelet does. `kubectl describe node` lists
+ * Events whose uid is the Node's name or its UID. */
 void kube_patch_event(const struct kube_patch_event *e, struct text *ret)
 {
 	json_t *event = json_pack("{s:s, s:s, s:{s:s, s:s}, s:{s:s, s:s, s:s}, s:{s:s, s:s}, s:s}",

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_PATCH_H
 #define WIRE_KUBE_PATCH_H
-/* Bodies of the patches that Loden sends: as flannel, to nodes/<name>/status with annotations and
- * the condition NetworkUnavailable; Events of the Node; and its report.
+/* Writes the bodies of the patches that Loden sends. Like flannel, it patches nodes/<name>/status
+ * with annotations and the condition NetworkUnavailable. It also applies the Node's Events and its
+ * status report.
  *
- * The first two are strategic merge patches: they contain only what changes. They need no
+ * The patches of the Node are strategic merge patches: they contain only what changes. They need no
  * precondition, because no other program writes these annotations, and conditions are merged by
- * type.
- */
+ * type. */
 
 #include "base/text.h"
 #include "model/kube.h"
@@ -15,14 +15,15 @@
 #define KUBE_PATCH_TYPE "application/strategic-merge-patch+json"
 #define KUBE_PATCH_SIZE 26624 /* the longest annotations, six characters for each byte (\u0000) */
 
-/* {"metadata":{"annotations":{…}}} with the annotations in `bits`, but without cut ones. `prefix`
- * is from kube_prefix_parse(). */
+/* Writes {"metadata":{"annotations":{…}}} with the annotations in `bits`, except truncated ones.
+ * `prefix` is from kube_prefix_parse(). */
 void kube_patch_annotations(const char *prefix, const struct kube_anns *anns, unsigned bits,
 			    struct text *ret);
 
-/* {"status":{"conditions":[{"type":"NetworkUnavailable",…}]}} */
+/* Writes a patch that sets the annotation KUBE_NEW_PODS. */
 void kube_patch_new_pods(const char *prefix, const char *value, struct text *ret);
 
+/* {"status":{"conditions":[{"type":"NetworkUnavailable",…}]}} */
 struct kube_patch_condition {
 	bool unavailable;   /* status: True */
 	const char *reason; /* one word, CamelCase */
@@ -33,8 +34,8 @@ struct kube_patch_condition {
 
 void kube_patch_condition(const struct kube_patch_condition *c, struct text *ret);
 
-/* A whole Event of type Warning, to be applied: the first patch makes it, the next ones count it
- * up. */
+/* A complete Event of type Warning, for server-side apply. The first patch creates it, and later
+ * ones increase its count. */
 #define KUBE_APPLY_TYPE	     "application/apply-patch+yaml" /* JSON is YAML */
 #define KUBE_EVENT_NAMESPACE "default"			    /* of Events of Nodes */
 
@@ -55,8 +56,8 @@ void kube_patch_event(const struct kube_patch_event *e, struct text *ret);
 #define KUBE_PATCH_REMOVE_NO_CANARY \
 	"{\"metadata\":{\"labels\":{\"" KUBE_NO_CANARY_LABEL "\":null}}}"
 
-/* Marks an Event's problem as over. Earlier plugins take any Event with a recent lastTimestamp for
- * a problem. */
+/* Marks an Event's problem as resolved. It also clears lastTimestamp, because older versions of the
+ * kubectl plugin treat any Event with a recent one as a problem. */
 #define KUBE_PATCH_EVENT_END \
 	"{\"type\":\"Normal\",\"reason\":\"NetworkRecovered\",\"lastTimestamp\":null}"
 

@@ -388,7 +388,7 @@ static void condition_end(struct kube_read *r)
 	if (strcmp(r->raw.condition_type, "Ready") == 0) {
 		r->node.ready = strcmp(r->raw.condition.status, "True") == 0;
 		r->node.not_ready = !r->node.ready;
-		/* The API has no field for it. */
+		/* The API reports this only in the message, not in a field. */
 		r->node.runtime_lacks_network =
 			strstr(r->raw.condition.message, "NetworkReady=false");
 	}

@@ -12,9 +12,8 @@
  * The memory does not depend on the input: a list of 58 MB or a Node of 100 MB needs only this
  * struct.
  *
- * An error inside an object costs only that object (KUBE_READ_BAD). An error outside of objects
- * ends the body (-EBADMSG); `err` then describes the input.
- */
+ * An error inside an object affects only that object (KUBE_READ_BAD). An error outside of objects
+ * ends the body (-EBADMSG); `err` then describes the input. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -51,8 +50,8 @@ extern const char *const kube_event_names[KUBE_EVENT__COUNT]; /* "LISTED", and t
 #define KUBE_SERVER_SIZE       64   /* an IPv6 address in brackets and a port have 47 */
 #define LIMIT_KUBE_TOKEN_BYTES 4095 /* of `continue`; real tokens have about 300 */
 #define LIMIT_KUBE_TEXT_BYTES  4096 /* of a failure's body; the rest is ignored */
-/* Of one event of a watch; objects in etcd have at most 1.5 MiB. If the body is text, the first
- * four characters read as a larger length than this, so that the text is recognised. */
+/* The largest watch event; objects in etcd have at most 1.5 MiB. A body that is text is detected by
+ * this limit, because its first four characters read as a larger length. */
 #define LIMIT_KUBE_FRAME_BYTES (128u << 20)
 
 #define LIMIT_KUBE_OBJECT_BYTES (8u << 20) /* with kube_read_whole() */
@@ -97,9 +96,9 @@ struct kube_read {
 	enum kube_read_mode mode;
 	const char *prefix; /* of annotations, from kube_prefix_parse(); borrowed */
 	size_t n_prefix;
-	const char *kind;    /* that is read whole; NULL = none */
-	struct arena *arena; /* for its bytes */
-	uint8_t *to;	     /* where they go; NULL = nowhere now */
+	const char *kind;    /* the kind whose objects are kept as bytes; NULL = none */
+	struct arena *arena; /* for those bytes */
+	uint8_t *to;	     /* where they are copied to; NULL = not copying now */
 	unsigned state;	     /* enum read_state */
 	uint8_t begin[4];    /* the magic of an object, or the length of a frame */
 	size_t n_begin;
@@ -127,15 +126,15 @@ struct kube_read {
 };
 
 void kube_read_init(struct kube_read *r, enum kube_read_mode mode, const char *prefix);
-/* Expects objects of another kind than Node. `node` has only their metadata, and `bytes` all. Each
- * object resets the arena. */
+/* Makes the reader expect objects of `kind` instead of Nodes. `node` then has only an object's
+ * metadata, and `bytes` has the whole object. Each object resets the arena. */
 void kube_read_whole(struct kube_read *r, const char *kind, struct arena *a);
 /* Expects a list or a watch in JSON (wire/kube/read_json.h). Call it after kube_read_whole(). */
 void kube_read_custom(struct kube_read *r);
 /* Passes a list's items to `on_item` instead of returning them. Call after kube_read_custom(). */
 void kube_read_items(struct kube_read *r, kube_read_item_fn *on_item, void *arg);
 /* Consumes `piece`, the next piece of the body. Returns an enum kube_read_type; 0 = the piece is
- * used up; -EBADMSG = the body is invalid from here on. FAILURE: always 0. */
+ * used up; -EBADMSG = the body is invalid from here on. In FAILURE mode it always returns 0. */
 int kube_read_next(struct kube_read *r, struct pb_bytes *piece, struct err *err);
 /* Ends the body. Returns 0, or -EBADMSG if it is incomplete; a watch may end between two frames. In
  * FAILURE mode it always returns KUBE_READ_STATUS, taken from a Status in protobuf or JSON, or else

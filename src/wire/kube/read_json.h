@@ -5,7 +5,8 @@
  *
  * It cuts a list into its items and a watch into its events, so memory holds one object at a time.
  * An object is passed on as protobuf: field 1 is its metadata with name and uid, and field 2 the
- * JSON of its spec. Any invalid object ends the body, so no list looks complete without it. */
+ * JSON of its spec. An invalid object fails the whole body, so that a list with a missing object
+ * never looks complete. */
 
 #include "wire/kube/read.h"
 

@@ -115,7 +115,8 @@ bool kube_service_is_proxy_unsynced(const char *metrics)
 
 	if (!queued || kube_service_are_metrics_cut(queued))
 		return false;
-	/* Before the first sync it is missing, or 0 in versions without the label ip_family. */
+	/* Before the first sync, the timestamp is missing, or 0 in versions without the label
+	 * ip_family. */
 	return !strstr(queued, SYNC_METRIC "timestamp_seconds") ||
 	       strstr(queued, SYNC_METRIC "timestamp_seconds 0\n");
 }

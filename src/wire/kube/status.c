@@ -5,7 +5,7 @@
 
 #include "wire/gojson.h"
 
-/* How much of such a body a message shows. */
+/* How many bytes of an unexpected body a message shows. */
 #define SHOWN_BYTES 80
 
 static void escape(char *buf, size_t size_bytes, const char *s)
@@ -27,7 +27,7 @@ void kube_status_set_retry(struct kube_status *s, int64_t retry_after_s)
 	s->retry_after_s = (uint32_t)MAX(0, MIN(retry_after_s, UINT32_MAX));
 }
 
-/* False: there is neither a reason nor a message. */
+/* Decodes a Status in JSON. Returns false if it has neither a reason nor a message. */
 static bool json_decode(const json_t *o, struct kube_status *ret)
 {
 	const char *reason = "", *message = "";

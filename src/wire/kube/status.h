@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "wire/pb.h"
 
-/* Texts are escaped and may be cut. 0 or "": the answer does not contain it. */
+/* The texts are escaped, and may be truncated. A member that the answer lacks is 0 or "". */
 struct kube_status {
 	int64_t code; /* HTTP status */
 	uint32_t retry_after_s;
@@ -19,7 +19,7 @@ struct kube_status {
 	char message[300];
 };
 
-/* Set members from the fields of a Status; they escape the texts. */
+/* These two set members from the fields of a Status. The texts are escaped. */
 void kube_status_set(struct kube_status *s, const char *reason, const char *message);
 void kube_status_set_retry(struct kube_status *s, int64_t retry_after_s);
 
