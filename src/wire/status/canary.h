@@ -9,8 +9,8 @@
 #define CANARY_MESSAGE_BYTES (23 + ROUND_CANARY_PROBES * (19 + ROUND_NAME_SIZE))
 
 void canary_encode(const struct canary_message *m, uint8_t ret[CANARY_MESSAGE_BYTES]);
-/* Returns false for anything but a message with valid names, and with results that a socket can
- * give. */
+/* Decodes a message. Returns false if it is malformed, has an invalid name, or has a result that no
+ * socket can produce. */
 bool canary_decode(const uint8_t *bytes, size_t n, struct canary_message *ret);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "model/health/history.h"
 
-/* The caller frees it. */
+/* Returns the JSON text, which the caller frees. */
 char *history_json(const struct history *h);
 
 #endif

@@ -13,7 +13,7 @@
 
 /* ---- text ---- */
 
-/* Adds a command, which a click selects whole. */
+/* Adds a command, styled so that one click selects all of it. */
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
 	char line[LINE_SIZE];
@@ -57,7 +57,7 @@ static void add_sentence(struct text *t, const char *words)
 struct verdict {
 	enum page_html_health health;
 	const char *title;
-	const char *below; /* NULL = the status has the words */
+	const char *below; /* the sentence under the title; NULL = a default one */
 };
 
 static bool suspects_firewall(const struct status *s)
@@ -101,7 +101,7 @@ static bool is_packet_loss(const struct condition *c)
 	return c->fault == FAULT_SOME_NODES_LOST || c->fault == FAULT_ALL_NODES_LOST;
 }
 
-/* Returns the cause that stands below the headline, or NULL. */
+/* Returns the cause that is shown below the headline, or NULL. */
 static const struct condition *top_cause(const struct page *p)
 {
 	return p->whole ? status_cause(p->status) : NULL;
@@ -184,7 +184,8 @@ static bool is_shown_elsewhere(const struct page *p, const struct condition *c)
 	return is_packet_loss(c) || c == top_cause(p);
 }
 
-/* Returns whether the condition gets an entry: it is a cause, and has something to add. */
+/* Returns whether the condition gets an entry. It must be a root cause, and have a fix or a text
+ * that is not shown elsewhere. */
 static bool has_entry(const struct page *p, const struct condition *c)
 {
 	return conditions_cause(&p->status->conditions, c) == c &&
@@ -195,7 +196,8 @@ static bool has_entry(const struct page *p, const struct condition *c)
 static void add_cause(struct text *t, const struct page *p, const struct condition *c)
 {
 	const struct conditions *all = &p->status->conditions;
-	/* The command of a mere note would distract from a fault. */
+	/* A note's diagnosis command is hidden while there is a fault, from which it would
+	 * distract. */
 	const bool is_urgent = condition_is_fault(c) || !top_cause(p) || c == top_cause(p);
 
 	text_add(t, "<li class=\"%s\" data-condition=\"%s\">",
@@ -205,7 +207,7 @@ static void add_cause(struct text *t, const struct page *p, const struct conditi
 	if (!is_shown_elsewhere(p, c))
 		add_sentence(t, c->text);
 	each_line(t, p, c->remedy, add_remedy_line);
-	if (c->diagnose[0] && is_urgent && !is_packet_loss(c)) /* the table of peers has that one */
+	if (c->diagnose[0] && is_urgent && !is_packet_loss(c)) /* the peer table has that one */
 		add_command(t, p, c->diagnose);
 	for (const struct condition *symptom = all->first; symptom; symptom = symptom->next) {
 		if (symptom == c || is_packet_loss(symptom) || conditions_cause(all, symptom) != c)
@@ -217,8 +219,8 @@ static void add_cause(struct text *t, const struct page *p, const struct conditi
 	text_add(t, "</li>\n");
 }
 
-/* Adds the causes and their fixes, that of the worst fault first. It suggests `loden doctor` if the
- * agent knows no fix. */
+/* Adds the causes and their fixes, beginning with the cause of the worst fault. It suggests `loden
+ * doctor` if the agent knows no fix. */
 static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
 	const struct condition *cause = status_cause(p->status);

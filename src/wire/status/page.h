@@ -2,8 +2,7 @@
 #ifndef WIRE_STATUS_PAGE_H
 #define WIRE_STATUS_PAGE_H
 /* Writes the agent's status as a page for browsers: one HTML document without scripts, which loads
- * nothing. All that comes from users, servers or other programs is text in it, never markup.
- */
+ * nothing. Everything that comes from users, servers or other programs is escaped. */
 
 #include "base/text.h"
 #include "model/health/status.h"
@@ -19,7 +18,7 @@ struct page_flow {
 	char from[100], to[100], port[12], policies[100];
 	size_t n; /* connections that the kernel tracks */
 	bool denied;
-	bool ended; /* it had passed before it was denied */
+	bool ended; /* the connection was allowed before it was denied */
 };
 
 struct page_flows {
@@ -32,7 +31,8 @@ struct page_flows {
 struct page {
 	const struct status *status;
 	char time[32]; /* of this answer */
-	/* False: the page shows only numbers that /metrics has, too, and uses nothing below. */
+	/* If false, the page shows only numbers that /metrics also has, and ignores the members
+	 * below. */
 	bool whole;
 	char node[65];	  /* its name */
 	char prefix[600]; /* what to write in front of "loden" to run it on this node */
@@ -45,7 +45,7 @@ struct page {
 
 void page_format(const struct page *p, struct text *t);
 
-/* The page's Content-Security-Policy: nothing but its own style and icon. */
+/* Writes the page's Content-Security-Policy, which allows only its own style and icon. */
 void page_policy(char ret[PAGE_POLICY_SIZE]);
 
 #endif

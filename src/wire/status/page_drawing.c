@@ -6,11 +6,11 @@
 
 #include "wire/status/page_html.h"
 
-/* The script has these numbers, too. */
+/* page_drawing_script repeats these numbers. */
 #define WIDTH	     820
 #define COLUMN_WIDTH 290
 #define ROW_HEIGHT   26
-#define SAG	     12 /* a pair may have both kinds of line, so a dashed one hangs lower */
+#define SAG	     12 /* dashed lines sag, so that a pair's solid line does not hide them */
 
 #define LABEL_BYTES 32
 
@@ -49,7 +49,7 @@ struct column {
 	size_t n;
 };
 
-/* The number of its row, which is added if it is new. */
+/* Returns the index of the row with this name, and adds the row if it is new. */
 static size_t place(struct column *c, const char *name)
 {
 	size_t i = 0;
@@ -61,13 +61,14 @@ static size_t place(struct column *c, const char *name)
 	return i;
 }
 
-/* The heading is above the first row. */
+/* Returns the y coordinate of a row's middle. The heading takes the space of one row. */
 static size_t y_of(size_t row)
 {
 	return (row + 1) * ROW_HEIGHT + ROW_HEIGHT / 2;
 }
 
-/* Drops come first. Fewer lines cross if each target is near the middle of its sources. */
+/* Sorts targets with drops first, then by the average row of their sources, so fewer lines
+ * cross. */
 static int by_sources(const void *one, const void *other)
 {
 	const struct row *a = one, *b = other;
@@ -78,7 +79,8 @@ static int by_sources(const void *one, const void *other)
 		       ?: strcmp(a->name, b->name);
 }
 
-/* Pods of one Deployment differ only in the ends of their names, so the middle is left out. */
+/* Adds a label. A long name loses its middle, because the pods of one Deployment differ only at the
+ * end of their names. */
 static void add_label(struct text *t, const char *name, const char *namespace)
 {
 	const bool is_home =

@@ -14,10 +14,12 @@ struct page_drawing_line {
 	uint64_t count;
 };
 
-/* The class of a verdict's colour. Allowed is not green, because it need not work. */
+/* The CSS class for each verdict. "Allowed" is not green, because an allowed connection may
+ * fail. */
 extern const char *const page_drawing_classes[FLOW_VERDICT__COUNT];
 
-/* Sources are in the order of `lines`. Names in `namespace` are bold, and lack it; NULL = none. */
+/* Adds the drawing, with the sources in the order of `lines`. Names in `namespace` (NULL = none)
+ * are bold, and are shown without the namespace. */
 void page_drawing_add(struct text *t, const struct page_drawing_line *lines, size_t n,
 		      const char *namespace);
 

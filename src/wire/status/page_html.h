@@ -14,7 +14,8 @@ enum page_html_health {
 
 extern const char page_html_style[];
 
-/* Text stays text, also in a quoted attribute. What cannot be shown becomes "?". */
+/* Appends HTML-escaped text, which is also safe in a quoted attribute. Unprintable characters
+ * become "?". */
 void page_html_text(struct text *t, const char *s);
 void page_html_element(struct text *t, const char *name, const char *s);
 
@@ -25,11 +26,11 @@ struct page_html_top {
 	const char *head;    /* more markup for <head> */
 };
 
-/* The page up to its heading. Paragraphs may follow, and then PAGE_HTML_TOP_END. */
+/* Writes the page up to its heading. Paragraphs may follow, and then PAGE_HTML_TOP_END. */
 void page_html_begin(struct text *t, const struct page_html_top *top);
 #define PAGE_HTML_TOP_END "\n</div>\n</header>\n"
 
-/* Adds the word by which a Content-Security-Policy allows this inline style or script. */
+/* Adds the hash source that allows this inline style or script in a Content-Security-Policy. */
 void page_html_hash(struct text *t, const char *content);
 
 #endif

@@ -244,7 +244,7 @@ static json_t *fast_json(const struct fast_status *f)
 		json_array_append_new(alone, json_pack("{s:o, s:s}", "link",
 						       foreign_json(f->shown[i].name), "reason",
 						       fast_alone_names[f->shown[i].why]));
-	/* ptp_pods_left_alone stays for programs that read it. */
+	/* ptp_pods_left_alone is always 0. It is kept for programs that read it. */
 	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:i, s:o}", "on", f->on,
 			 "problem", f->problem, "flows", (json_int_t)f->n_flows, "tended",
 			 (json_int_t)f->n_tended, "packets", (json_int_t)f->n_packets, "bytes",

@@ -25,7 +25,8 @@ void status_format_leak_guard(const struct status *s, struct text *t);
 void status_format_change(const struct status *s, struct text *t);
 /* Writes the line about NetworkPolicies. Call it only if they are not off. */
 void status_format_netpol(const struct netpol_status *p, struct text *t);
-/* Write the lines about a level of acceleration that was asked for. Each ends with a newline. */
+/* These two write the lines about one level of acceleration, which must be turned on in the
+ * configuration. Each line ends with a newline. */
 #define STATUS_FAST_SIZE 3000
 void status_format_shortcut(const struct fast_status *f, struct text *t);
 void status_format_flow_cache(const struct fast_status *f, struct text *t);

@@ -13,8 +13,8 @@ static void add_line(struct text *facts, const char *name, const struct conditio
 	facts_add(facts, name, "%s", line);
 }
 
-/* The same conditions as lines without ids. Why quotes them, and doctor of 0.3.0 and earlier knows
- * only these. */
+/* Adds the conditions again, as lines without ids. `loden why` quotes these, and `loden doctor` of
+ * 0.3.0 and earlier reads only these. */
 static void add_lines(const struct status *s, struct text *facts)
 {
 	const struct condition *problem = NULL, *flaw = NULL;

@@ -11,7 +11,8 @@ static const char *copy_text(const json_t *o, const char *key, struct arena *a)
 	return arena_strdup(a, lines_json_text(o, key));
 }
 
-/* A feature that is not used is null. An agent that lacks the key does not tell. */
+/* Returns `works` or `fails`, depending on the feature's member `key`. Returns "off" if the feature
+ * is null, and "" if the agent does not report it. */
 static const char *state_of(const json_t *feature, const char *key, const char *works,
 			    const char *fails)
 {
@@ -20,7 +21,8 @@ static const char *state_of(const json_t *feature, const char *key, const char *
 	return json_is_true(json_object_get(feature, key)) ? works : fails;
 }
 
-/* `kind` has the mode and the number of one kind of policies. */
+/* Returns the mode of one kind of policy, plus "-pending" if the policies are not yet known or in
+ * force. `kind` is the JSON object with their mode and number. */
 static const char *policies_state(const json_t *kind, bool in_force, struct arena *a)
 {
 	const json_t *count = json_object_get(kind, "policies");
