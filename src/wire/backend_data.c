@@ -30,7 +30,8 @@ static void format_member(const struct backend_member *m, uint32_t vni,
 	}
 }
 
-/* Returns the length, also if it does not fit; 0 = it is no UTF-8. */
+/* Writes `text` as a JSON string. Returns its full length, even if it does not fit, or 0 if the
+ * text is not UTF-8. */
 static size_t quote(const char *text, size_t n, char ret[OFFER_TEXT_SIZE])
 {
 	json_t *string = json_stringn(text, n);
@@ -47,7 +48,7 @@ bool backend_data_is_text(uint8_t number)
 	return b && b->commands;
 }
 
-/* With its quotes it must fit an annotation. */
+/* The limit applies to the quoted text, because that must fit into an annotation. */
 int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err)
 {
 	char quoted[OFFER_TEXT_SIZE];
@@ -72,7 +73,7 @@ int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *
 	return backend_data_text_take(json_string_value(data), json_string_length(data), ret, err);
 }
 
-/* Nothing if the backend has no members, or the half lacks one. */
+/* Writes the members as a JSON object. Writes nothing if there are none, or if one is not set. */
 static void format_members(const struct claim *c, uint8_t number, uint32_t vni, bool v6,
 			   struct text *ret)
 {
@@ -110,7 +111,7 @@ bool backend_data_exists(uint8_t number)
 	return b && b->n_data > 0;
 }
 
-/* NULL, or what the member should be. */
+/* Decodes one member. Returns NULL, or the expected type if the value is invalid. */
 static const char *decode_member(const struct backend_member *m, const json_t *data,
 				 struct lease_half *half, struct offer_half *offer)
 {
@@ -137,7 +138,7 @@ static const char *decode_member(const struct backend_member *m, const json_t *d
 			return "port";
 		offer->port = (uint16_t)number;
 		break;
-	case BACKEND_DATA_LOCAL: /* a node is reached without it, too */
+	case BACKEND_DATA_LOCAL: /* optional: the node is reachable without this address */
 		if (gojson_get_text(data, m->name, &text, NULL) == 0 && ip_parse(text, &local))
 			offer_set_local(offer, &local);
 		break;
@@ -195,7 +196,8 @@ void backend_data_decode_also(const json_t *also, struct lease *l, struct offer 
 		    backend_data_decode(number, data, &half, &offered, NULL) < 0)
 			continue;
 		l->also_mark = half.vni_mark;
-		/* flannel may have taken the node over, and has left the rest as it was. */
+		/* Keep the main backend's data. flannel may have taken the node over, and it does
+		 * not update or remove the record of the other backend. */
 		if (number == l->backend || !ip_is_set(&half.public_ip))
 			continue;
 		l->half[v6].mac = half.mac;

@@ -10,27 +10,31 @@
 #include "backend/backend.h"
 #include "wire/gojson.h"
 
-/* Writes the data of one half, or nothing if its backend has no members, or the half lacks one. */
+/* Writes the data of one half. Writes nothing if the backend defines no members, or if one of them
+ * is not set in the half. */
 void backend_data_format(const struct claim *c, bool v6, struct text *ret);
-/* Does the data of the backend `number` have members? */
+/* Returns whether the backend `number` defines any members. */
 bool backend_data_exists(uint8_t number);
-/* Sets the members that `data` contains. 0, or -EINVAL: "VtepMAC is no MAC address". */
+/* Decodes the members in `data`. Returns 0, or -EINVAL with a message such as "VtepMAC is no MAC
+ * address". */
 int backend_data_decode(uint8_t number, const json_t *data, struct lease_half *ret,
 			struct offer_half *ret_offer, struct err *err);
 
-/* The data of a backend with commands is a JSON string, one for both halves: offer.text. */
+/* Returns whether the backend's data is a JSON string, as it is for a backend that runs commands.
+ * Both halves share that string, which is kept in offer.text. */
 bool backend_data_is_text(uint8_t number);
-/* Makes it of these bytes. 0, or -EINVAL with the reason. */
+/* Copies these bytes to ret->text. Returns 0, or -EINVAL with the reason. */
 int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err);
-/* The same of a JSON value, which may be NULL. */
+/* Copies the JSON string `data`, which may be NULL, to ret->text. Returns 0 or -EINVAL. */
 int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *err);
 
-/* What only Loden publishes: the other backend that a node hears (core/change/change.h), or {}.
+/* These two encode and decode the other backend on which a node accepts traffic during a change
+ * (core/change/change.h). Only Loden publishes this record. It is {} if there is no other backend.
  *
  *	{"Type":"vxlan","Data":{"VNI":1,"VtepMAC":"…"},"V6Data":{…},"Drained":true}
  *
- * The decoder adds it to a lease that has all the rest. It skips what it cannot read, because the
- * node is reached without it, too. `also` may be NULL. */
+ * The decoder adds the record to an otherwise complete lease. It skips invalid parts, because the
+ * node is reachable without them. `also` may be NULL. */
 void backend_data_format_also(const struct claim *c, struct text *ret);
 void backend_data_decode_also(const json_t *also, struct lease *l, struct offer *offer);
 

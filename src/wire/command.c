@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* The length of the white space character at `s`; 0 = it is none. Unicode's White_Space. */
+/* Returns the length of the Unicode White_Space character at `s`, or 0 for any other character. */
 static size_t space_len(const char *s, size_t n)
 {
 	static const char wide[][4] = {
@@ -49,7 +49,7 @@ static const char *value_of(char *const environment[], const char *name, size_t 
 	return "";
 }
 
-/* What the text after a "$" stands for. Moves *s behind that. */
+/* Returns the value of the variable whose name follows a "$", and moves *s past the name. */
 static const char *take_variable(const char **s, char *const environment[])
 {
 	static const char letters[] =
@@ -66,7 +66,7 @@ static const char *take_variable(const char **s, char *const environment[])
 	return n ? value_of(environment, name, n) : "$";
 }
 
-/* Returns the length. `ret` NULL = only that. */
+/* Expands the variables in `word` into `ret`, which may be NULL. Returns the resulting length. */
 static size_t expand(const char *word, char *const environment[], char *ret)
 {
 	size_t len = 0;

@@ -7,15 +7,15 @@
 
 #include "base/arena.h"
 
-/* The words, and NULL. `environment` has "NAME=value", and ends with NULL. A variable that it does
- * not have is empty. */
+/* Splits the command into words, and returns them as a NULL-terminated array. `environment` is a
+ * NULL-terminated array of "NAME=value". An undefined variable expands to "". */
 char **command_parse(const char *text, char *const environment[], struct arena *a);
 
-/* Does it look as if it was written for a shell? */
+/* Returns whether the command contains shell syntax, such as a pipe or quotes. */
 bool command_expects_shell(const char *text);
 
-/* Takes white space off both ends of a command's output (Go's strings.TrimSpace). Moves *text, and
- * returns how many bytes are left. */
+/* Removes white space from both ends of a command's output (Go's strings.TrimSpace). Moves *text,
+ * and returns how many bytes are left. */
 size_t command_trim(const char **text, size_t n);
 
 #endif

@@ -110,7 +110,7 @@ static void put_string(struct writer *w, const char *s)
 	put(w, 1, s, strlen(s) + 1);
 }
 
-/* A signature: its length has one byte. */
+/* Writes a signature. Unlike a string, it has a length field of one byte. */
 static void put_signature(struct writer *w, const char *s)
 {
 	const uint8_t n = (uint8_t)strlen(s);
@@ -191,7 +191,7 @@ struct reader {
 	bool bad;
 };
 
-/* The next n bytes, NULL if there are fewer. */
+/* Consumes and returns the next n bytes, or NULL if fewer are left. */
 static const uint8_t *take(struct reader *r, size_t align, size_t n)
 {
 	const size_t at = (r->at + align - 1) / align * align;
@@ -218,7 +218,7 @@ static uint32_t get_u32(struct reader *r)
 	return p ? u32_at(p) : 0;
 }
 
-/* Text of n bytes, and its terminator. */
+/* Reads a string of n bytes and its terminator. */
 static const char *get_text(struct reader *r, size_t n)
 {
 	const char *s = (const char *)take(r, 1, n);

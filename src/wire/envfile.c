@@ -20,7 +20,7 @@ static size_t slice_find(struct slice a, char c)
 	return p ? (size_t)(p - a.s) : a.n;
 }
 
-/* Takes the part before the next `c` off *rest. False at the end. */
+/* Removes the part before the next `c` from *rest. Returns false at the end. */
 static bool slice_next(struct slice *rest, char c, struct slice *ret)
 {
 	if (!rest->s)
@@ -62,7 +62,7 @@ static bool parse_cidr(struct slice text, struct cidr *ret_masked)
 	return true;
 }
 
-/* `value` is all that follows the '='. */
+/* Removes blanks, quotes and a trailing comment. `value` is all that follows the '='. */
 static struct slice unquote(struct slice value)
 {
 	value = slice_trim(value);
@@ -78,7 +78,7 @@ static struct slice unquote(struct slice value)
 	return slice_trim(value);
 }
 
-/* The only network of this family in the list; unset if there is none or more than one. */
+/* Returns the only network of this family in the list; unset if there is none or more than one. */
 static struct cidr single_network(struct slice list, bool v4)
 {
 	struct cidr one = {0}, c;

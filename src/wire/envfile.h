@@ -22,7 +22,7 @@ struct envfile_item {
 	size_t key_len, value_len;
 };
 
-/* Takes the next assignment off the text. False at the end. */
+/* Parses the next assignment, and moves *text past it. Returns false at the end. */
 bool envfile_next(const char **text, size_t *n, struct envfile_item *ret);
 bool envfile_key_is(const struct envfile_item *item, const char *key);
 
@@ -31,12 +31,14 @@ enum envfile_part {
 	ENVFILE_THEIRS,
 };
 
-/* Adds the lines of one part, as they are. Ours set one of the variables that the agent writes.
- * Others add variables and comments, for Docker for example: these are theirs, and so is all else
- * that follows them. What is neither is damage, and counts as ours, so that it is replaced. */
+/* Appends the lines of one part of the file to `t`, unchanged. A line that sets one of the agent's
+ * variables is ENVFILE_OURS. Other variables and comments, such as those for Docker, are
+ * ENVFILE_THEIRS, and so is any other text after the first of them. The remaining lines are
+ * corrupt. They count as ENVFILE_OURS, so that the agent replaces them. */
 void envfile_pick(const char *text, size_t n, enum envfile_part part, struct text *t);
 
-/* Networks with clear host bits. Unset: absent, invalid, or more than one. */
+/* The values that the previous agent wrote. The networks have their host bits cleared. A network is
+ * unset if the file has no valid one, or more than one. */
 struct envfile_previous {
 	struct cidr network, subnet;
 	struct cidr network6, subnet6;

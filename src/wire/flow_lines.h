@@ -21,11 +21,12 @@
 
 /* Adds the line, with its line feed. */
 void flow_lines_format(const struct flow_line *line, struct text *t);
-/* The texts of a workload are in `a`. False: the line is damaged, or of a later version. */
+/* Parses one line. A workload's strings are allocated from `a`. Returns false if the line is
+ * damaged or comes from a later version. */
 bool flow_lines_parse(const char *text, struct arena *a, struct flow_line *ret);
 
-/* The value of FLOW_HISTORY_KEY in seconds: "7d", "12h" or "30m"; 0 for "off". After -EINVAL the
- * result is unchanged. */
+/* Parses the value of FLOW_HISTORY_KEY, such as "7d", "12h" or "30m", into seconds; "off" is 0.
+ * After -EINVAL the result is unchanged. */
 int flow_lines_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err);
 
 #endif

@@ -36,7 +36,7 @@ static void copy(struct repair *r, size_t n)
 	r->i += n;
 }
 
-/* The number of \uXXXX at offset i, or -1. */
+/* Returns the value of the \uXXXX escape at offset i, or -1 if there is none. */
 static int escaped(const struct repair *r, size_t i)
 {
 	int v = 0;
@@ -53,7 +53,7 @@ static int escaped(const struct repair *r, size_t i)
 	return v;
 }
 
-/* Inside a string. Invalid UTF-8 and single surrogates become U+FFFD. */
+/* Copies one character of a string. Invalid UTF-8 and single surrogates become U+FFFD. */
 static void repair_text(struct repair *r)
 {
 	const size_t len = encoding_utf8_len(r->s + r->i, r->n - r->i);
@@ -86,7 +86,7 @@ static size_t number_len(const struct repair *r)
 	return n;
 }
 
-/* The exponent of a number. Reading stops when no double can be so large. */
+/* Parses the exponent of a number. It stops once the value is too large for any double. */
 static int exponent_of(const char *s, size_t n)
 {
 	const bool negative = n > 0 && *s == '-';
@@ -160,7 +160,8 @@ static json_t *load(const char *bytes, size_t n, json_error_t *why)
 	return json_loadb(bytes, n, JSON_ALLOW_NUL | JSON_DECODE_ANY, why);
 }
 
-/* Word processors and web pages replace plain quotes and blanks by typographic ones. */
+/* Reports a non-ASCII byte outside of strings, at offset n. The usual cause is a word processor or
+ * web page that has replaced plain quotes and blanks with typographic ones. */
 static void complain_odd(const char *bytes, size_t n, struct err *err)
 {
 	int line = 1, column = 1;
@@ -175,7 +176,7 @@ static void complain_odd(const char *bytes, size_t n, struct err *err)
 		line, column);
 }
 
-/* Common mistakes in JSON that was written by hand. */
+/* Returns a hint for common mistakes in hand-written JSON, or "". */
 static const char *hint(const char *text, size_t n, const json_error_t *why)
 {
 	size_t i = (size_t)MAX(why->position, 0); /* the end of the unexpected token */
@@ -191,7 +192,8 @@ static const char *hint(const char *text, size_t n, const json_error_t *why)
 	return i > 0 && text[i - 1] == ',' ? " (remove the comma before it)" : "";
 }
 
-/* jansson's text ends with "near 'TOKEN'". More than one sign there may be a key or a password. */
+/* Removes "near 'TOKEN'" from the end of jansson's message if TOKEN is longer than one character,
+ * because it may be a key or a password. */
 static const char *without_token(json_error_t *why)
 {
 	char *near = strstr(why->text, " near '");
@@ -413,8 +415,9 @@ static void add_str(struct out *o, const char *s)
 	add(o, s, strlen(s));
 }
 
-/* Go also escapes characters that would break HTML or JavaScript around the JSON
- * (encoding/json, HTMLEscape). */
+/* Writes the escape sequence for the character at `s`, or "". Returns the bytes consumed. As in Go,
+ * characters that would break surrounding HTML or JavaScript are escaped too (encoding/json,
+ * HTMLEscape). */
 static size_t escape(const char *s, size_t n, char ret[7])
 {
 	unsigned char c = (unsigned char)s[0];

@@ -17,11 +17,11 @@
 #include "base/arena.h"
 #include "base/err.h"
 
-/* One value of any type; only white space and a byte-order mark may surround it. For a text that is
- * not UTF-8, `err` names the encoding (base/encoding.h). The caller must json_decref() it. */
+/* Parses one value of any type. Only white space and a byte-order mark may surround it. If the text
+ * is not UTF-8, `err` names its encoding (base/encoding.h). The caller must json_decref() *ret. */
 int gojson_parse(const char *bytes, size_t n, json_t **ret, struct err *err);
 
-/* The value of `key`; NULL: the key is absent or null, or `o` is NULL. */
+/* Returns the value of `key`, or NULL if the key is absent or null, or if `o` is NULL. */
 json_t *gojson_get(const json_t *o, const char *key);
 
 int gojson_get_bool(const json_t *o, const char *key, bool *ret, struct err *err);
@@ -31,12 +31,13 @@ int gojson_get_text(const json_t *o, const char *key, const char **ret, struct e
 int gojson_get_object(const json_t *o, const char *key, json_t **ret, struct err *err);
 int gojson_get_array(const json_t *o, const char *key, json_t **ret, struct err *err);
 
-/* For elements of arrays. If the element is null, gojson_text() leaves *ret alone, and
- * gojson_check_object() accepts it as an object without keys. -EINVAL: `err` names no key. */
+/* These two check the type of an array element. If the element is null, gojson_text() leaves *ret
+ * alone, and gojson_check_object() accepts it as an object without keys. -EINVAL: `err` names no
+ * key. */
 int gojson_text(const json_t *v, const char **ret, struct err *err);
 int gojson_check_object(const json_t *v, struct err *err);
 
-/* "a string", "an object" … */
+/* Returns the value's type for messages, such as "a string" or "an object". */
 const char *gojson_type_name(const json_t *v);
 
 enum gojson_style {
@@ -48,7 +49,7 @@ enum gojson_style {
 /* Returns terminated text. *ret_n, which may be NULL, is its length without the terminator. */
 char *gojson_print(const json_t *v, unsigned style, struct arena *a, size_t *ret_n);
 
-/* `s` in quotes and escaped, as Go prints it with %q. */
+/* Returns `s` in quotes and escaped, as Go prints it with %q. */
 const char *gojson_quote(const char *s, struct arena *a);
 
 #endif

@@ -17,8 +17,8 @@
  * Adds at most one line for each key to `complaints`, "<key>: <what is wrong>: <value>\n" with the
  * value escaped, and returns how many. 0 = `ret` is set. */
 int netconf_decode(const char *json, size_t n, struct netconf *ret, struct text *complaints);
-/* The same for clusters where Kubernetes chooses the subnets: values of the keys about subnets must
- * have the right type, and have no effect. */
+/* Like netconf_decode(), for clusters where Kubernetes assigns the subnets. The keys about subnets
+ * have no effect, but their values must have the right type. */
 int netconf_decode_given(const char *json, size_t n, struct netconf *ret, struct text *complaints);
 
 /* Writes a configuration that was decoded, with all derived values, as JSON. Decoding this JSON
@@ -26,9 +26,9 @@ int netconf_decode_given(const char *json, size_t n, struct netconf *ret, struct
 #define NETCONF_JSON_SIZE (1000 + 6 * BACKEND_CONF_BYTES) /* an escape has six bytes */
 void netconf_encode(const struct netconf *c, struct text *ret);
 
-/* All keys but those of Backend, which are in the backend's row (backend/backend.h). */
+/* Returns the top-level keys. The keys of Backend are in the backend's row (backend/backend.h). */
 const struct netconf_key *netconf_keys(size_t *ret_n);
-/* What a value of this type must be: "true or false". */
+/* Describes the valid values of this type for messages, such as "true or false". */
 const char *netconf_type_wants(enum netconf_type type);
 
 #endif

@@ -6,7 +6,7 @@
 #include "wire/kube/netpol.h"
 
 #define VERSION	    1
-#define FIXED_BYTES 200 /* of an item: more than its numbers, addresses and heads take */
+#define FIXED_BYTES 200 /* upper bound for an item's numbers, addresses, tags and lengths */
 
 enum {
 	FIELD_VERSION = 1,
@@ -74,7 +74,7 @@ struct raw {
 	struct pb_bytes namespace, name, labels, ports, ip, spec;
 };
 
-/* Each line is a key, a blank and a value. */
+/* Returns whether each line consists of a key, a blank and a value. */
 static bool is_lines(struct pb_bytes text)
 {
 	for (bool key = true; text.n; key = !key) {

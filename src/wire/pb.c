@@ -83,8 +83,8 @@ static void skip(struct pb_bytes *in, size_t n)
 	in->n -= n;
 }
 
-/* Takes a field off `in`. 1 = a field, 0 = incomplete, -EBADMSG. It copies no struct as a whole:
- * the CPU would wait for the stores of the members. */
+/* Removes a field from `in`. Returns 1, 0 if the field is incomplete, or -EBADMSG. Structs are
+ * copied member by member, because a whole copy would make the CPU wait for the earlier stores. */
 static int field_decode(struct pb_bytes *in, struct pb_field *ret)
 {
 	struct pb_field f;
@@ -145,14 +145,14 @@ int pb_stream_next(struct pb_stream *s, struct pb_bytes *piece, struct pb_field 
 		return bytes_collect(s, piece, ret);
 	if (piece->n == 0)
 		return 0;
-	/* Most fields lie within one piece: no copy. */
+	/* Most fields lie within one piece, and need no copy. */
 	if (s->n_head == 0) {
 		r = field_decode(piece, ret);
 		if (r != 0)
 			return r;
 	}
 	while (piece->n > 0) {
-		/* Has room: two varints are always enough for pb_head_decode() to decide. */
+		/* This cannot overflow: pb_head_decode() needs at most two varints. */
 		s->head[s->n_head++] = piece->p[0];
 		skip(piece, 1);
 		r = pb_head_decode((struct pb_bytes){s->head, s->n_head}, &f);

@@ -41,19 +41,20 @@ struct pb_field {
 	bool cut;	       /* longer than the stream's buffer: `bytes` is only the beginning */
 };
 
-/* Takes the first field off `in`. 1 = a field, 0 = `in` is empty, -EBADMSG. */
+/* Removes the first field from `in`. Returns 1, 0 if `in` is empty, or -EBADMSG. */
 int pb_next(struct pb_bytes *in, struct pb_field *ret);
 
-/* Takes fields off `in`, up to the next value of a repeated message. Returns false at the end. */
+/* Skips to the next nested message in field `number`, and consumes it. Returns false at the end. */
 bool pb_next_message(struct pb_bytes *in, uint32_t number, struct pb_bytes *ret);
 
-#define PB_HEAD_MAX 20 /* bytes of a tag and a number, or a length: two varints */
+#define PB_HEAD_MAX 20 /* two varints: a tag, and a value or a length */
 
 /* Decodes the first field of `in` without its bytes; their length is in ret->value. Returns the
  * size of this head; 0 = incomplete; -EBADMSG. */
 int pb_head_decode(struct pb_bytes in, struct pb_field *ret);
 
-/* A message in pieces. The caller sets `buf` and `size_bytes`; the other members are 0. */
+/* Reads a message that arrives in pieces. The caller sets `buf` and `size_bytes`; the other members
+ * are 0. */
 struct pb_stream {
 	uint8_t *buf; /* borrowed: holds the bytes of a field that comes in several pieces */
 	size_t size_bytes;
@@ -64,17 +65,18 @@ struct pb_stream {
 	uint64_t left;
 };
 
-/* Reads as pb_next() does, but 0 = the piece is used up. ret->bytes is valid until the next call.
+/* Like pb_next(), but returns 0 when the piece is used up. ret->bytes is valid until the next call.
  * After -EBADMSG only pb_stream_end() may follow. */
 int pb_stream_next(struct pb_stream *s, struct pb_bytes *piece, struct pb_field *ret);
-/* Ends the message; the next one may follow. 0, or -EBADMSG: the message ended within a field. */
+/* Ends the message, and resets the stream for the next one. Returns 0, or -EBADMSG if the message
+ * ended within a field. */
 int pb_stream_end(struct pb_stream *s);
 
 enum pb_kind {
 	PB_KIND_INT64,	 /* int64_t or uint64_t; also enums and bools, which are varints too */
 	PB_KIND_BYTES,	 /* struct pb_bytes, borrowed */
 	PB_KIND_TEXT,	 /* char[]; terminated, cut if longer; not escaped */
-	PB_KIND_MESSAGE, /* a nested message; if it is WRAPPED, bytes before it fill the member */
+	PB_KIND_MESSAGE, /* a nested message; with PB_WANT_WRAPPED, its prefix fills the member */
 };
 
 /* One wanted field; made by the macros below. A table of them ends with PB_WANT_END. */
@@ -103,11 +105,11 @@ struct pb_want {
 
 /* Returns the row of field `number`, or NULL if the field is not wanted. */
 const struct pb_want *pb_want_find(const struct pb_want *wants, uint32_t number);
-/* Stores a field in the struct `ret` if the table wants it; of a truncated field, what is there.
+/* Stores a field in the struct `ret` if the table lists it. A truncated field is stored in part.
  * Returns 0, or -EBADMSG for a wrong wire type or an invalid nested message. */
 int pb_apply(const struct pb_want *wants, const struct pb_field *field, void *ret);
-/* Applies all fields. The caller has cleared `ret`. On -EBADMSG the fields before the invalid one
- * are set, so that an error message can name the object. */
+/* Calls pb_apply() for each field. The caller must clear `ret` first. On -EBADMSG the fields before
+ * the invalid one are set, so that an error message can name the object. */
 int pb_decode(const struct pb_want *wants, struct pb_bytes in, void *ret);
 
 /* Writes into the caller's buffer. What does not fit sets `cut`, and nothing more is written. */

@@ -22,7 +22,7 @@ static void skip(struct pb_bytes *piece, size_t n)
 	piece->n -= n;
 }
 
-/* Takes the head of the next field off the innermost message. 1, 0 = incomplete, -EBADMSG. */
+/* Reads the tag and length of the next field. Returns 1, 0 if they are incomplete, or -EBADMSG. */
 static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field *ret)
 {
 	struct pb_level *l = &w->level[w->depth];
@@ -39,7 +39,7 @@ static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field 
 		}
 	}
 	while (piece->n > 0 && l->left > 0) {
-		/* Has room: two varints are always enough for pb_head_decode() to decide. */
+		/* This cannot overflow: pb_head_decode() needs at most two varints. */
 		w->head[w->n_head++] = piece->p[0];
 		skip(piece, 1);
 		l->left--;
@@ -49,12 +49,12 @@ static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field 
 			return MIN(r, 1);
 		}
 	}
-	/* At the end of its message, the head is still incomplete. */
+	/* An incomplete head is an error if its message ends here. */
 	return l->left == 0 ? -EBADMSG : 0;
 }
 
-/* Makes a step for a field with the row `want`, or NULL. False: the row has no id, so there is no
- * step except for an error. */
+/* Fills in a step for a field with the row `want`, which may be NULL. Returns whether to report the
+ * step, which is the case for errors and for rows with an id. */
 static bool step(const struct pb_walk *w, enum pb_step_type type, const struct pb_want *want,
 		 struct pb_step *ret)
 {
@@ -71,7 +71,7 @@ static bool broken(struct pb_walk *w, const struct pb_want *want, struct pb_step
 	return step(w, PB_STEP_BROKEN, want, ret);
 }
 
-/* Begins a field whose head is complete. True: a step; false: go on. */
+/* Begins a field whose head is complete. Returns whether *ret is a step to report. */
 static bool field_begin(struct pb_walk *w, const struct pb_field *f, struct pb_step *ret)
 {
 	struct pb_level *l = &w->level[w->depth];
@@ -150,7 +150,8 @@ static bool message_enter(struct pb_walk *w, struct pb_bytes *piece, struct pb_s
 	return step(w, PB_STEP_ENTER, w->want, ret);
 }
 
-/* True: a step; false: the piece or the field is used up. */
+/* Consumes the current field's bytes. Returns true if *ret is a step to report, and false if the
+ * piece or the field is used up. */
 static bool bytes_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_step *ret)
 {
 	if (w->want)

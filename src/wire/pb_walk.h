@@ -4,18 +4,17 @@
 /* Protocol buffers: reads a message of any size, in pieces of any size, while it arrives.
  *
  * pb_stream needs room for one field of the outermost message. That is too much for a list of
- * Nodes, which comes as one field of 58 MB. This walker holds nothing: it enters the messages that
- * the tables (struct pb_want) want, stores wanted values in the caller's struct, and skips all
- * other fields.
+ * Nodes, which comes as one field of 58 MB. This walker buffers no field: it enters the messages
+ * that the tables (struct pb_want) list, stores the listed values in the caller's struct, and skips
+ * all other fields.
  *
  * A repeated message overwrites the same members again and again. So the walker returns a step
  * whenever a message begins or ends and whenever it has stored a value: the caller then takes what
  * it needs. Steps name the row of the table by its id; rows without an id cause no steps.
  *
- * Invalid input costs only the message that contains it: the rest of that message is skipped,
+ * Invalid input affects only the message that contains it: the rest of that message is skipped,
  * because its length is known. The step PB_STEP_BROKEN reports it. PB_STEP_WRONG reports a single
- * field that is skipped.
- */
+ * field that is skipped. */
 
 #include "wire/pb.h"
 
@@ -29,9 +28,10 @@ enum pb_step_type {
 
 struct pb_step {
 	enum pb_step_type type;
-	/* Of the field's row. WRONG and BROKEN: if the field has none, of the message around it. */
+	/* The id of the field's row. For WRONG and BROKEN without one: the enclosing message's
+	 * id. */
 	unsigned id;
-	bool cut; /* FIELD: the value is longer than its member, which has the beginning */
+	bool cut; /* for PB_STEP_FIELD: the value was truncated to fit its member */
 };
 
 #define PB_WALK_DEPTH 10
@@ -61,13 +61,14 @@ struct pb_walk {
 /* Begins a message of `n` bytes. The walker never clears the struct `into`. Tables may have INT,
  * TEXT, MESSAGE and WRAPPED. */
 void pb_walk_start(struct pb_walk *w, const struct pb_want *wants, void *into, uint64_t n);
-/* True: *ret is the next step. False: the piece is used up, or the message has ended; then the rest
- * of the piece is left. */
+/* Stores the next step in *ret. Returns false if the piece is used up, or if the message has ended.
+ * Bytes after the end of the message stay in `piece`. */
 bool pb_walk_next(struct pb_walk *w, struct pb_bytes *piece, struct pb_step *ret);
 /* After PB_STEP_ENTER: reads the message by this table instead of the one in the row; NULL = skips
  * the message. PB_STEP_LEAVE follows in both cases. */
 void pb_walk_choose(struct pb_walk *w, const struct pb_want *wants);
-/* Has the message ended? If its length is not known: may it end here? */
+/* Returns whether the message has ended. If its length is unknown, returns whether it may end
+ * here. */
 bool pb_walk_at_end(const struct pb_walk *w);
 
 #endif

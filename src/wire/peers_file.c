@@ -13,8 +13,8 @@
 
 #define FIELD_HEAD     1
 #define FIELD_LEASE    2
-/* An encoded lease is shorter: its addresses take 77 bytes, its numbers and tags less than 73, the
- * tags of its offer less than 16. */
+/* An upper bound for an encoded lease. Its addresses take 77 bytes, its numbers and tags less than
+ * 73, and the tags of its offer less than 16. */
 #define LEASE_BYTES    (150 + sizeof(struct offer) + 16)
 #define HEAD_INT_BYTES 256 /* of the head, without its texts */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_PEERS_FILE_H
 #define WIRE_PEERS_FILE_H
-/* The saved state: the file from which the agent starts while its source is away.
+/* The saved state: the file from which the agent starts while its lease source is unreachable.
  *
  * It contains the cluster's configuration, this node's lease and all other leases, as they were
  * when they were last verified. It also names the source and the machine, so that an agent never
@@ -35,9 +35,9 @@ struct peers_file {
 	uint64_t store_id;	 /* the id of the etcd or cluster; 0 = not known */
 	int64_t written_s;	 /* Unix time */
 	struct pb_bytes netconf; /* JSON */
-	struct pb_bytes
-		second; /* the same of the second transport (core/change/change.h); "" = none */
-	uint32_t pods_mtu_bytes; /* that pods have of an earlier backend; 0 = none */
+	struct pb_bytes second; /* JSON of the second transport (core/change/change.h); "" = none */
+	/* The MTU that pods still have from an earlier backend; 0 = none. */
+	uint32_t pods_mtu_bytes;
 	/* The public addresses that the operator has set at the source; unset = none. */
 	struct ip told_ip, told_ip6;
 	struct lease own;
@@ -51,9 +51,9 @@ enum peers_file_outcome {
 	PEERS_FILE_NEWER = 1, /* a later version has written it */
 };
 
-/* Checks the whole file, with each lease, in O(n). 0: `ret` is set and borrows from `bytes`.
- * PEERS_FILE_NEWER, or -EBADMSG if the file is cut short, damaged or of another kind: `err` says
- * more. */
+/* Validates the whole file, including each lease, in O(n). Returns 0 and sets `ret`, which points
+ * into `bytes`. Otherwise returns PEERS_FILE_NEWER, or -EBADMSG if the file is truncated, damaged
+ * or of another format; `err` has the details. */
 int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err *err);
 /* Returns one lease after another; false = there are no more. `ret_offer` may be NULL. */
 bool peers_file_next(struct peers_file *f, struct lease *ret, struct offer *ret_offer);

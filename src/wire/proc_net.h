@@ -5,7 +5,7 @@
 
 #include "model/ip.h"
 
-/* include/net/tcp_states.h. A UDP socket that is not connected is "closed". */
+/* Socket states, from include/net/tcp_states.h. An unconnected UDP socket is "closed". */
 #define PROC_NET_CLOSED 0x07
 #define PROC_NET_LISTEN 0x0a
 

@@ -30,7 +30,8 @@ static bool is_below(const char *host, const char *domain)
 	       (*domain == '.' || host[n - m - 1] == '.');
 }
 
-/* `item` of NO_PROXY: "*", a network, or an address or a domain, both perhaps with a port. */
+/* Returns whether an item of NO_PROXY matches the target. An item is "*", a network, an address or
+ * a domain. Addresses and domains may have a port. */
 static bool covers(const char *item, const struct proxy_target *to)
 {
 	struct server_url u;

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_PROXY_H
 #define WIRE_PROXY_H
-/* Would a Go program, such as flannel, reach a server through a proxy?
+/* Determines whether a Go program, such as flannel, would reach a server through a proxy.
  *
  * Loden uses no proxy. If it cannot connect, it names the variable that sets one. HTTPS_PROXY,
- * HTTP_PROXY and NO_PROXY (or in small letters) are read as in golang.org/x/net/http/httpproxy.
- */
+ * HTTP_PROXY and NO_PROXY (or in small letters) are read as in golang.org/x/net/http/httpproxy. */
 
 #include "model/ip.h"
 
@@ -16,10 +15,11 @@ struct proxy_target {
 	bool with_tls;
 };
 
-/* The name of the variable that sets the proxy; NULL = a Go program would connect directly. */
+/* Returns the name of the variable that sets the proxy; NULL = a Go program would connect
+ * directly. */
 const char *proxy_variable(char *const environment[], const struct proxy_target *to);
 
-/* The value of a variable; "" = not set. */
+/* Returns the value of a variable; "" = not set. */
 const char *proxy_environment(char *const environment[], const char *name);
 
 #endif

@@ -41,7 +41,8 @@ static bool path_parse(const char *text, char ret[SERVER_URL_PATH_SIZE])
 	return true;
 }
 
-/* The host in "[fd00::1]:2379", "10.0.0.1:2379", "localhost". *ret_rest begins with the port. */
+/* Extracts the host from "[fd00::1]:2379", "10.0.0.1:2379" or "localhost". *ret_rest points to the
+ * text after the host. */
 static bool host_split(const char *text, char *ret_host, size_t size, const char **ret_rest)
 {
 	bool bracket = *text == '[';
@@ -57,7 +58,7 @@ static bool host_split(const char *text, char *ret_host, size_t size, const char
 	return true;
 }
 
-/* RFC 1123, 2.1, and also underscores: DNS allows them, and people use them. */
+/* Accepts the characters of RFC 1123, 2.1, and underscores, which DNS allows and people use. */
 static bool is_name(const char *host)
 {
 	static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -97,7 +98,7 @@ static enum server_url_scheme scheme_of(const char *text, const char **ret_rest)
 	return *ret_rest == text ? SERVER_URL_NONE : SERVER_URL_HTTP;
 }
 
-/* A password may contain anything, also commas and slashes. */
+/* Masks everything up to the last "@", because a password may contain commas and slashes. */
 const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE])
 {
 	struct text t = {.buf = ret, .size_bytes = SERVER_URL_SHOWN_SIZE};
@@ -112,7 +113,7 @@ const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE])
 	return ret;
 }
 
-/* "TEXT: PROBLEM". The text is escaped, because it may come from others. */
+/* Sets the error "TEXT: PROBLEM". The text is escaped, because it may be untrusted. */
 static int fail(struct err *err, const char *text, const char *problem)
 {
 	char shown[200] = "";

@@ -26,22 +26,23 @@ struct server_url {
 	char path[SERVER_URL_PATH_SIZE]; /* "" or "/k8s/c-1": no slash at the end */
 };
 
-/* Ignores blanks and line ends around the URL, and the case of the scheme. `err` shows `example`, a
- * correct URL, and `text`, escaped; it does not show a `text` that may contain a password. 0 or
- * -EINVAL. */
+/* Parses a URL, ignoring white space around it and the case of the scheme. Returns 0 or -EINVAL.
+ * The error message shows the escaped `text`, unless it may contain a password. It may also show
+ * `example`, which must be a valid URL. */
 int server_url_parse(const char *text, const char *example, struct server_url *ret,
 		     struct err *err);
 
-/* A URL, or a list of them, for people: *** stands for all up to the last "@", and behind "?". The
- * result is valid until the end of the block. */
+/* Masks credentials in a URL, or in a list of URLs, for display. *** replaces the text before the
+ * last "@", and the text after "?". The result is valid until the end of the enclosing block. */
 #define SERVER_URL_SHOWN_SIZE 300
 #define SERVER_URL_SHOWN(s)   server_url_shown((s), (char[SERVER_URL_SHOWN_SIZE]){0})
 const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE]);
 
-/* "10.0.0.1:6443", "[fd00::1]:6443"; without the port if it is 0. */
+/* Formats "10.0.0.1:6443" or "[fd00::1]:6443", without the port if it is 0. */
 void server_url_authority(const char *host, uint16_t port, char ret[SERVER_URL_AUTHORITY_SIZE]);
 
-/* Is it a host name or an address? A certificate can be valid only for these. */
+/* Returns whether `host` is a host name or an address. A certificate can be valid only for
+ * these. */
 bool server_url_is_host(const char *host);
 
 #endif

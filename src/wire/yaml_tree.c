@@ -113,8 +113,8 @@ static bool spend(struct yaml_tree *t)
 static const yaml_node_t *find(struct yaml_tree *t, const yaml_node_t *map, const char *key,
 			       unsigned depth);
 
-/* Looks in the value of "<<": a mapping, or a list of mappings of which the first with the key
- * wins. */
+/* Searches the value of "<<", which is a mapping or a list of mappings. In a list, the first
+ * mapping that has the key is used. */
 static const yaml_node_t *find_merged(struct yaml_tree *t, const yaml_node_t *merged,
 				      const char *key, unsigned depth)
 {
@@ -129,7 +129,7 @@ static const yaml_node_t *find_merged(struct yaml_tree *t, const yaml_node_t *me
 	return found;
 }
 
-/* The value of the mapping's own key, else of a merged one; may be null. */
+/* Returns the value of the mapping's own key, or else of a merged key. It may be YAML's null. */
 static const yaml_node_t *find(struct yaml_tree *t, const yaml_node_t *map, const char *key,
 			       unsigned depth)
 {
@@ -236,7 +236,8 @@ static json_t *scalar_json(const yaml_node_t *node)
 	return json_stringn(text, n);
 }
 
-/* Replaces the key "<<" by what it names: a mapping, or a list of which the first wins. */
+/* Replaces the key "<<" with the members of its value, which is a mapping or a list of mappings. In
+ * a list, earlier mappings take precedence. */
 static void merge_keys(json_t *o)
 {
 	json_t *merged = json_incref(json_object_get(o, "<<"));
@@ -250,8 +251,8 @@ static void merge_keys(json_t *o)
 	json_decref(merged);
 }
 
-/* Copies the target of each alias, which may contain itself: steps and depth are limited. NULL: the
- * limit is reached. */
+/* Converts a node to JSON, and expands aliases. Steps and depth are limited, because an alias may
+ * refer to itself. Returns NULL if a limit is reached. */
 static json_t *to_json(struct yaml_tree *t, const yaml_node_t *node, unsigned depth)
 {
 	json_t *o;
@@ -325,7 +326,7 @@ static void measure_event(struct measure *m, const yaml_event_t *e)
 {
 	const yaml_char_t *anchor = NULL;
 
-	switch (e->type) { /* libyaml's */
+	switch (e->type) { /* an enum of libyaml */
 	case YAML_SCALAR_EVENT:
 		anchor = e->data.scalar.anchor;
 		break;
@@ -386,9 +387,9 @@ static void parser_init(yaml_parser_t *p, const char *bytes, size_t n)
 	yaml_parser_set_input_string(p, (const unsigned char *)bytes, n);
 }
 
-/* libyaml compares each %TAG directive with all before it: 75,000 of them take 12 s. This counts
- * "%T" anywhere, because YAML has many kinds of line ends; in UTF-16, too, where zero bytes stand
- * between the letters. */
+/* Returns whether the file has too many %TAG directives. libyaml compares each with all earlier
+ * ones, so 75,000 take 12 s. "%T" is counted anywhere, because YAML has many kinds of line ends.
+ * Zero bytes between the letters are skipped, for UTF-16. */
 static bool has_many_tags(const char *bytes, size_t n)
 {
 	unsigned count = 0;

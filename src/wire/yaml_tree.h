@@ -37,7 +37,7 @@ struct yaml_tree {
 	struct arena *a;  /* for the texts */
 	struct err *err;  /* may be NULL */
 	char where[120];  /* the part that the caller reads, for messages: "cluster \"prod\": " */
-	size_t lines_before; /* of the file, if these bytes are a later document of it */
+	size_t lines_before; /* lines of the file before this document */
 	bool failed;	     /* `err` has the first problem */
 	yaml_document_t doc;
 	unsigned steps;	   /* that are left */
@@ -46,17 +46,18 @@ struct yaml_tree {
 
 /* Returns the root; NULL = an error. yaml_tree_end() must follow in both cases. */
 const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t n);
-/* Frees the nodes; texts stay in the arena. 0, or -EINVAL: there was a problem. */
+/* Frees the nodes; texts stay in the arena. Returns 0, or -EINVAL if a problem was reported. */
 int yaml_tree_end(struct yaml_tree *t);
 
-/* For callers that build `doc` themselves: resets the limits; reports the parser's error. */
+/* These two are for callers that build `doc` themselves. The first resets the limits, and the
+ * second reports the parser's error. */
 void yaml_tree_renew(struct yaml_tree *t);
 void yaml_tree_not_yaml(struct yaml_tree *t, const yaml_parser_t *p);
 
-/* The value of a key; NULL: it is absent or null, or `map` is NULL or not a mapping. The functions
- * below it also report a value of another type; yaml_tree_get_text() returns "" for an absent key.
- * Messages never show a `secret` value. They do not show a value in place of a mapping or list
- * either: it might be a token. */
+/* Returns the value of a key, or NULL if it is absent or null, or if `map` is NULL or not a
+ * mapping. The typed getters also report a value of the wrong type. yaml_tree_get_text() returns ""
+ * for an absent key. Messages never show a `secret` value. Nor do they show a scalar that was found
+ * instead of a mapping or list, because it might be a token. */
 const yaml_node_t *yaml_tree_get(struct yaml_tree *t, const yaml_node_t *map, const char *key);
 const yaml_node_t *yaml_tree_get_map(struct yaml_tree *t, const yaml_node_t *map, const char *key);
 const yaml_node_t *yaml_tree_get_list(struct yaml_tree *t, const yaml_node_t *map, const char *key);
@@ -64,11 +65,11 @@ const char *yaml_tree_get_text(struct yaml_tree *t, const yaml_node_t *map, cons
 			       bool secret);
 bool yaml_tree_get_bool(struct yaml_tree *t, const yaml_node_t *map, const char *key);
 
-/* The number of items; 0 if `list` is NULL. */
+/* Returns the number of items, or 0 if `list` is NULL. */
 size_t yaml_tree_n(const yaml_node_t *list);
 const yaml_node_t *yaml_tree_at(struct yaml_tree *t, const yaml_node_t *list, size_t i);
 
-/* The same for the keys of a mapping; 0 if it is none. */
+/* Returns the number of keys, or 0 if `map` is not a mapping. */
 size_t yaml_tree_n_keys(const yaml_node_t *map);
 const yaml_node_t *yaml_tree_key(struct yaml_tree *t, const yaml_node_t *map, size_t i);
 
@@ -76,7 +77,7 @@ const yaml_node_t *yaml_tree_key(struct yaml_tree *t, const yaml_node_t *map, si
  * null. The caller must json_decref() it. NULL = it cannot be JSON, which is reported. */
 json_t *yaml_tree_json(struct yaml_tree *t, const yaml_node_t *node, const char *key);
 
-/* A scalar's text. Messages call the node `key`. */
+/* Returns a scalar's text. Error messages refer to the node as `key`. */
 const char *yaml_tree_text(struct yaml_tree *t, const yaml_node_t *node, const char *key,
 			   bool secret);
 bool yaml_tree_is(const yaml_node_t *node, const char *text);
