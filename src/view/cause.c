@@ -96,7 +96,7 @@ struct cause_trace cause_read_cluster_dns(const struct symptom *symptom, const c
 
 /* ---- output ---- */
 
-/* Puts `first` in the place of the status's first `n_replaced` bytes. */
+/* Replaces the first `n_replaced` bytes of `status` with `first`. */
 static void insert(struct buffer *first, size_t n_replaced, struct buffer *status)
 {
 	buffer_add_text(first, buffer_text(status) + n_replaced);

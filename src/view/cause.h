@@ -6,7 +6,7 @@
 #include "base/buffer.h"
 #include "view/symptom.h"
 
-/* The verdict of a trace. Its texts are an agent's. */
+/* The verdict of a trace. Its texts come from an agent. */
 struct cause_trace {
 	enum {
 		CAUSE_UNPROVEN, /* also if there was no trace */
@@ -14,8 +14,8 @@ struct cause_trace {
 		CAUSE_PROVEN,
 	} result;
 
-	enum fault
-		observed;  /* also without a proof; FAULT_NONE = none, or one of a later version */
+	/* Set even without a proof; FAULT_NONE = none, or unknown to this version. */
+	enum fault observed;
 	const char *fault; /* the name of the root cause */
 	const char *headline, *evidence, *fix;
 	const char *node, *from, *to; /* what was traced; `from` NULL = no packet was sent */
@@ -26,8 +26,8 @@ struct cause_log {
 	const char *program; /* NULL = it was not examined */
 	const char *pod, *node;
 	const char *summary; /* a sentence without a full stop */
-	const char *error;   /* view/log_error.h */
-	const char *command; /* that shows the log, if it was not read */
+	const char *error;   /* its last error (view/log_error.h) */
+	const char *command; /* the command that shows the log, if it was not read */
 };
 
 struct cause {
@@ -38,12 +38,13 @@ struct cause {
 
 /* Reads the JSON of `loden why`. A failure counts only if `has_proof` is set. */
 struct cause_trace cause_read_trace(const char *json, bool has_proof, struct arena *a);
-/* Proves a wrong clusterDNS, from the JSON of kubelet's /configz and of the list of DNS Services:
- * kubelet gives pods the address of the symptom's queries, and the Service has another. */
+/* Checks for a wrong clusterDNS, using the JSON of kubelet's /configz and of the list of DNS
+ * Services. It is proven if kubelet gives pods the address that the symptom's queries go to, and
+ * the DNS Service has a different address. */
 struct cause_trace cause_read_cluster_dns(const struct symptom *symptom, const char *configz,
 					  const char *services, struct arena *a);
 
-/* These put the cause before a status. They leave it unchanged if nothing was found. */
+/* These two insert the cause at the start of a status. They do nothing if no cause was found. */
 void cause_insert_text(const struct cause *c, struct buffer *status);
 void cause_insert_json(const struct cause *c, struct buffer *status);
 

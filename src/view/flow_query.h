@@ -21,12 +21,12 @@ struct flow_query_flags {
 struct flow_query {
 	struct view_filter filter; /* the caller looks up the selectors of Services */
 	uint32_t now_s, since_s;   /* Unix times */
-	bool all;		   /* probes, drops that are allowed now, and all gaps are shown */
+	bool all;		   /* also show probes, drops that are now allowed, and all gaps */
 };
 
 int flow_query_parse(const struct flow_query_flags *flags, uint32_t now_s, struct arena *a,
 		     struct flow_query *ret, struct err *err);
-/* Explains that the Service of `end` has no selector, or does not exist. */
+/* Sets the error that the Service of `end` has no selector, or does not exist. */
 int flow_query_no_service(const struct view_end *end, struct err *err);
 
 /* Reads a line of `loden flows --export`. It ignores other lines, such as an older agent's

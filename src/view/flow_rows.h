@@ -21,8 +21,8 @@ void flow_rows_print(const struct flow_row *rows, size_t n, struct buffer *out);
 void flow_rows_print_recorded(const struct flow_row *rows, size_t n, uint32_t now_s,
 			      bool with_policies, struct buffer *out);
 
-/* Encode a row for `loden flows`, for several nodes, and for the flow history, respectively.
- * Programs rely on the members. */
+/* These three encode a row for `loden flows`, for the merged output of several nodes, and for the
+ * flow history. Other programs rely on the JSON members. */
 json_t *flow_rows_json(const struct flow_row *row);
 json_t *flow_rows_json_merged(const struct flow_row *row);
 json_t *flow_rows_json_recorded(const struct flow_row *row);

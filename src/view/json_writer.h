@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef VIEW_JSON_WRITER_H
 #define VIEW_JSON_WRITER_H
-/* Writes one JSON object with long arrays, an element on each line. A tree of all elements would
- * take ten times their memory. The functions release the values that they get. */
+/* Writes one JSON object with long arrays, an element on each line. Elements are written one by
+ * one, because a jansson tree of all would take ten times the memory. The functions release the
+ * values that they get. */
 
 #include <jansson.h>
 

@@ -53,7 +53,8 @@ static size_t find_indent(const struct layout *l, const char *line, size_t label
 	return indent;
 }
 
-/* Returns whether a command begins at `at`. After a label, "iptables drops" begins a sentence. */
+/* Returns whether a command begins at `at`. A program name directly after a label does not count,
+ * because it begins a sentence, such as "iptables drops". */
 static bool is_command(const char *line, const char *text, const char *at)
 {
 	const bool is_first = at == line + strspn(line, " ");

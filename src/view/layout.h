@@ -11,7 +11,7 @@ struct layout {
 	struct buffer *out;
 	uint32_t columns; /* 0 = lines are not wrapped */
 	bool colour;
-	bool in_yaml, in_fix; /* where the previous line was */
+	bool in_yaml, in_fix; /* the previous line was in YAML, or in a fix */
 	size_t indent;	      /* of the previous line */
 };
 

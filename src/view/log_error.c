@@ -54,8 +54,8 @@ static bool is_error(const char *line)
 	return is_klog(line, "EF") || (*line == '{' && strstr(line, "\"err\":"));
 }
 
-/* Returns whether kube-proxy could not collect a metric. Each request for its metrics repeats such
- * an error, also the agent's, and it affects no Service. */
+/* Returns whether kube-proxy could not collect a metric. That error affects no Service, and it is
+ * logged again for every request for metrics, including the agent's. */
 static bool is_about_metrics(const char *line)
 {
 	return strstr(line, "\"failed to collect nfacct counter\"");

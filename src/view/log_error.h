@@ -9,16 +9,18 @@
 #define LIMIT_LOG_ERROR_BYTES 600
 
 struct log_error_conf {
-	/* CoreDNS logs each query that an upstream server fails. If this is set, such errors take
-	 * precedence, and otherwise all others do. */
+	/* CoreDNS logs an error for each query that an upstream server fails. If this is set, those
+	 * errors are preferred. Otherwise all other errors are preferred. */
 	bool is_about_upstream;
-	/* The program has exited with 1. It prints an invalid configuration without a level. */
+	/* The program has exited with code 1. A last line without a log level then counts as the
+	 * error, because an invalid configuration is reported in that form. */
 	bool has_given_up;
 };
 
 /* Returns the error as log_error_quote() does; NULL = the log has none. */
 const char *log_error_find(const char *log, struct log_error_conf conf, struct arena *a);
-/* Returns the text as one line of printable ASCII. One that is too long loses its middle. */
+/* Returns the text as one line of printable ASCII. A text that is too long is shortened in the
+ * middle. */
 const char *log_error_quote(const char *text, struct arena *a);
 
 #endif

@@ -56,8 +56,8 @@ void merge_fini(struct merge *m)
 
 /* ---- findings ---- */
 
-/* Returns whether the finding belongs to item `i`. A node's repeated finding does not, and neither
- * does a hash collision. */
+/* Returns whether the finding can be merged into item `i`. It cannot if the current node is already
+ * in that item, or if only the hashes are equal. */
 static bool can_join(const struct merge *m, const struct merge_item *i,
 		     const struct merge_finding *f, const char *text)
 {
@@ -69,7 +69,8 @@ static bool can_join(const struct merge *m, const struct merge_item *i,
 static struct merge_item *find_item(struct merge *m, const struct merge_finding *f,
 				    const char *text)
 {
-	/* A hint of one node is a risk on the node that has denied a packet. */
+	/* Hash hints as risks, so that they merge. The same finding can be a hint on one node, and
+	 * a risk on the node that has denied a packet. */
 	const uint64_t rank = f->rank == TAGS_HINT && *f->key ? TAGS_RISK : f->rank;
 	const uint64_t hash = hash_text(HASH_SEED + rank, *f->key ? f->key : text);
 	struct place *place = MAP_GET(&m->item_places, struct place, &hash);
@@ -84,7 +85,7 @@ static struct merge_item *find_item(struct merge *m, const struct merge_finding 
 	return i;
 }
 
-/* Returns the finding's place in the output. Each rank has two: first what drops traffic. */
+/* Returns the finding's position in the output. Within a rank, findings with `drops` come first. */
 static uint64_t place_of(const struct merge_finding *f)
 {
 	return 2 * f->rank + !f->drops;
@@ -401,8 +402,8 @@ static void begin_json(struct merge *m)
 	json_writer_array(&m->json, "nodes");
 }
 
-/* Keeps the worst cause among doctor's findings. Each node lists its worst one first. That a node
- * has lost another counts less than a fault of that one. */
+/* Keeps the worst cause among doctor's findings. Each node lists its worst finding first. At equal
+ * severity, a lost peer weighs less than any other fault, such as that peer's own. */
 static void weigh_findings(struct merge *m, const json_t *findings)
 {
 	const json_t *worst = json_array_get(findings, 0);

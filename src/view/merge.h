@@ -16,10 +16,10 @@
 struct merge_conf {
 	struct buffer *out;
 	const char *namespace; /* of either end of a connection; NULL = any */
-	/* Text without tags that nodes have in common is printed once. The line above a node's
-	 * connections is their title, and equal titles share a table. */
+	/* Print untagged text only once if several nodes have it. The line above a node's
+	 * connections is their title, and connections with equal titles share a table. */
 	bool joins_text;
-	enum tags_rank last_rank;	  /* below why's report: the last rank to show; 0 = all */
+	enum tags_rank last_rank;	  /* when shown below `why`: the last rank; 0 = all */
 	const struct node_records *nodes; /* for the names of lost peers; may be NULL */
 };
 
@@ -28,9 +28,9 @@ struct merge_finding {
 	const char *key; /* equal for the same finding on other nodes; "" = the text decides */
 	bool has_commands, is_fixable;
 	bool needs_trace; /* its remedy is to run `why` */
-	bool drops;	  /* a denied packet shows it, so it is the first of its rank */
+	bool drops;	  /* a denied packet proves it, so it sorts first in its rank */
 	bool isolates;	  /* other nodes cannot reach the pods of its node */
-	struct ip lost;	  /* it says only that this node is unreachable; unset = it says more */
+	struct ip lost;	  /* the unreachable node, if it reports nothing else; otherwise unset */
 };
 
 /* The caller sets `conf`, and zeroes the rest. */
@@ -44,9 +44,9 @@ struct merge {
 
 	const char *node;
 	bool needs_heading;
-	size_t table;		   /* gets the rows */
+	size_t table;		   /* index of the table that receives new rows */
 	struct flow_row *last_row; /* NULL = it was left out */
-	bool is_open;		   /* lines without a tag belong to this finding: */
+	bool is_open;		   /* untagged lines belong to the finding `open` */
 	struct merge_finding open;
 	struct buffer open_text;
 	struct json_writer json;
@@ -58,8 +58,8 @@ void merge_fini(struct merge *m);
 
 /* Begins the input of this node. */
 void merge_node(struct merge *m, const char *name);
-/* Reads lines with the tags @item, @flow and @fast. No tag lets a node speak for another. Lines
- * outside of findings, such as those of an older agent, are printed at once. */
+/* Reads lines with the tags @item, @flow and @fast. No tag lets a node report on behalf of another.
+ * Lines outside of findings, such as those of an older agent, are printed at once. */
 void merge_text(struct merge *m, const char *text);
 /* Adds a finding with these lines. */
 void merge_finding(struct merge *m, const struct merge_finding *f, const char *text);
@@ -73,7 +73,7 @@ struct merge_result {
 	const char *node;
 	int exit_code;	    /* -1 = the command has not run there */
 	const char *errors; /* a line for each reason why it has not */
-	const char *text;   /* may begin with JSON, which warnings follow */
+	const char *text;   /* may begin with JSON, followed by warnings */
 };
 
 /* Prints the result as an element of the member "nodes", and keeps its connections. */

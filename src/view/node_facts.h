@@ -10,7 +10,7 @@
  *	os/w other			it does not run Linux
  *	addresses/a 192.168.0.1 10.244.0.0 10.244.0.1
  *
- * The plugins of 0.3.0 and 0.4.0 let an agent judge the cluster, and send:
+ * The kubectl plugins of 0.3.0 and 0.4.0 let an agent evaluate the cluster, and send it:
  *
  *	pod/a 0/1 CrashLoopBackOff
  *	os/w other
@@ -32,7 +32,8 @@ struct node_fact {
 
 /* Splits a line in place. Returns false if it is about no node. */
 bool node_facts_split(char *line, struct node_fact *ret);
-/* Each reads a line of one of the two cases, and ignores other lines. */
+/* These two read a line from an agent's list of Nodes, or from an old plugin. They ignore other
+ * lines. */
 void node_facts_read_node(struct node_fact f, struct node_records *all);
 void node_facts_read_old_plugin(struct node_fact f, struct node_records *all);
 

@@ -89,7 +89,7 @@ void node_records_addresses(const struct kube_node *n, struct ip ret[NODE_ADDRES
 void node_records_add_node(struct node_records *all, const struct kube_node *n)
 {
 	struct node_object *o = &node_records_get(all, n->name)->object;
-	const bool is_windows = o->is_windows; /* older plugins know other systems, too */
+	const bool is_windows = o->is_windows; /* older plugins also set it for other systems */
 
 	*o = node_records_object(n, &all->a);
 	o->is_windows |= is_windows;

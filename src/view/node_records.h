@@ -11,7 +11,7 @@
 
 #define NODE_ADDRESSES_MAX (4 * IPV__COUNT)
 
-/* What a Node says. Texts are "" if it lacks them. */
+/* The data of a Node object. A missing text is "". */
 struct node_object {
 	bool is_listed; /* false = the other members are zero */
 	bool ready, leased, is_windows;
@@ -31,9 +31,9 @@ struct node_event {
 };
 
 enum node_source {
-	NODE_SOURCE_NONE,   /* a status has only the settings */
+	NODE_SOURCE_NONE,   /* no current status; `status` has at most the settings */
 	NODE_SOURCE_REPORT, /* model/health/status_report.h */
-	NODE_SOURCE_ANSWER, /* the agent was asked now */
+	NODE_SOURCE_ANSWER, /* the agent has just been queried */
 };
 
 struct node_record {
@@ -62,12 +62,12 @@ void node_records_fini(struct node_records *all);
 /* Finds or adds a record. The pointer is valid until the next one is added. */
 struct node_record *node_records_get(struct node_records *all, const char *name);
 
-/* Returns what a Node says. Its texts are in `a`. */
+/* Extracts the data of a Node. Its texts are allocated from `a`. */
 struct node_object node_records_object(const struct kube_node *n, struct arena *a);
 /* Writes the Node's own addresses, and those of its interfaces in the pod network. Some are
  * unset. */
 void node_records_addresses(const struct kube_node *n, struct ip ret[NODE_ADDRESSES_MAX]);
-/* Keeps both. */
+/* Stores the Node's data and its addresses. */
 void node_records_add_node(struct node_records *all, const struct kube_node *n);
 /* Keeps the Event if it is the node's latest one. */
 void node_records_add_event(struct node_records *all, const char *name, struct node_event e);
@@ -77,12 +77,12 @@ bool node_records_add_answer(struct node_records *all, const char *name, const c
 			     int code);
 void node_records_add_failure(struct node_records *all, const char *name, const char *why);
 
-/* These two remember whose addresses these are. */
+/* These two record which node an address belongs to, for node_records_name(). */
 void node_records_add_address(struct node_records *all, const char *name, const struct ip *ip);
 void node_records_add_addresses(struct node_records *all, const struct kube_node *n);
 /* Returns the name of the Node that has this address, or NULL. */
 const char *node_records_name(const struct node_records *all, const struct ip *ip);
-/* Marks each source or destination of a record that has a Node's address as that Node. */
+/* Turns each source or destination in the flow history that has a Node's address into that Node. */
 void node_records_name_ends(const struct node_records *all, struct flow_history *h,
 			    struct arena *a);
 

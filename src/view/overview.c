@@ -7,7 +7,7 @@
 #include "core/status/announce.h"
 #include "model/health/facts.h"
 
-/* While a problem lasts, its Event is written again by then. */
+/* The agent rewrites a problem's Event within this time, for as long as the problem lasts. */
 #define EVENT_FRESH_S ((ANNOUNCE_EVERY_MS + ANNOUNCE_AFTER_MS) / 1000)
 
 const char *const overview_state_ids[] = {"cut-off", "no-agent", "agent-down", "not-ready",
@@ -84,15 +84,16 @@ static bool is_running(const struct node_record *r)
 	return r->pod_state && strcmp(r->pod_state, "Running") == 0;
 }
 
-/* A report can outlive its agent. */
+/* Returns whether the node has a current status. A report counts only while the agent's pod runs,
+ * because it can outlive the agent. */
 static bool has_answered(const struct node_record *r)
 {
 	return r->source == NODE_SOURCE_ANSWER ||
 	       (r->source == NODE_SOURCE_REPORT && is_running(r));
 }
 
-/* Returns whether the agent has stopped renewing its report. A rollback leaves one of another
- * version behind. */
+/* Returns whether the agent has stopped renewing its report. An expired report of another version
+ * does not count, because a rollback leaves one behind. */
 static bool has_expired(const struct node_record *r)
 {
 	return r->expired_version && strcmp(r->expired_version, r->object.version ?: "") == 0;
@@ -124,7 +125,7 @@ static void take_event(struct overview_node *n, enum overview_state state)
 	n->old = true;
 }
 
-/* Judges a node whose agent has not answered, by what the API server has. */
+/* Evaluates a node whose agent has not answered, from its objects in the API server. */
 static void judge_reports(struct overview_node *n, bool has_open_event, struct arena *a)
 {
 	const struct node_record *r = n->record;
@@ -165,7 +166,8 @@ static void judge_reports(struct overview_node *n, bool has_open_event, struct a
 	}
 }
 
-/* An agent's problem is its first condition. */
+/* Returns the root cause of the node's problem. An agent lists its problem as its first
+ * condition. */
 static const struct status_note *find_cause(const struct overview_node *n, struct arena *a)
 {
 	const struct status_summary *s = &n->status;
@@ -249,7 +251,7 @@ static const char *with_names(const char *why, const struct map *addresses, stru
 	return arena_strdup(a, buf);
 }
 
-/* Older agents name other nodes only by their addresses. */
+/* Adds node names to the texts, because older agents name other nodes only by their addresses. */
 static void name_addresses(struct overview_node *n, const struct map *addresses, struct arena *a)
 {
 	if (n->old || has_answered(n->record))
@@ -281,7 +283,7 @@ static const struct overview_node *find_lost_peer(const struct overview_node *n,
 	return peer && has_lost_only_it && is_to_blame(peer, n, addresses) ? peer : NULL;
 }
 
-/* A node that has only lost a faulty peer comes after all other faults. */
+/* Returns the sort key. A node whose only problem is a faulty peer comes after all other faults. */
 static int urgency(const struct overview_node *n)
 {
 	return n->lost_peer ? 2 * OVERVIEW_EARLIER - 1 : 2 * (int)n->state;
@@ -329,7 +331,7 @@ struct overview overview(const struct node_records *all, int64_t now_s, struct a
 		name_addresses(&v[i], &addresses, a);
 		v[i].lost_peer = find_lost_peer(&v[i], o.n, &addresses);
 	}
-	/* `lost_peer` points into the unsorted array. */
+	/* Sort a copy, because `lost_peer` points into the unsorted array. */
 	o.v = memcpy(arena_array(a, struct overview_node, o.n + 1), v, o.n * sizeof(*v));
 	qsort(o.v, o.n, sizeof(*o.v), worst_first);
 	return o;

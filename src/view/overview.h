@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef VIEW_OVERVIEW_H
 #define VIEW_OVERVIEW_H
-/* The state of each node of a cluster, and one story for each fault: its cause, the node, and its
+/* The state of each node of a cluster, and one entry for each fault: its cause, the node, and its
  * symptoms. `kubectl loden status` and the report show it. Its texts are escaped. */
 
 #include "view/node_records.h"
@@ -17,7 +17,7 @@ enum overview_state {
 	OVERVIEW_NOT_READY,
 	OVERVIEW_NOT_KNOWN,
 	OVERVIEW_PROBLEM,
-	OVERVIEW_EARLIER, /* no fault from here on */
+	OVERVIEW_EARLIER, /* this state and the following ones are not faults */
 	OVERVIEW_FLANNEL,
 	OVERVIEW_OK,
 	OVERVIEW_NOT_LINUX,
@@ -34,18 +34,20 @@ extern const struct overview_setting {
 struct overview_node {
 	const char *name;
 	const struct node_record *record;
-	struct node_object object;    /* the record's, escaped */
-	struct status_summary status; /* the same; what is not known is empty */
+	struct node_object object;    /* a copy of the record's, with escaped texts */
+	struct status_summary status; /* likewise; unknown values are empty */
 
 	enum overview_state state;
 	const char *why;
 	enum fault problem; /* of `why` */
-	bool old;	    /* `why` is what the agent has reported, not what it says now */
-	int64_t age_s;	    /* of that; -1 = not known */
+	bool old;	    /* `why` is from an earlier report, not from a current answer */
+	int64_t age_s;	    /* of that report; -1 = not known */
 
-	/* The root cause of the problem. If it is no condition, it has only a fault. */
+	/* The root cause of the problem. If that is not one of the agent's conditions, only its
+	 * member `fault` is set. */
 	const struct status_note *cause;
-	/* The node whose fault explains that this one cannot reach it; else NULL. */
+	/* The peer that this node cannot reach, if the peer's own fault explains that; else
+	 * NULL. */
 	const struct overview_node *lost_peer;
 };
 
@@ -58,24 +60,25 @@ struct overview {
 
 /* Judges the Nodes that are listed. The result is in `a`, and is valid while `all` is unchanged. */
 struct overview overview(const struct node_records *all, int64_t now_s, struct arena *a);
-/* Judges one record, which needs no Node if its agent has answered. */
+/* Evaluates one record. The record needs no Node object if its agent has answered. */
 struct overview_node overview_judge(const struct node_record *r, int64_t now_s, struct arena *a);
 bool overview_needs_attention(const struct overview_node *n);
 /* Returns whether the nodes have the same state and cause, and so share an entry. */
 bool overview_is_alike(const struct overview_node *a, const struct overview_node *b);
 
-/* Returns whether the node is the first of an entry. A node with a `lost_peer` is only a detail. */
+/* Returns whether the node begins an entry. A node with a `lost_peer` never does: it is listed in
+ * that peer's entry. */
 bool overview_begins_entry(const struct overview *o, const struct overview_node *n);
 /* Writes that entry: a line with the cause, and lines with details, which begin with `indent`. */
 void overview_add_entry(const struct overview *o, const struct overview_node *first,
 			const char *indent, struct text *t);
 /* Writes the command that tells more about the worst node. */
 void overview_add_next(const struct overview *o, struct text *t);
-/* `all`: every fault and every name, however long it gets. */
+/* Writes the overview as text. With `all`, it lists every fault and name, without a limit. */
 void overview_report(const struct overview *o, bool all, struct text *t);
-/* Does a node still change its backend, or lack one of the `wanted` settings, which are written as
- * "backend=vxlan,policies=on"? If none is wanted, a node with pods must also have probed DNS.
- * Appends a line for each reason. */
+/* Returns whether any node is still changing its backend, or lacks one of the `wanted` settings,
+ * such as "backend=vxlan,policies=on". If `wanted` is empty, each node with pods must also have
+ * probed DNS. Appends a line for each reason. */
 bool overview_pending(const struct overview *o, const char *wanted, struct text *t);
 
 #endif

@@ -69,7 +69,7 @@ void overview_outcomes_add_unknown(const struct overview *o, struct text *t)
 		if (!n || !could_hide_outage(n) || (id == OUTCOME_POD_TO_POD && o->n == 1))
 			continue;
 		text_add(t, "%s%s", first ? ", " : " Unknown: ", subjects[id]);
-		/* Doctor makes no connection between pods. */
+		/* These two need `test`, because `doctor` opens no connection between pods. */
 		needs_test |= id == OUTCOME_POD_TO_POD || id == OUTCOME_SERVICES;
 		first = first ?: n;
 	}

@@ -7,8 +7,8 @@
 
 size_t overview_outcomes_count(const struct overview *o, enum outcome_id id,
 			       enum outcome_state state);
-/* Continues the first line with what is unknown on nodes with pods, and the command that can
- * tell. */
+/* Appends to the overview's first line the outcomes that are unknown on nodes with pods, and the
+ * command that can check them. */
 void overview_outcomes_add_unknown(const struct overview *o, struct text *t);
 /* Writes a line for each outcome, unless no agent has reported any. */
 void overview_outcomes_add_table(const struct overview *o, struct text *t);

@@ -162,7 +162,8 @@ static void add_others(const struct overview *o, bool all, struct text *t)
 
 /* ---- the other conditions ---- */
 
-/* Returns whether the note is a cause that no entry shows. A node that is NotReady has an entry. */
+/* Returns whether the note is a cause that no entry shows. FAULT_PEER_DOWN needs no line, because
+ * the NotReady peer has its own entry. */
 static bool needs_line(const struct overview_node *n, const struct status_note *note)
 {
 	return note->cause == note && note != n->cause && note->fault != FAULT_PEER_DOWN;
@@ -384,8 +385,8 @@ static void add_change(const struct overview *o, struct text *t)
 	}
 }
 
-/* Names the nodes whose report replaces an answer, and counts those that look healthy only by
- * their Node and Events. */
+/* Writes where the data comes from. It names the nodes whose report is used because their agent did
+ * not answer. It counts the nodes that look healthy only from their Node and Events. */
 static void add_source(const struct overview *o, struct text *t)
 {
 	size_t n = 0;

@@ -7,7 +7,8 @@
 #include "base/buffer.h"
 #include "wire/lines_json.h"
 
-/* Without the list of Nodes, it is only known that the node exists. */
+/* Returns the node's record. If no Node was listed for it, assumes a ready node with a running
+ * agent, because only its existence is known. */
 static struct node_record *find_listed(struct node_records *all, const char *name)
 {
 	struct node_record *r = node_records_get(all, name);

@@ -9,7 +9,7 @@
 #include "wire/status/page_html.h"
 
 #define ROWS_MAX    20000 /* of all tables; a row and its line take about 400 bytes */
-#define OPEN_ROWS   60	  /* beyond both limits, the namespaces begin collapsed */
+#define OPEN_ROWS   60	  /* namespaces start collapsed if this and OPEN_SPACES are exceeded */
 #define OPEN_SPACES 4
 #define GAPS_MAX    10
 #define DNS_PORT    53
@@ -156,7 +156,8 @@ void report_map_add_tiles(const struct report_map *m, struct text *t)
 
 /* ---- one namespace ---- */
 
-/* Sorts the most frequent drops first, and routine records last: long lists lose their end. */
+/* Sorts the most frequent drops first, and routine records last, because long lists are
+ * truncated. */
 static int by_interest(const void *one, const void *other)
 {
 	const struct flow_record *a = one, *b = other;

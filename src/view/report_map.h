@@ -10,13 +10,14 @@
 
 struct report_map;
 
-/* `only`: a namespace; NULL = all. The result is in `a`, and borrows from `h`. */
+/* Builds the map for the namespace `only`; NULL = all. The result is in `a`, and borrows from
+ * `h`. */
 const struct report_map *report_map_new(const struct flow_history *h, const char *only,
 					struct arena *a);
 void report_map_add_tiles(const struct report_map *m, struct text *t);
 void report_map_add(const struct report_map *m, struct text *t);
 
-/* The filter. It needs page_drawing_script. */
+/* The script that filters the map in the browser. It needs page_drawing_script. */
 extern const char report_map_script[];
 
 #endif

@@ -57,7 +57,7 @@ static const struct {
 
 enum health {
 	HEALTH_OK,
-	HEALTH_AFFECTED, /* it has only lost a faulty node */
+	HEALTH_AFFECTED, /* its only problem is that a faulty node is unreachable */
 	HEALTH_DEGRADED,
 	HEALTH_UNKNOWN,
 	HEALTH_NOT_READY,
@@ -105,7 +105,8 @@ static struct tally tally_of(const struct report_input *in)
 	return sum;
 }
 
-/* The network "works" only if a probe was answered, and only on the nodes that were asked. */
+/* Chooses the headline. It says "works" only if a probe was answered, and claims that only for the
+ * queried nodes. */
 static struct page_html_top top_of(const struct report_input *in, const struct tally *sum)
 {
 	if (sum->n_nodes[HEALTH_NOT_READY])

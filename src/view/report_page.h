@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef VIEW_REPORT_PAGE_H
 #define VIEW_REPORT_PAGE_H
-/* Writes the cluster report: one HTML document that loads nothing. Names are text in it, and never
- * part of its script. */
+/* Writes the cluster report: one HTML document that loads nothing. Names are escaped, and never
+ * become part of its script. */
 
 #include "model/flows/flow_history.h"
 #include "view/report_input.h"

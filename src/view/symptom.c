@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "view/symptom.h"
 
-/* The conditions that say that traffic fails, and not why. */
+/* The conditions that report failing traffic without naming a cause. */
 static const enum fault symptoms[] = {
 	FAULT_PODS_CUT_OFF,	    FAULT_ALL_NODES_LOST,      FAULT_SOME_NODES_LOST,
 	FAULT_SERVICES_UNREACHABLE, FAULT_KUBE_PROXY_DOWN,     FAULT_DNS_UNANSWERED,
@@ -17,7 +17,7 @@ static bool is_symptom(enum fault f)
 	return false;
 }
 
-/* Returns the outcome about traffic that the fault makes fail; OUTCOME__COUNT = none. */
+/* Returns the traffic outcome that fails because of this fault; OUTCOME__COUNT = none. */
 static enum outcome_id failed_outcome(enum fault f)
 {
 	static const enum outcome_id traffic[] = {OUTCOME_POD_TO_POD, OUTCOME_SERVICES, OUTCOME_DNS,
@@ -97,7 +97,8 @@ static struct symptom of_stray_query(const struct overview *o)
 
 struct symptom symptom_choose(const struct overview *o)
 {
-	/* Outside names come last, because any fault on the node of a DNS pod makes them fail. */
+	/* The first pass ignores failures to resolve outside names, because any fault on the node
+	 * of a DNS pod causes them. */
 	static const enum fault ignored[] = {FAULT_DNS_OUTSIDE_FAILING, FAULT_NONE};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++) {

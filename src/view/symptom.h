@@ -22,9 +22,9 @@ struct symptom {
 	bool is_unreachable;		/* the agent was queried, and has not answered */
 };
 
-/* Returns the symptom of the worst node on which traffic fails. There is none if that node's agent
- * has proven the cause. If no traffic fails, it may be the suspicion of a wrong clusterDNS, with
- * the address that pods query in `to`. */
+/* Returns the symptom of the worst node on which traffic fails, or an empty one if that node's
+ * agent has already proven the cause. If no traffic fails, it may return a suspected wrong
+ * clusterDNS; `to` is then the address that pods query. */
 struct symptom symptom_choose(const struct overview *o);
 
 #endif

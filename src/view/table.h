@@ -16,7 +16,8 @@ struct table_column {
 
 struct table {
 	struct table_column columns[TABLE_COLUMNS_MAX];
-	/* Sets a cell for each column. It is called twice for each row, and `a` lasts for one. */
+	/* Sets a cell for each column. It is called twice for each row. `a` is reset after each
+	 * call. */
 	void (*cells)(const void *arg, size_t row, struct arena *a, const char *ret[]);
 	const void *arg;
 	size_t n_rows;
