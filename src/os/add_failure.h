@@ -15,7 +15,8 @@
 
 void add_failure_write(const char *subnet_file, const char *error);
 void add_failure_clear(const char *subnet_file);
-/* Appends the error if ADDs have failed in a row, the last one lately. */
+/* Appends the error, and returns true, if several ADDs in a row have failed and the last failure is
+ * at most ADD_FAILURE_SHOWN_MS old. */
 bool add_failure_read(const char *subnet_file, struct text *ret);
 
 #endif

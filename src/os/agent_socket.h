@@ -7,10 +7,12 @@
 
 #include "base/err.h"
 
-/* Sends a request. Returns the response after its first line, which is the exit code; the caller
- * closes it. NULL: `err` says why there is none. */
+/* Sends a request, and stores the response's first line, the exit code, in *ret_code. Returns a
+ * stream with the rest of the response, which the caller closes. On failure it returns NULL, and
+ * sets `err`. */
 FILE *agent_socket_ask(const char *run_dir, const char *request, int *ret_code, struct err *err);
-/* Closes a response that was read to its end, or NULL. Returns -EPIPE if it was cut off. */
+/* Closes a response that was read to its end; NULL is allowed. Returns -EPIPE if the response was
+ * truncated. */
 int agent_socket_close(FILE *answer, struct err *err);
 
 /* Sends a request as ask_socket() does. The stream has the whole response, and ends with a read

@@ -11,10 +11,10 @@
 
 #include "base/base.h"
 
-#define BPF_CALL_TCX_INGRESS 46 /* of Linux 6.6; egress is the next */
-#define BPF_CALL_PROGRAMS    64 /* at one place: BPF_MPROG_MAX, BPF_CGROUP_MAX_PROGS */
+#define BPF_CALL_TCX_INGRESS 46 /* since Linux 6.6; the value for egress is one higher */
+#define BPF_CALL_PROGRAMS    64 /* at one hook: BPF_MPROG_MAX, BPF_CGROUP_MAX_PROGS */
 
-/* Returns what the kernel does, or -errno. */
+/* Calls bpf(2), and returns its result, or -errno. */
 static inline int bpf_call(int command, union bpf_attr *attr)
 {
 	const long r = syscall(SYS_bpf, command, attr, sizeof(*attr));
@@ -27,8 +27,8 @@ struct bpf_call_list {
 	size_t n;
 };
 
-/* `target`: the index of a link, or the directory of a control group. -EINVAL: the kernel has no
- * such type. */
+/* Lists the programs that are attached to `target`: an interface index, or the descriptor of a
+ * cgroup directory. Returns -EINVAL if the kernel does not support this attach type. */
 static inline int bpf_call_list(uint32_t target, uint32_t type, uint32_t flags,
 				struct bpf_call_list *ret)
 {
@@ -46,7 +46,7 @@ static inline int bpf_call_list(uint32_t target, uint32_t type, uint32_t flags,
 	return r;
 }
 
-/* All zero if the kernel does not say. */
+/* Returns the kernel's information about a program; all zeroes if the call fails. */
 static inline struct bpf_prog_info bpf_call_info(int fd)
 {
 	struct bpf_prog_info info;

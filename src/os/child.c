@@ -20,7 +20,7 @@ struct child {
 	pid_t pid;
 	int fd; /* a pipe, through which the child sends its struct child_result */
 	struct loop_watch *watch;
-	struct child **running; /* of child_run(); else NULL */
+	struct child **running; /* the argument of child_run(); otherwise NULL */
 };
 
 /* Small enough for an atomic write into a pipe (4096 bytes). */

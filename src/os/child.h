@@ -29,23 +29,24 @@ struct child_conf {
 	int output_fd; /* becomes the child's standard output; 0 = the agent's */
 };
 
-/* NULL if no child can be started: `err` says why, and `done` is not called. */
+/* Starts a child. On failure it returns NULL, sets `err`, and does not call `done`. */
 struct child *child_start(const struct child_conf *conf, struct err *err);
 /* Starts a child as child_start() does, for a module that saves its state. `*running` is the child
  * while it runs, and is NULL again when `done` is called. If no child can be started, `done` is
  * called at once with -ECHILD, so that it handles all failures. */
 void child_run(const struct child_conf *conf, struct child **running);
-/* Does not end the child, but `done` is not called. NULL is fine. */
+/* Frees the struct child, and lets the process run on. `done` is not called. Accepts NULL. */
 void child_free(struct child *c);
-/* The same, but blocks until the child has ended. */
+/* Like child_free(), but blocks until the child has exited. */
 void child_wait(struct child *c);
 
-/* Stops the loop because the helper process `name` has ended. Only a new agent can replace a helper
- * that must not inherit the sandbox. child_lost_helper() then returns the name; before, NULL. */
+/* Stops the loop, so that the agent restarts, because the helper process `name` has exited. The
+ * running agent cannot replace a helper that must not inherit the sandbox. child_lost_helper()
+ * returns that name, or NULL if no helper was lost. */
 void child_restart_for(struct loop *loop, const char *name);
 const char *child_lost_helper(void);
 
-/* The processor time of all children that have ended. */
+/* Returns the CPU time of all children that have exited. */
 uint64_t child_cpu_ms(void);
 
 /* Closes this descriptor and all above it. For use in a child. */

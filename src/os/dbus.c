@@ -17,8 +17,9 @@
 
 #define ADDRESS	     "unix:path=/run/dbus/system_bus_socket"
 #define CALL_BYTES   1024
-#define LINE_BYTES   512 /* of the authentication */
-/* Messages that are not the answer: signals for everybody, and answers to earlier calls. */
+#define LINE_BYTES   512 /* the longest line during authentication */
+/* The most messages to skip while waiting for a reply, such as broadcast signals and replies to
+ * earlier calls. */
 #define LIMIT_OTHERS 1000
 
 const char *dbus_address(void)
@@ -33,7 +34,8 @@ void dbus_close(struct dbus *d)
 	file_close(&d->fd);
 }
 
-/* Calls here are small, and fit the buffer of a socket whose other side reads. */
+/* Sends all bytes without blocking. Our messages are small, so they fit into the socket buffer as
+ * long as the bus reads. */
 static int send_all(struct dbus *d, const void *bytes, size_t n, struct err *err)
 {
 	const ssize_t sent = send(d->fd, bytes, n, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -43,7 +45,7 @@ static int send_all(struct dbus *d, const void *bytes, size_t n, struct err *err
 	return (size_t)sent == n ? 0 : err_set(err, -EAGAIN, "D-Bus: the bus does not read");
 }
 
-/* Receives what is there, n bytes at most, at least one. */
+/* Waits for data until the deadline, and receives between 1 and n bytes. */
 static int receive(struct dbus *d, void *buf, size_t n, size_t *ret_n, struct err *err)
 {
 	struct pollfd p = {.fd = d->fd, .events = POLLIN};
@@ -81,7 +83,7 @@ static int connect_to(struct dbus *d, const char *name, uint32_t timeout_ms, str
 	d->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (d->fd < 0)
 		return err_set(err, -errno, "D-Bus: cannot open a socket: %s", strerror(errno));
-	/* connect() waits while too many others do. */
+	/* Limits the time of connect(), which blocks while the bus's listen backlog is full. */
 	setsockopt(d->fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
 	if (connect(d->fd, (struct sockaddr *)&to,
 		    (socklen_t)(offsetof(struct sockaddr_un, sun_path) + n)) < 0)
@@ -89,7 +91,8 @@ static int connect_to(struct dbus *d, const char *name, uint32_t timeout_ms, str
 	return r ? err_set(err, r, "D-Bus: cannot connect to %s: %s", name, strerror(errno)) : 0;
 }
 
-/* The bus compares the user id, written in hex digits of its decimal digits, with the socket's. */
+/* Authenticates with our user id, which the bus compares with the socket's credentials. The id is
+ * sent as a decimal string in hex encoding. */
 static int authenticate(struct dbus *d, struct err *err)
 {
 	static const char begin[] = "BEGIN\r\n";

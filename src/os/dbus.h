@@ -18,16 +18,16 @@ struct dbus {
 
 #define DBUS_CLOSED ((struct dbus){.fd = -1})
 
-/* The environment's DBUS_SYSTEM_BUS_ADDRESS, or the usual address. */
+/* Returns $DBUS_SYSTEM_BUS_ADDRESS, or the default address of the system bus. */
 const char *dbus_address(void);
 /* Connects as the user of this process. DBUS_NONE: there is no bus. */
 #define DBUS_NONE 1
 int dbus_open(struct dbus *ret, const char *address, uint32_t timeout_ms, struct err *err);
-/* DBUS_CLOSED is fine. */
+/* Closes the connection. Accepts DBUS_CLOSED. */
 void dbus_close(struct dbus *d);
 
-/* Calls a method, and waits for its answer; that may be a failure, which ret->failed tells. 0 or
- * -errno. */
+/* Calls a method, and waits for the reply. Returns 0 or -errno. An error reply also returns 0, and
+ * sets ret->failed. */
 int dbus_call(struct dbus *d, const struct dbus_msg_call *c, struct dbus_msg_answer *ret,
 	      struct err *err);
 

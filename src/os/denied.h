@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 
-/* `code` is the -errno with which creating or writing `path` failed. Appends the explanation to
- * `t`; nothing if `code` explains itself. */
+/* Appends an explanation of `code`, the -errno with which creating or writing `path` has failed.
+ * Appends nothing if the error needs no explanation. */
 void denied_explain(const char *path, int code, struct text *t);
 
 #endif

@@ -41,7 +41,7 @@ bool dirwatch_is_removed(const char *dir)
 	_cleanup_(file_close) int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	char entries[512];
 
-	/* readdir() hides this error. */
+	/* Calls getdents64 directly, because readdir() hides ENOENT. */
 	return fd >= 0 && syscall(SYS_getdents64, fd, entries, sizeof(entries)) < 0 &&
 	       errno == ENOENT;
 }

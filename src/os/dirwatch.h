@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DIRWATCH_H
 #define OS_DIRWATCH_H
-/* Watches directories: tells when a file in them is written, replaced, removed or gets another
- * mode. For one file there is os/filewatch.h. */
+/* Watches directories, and reports when a file in them is written, replaced or removed, or its mode
+ * changes. To watch a single file, use os/filewatch.h. */
 
 #include "base/err.h"
 

@@ -36,7 +36,8 @@ int file_fail(struct err *err, const char *what, const char *path)
 	return err_set(err, code, "cannot %s %s: %s", what, TEXT_VALUE(path), strerror(-code));
 }
 
-/* Like file_fail(), for a change of a file: the text also names the command that helps. */
+/* Like file_fail(), but for a failed change. The message also includes a command that fixes the
+ * cause. */
 static int fail_change(struct err *err, const char *what, const char *path)
 {
 	int code = -errno;
@@ -205,7 +206,8 @@ int file_make_parents(const char *path, struct err *err)
 	return make_parents(path, 0755, err);
 }
 
-/* Without this a crash may undo the rename. Errors are ignored: not all file systems support it. */
+/* Syncs the directory of `path`, so that a crash cannot undo the rename. Errors are ignored,
+ * because not all file systems support this. */
 static void sync_parent(const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -226,7 +228,8 @@ int file_new_open_secret(const char *path, unsigned mode, struct file_new *ret, 
 	int dir_len = slash ? (int)(slash - path) + 1 : 0, r;
 
 	ret->fd = -1;
-	/* In the same directory, so that rename() is atomic; hidden, so that others ignore it. */
+	/* The temporary file is in the same directory, so that rename() is atomic. Its name begins
+	 * with a dot, so that other programs ignore it. */
 	r = snprintf(ret->temp, sizeof(ret->temp), "%.*s.%s.tmp", dir_len, path, path + dir_len);
 	if (r < 0 || (size_t)r >= sizeof(ret->temp))
 		return err_set(err, -ENAMETOOLONG, "path too long: %s", TEXT_VALUE(path));
@@ -304,7 +307,8 @@ int file_make_dir(const char *path, unsigned mode, struct err *err)
 	return r;
 }
 
-/* For file systems without O_TMPFILE. A crash may leave an empty file. */
+/* Creates and then writes the file, for file systems without O_TMPFILE. A crash may leave it
+ * empty. */
 static int create_in_place(int dir_fd, const char *name, unsigned mode, const char *text,
 			   struct err *err)
 {

@@ -3,9 +3,8 @@
 #define OS_FILE_H
 /* Files: read them whole, replace them atomically, write kernel settings.
  *
- * All functions that return int return 0 or -errno, if nothing else is said. An error text of a
- * file that cannot be written names the command that helps (os/denied.h).
- */
+ * Unless their comment says otherwise, functions that return int return 0 or -errno. If a file
+ * cannot be written, the error message includes a command that fixes the cause (os/denied.h). */
 
 #include <sys/types.h>
 
@@ -15,13 +14,14 @@
 
 /* ---- parts that other modules need, too ---- */
 
-/* "<dir>/<name>", cut if it is too long. Returns `ret_path`. */
+/* Formats "<dir>/<name>", truncated if it is too long. Returns `ret_path`. */
 const char *file_in_dir(const char *dir, const char *name, char ret_path[FILE_PATH_SIZE]);
 /* Closes the descriptor unless it is -1, and sets it to -1. Also for _cleanup_. */
 void file_close(int *fd);
-/* Makes an error of errno: "cannot <what> <path>: <reason>". Returns -errno. */
+/* Sets `err` to "cannot <what> <path>: <reason>", with the reason from errno. Returns -errno. */
 int file_fail(struct err *err, const char *what, const char *path);
-/* read(2) until the buffer is full or the file ends. Returns the number of bytes; -1 as read(2). */
+/* Repeats read(2) until the buffer is full or the file ends. Returns the number of bytes, or -1
+ * with errno set. */
 ssize_t file_read_fd(int fd, void *buf, size_t size_bytes);
 
 /* ---- reading ---- */
@@ -30,13 +30,14 @@ ssize_t file_read_fd(int fd, void *buf, size_t size_bytes);
  * holds its beginning. */
 #define FILE_LONGER 1
 int file_read(const char *path, char *buf, size_t size_bytes, struct err *err);
-/* Is the kernel's setting at this path 1? A missing one is not. */
+/* Returns whether the kernel setting at this path is 1. A missing file counts as off. */
 bool file_is_on(const char *path_fmt, ...) _printf_(1, 2);
 
 /* Reads a regular file of at most `limit_bytes` into memory that the caller frees; a NUL byte
  * follows the content. -EFBIG for a longer file, and for anything that is not a regular file. */
 int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n, struct err *err);
-/* The same, mapped and without a terminator. Only for files that are replaced, never rewritten. */
+/* Like file_load(), but maps the file, and adds no NUL byte. Use it only for files that are
+ * replaced atomically, and never rewritten in place. */
 int file_map(const char *path, size_t limit_bytes, const uint8_t **ret, size_t *ret_n,
 	     struct err *err);
 void file_unmap(const uint8_t *bytes, size_t n);
@@ -53,28 +54,31 @@ bool file_id_eq(const struct file_id *a, const struct file_id *b);
 
 /* ---- writing ---- */
 
-/* Replaces a file, or creates it. Readers see the old text or the new text, never a part, and so it
- * is after a crash. A new file has mode 0644, a replaced file keeps its mode. Missing directories
- * above the file are created with mode 0755. */
+/* Replaces or creates a file atomically: readers see the old or the new text, never a part, even
+ * after a crash. A new file has mode 0644, a replaced file keeps its mode. Missing parent
+ * directories are created with mode 0755. */
 int file_replace(const char *path, const char *text, struct err *err);
 
-/* The same in several steps: open, write as often as needed, then commit or drop. */
+/* Replaces a file like file_replace(), in steps: open, write as often as needed, then commit or
+ * drop. */
 struct file_new {
 	int fd;
 	char path[FILE_PATH_SIZE], temp[FILE_PATH_SIZE];
 };
 
 int file_new_open(const char *path, struct file_new *ret, struct err *err);
-/* The file has this mode from its first moment on, whatever the old one had. */
+/* Like file_new_open(), but uses `mode` instead of the old file's mode. The new file never has
+ * wider permissions, even briefly. */
 int file_new_open_secret(const char *path, unsigned mode, struct file_new *ret, struct err *err);
-/* `file_new` is a struct file_new: the function can be passed as a callback. */
+/* Appends bytes. `file_new` points to a struct file_new; its type lets the function serve as a
+ * callback. */
 int file_new_write(void *file_new, const void *bytes, size_t n);
-/* Puts the file in its place. On failure it is dropped. */
+/* Renames the temporary file to its final path. On failure it removes the temporary file. */
 int file_new_commit(struct file_new *f, struct err *err);
 void file_new_drop(struct file_new *f);
 
-/* Creates a file together with its text: nobody sees a part of it, even if this process is killed.
- * FILE_EXISTS if there is already a file of this name. */
+/* Creates a file with its text atomically: no reader sees a partial file, even if this process is
+ * killed. Returns FILE_EXISTS if a file of this name already exists. */
 #define FILE_EXISTS 2
 int file_create(int dir_fd, const char *name, unsigned mode, const char *text, struct err *err);
 

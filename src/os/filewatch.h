@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_FILEWATCH_H
 #define OS_FILEWATCH_H
-/* Watches one file: tells when it is written, replaced or removed. The watch is on its directory,
- * because the file may not exist yet, and because it is replaced by a rename. */
+/* Watches one file, and reports when it is written, replaced or removed. The watch is on its
+ * directory, because the file may not exist yet, and because it is replaced by a rename. */
 
 #include "base/err.h"
 
@@ -24,7 +24,7 @@ void filewatch_arm(struct filewatch *w, const char *path);
 /* Also makes `fd` readable after each change in the directory of this other file. */
 void filewatch_wake_for(const struct filewatch *w, const char *path);
 
-/* Takes all notifications. True if one of them is about the file. */
+/* Reads all pending notifications, and returns whether one of them concerns the file. */
 bool filewatch_read(struct filewatch *w);
 
 #endif

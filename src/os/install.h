@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_INSTALL_H
 #define OS_INSTALL_H
-/* Copies files to where other programs run or read them, such as the CNI plugins. A copy is
- * complete or not there at all. A file that is replaced can be kept, and restored later. */
+/* Copies files to where other programs run or read them, such as the CNI plugins. Each copy appears
+ * atomically. A file that is replaced can be backed up, and restored later. */
 
 #include "os/file.h"
 
@@ -12,7 +12,7 @@
 enum install_found {
 	INSTALL_NONE,  /* there is no file */
 	INSTALL_SAME,  /* the same content as the source */
-	INSTALL_OURS,  /* another version of ours (it contains the mark), or the mode lacks bits */
+	INSTALL_OURS,  /* another version of ours (with INSTALL_MARK), or missing mode bits */
 	INSTALL_OTHER, /* another project's file */
 	INSTALL_FOUND__COUNT,
 };
@@ -25,14 +25,15 @@ int install_look(const char *path, const char *source, unsigned mode, struct err
 /* Makes `path` a copy of `source` with this mode. Creates missing directories above it. */
 int install_copy(const char *path, const char *source, unsigned mode, struct err *err);
 
-/* Returns whether the file contains the mark. Only for the program loden, which is not a plugin. */
+/* Returns whether the file contains INSTALL_MARK. Only the program loden may call this: in a
+ * plugin, it would return false for a copy of that plugin. */
 bool install_is_ours(const char *path);
 /* Returns whether the file surely cannot run: it has no x bit, or is neither ELF nor a script. */
 bool install_is_no_program(const char *path);
 /* Returns whether `path` is shorter than `source`, and equal to its beginning. */
 bool install_is_truncated(const char *path, const char *source);
 
-/* ---- backups: .NAME.before-loden beside NAME. An empty one says that there was no NAME ---- */
+/* ---- backups: .NAME.before-loden beside NAME; an empty one means that NAME did not exist ---- */
 
 enum install_backup {
 	INSTALL_BACKUP_UNKNOWN, /* there is no backup */
@@ -42,7 +43,7 @@ enum install_backup {
 
 const char *install_backup_path(const char *path, char ret_path[FILE_PATH_SIZE]);
 enum install_backup install_backup_look(const char *path);
-/* Makes the file or symbolic link at `path` the backup, in place of an earlier one. Call it just
+/* Backs up the file or symbolic link at `path`, and replaces any earlier backup. Call it just
  * before `path` is replaced. */
 int install_backup_make(const char *path, struct err *err);
 /* Moves the backup to `path`, atomically. */

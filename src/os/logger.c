@@ -27,8 +27,8 @@ static const int priorities[] = {
 	[LOG_LEVEL_DEBUG] = 7,
 };
 
-/* JOURNAL_STREAM has the device and inode of the journal's stream (systemd.exec(5)). Standard error
- * may have been redirected since. */
+/* Returns whether standard error goes to the journal. It may have been redirected, so this compares
+ * its device and inode with those in JOURNAL_STREAM (systemd.exec(5)). */
 static bool is_journal(void)
 {
 	const char *said = getenv("JOURNAL_STREAM");

@@ -14,7 +14,7 @@
 
 #include "base/log.h"
 
-/* For log_init(). */
+/* Writes one log line. Pass this function to log_init(). */
 void logger_stderr(enum log_level level, const char *event, const char *line);
 
 #endif

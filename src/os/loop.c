@@ -12,8 +12,8 @@
 
 struct loop {
 	struct event_base *base;
-	struct loop_watch *about; /* those of loop_timer_about() */
-	uint64_t now_ms;	  /* of this wake-up; 0 = not read yet */
+	struct loop_watch *about; /* the list of timers set by loop_timer_about() */
+	uint64_t now_ms;	  /* the time of this wake-up; 0 = not read yet */
 	bool running;
 	bool stop;
 };
@@ -21,7 +21,7 @@ struct loop {
 struct loop_watch {
 	struct loop *loop;
 	struct event *event;
-	struct loop_watch *pause; /* a timer, or NULL */
+	struct loop_watch *pause; /* the timer of loop_readable_pause(), or NULL */
 	struct loop_watch *next;  /* in loop.about */
 	uint64_t about_ms;
 	loop_fd_fn *fd_fn; /* for a descriptor, else NULL */
@@ -81,7 +81,8 @@ void loop_run(struct loop *l)
 	l->running = true;
 	while (!l->stop) {
 		l->now_ms = 0;
-		/* Returns after each wake-up. Not 0 = nothing is watched any more. */
+		/* Returns after each wake-up. The result is not 0 if nothing is watched any
+		 * more. */
 		if (event_base_loop(l->base, EVLOOP_ONCE) != 0)
 			break;
 		fire_about(l);

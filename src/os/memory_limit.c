@@ -16,7 +16,8 @@ static size_t unchecked_bytes;
 
 static int require(uint64_t bytes, struct err *err)
 {
-	/* First, because proc_memory() can lead here again: strerror() of glibc 2.41 allocates. */
+	/* Resets the count first, because proc_memory() can reenter this module: strerror() of
+	 * glibc 2.41 allocates. */
 	unchecked_bytes = 0;
 	last = proc_memory();
 	if (last.free_bytes >= RESERVE_BYTES + bytes)

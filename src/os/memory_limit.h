@@ -9,7 +9,8 @@
 
 /* Call before each allocation. Exits with a message and `code` if too little would be left. */
 void memory_limit_enforce(size_t bytes, const char *command, int code);
-/* -ENOMEM if that is about to happen: for callers that can do without more data. */
+/* Returns -ENOMEM if memory_limit_enforce() is about to exit. This lets a caller stop reading data,
+ * and continue with what it has. */
 int memory_limit_check(struct err *err);
 
 #endif

@@ -99,7 +99,8 @@ static int add_mounted(struct living *l, struct err *err)
 
 	if (!f)
 		return file_fail(err, "read", path);
-	/* Mount, parent, device, and what of the device is mounted. */
+	/* The first fields are the mount id, the parent id, the device, and the root of the
+	 * mount. */
 	while (getline(&line, &size, f) > 0) {
 		if (sscanf(line, "%*s %*s %*s " NAME, &inode) == 1)
 			add(l, inode);
@@ -134,7 +135,8 @@ int netns_living(struct arena *a, uint64_t **ret, size_t *ret_n, struct err *err
 	_cleanup_(proc_end) DIR *at = NULL;
 	int r = 0;
 
-	/* Mounts last: a new namespace gets its mount, and then loses its only process. */
+	/* Reads the mounts last, so that no namespace is missed: a new namespace is first mounted,
+	 * and then its only process leaves. */
 	for (int pid; r == 0 && proc_next(&at, "/proc", &pid);)
 		r = add_of_process(&l, pid, err);
 	if (!at)

@@ -10,21 +10,21 @@
 #include "base/arena.h"
 #include "base/err.h"
 
-/* 0 and a descriptor, or -errno. NETNS_NONE if there is no namespace at that path: no file, or the
- * empty file that remains after its mount is gone. The error texts are those of the reference
- * plugins. */
+/* Opens a namespace. Returns 0, -errno, or NETNS_NONE if there is no namespace at that path: no
+ * file, or the empty file that remains after an unmount. The error messages are the same as in the
+ * reference plugins. */
 #define NETNS_NONE 1
 int netns_open(const char *path, int *ret_fd, struct err *err);
 
-/* Is it the namespace of this process? */
+/* Returns whether `path` is the network namespace of this process. */
 bool netns_is_own(const char *path);
 /* Opens the namespace of this process. */
 int netns_open_own(int *ret_fd, struct err *err);
 
 /* The inode of an open namespace. It is unique while the namespace exists. */
 uint64_t netns_inode(int fd);
-/* The inodes of all namespaces that have a process or a mount; some are there several times. Fails
- * if this process may not see the namespaces of all others. */
+/* Lists the inodes of all namespaces that have a process or a mount, possibly with duplicates.
+ * Fails if this process is not permitted to read the namespace of every other process. */
 int netns_living(struct arena *a, uint64_t **ret, size_t *ret_n, struct err *err);
 
 /* Moves this process, which has one thread, into a namespace. */

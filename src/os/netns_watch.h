@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NETNS_WATCH_H
 #define OS_NETNS_WATCH_H
-/* Tells when containerd creates a pod's network namespace, which is its last step before it calls
- * the CNI plugins, and when any namespace gets a veth to this node. */
+/* Reports two events. One is that containerd creates a pod's network namespace, which is its last
+ * step before it calls the CNI plugins. The other is that any namespace gets a veth to this
+ * node. */
 
 #include "os/kernel/nlsock.h"
 
 struct netns_watch {
 	int fd;		   /* readable after a namespace was created */
-	struct nlsock ids; /* readable after one was connected */
+	struct nlsock ids; /* readable after a namespace got a veth */
 };
 
 /* Returns false, and leaves nothing to close, if the namespaces cannot be watched. */
 bool netns_watch_open(struct netns_watch *w);
 void netns_watch_close(struct netns_watch *w);
 
-/* Take all notifications, and return whether that has happened since the last call. */
+/* These read all pending notifications, and return whether their event has happened since the last
+ * call. */
 bool netns_watch_read_created(struct netns_watch *w);
 bool netns_watch_read_connected(struct netns_watch *w);
 

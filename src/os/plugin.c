@@ -24,8 +24,8 @@
  * syscalls: read write close wait4 */
 
 #define TICK_MS	    50	/* between two checks whether the program has ended */
-#define LINE_SIZE   200 /* of its standard error */
-#define READS_MAX   32	/* between two looks at the clock; a pipe holds 16 */
+#define LINE_SIZE   200 /* the longest line quoted from standard error */
+#define READS_MAX   32	/* between two checks of the deadline; 16 reads empty a pipe */
 #define KEEPER_NAME "loden-keeper"
 #define KEEPER_FD   3
 
@@ -46,7 +46,7 @@ struct plugin {
 	void *arg;
 	char *got; /* a struct answer and the output, as far as received */
 	size_t n, size;
-	bool not_found; /* of the last answer */
+	bool not_found; /* from the keeper's last answer */
 };
 
 /* ---- the keeper ---- */
@@ -143,11 +143,12 @@ static void job_read(struct job *j)
 	}
 }
 
-/* Waits for the program's end or the deadline. False = the agent has ended. */
+/* Waits until the program exits or the deadline passes. Returns false if the agent has exited. */
 static bool job_wait(struct job *j, int fd)
 {
 	const uint64_t until_ms = clock_ms() + j->conf->deadline_ms;
-	int n_closed = 0; /* rounds since it has closed its output, as it does at its end */
+	/* Polls since the program closed its output, which it does when it exits. */
+	int n_closed = 0;
 
 	for (;;) {
 		struct pollfd fds[] = {{fd, POLLIN, 0}, {-1, POLLIN, 0}, {-1, POLLIN, 0}};
@@ -215,7 +216,7 @@ static bool send_all(int fd, const void *bytes, size_t n)
 	return true;
 }
 
-/* Runs the program once. False = the agent has ended. */
+/* Runs the program once, and sends the answer. Returns false if the agent has exited. */
 static bool serve(const struct plugin_conf *conf, const struct plugin_program *program, int fd)
 {
 	struct job j = {.conf = conf, .program = *program, .out = -1, .err = -1};
@@ -245,7 +246,7 @@ static bool serve(const struct plugin_conf *conf, const struct plugin_program *p
 	return there;
 }
 
-/* False = the agent has ended. */
+/* Reads n bytes from the agent. Returns false if the agent has exited. */
 static bool receive(int fd, void *bytes, size_t n)
 {
 	return file_read_fd(fd, bytes, n) == (ssize_t)n;
@@ -260,7 +261,8 @@ static void serve_menu(const struct plugin_conf *conf, int fd)
 	struct arena a;
 
 	arena_init(&a, 0);
-	while (there && receive(fd, order, m->order_bytes + 1)) { /* and the question */
+	/* The extra byte is the "?" from plugin_run(). */
+	while (there && receive(fd, order, m->order_bytes + 1)) {
 		m->choose(menu, order, &a, &program);
 		there = serve(conf, &program, fd);
 		arena_reset(&a);
@@ -272,14 +274,15 @@ static void serve_menu(const struct plugin_conf *conf, int fd)
 
 _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 {
-	/* No filter for system calls: the program would inherit it. */
+	/* The keeper gets no seccomp filter, because the program would inherit it. */
 	const struct sandbox s = {.capabilities = 1ull << CAP_DAC_READ_SEARCH};
 	sigset_t none;
 	char question;
 
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
-	/* systemd signals all processes of a service. The keeper ends after the agent. */
+	/* Ignores signals, which systemd sends to all processes of a service. The keeper exits when
+	 * the agent has exited. */
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGINT, SIG_IGN);
 	signal(SIGHUP, SIG_IGN);
@@ -372,7 +375,8 @@ static void on_answer(void *arg, int fd)
 	if (n < 0 && errno == EINTR)
 		return;
 	if (n <= 0) {
-		if (p->has_answered) /* else a restart could become a crash loop */
+		/* A restart could become a crash loop if the keeper has never answered. */
+		if (p->has_answered)
 			child_restart_for(p->loop, KEEPER_NAME);
 		tell(p, "cannot be run any more: the process that starts it has ended; restart "
 			"the agent");
@@ -385,7 +389,8 @@ static void on_answer(void *arg, int fd)
 		tell(p, NULL);
 }
 
-/* The socket is empty, so this does not block. If the keeper has ended, on_answer() finds out. */
+/* The socket buffer is empty, so this does not block. If the keeper has exited, on_answer() detects
+ * that. */
 void plugin_send(struct plugin *p, const void *bytes, size_t n)
 {
 	(void)send_all(p->fd, bytes, n);

@@ -29,12 +29,14 @@ struct plugin_program {
 	const char *input;	  /* at most 4096 bytes; NULL = none */
 };
 
-/* For commands, which are not known at the fork. The agent sends a menu once, and later only orders
- * from it. A command has all capabilities of the agent's start, and may leave processes behind if
- * it succeeds. Its standard error is part of its output, and too much output is cut. */
+/* Describes the commands of the configuration, which are not yet known when the keeper is forked.
+ * The agent sends all commands once (the menu), and later only selects one of them (an order). A
+ * command has all capabilities that the agent started with. If it succeeds, it may leave processes
+ * running. Its standard error is part of its output, and excess output is truncated. */
 struct plugin_menu {
 	size_t menu_bytes, order_bytes;
-	/* Called in the keeper. It must not trust the order. No words: there is nothing to run. */
+	/* Selects the program for an order. It runs in the keeper, and must not trust the order. An
+	 * empty argv means that there is nothing to run. */
 	void (*choose)(void *menu, void *order, struct arena *a, struct plugin_program *ret);
 };
 
@@ -48,21 +50,23 @@ struct plugin_conf {
 
 #define PLUGIN_OUTPUT_MAX (1 << 20)
 
-/* `output` is borrowed. `problem` is NULL if the program ended with 0; else one line, which
- * contains the first line of the program's standard error; of a command, the last line. */
+/* Receives the result of a run. `output` is valid only during the call. `problem` is NULL if the
+ * program has exited with 0. Otherwise it is one line, which quotes the first line of a credential
+ * plugin's standard error, or the last line of a command's output. */
 typedef void plugin_done_fn(void *arg, const char *output, size_t n, const char *problem);
 
 /* Forks the keeper. Call it before there are threads, locks or a sandbox. */
 int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *err);
-/* With a menu: sends that, once, and then an order before each plugin_run(). */
+/* Sends data to a keeper that has a menu: the menu once, and then an order before each
+ * plugin_run(). */
 void plugin_send(struct plugin *p, const void *bytes, size_t n);
 /* Runs the program; `done` is called once, from the loop. Only one run at a time. If the
  * keeper has ended, it also stops the loop: see child_restart_for(). */
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg);
-/* Did the last run end with code 127, for a program that does not exist? */
+/* Returns whether the last run has exited with 127, which means that the program does not exist. */
 bool plugin_was_not_found(const struct plugin *p);
 bool plugin_is_running(const struct plugin *p);
-/* `done` is not called any more. NULL is fine. */
+/* Ends the keeper, and frees `p`. `done` is not called any more. Accepts NULL. */
 void plugin_free(struct plugin *p);
 
 #endif

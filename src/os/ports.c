@@ -105,7 +105,7 @@ static void save(const struct ports *p, const char *dir)
 			port_mark(port, p->bridge, &t);
 		text_add(&t, "\n");
 	}
-	/* An error is harmless: only the next agent knows less. */
+	/* An error is harmless: the file only matters to the next agent. */
 	file_replace(file_in_dir(dir, PORTS_NAME, path), bytes, NULL);
 	free(bytes);
 }
@@ -151,7 +151,8 @@ struct port *ports_link(struct ports *p, const struct port *seen, const char *al
 	return &p->next.v[p->next.n - 1];
 }
 
-/* Compares what the file contains. For a link that is off the bridge, that is its state before. */
+/* Compares the fields that the file stores. An interface that was taken off the bridge keeps its
+ * earlier values. */
 static bool is_same(const struct port *a, const struct port *b)
 {
 	return a->ifindex == b->ifindex && strcmp(a->name, b->name) == 0 && a->pod == b->pod &&
@@ -199,10 +200,12 @@ bool ports_is_news(const struct ports *p, const struct port *seen)
 
 	if (!known)
 		return seen->place == PORT_ON;
-	/* Going down is left to the resync, because each deleted pod's interface does that. */
+	/* Reports an interface that comes up. One that goes down is left to the resync, because the
+	 * interface of each deleted pod goes down. */
 	if (known->down && !seen->down)
 		return true;
-	/* Our plugin ptp sets the pod's end up after it has given it its addresses. */
+	/* Our ptp plugin sets the pod interface up after it has assigned the addresses. So a
+	 * notification may mean that missing addresses can now be read. */
 	if (known->place == PORT_PTP && seen->place == PORT_OFF)
 		return known->mtu_bytes != seen->mtu_bytes ||
 		       (!ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]));

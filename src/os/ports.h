@@ -28,26 +28,30 @@ struct ports {
 	struct ports_list {
 		struct port *v; /* sorted by ifindex */
 		size_t n, room;
-	} known, next; /* next: of the dump that is under way */
+	} known, next; /* `next` is filled by the dump in progress */
 
-	struct port pending; /* name, owner and addresses of a new link; the next dump takes it */
+	/* The name, owner and addresses of a new interface; the next dump copies them into the
+	 * table. */
+	struct port pending;
 };
 
-/* Reads the file of an earlier agent, once for each name of a bridge. `dir` NULL = no file. */
+/* Reads the file of an earlier agent, unless the table is already open for this bridge. If `dir` is
+ * NULL, there is no file. */
 void ports_open(struct ports *p, const char *dir, const char *bridge);
 void ports_close(struct ports *p);
 
-/* For each dump of all links: begin, each link once, end. ports_end() replaces the table, and
- * writes the file if something differs. */
+/* For each dump of all interfaces, call ports_begin(), ports_link() for each interface, and
+ * ports_end(). ports_end() replaces the table, and writes the file if something has changed. */
 void ports_begin(struct ports *p);
-/* NULL = it is not ours. */
+/* Adds the interface to the new table, and returns its entry; NULL = it does not belong there. */
 struct port *ports_link(struct ports *p, const struct port *seen, const char *alias);
 void ports_end(struct ports *p, const char *dir);
 
-/* Applies `pending` without a dump, for a link on the bridge or of ptp, and writes the file. */
+/* Adds or updates one bridge port or ptp interface without a dump. It applies `pending`, and writes
+ * the file. */
 const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir);
 
-/* Does a notification about one link differ from the table? */
+/* Returns whether a notification about one interface differs from the table. */
 bool ports_is_news(const struct ports *p, const struct port *seen);
 
 #endif

@@ -13,7 +13,7 @@
 /* syscalls: openat newfstatat fstat getdents64 read close */
 
 #define PATH_SIZE      128
-#define NO_LIMIT_BYTES (1ull << 60) /* version 1 writes about 2^63 */
+#define NO_LIMIT_BYTES (1ull << 60) /* cgroup v1 shows about 2^63 for no limit */
 
 bool proc_next(DIR **at, const char *proc, int *ret_pid)
 {
@@ -137,7 +137,7 @@ bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
 		while (table && !stopped && fgets(line, sizeof(line), table)) {
 			if (!proc_net_parse_socket(line, &s))
 				continue;
-			/* Those that listen come first (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
+			/* Listening sockets come first (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
 			if (tcp && s.state != PROC_NET_LISTEN)
 				break;
 			stopped = fn(arg, &s);
@@ -197,8 +197,8 @@ struct link_ports proc_ephemeral_ports(void)
 
 /* Only a static program has these symbols. */
 extern char cold_start[] __attribute__((weak)), cold_end[] __attribute__((weak));
-/* The code begins near it. The ELF header would not do: the kernel may put the vDSO's data into the
- * gap behind it, and madvise() stops there. */
+/* Marks roughly where the code begins. The ELF header cannot serve for that: the kernel may put the
+ * vDSO's data into the gap after it, and madvise() stops there. */
 extern char entry_point[] __asm__("_start");
 
 /* Unmaps the pages from `start` to the end of the program's read-only part. */

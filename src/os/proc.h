@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PROC_H
 #define OS_PROC_H
-/* Processes and sockets, as /proc shows them. `proc` is "/proc", but for tests. */
+/* Processes and sockets, as /proc shows them. `proc` is "/proc", except in tests. */
 
 #include <dirent.h>
 
@@ -17,8 +17,8 @@ void proc_end(DIR **at);
 /* Reads the beginning of a process's file as text. On failure it stores "" and returns false. */
 bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t size_bytes);
 
-/* The smallest values of this process's cgroup and those above it; UINT64_MAX = no limit is known.
- * Caches count as free. Allocates nothing. */
+/* proc_memory() returns the lowest limit and the least free memory of this process's cgroup and its
+ * ancestors; UINT64_MAX = no limit is known. Caches count as free. It allocates nothing. */
 struct proc_memory {
 	uint64_t limit_bytes, free_bytes;
 };
@@ -31,7 +31,7 @@ uint64_t proc_memory_limit_bytes(void);
  * returns true. Returns whether it did. */
 typedef bool proc_socket_fn(void *arg, const struct proc_net_socket *s);
 bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg);
-/* Returns whether one of these sockets has the port. */
+/* Returns whether a UDP socket, or with `tcp` a listening TCP socket, has this local port. */
 bool proc_has_port(bool tcp, uint16_t port);
 /* Finds an IPv4 or IPv6 socket with this local port. A TCP socket counts only if it listens, and
  * not only on the loopback address. */
@@ -43,7 +43,7 @@ struct link_ports proc_ephemeral_ports(void);
 /* Unmaps this process's pages of the code that an agent hardly uses (static/cold.ld), so that they
  * no longer count as its memory. They come back if they are used again. */
 void proc_unmap_cold_pages(void);
-/* The same for all of the program's code and constants, before a long sleep. */
+/* Unmaps all pages of the program's code and constants. Call it before a long sleep. */
 void proc_unmap_program(void);
 
 #endif

@@ -18,7 +18,8 @@
 #define OWNER_SIZE 1024
 #define LOCK_NAME  "lock"
 #define LAST_NAME  "last_reserved_ip."
-#define ORIGIN	   "user.loden.pod" /* with its value, ext4 keeps it inside of the inode */
+/* Name and value are short enough for ext4 to store them in the inode. */
+#define ORIGIN	   "user.loden.pod"
 #define BOOT_ID	   "/proc/sys/kernel/random/boot_id"
 
 /* The modes that the reference plugin uses. */
@@ -75,7 +76,8 @@ void reserve_close(struct reserve *r)
 
 /* ---- the pod's boot and namespace ---- */
 
-/* File systems without extended attributes keep none: then nothing is known. */
+/* Stores the origin in an extended attribute. On a file system without such attributes, the origin
+ * stays unknown. */
 static void write_origin(int fd, const struct ipam_origin *o)
 {
 	char text[BOOT_ID_SIZE + 24];
@@ -85,7 +87,8 @@ static void write_origin(int fd, const struct ipam_origin *o)
 		fsetxattr(fd, ORIGIN, text, strlen(text), 0);
 }
 
-/* Reads a reservation's origin. If it has none, this stores the boot id `boot`, unless NULL. */
+/* Reads a reservation's origin. If it has none and `boot` is not NULL, this stores `boot` as its
+ * origin. */
 static struct ipam_origin read_origin(int fd, const char *boot)
 {
 	struct ipam_origin o = {.boot = ""};
@@ -109,7 +112,7 @@ bool reserve_is_untraced(int dir_fd, const char *name)
 {
 	_cleanup_(file_close) int fd =
 		openat(dir_fd, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	static char boot[BOOT_ID_SIZE]; /* no process outlives it */
+	static char boot[BOOT_ID_SIZE]; /* cached: it is constant while a process runs */
 	char first;
 	struct ipam_origin o;
 
@@ -137,7 +140,8 @@ struct reading {
 	char text[OWNER_SIZE + 1];
 };
 
-/* Includes NUL: after a crash some file systems fill lost parts of a file with it. */
+/* Returns whether `c` is white space or NUL. After a crash, some file systems fill lost parts of a
+ * file with NUL bytes. */
 static bool is_blank(char c)
 {
 	return c == '\0' || c == ' ' || (c >= '\t' && c <= '\r');
@@ -300,7 +304,8 @@ int reserve_set_last(const struct reserve *r, size_t set, const struct ip *ip, s
 		return file_fail(err, "open", name);
 	ip_format(ip, text);
 	n = write(fd, text, strlen(text));
-	if (n < 0 || ftruncate(fd, n) < 0) { /* after O_TRUNC, ext4 would write to disk at once */
+	/* Truncates after the write. With O_TRUNC, ext4 would flush the file to disk at once. */
+	if (n < 0 || ftruncate(fd, n) < 0) {
 		int rc = file_fail(err, "write", name);
 
 		close(fd);

@@ -38,7 +38,7 @@ struct reserve {
 #define RESERVE_NONE 1
 int reserve_open(const char *data_dir, const char *network, bool create, struct reserve *ret,
 		 struct err *err);
-/* Unlocks and closes. RESERVE_CLOSED is fine. */
+/* Unlocks and closes the directory. Accepts RESERVE_CLOSED. */
 void reserve_close(struct reserve *r);
 
 struct reserve_owner {
@@ -59,8 +59,8 @@ struct reserve_view {
 	size_t n_taken, n_entries;
 };
 
-/* Also removes reservations that name no container. The address of a file that cannot be read is in
- * `taken`, but has no entry. */
+/* Reads all reservations, and removes those that name no container. The address of an unreadable
+ * file is in `taken`, but has no entry. */
 int reserve_read(const struct reserve *r, struct arena *a, struct reserve_view *ret,
 		 struct err *err);
 
@@ -71,11 +71,12 @@ int reserve_take(const struct reserve *r, const struct ip *ip, const struct rese
 		 uint64_t netns, struct err *err);
 int reserve_release(const struct reserve *r, const char *name, struct err *err);
 
-/* Does nothing tell whether the pod of this reservation has ended? So it is with one that the
- * reference has made in this boot. Changes nothing, and needs no lock. */
+/* Returns whether the reservation has no origin from which to tell if its pod still exists. That is
+ * the case if the reference plugin has made it during this boot. Changes nothing, and needs no
+ * lock. */
 bool reserve_is_untraced(int dir_fd, const char *name);
 
-/* The last address of a range set; unset if unknown. */
+/* Returns the address that was last reserved from a range set; unset if unknown. */
 struct ip reserve_last(const struct reserve *r, size_t set);
 int reserve_set_last(const struct reserve *r, size_t set, const struct ip *ip, struct err *err);
 

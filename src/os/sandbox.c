@@ -73,7 +73,8 @@ static void on_refused(int signo _unused_, siginfo_t *info, void *context)
 
 	last_refused = info->si_syscall;
 	n_refused++;
-	if ((n_refused & (n_refused - 1)) == 0) /* the 1st, 2nd, 4th, 8th …, in case of a loop */
+	/* Logs only the 1st, 2nd, 4th, 8th … refusal, in case the call is in a loop. */
+	if ((n_refused & (n_refused - 1)) == 0)
 		log_warn("sandbox.refused",
 			 "syscall=%d times=%d hint=\"a bug, unless somebody broke in: please "
 			 "report it; --sandbox=false turns the filter off\"",
@@ -116,8 +117,8 @@ static int filter(const struct sandbox *s, struct err *err)
 	struct sock_fprog p = {0, code};
 
 	assert(s->n_calls <= SANDBOX_CALLS_MAX);
-	/* In another architecture the same numbers mean other calls. Numbers of x32 have a bit that
-	 * no number on the list has. */
+	/* Checks the architecture, because system call numbers differ between architectures. x32
+	 * needs no check: its numbers have a bit that no allowed number has. */
 	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 					     offsetof(struct seccomp_data, arch)));
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 1, 0));
@@ -153,7 +154,7 @@ static int filter(const struct sandbox *s, struct err *err)
 		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
 	}
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_tgkill, 0, 3));
-	/* The lower half of the first argument: all these architectures are little-endian. */
+	/* Loads the lower half of the first argument. All these architectures are little-endian. */
 	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 					     offsetof(struct seccomp_data, args)));
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)getpid(), 0, 1));
@@ -162,7 +163,8 @@ static int filter(const struct sandbox *s, struct err *err)
 	return install(&p, err);
 }
 
-/* Of several filters the strictest counts, so the first one still checks the architecture. */
+/* Adds a second filter. The kernel applies the strictest result of all filters, so the first filter
+ * still checks the architecture. */
 int sandbox_refuse_forwarder(const struct sandbox *s, struct err *err)
 {
 	struct sock_filter code[2 * SANDBOX_CALLS_MAX + 8];
@@ -234,7 +236,7 @@ int sandbox_enter(const struct sandbox *s, struct err *err)
 {
 	int r = drop(s->capabilities, err);
 
-	/* Without CAP_SYS_ADMIN, the filter is allowed only after this. */
+	/* Without CAP_SYS_ADMIN, a process may install a seccomp filter only after this call. */
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		r = err_set(err, SANDBOX_PARTLY, "cannot forbid new privileges: %s",
 			    strerror(errno));

@@ -25,20 +25,21 @@ struct sandbox {
 	uint64_t capabilities;		  /* to keep, if the process has them: bits 1ull << CAP_… */
 	const struct sandbox_call *calls; /* to allow; NULL = all */
 	size_t n_calls;			  /* at most SANDBOX_CALLS_MAX */
-	bool attaches;			  /* it may use bpf */
+	bool attaches;			  /* bpf(2) may attach and list programs */
 };
 
 #define SANDBOX_CALLS_MAX 256
 
-/* Cannot be undone. 0, or SANDBOX_PARTLY if the kernel does not support a part: `err` names it, and
- * the other parts are in force. */
+/* Enters the sandbox, which cannot be undone. Returns 0, or SANDBOX_PARTLY if the kernel does not
+ * support a part of it. `err` then names that part, and the other parts are in force. */
 #define SANDBOX_PARTLY 1
 int sandbox_enter(const struct sandbox *s, struct err *err);
 
-/* Is this process, or was its parent, in a sandbox that filters system calls? */
+/* Returns whether this process has entered or inherited a sandbox that filters system calls. */
 bool sandbox_is_entered(void);
 
-/* After sandbox_enter(): also refuses the calls of the forwarder, and to make a TUN link. */
+/* Also forbids the forwarder's system calls, and the creation of TUN interfaces. Call it after
+ * sandbox_enter(). */
 int sandbox_refuse_forwarder(const struct sandbox *s, struct err *err);
 
 /* Returns how many calls were refused, and the number of the last one in *ret_nr (unchanged if

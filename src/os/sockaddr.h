@@ -14,7 +14,7 @@ union sockaddr_ip {
 	struct sockaddr_in6 v6;
 };
 
-/* Returns the size. */
+/* Fills in a socket address, and returns its length. */
 static inline socklen_t sockaddr_fill(const struct ip *ip, uint16_t port, union sockaddr_ip *ret)
 {
 	size_t n;
