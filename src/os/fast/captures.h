@@ -6,8 +6,9 @@
 #include "model/link.h"
 
 /* Returns whether a capture runs on the bridge, an overlay or all interfaces. `own_fd` is a packet
- * socket to ignore, or -1. With `starting`, a socket counts that is bound to such an interface but
- * to no protocol, as libpcap's is when it turns promiscuous mode on. */
+ * socket to ignore, or -1. With `starting`, a socket also counts if it is bound to the bridge or an
+ * overlay but to no protocol. libpcap's socket is in that state when it turns promiscuous mode
+ * on. */
 bool captures_run(const struct devmap *devs, int own_fd, bool starting);
 
 #endif

@@ -6,14 +6,14 @@
 #include "model/fast/fast.h"
 #include "os/kernel/nlsock.h"
 
-/* By the tuple of either direction. -ENOENT: there is none. */
+/* Looks up an entry by the tuple of either direction. Returns -ENOENT if there is none. */
 int entries_get(struct nlsock *s, const struct fast_tuple *t, struct fast_entry *ret);
 int entries_adjust(struct nlsock *s, const struct fast_entry *e, struct fast_adjustment how);
 
 typedef void entries_fn(void *arg, const struct fast_entry *e);
 int entries_each(struct nlsock *s, entries_fn *fn, void *arg);
 
-/* net.netfilter.nf_conntrack_tcp_timeout_NAME; `usual_s` if it cannot be read. */
+/* Returns net.netfilter.nf_conntrack_tcp_timeout_NAME, or `usual_s` if that cannot be read. */
 uint32_t entries_timeout_s(const char *name, uint32_t usual_s);
 
 #endif

@@ -24,8 +24,8 @@ struct reading {
 	size_t room;
 };
 
-/* Returns whether the link leads to a pod: on our bridge, or with ptp. Our own ports for probes do
- * not. */
+/* Returns whether the interface leads to a pod, as a port of our bridge or as a ptp veth. Our own
+ * ports for probes do not count. */
 static bool is_pod_port(const struct reading *r, const struct nl_link *l)
 {
 	const struct fast_link *known = inventory_find(r->before, l->ifindex);

@@ -13,8 +13,8 @@ struct inventory {
 	bool conntrack_counts; /* net.netfilter.nf_conntrack_acct is on */
 };
 
-/* Reads the inventory from the kernel. Allocates from `a`. A link that *ret has already keeps
- * its `traffic`. */
+/* Reads the inventory from the kernel, and allocates from `a`. Interfaces that are already in *ret
+ * keep their `traffic`. */
 int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err);
 
@@ -22,18 +22,19 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 struct fast_link *inventory_find(const struct inventory *s, uint32_t ifindex);
 
 typedef void inventory_counter_fn(void *arg, uint32_t ifindex, struct fast_packets total);
-/* Calls `fn` with the counters of each link, as the pod at its other end would name them.
- * Returns 0 or -errno. */
+/* Calls `fn` with the packet counters of each interface. `n_sent` and `n_received` are named from
+ * the view of the pod at the other end. Returns 0 or -errno. */
 int inventory_read_counters(inventory_counter_fn *fn, void *arg);
 
 enum inventory_news {
-	INVENTORY_LINKS,  /* and their qdiscs */
-	INVENTORY_IPSEC,  /* its policies */
-	INVENTORY_ROUTES, /* addresses, neighbours, routing rules and settings, too */
+	INVENTORY_LINKS,  /* interfaces and their qdiscs */
+	INVENTORY_IPSEC,  /* IPsec policies */
+	INVENTORY_ROUTES, /* routes, addresses, neighbours, routing rules and settings */
 	INVENTORY_NEWS__COUNT,
 };
 
-/* Opens a socket that is readable after a change of `which`. On -errno it stays closed. */
+/* Opens a socket that is readable after a change of `which`. On failure it returns -errno, and the
+ * socket stays closed. */
 int inventory_listen(enum inventory_news which, struct nlsock *ret);
 void inventory_drain(struct nlsock *s);
 

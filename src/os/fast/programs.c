@@ -11,7 +11,7 @@
 
 /* syscalls: munmap close */
 
-#define LOOPBACK	1	  /* its index */
+#define LOOPBACK	1	  /* the interface index of lo */
 #define ATTACH_IN_FRONT (1u << 3) /* BPF_F_BEFORE of Linux 6.6 */
 #define LOG_BYTES	(4u << 20)
 
@@ -20,7 +20,7 @@
 static const char *const names[PROGRAMS__COUNT] = {"loden_enter", "loden_uplink", "loden_overlay",
 						   "loden_leave"};
 
-/* Without the flow cache, and with it. */
+/* The programs' code: first without the flow cache, then with it. */
 static const struct source {
 	const uint64_t *code;
 	size_t size_bytes;
@@ -66,7 +66,8 @@ static int make_map(const struct programs *p, enum fast_map which)
 	return bpf_call(BPF_MAP_CREATE, &attr);
 }
 
-/* Replaces the map placeholders in the code. The table becomes the address of its only value. */
+/* Replaces the map placeholders in the code with descriptors. The table's placeholder becomes the
+ * address of the map's only value. */
 static void put_maps(const struct programs *p, struct bpf_insn *code, size_t n)
 {
 	for (struct bpf_insn *i = code; i + 1 < code + n; i++) {
@@ -80,8 +81,8 @@ static void put_maps(const struct programs *p, struct bpf_insn *code, size_t n)
 	}
 }
 
-/* Loads the program again with the verifier's log, and reports the reason from it. That is the last
- * line but one; the last has only statistics. */
+/* Loads the program again with the verifier's log, and reports why it was rejected. The reason is
+ * in the second to last line; the last has only statistics. */
 static int explain(union bpf_attr *attr, int code, struct err *err)
 {
 	char *log = MUST(calloc(1, LOG_BYTES)), *line;
@@ -278,7 +279,8 @@ bool programs_next_busy(struct programs *p, struct fast_tuple *ret)
 		    BPF_RINGBUF_BUSY_BIT)
 		return false;
 	memcpy(ret, record + BPF_RINGBUF_HDR_SZ, sizeof(*ret));
-	/* The kernel wakes the reader only if it finds that nothing was left. */
+	/* Advances the tail. The kernel wakes the reader for a new record only if it sees that all
+	 * earlier records were consumed. */
 	__atomic_store_n(tail, *tail + BPF_RINGBUF_HDR_SZ + sizeof(*ret), __ATOMIC_SEQ_CST);
 	return true;
 }

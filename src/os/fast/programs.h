@@ -17,7 +17,7 @@ enum programs_name {
 
 struct programs {
 	bool is_loaded;
-	bool caches;		  /* they have the flow cache, and the table has its part */
+	bool caches;		  /* the programs and the table include the flow cache */
 	struct fast_table *table; /* NULL = it is not mapped */
 	int fds[PROGRAMS__COUNT], maps[FAST_MAP__COUNT];
 	uint32_t ids[PROGRAMS__COUNT];
@@ -26,14 +26,14 @@ struct programs {
 
 /* Loads the programs and maps. Only this call needs CAP_BPF. An error's text includes the fix. */
 int programs_load(bool caches, struct programs *ret, struct err *err);
-/* Maps the table and the ring, unless they are mapped. Before that they take none of this process's
- * memory. */
+/* Maps the table and the ring, unless they are already mapped. Until then they do not count as
+ * memory of this process. */
 int programs_map(struct programs *p, struct err *err);
 /* Releases the programs and maps. Accepts a zeroed struct. */
 void programs_close(struct programs *p);
 
-/* Attaches a program until the returned descriptor is closed, or returns -errno. Attaching and
- * closing wait some milliseconds for all CPUs, and block all changes of links meanwhile. */
+/* Attaches a program, and returns a descriptor or -errno. Closing the descriptor detaches it. Both
+ * operations wait some milliseconds for all CPUs, and block all interface changes meanwhile. */
 int programs_attach(const struct programs *p, const struct fast_link *l, enum fast_side side);
 /* Sets l->in_place, and sets l->programs if other programs are attached to the link. */
 void programs_look(const struct programs *p, struct fast_link *l);
