@@ -25,16 +25,18 @@
 #define DIGITS		7
 #define UP_MS		500
 #define FOUND_MAX	32
-#define INLET_MTU_BYTES 1000 /* too small for IPv6, so the kernel never sends by it */
+/* Too small for IPv6, so the kernel itself sends nothing on the veth. */
+#define INLET_MTU_BYTES 1000
 
-/* A bridge takes the lowest address of its ports, so these are high ones. */
+/* Returns the MAC address for one end of the veth. It is a high one, because a bridge adopts the
+ * lowest address of its ports. */
 static struct mac mac_of(uint32_t number, uint8_t end)
 {
 	return (struct mac){{0xfe, 0xff, (uint8_t)(0xf0 | end), (uint8_t)(number >> 16),
 			     (uint8_t)(number >> 8), (uint8_t)number}};
 }
 
-/* -1 = its run goes on. */
+/* Takes the lock of a run, and returns its descriptor; -1 if that run is still active. */
 static int lock(uint32_t number)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
@@ -49,13 +51,13 @@ static int lock(uint32_t number)
 /* ---- sweeping ---- */
 
 struct sweep {
-	uint32_t own; /* the run that has ended for sure; 0 = none */
+	uint32_t own; /* a run that has ended, although it still holds its lock; 0 = none */
 	struct nft_table tables[FOUND_MAX];
 	uint32_t links[FOUND_MAX];
 	size_t n_tables, n_links;
 };
 
-/* The number in a name, if its run has ended; else 0. */
+/* Returns the run number in an object's name if that run has ended, and otherwise 0. */
 static uint32_t ended(const struct sweep *s, const char *name, const char *prefix, const char *end)
 {
 	_cleanup_(file_close) int fd = -1;
@@ -152,7 +154,9 @@ void cleanup_sweep(void)
 
 /* ---- a run ---- */
 
-/* A session of its own keeps the terminal's signals away. Nobody waits for its output. */
+/* Runs in the child: waits until the pipe closes, and then deletes the run's objects. setsid()
+ * keeps the terminal's signals away. The standard streams are closed, so that no reader waits for
+ * them. */
 static void tidy_up(uint32_t number, int alive, const int places[2])
 {
 	char byte;

@@ -26,7 +26,8 @@ static int on_connection(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* As `fib daddr type local` in the rules. Other hosts may use the same port. */
+/* Returns whether the address is local, as `fib daddr type local` does in the rules. Connections to
+ * the same port on other hosts must stay. */
 static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
 	struct nl_route route;

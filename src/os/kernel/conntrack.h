@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_CONNTRACK_H
 #define OS_KERNEL_CONNTRACK_H
-/* Makes the kernel forget connections. NAT decides only about the first packet of a connection, and
- * for UDP a connection lives as long as packets come. So after a change of NAT, clients that go on
- * sending would never reach the new pod. */
+/* Deletes conntrack entries. NAT rules apply only to the first packet of a connection, and a UDP
+ * entry lives as long as packets arrive. So after a NAT change, clients that keep sending would
+ * never reach the new pod. */
 
 #include "base/arena.h"
 #include "model/hostport.h"
 #include "os/kernel/nlsock.h"
 #include "wire/nl/ct.h"
 
-/* Forgets the UDP connections of one family that hostport_misleads() names. It reads the kernel's
- * table once, and not at all if `changed` has no UDP port. Failures do not matter: such clients
- * wait until the kernel forgets by itself. `s` is a socket for NETLINK_NETFILTER. */
+/* Deletes the UDP entries of one IP family for which hostport_misleads() is true. It dumps
+ * conntrack once, or not at all if `changed` has no UDP port. Failures are ignored: the affected
+ * clients then wait until their entry expires. `s` is a socket for NETLINK_NETFILTER. */
 void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed,
 		      const struct hostports *now, struct arena *a);
 
-/* Fills in the rest of a connection, given its first packet. -ENOENT: there is none. */
+/* Looks up a connection by the tuple of its first packet, and fills in the other fields. Returns
+ * -ENOENT if there is none. */
 int conntrack_complete(struct nlsock *s, struct nl_ct *ct);
 int conntrack_delete(struct nlsock *s, const struct nl_ct *ct);
 

@@ -6,8 +6,8 @@
 #include "base/text.h"
 #include "os/proc.h"
 
-/* PID_MAX_LIMIT. The kernel gives a netlink socket a random, larger number if that of its process
- * is taken, as by a process in another container. */
+/* PID_MAX_LIMIT. A netlink port is normally the pid. If that port is in use, for example by a
+ * process in another container, the kernel picks a random number above this limit. */
 #define PID_MAX (4u << 20)
 
 /* `lines` are "id:controllers:path" (cgroups(7)). Returns the path of the unified hierarchy

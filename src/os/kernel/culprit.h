@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_CULPRIT_H
 #define OS_KERNEL_CULPRIT_H
-/* Who changed the kernel's state? Finds the name and the systemd unit or container of a process.
+/* Identifies the process that has changed the kernel's state: its name, and its systemd unit or
+ * container.
  *
  * The result is a hint for people, and can be wrong: the process may have ended, the pid may belong
- * to another pid namespace, or a netlink port may be no pid at all.
- */
+ * to another pid namespace, or a netlink port may not be a pid at all. */
 
 #include "model/health/status.h"
 
-/* `comm` is the process's name if the kernel told it; NULL or "" = look it up. If the process with
- * this pid now has another name, it is another process, and ret->unit is "". */
+/* Looks up a process. `comm` is its name as the kernel has reported it; NULL or "" = read it from
+ * /proc. If the pid now has another name, it belongs to another process, and ret->unit is "". */
 void culprit_lookup(uint32_t pid, const char *comm, struct culprit *ret);
 
 #endif

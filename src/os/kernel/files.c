@@ -40,7 +40,8 @@ int kinds_sysctl_dump(struct kernel_dump *d, struct err *err)
 	return 0;
 }
 
-/* A file that cannot be read counts as missing: the attempt to write it then tells the reason. */
+/* Dumps subnet.env. An unreadable file counts as missing, so the attempt to write it reports the
+ * cause. */
 int kinds_envfile_dump(struct kernel_dump *d, struct err *err)
 {
 	struct envfile e = {0};
@@ -81,7 +82,8 @@ int kinds_envfile_apply(struct kernel_apply *run, size_t first, size_t end, stru
 	if (path) {
 		r = subnet_env_write(path, op->verb == OP_DEL ? "" : op->object.envfile->text,
 				     &why);
-		/* Take the notifications of our own change. The next dump reads the file anyway. */
+		/* Discards the notifications of our own change. The next dump reads the file
+		 * anyway. */
 		filewatch_arm(&run->os->envfile, path);
 		filewatch_read(&run->os->envfile);
 	}

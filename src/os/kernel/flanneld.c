@@ -13,7 +13,8 @@
 
 #define PATH_SIZE 80
 
-/* Is a file of that process the same as ours? 1 = yes, 0 = no, -errno = unknown. */
+/* Returns whether /proc/PID/`what` is the same file as /proc/self/`what`: 1 = yes, 0 = no, -errno =
+ * unknown. */
 static int is_same(const char *proc, int pid, const char *what)
 {
 	struct stat its, ours;
@@ -28,7 +29,7 @@ static int is_same(const char *proc, int pid, const char *what)
 	return its.st_dev == ours.st_dev && its.st_ino == ours.st_ino;
 }
 
-/* The process has ended, or is a zombie. */
+/* Returns whether the error means that the process has exited, or is a zombie. */
 static bool is_gone(int r)
 {
 	return r == -ENOENT || r == -ESRCH;

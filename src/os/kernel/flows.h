@@ -1,40 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_FLOWS_H
 #define OS_KERNEL_FLOWS_H
-/* The kernel's connections as policies see them, and the first packets that policies deny. */
+/* Lists and changes conntrack entries for NetworkPolicy enforcement, and receives the first packet
+ * of each connection that policies deny. */
 
 #include "model/netpol/netpol.h"
 #include "os/kernel/nlsock.h"
 
 struct flows_connection {
 	struct netpol_flow flow;
-	struct ip before_dnat, after_snat; /* its target, and its source */
+	struct ip before_dnat, after_snat; /* the original destination; the translated source */
 	uint16_t from_port;
-	bool picked_up; /* struct nl_ct */
+	bool picked_up; /* TCP only: conntrack has not seen the handshake */
 	bool ended;	/* it has the mark NETPOL_ENDED */
-	bool open;	/* it is not a connection of TCP that has been closed */
+	bool open;	/* false only for a closed TCP connection */
 	bool answered;
-	bool is_own; /* struct nl_ct */
+	bool is_own; /* Loden itself has opened it */
 };
 
-/* A walk through conntrack. It can pause after any connection, and its memory is fixed. */
+/* An iterator over conntrack. It can pause after any connection, and uses constant memory. */
 struct flows_walk;
 
-/* Begins a walk if *walk is NULL. 1 = `ret` has the next connection, 0 = the end, or -errno. */
+/* Reads the next connection, and begins a walk if *walk is NULL. Returns 1 if `ret` is filled, 0 at
+ * the end, or -errno. */
 int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct err *err);
-/* Sets *walk to NULL, which it may be already. */
+/* Ends the walk, if there is one, and sets *walk to NULL. */
 void flows_stop(struct flows_walk **walk);
 
-/* These act on the last connection of the walk. 1 = done, 0 = it is gone, or -errno. */
+/* These change the connection that flows_next() has last returned. They return 1 on success, 0 if
+ * the connection is gone, or -errno. */
 int flows_set_ended(struct flows_walk *w, bool ended, struct err *err);
 int flows_delete(struct flows_walk *w, struct err *err);
-/* flows_is_local() without a new socket. */
+/* Like flows_is_local(), but reuses the walk's socket. */
 bool flows_walk_is_local(struct flows_walk *w, const struct ip *ip);
 
-/* Is the address one of this node's? */
+/* Returns whether the address belongs to this node. */
 bool flows_is_local(const struct ip *ip);
 
-/* Opens a socket that hears NFT_LOG_GROUP. */
+/* Opens a socket that receives the packets logged to NFT_LOG_GROUP. */
 int flows_listen(struct nlsock *ret, struct err *err);
 
 typedef void flows_denied_fn(void *arg, const struct netpol_packet *packet);

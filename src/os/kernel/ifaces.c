@@ -11,8 +11,8 @@
 #include "wire/nl/pod.h"
 #include "wire/nl/rule.h"
 
-#define SAMPLES_MAX 64	 /* addresses of a network that are tried: the host may have some */
-#define KEPT_MAX    1024 /* routes: 64 kB */
+#define SAMPLES_MAX 64	 /* addresses to try in a network, because some may be the host's own */
+#define KEPT_MAX    1024 /* routes in struct kept_routes: 64 kB */
 
 struct found_addr {
 	uint32_t ifindex;
@@ -26,7 +26,7 @@ struct found {
 	struct found_addr *addrs;
 	size_t n_addrs, addrs_room;
 	struct host_route *routes;
-	size_t n_routes, n_routes4, routes_room; /* n_routes4: those of IPv4, which come first */
+	size_t n_routes, n_routes4, routes_room; /* the first n_routes4 are IPv4 */
 	bool wants_others;
 	struct host_route *others;
 	size_t n_others, others_room;
@@ -105,7 +105,7 @@ static void add_route(struct found *f, const struct host_route *route)
 
 	if ((iface && iface->overlay) || (route->ours && !(iface && iface->by_address)))
 		return;
-	/* Too many: keep only the default route, the most important one. */
+	/* Beyond the limit, only default routes are added, because they matter most. */
 	if (f->n_routes >= LIMIT_HOST_ROUTES && route->dst.len > 0) {
 		f->ret->routes_cut = true;
 		return;
@@ -301,7 +301,7 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	struct found f = {.arena = a, .wants_others = os->names.host_routes, .ret = &ifaces};
 	int r = kernel_roles(os, err);
 
-	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK]; /* the ifaces below are as new, or newer */
+	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK]; /* the list below is at least as recent */
 	if (r == 0)
 		r = collect(os, &f, PART_LINKS, err);
 	if (r == 0 && f.n > 1)

@@ -13,12 +13,13 @@
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
 
-/* For one batch of messages: a link takes some 300 bytes, all other objects at most 84. */
+/* The buffer size for one batch. The message for an interface takes about 300 bytes, that for any
+ * other object at most 84. */
 #define KERNEL_TX_BYTES 16384
 
-/* The host's IPv4 routes, as kernel_ifaces() last found them among the routes of all peers. They
- * are valid until any notification, change, or dump of routes. IPv6 routes are not kept, because
- * router advertisements change them without a notification. */
+/* A cache of the host's own IPv4 routes, which saves kernel_ifaces() a dump that includes the
+ * routes of all peers. Any notification, change or route dump invalidates it. IPv6 routes are not
+ * cached, because router advertisements change them without a notification. */
 struct kept_routes {
 	bool valid, with_others;
 	struct host_route *v; /* first ifaces.routes, then ifaces.others */
@@ -29,8 +30,9 @@ struct os {
 	struct os_names names;
 	struct devmap map;
 	struct nl_role link[DEV__COUNT]; /* as last looked up; ifindex 0 = it does not exist */
-	/* The links as the agent knows them: from a dump, from ifaces (the uplink), or from its own
-	 * change. The watch ignores a notification about a link that is still the same. */
+	/* The interfaces as the agent last saw them: in a dump, in kernel_ifaces() (the uplink), or
+	 * after its own change. The watch ignores a notification that shows no difference to
+	 * these. */
 	struct nl_role seen[DEV__COUNT];
 	bool roles_known; /* `map` and `link` were filled after the last set_names() */
 	struct nlsock request, watch;
@@ -61,7 +63,8 @@ static inline struct nl_ours kernel_ours(const struct os *os)
 	};
 }
 
-/* "net/ipv4/ip_forward" → "/proc/sys/net/ipv4/ip_forward", or below os_names.proc_sys. */
+/* Makes the full path of a sysctl: "net/ipv4/ip_forward" → "/proc/sys/net/ipv4/ip_forward".
+ * os_names.proc_sys, if set, replaces "/proc/sys". */
 void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FILE_PATH_SIZE]);
 
 /* ifaces.c: returns whether br_netfilter is on for an IP family of the pods. */
@@ -77,9 +80,9 @@ bool kernel_port_is_news(const struct os *os, const struct nl_msg *m);
 int kernel_watch_open(struct os *os, struct err *err);
 /* Returns whether an unread rtnetlink notification is waiting. */
 bool kernel_watch_has_news(const struct os *os);
-/* Tells the kernel which notifications not to send. `muted` adds OBJECT_FDB or OBJECT_NEIGH while
- * we change such objects, because not all of these notifications carry our netlink port. The dump
- * after the plan finds what others have changed meanwhile. */
+/* Sets the socket filter that drops irrelevant notifications. While we change FDB entries or
+ * neighbours, `muted` has OBJECT_FDB or OBJECT_NEIGH, because not all of these notifications carry
+ * our netlink port. The dump after the plan finds what others have changed meanwhile. */
 void kernel_watch_filter(struct os *os, unsigned muted);
 
 #endif

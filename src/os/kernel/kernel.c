@@ -69,7 +69,8 @@ static bool is_marked(const struct lookup *l, const struct nl_role *found)
 	}
 	if (link->kind == LINK_VXLAN)
 		return ip_is_v4(&link->vxlan.local) != dev_is_ipv6(l->dev);
-	/* Only its name tells the family. A link that was renamed has the first free role. */
+	/* For other kinds, only the name shows the IP family. A renamed interface gets the first
+	 * free role. */
 	return link_is_overlay(link->kind) &&
 	       (dev_is_ipv6(l->dev) || !text_ends(link->name, "-v6"));
 }
@@ -120,7 +121,7 @@ int kernel_roles(struct os *os, struct err *err)
 		l.link.link.dev = d;
 		moved |= os->map.dev[d].ifindex != l.link.ifindex;
 		os->map.dev[d].ifindex = l.link.ifindex;
-		if (!os->names.dev[d][0]) /* a leftover */
+		if (!os->names.dev[d][0]) /* An earlier configuration has left this interface. */
 			memcpy(os->map.dev[d].name, l.link.link.name, LINK_NAME_SIZE);
 		os->link[d] = l.link;
 	}

@@ -8,10 +8,11 @@
 
 /* Opens the sockets in the network namespace of this process. */
 int kernel_open(struct os **ret_os, struct err *err);
-/* NULL is fine. */
+/* Closes the sockets. Accepts NULL. */
 void kernel_close(struct os *os);
 
-/* Without nf_tables all changes to the firewall fail, and dumps find nothing. */
+/* Returns whether the kernel has nf_tables. Without it, all firewall changes fail, and dumps find
+ * nothing. */
 bool kernel_has_nf_tables(const struct os *os);
 /* Returns whether the kernel has CONFIG_IP_ROUTE_CLASSID, which NFT_FIELD_REALM needs. */
 bool kernel_has_realms(void);

@@ -76,7 +76,7 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 		struct err *err)
 {
 	struct kernel_dump d = {.os = os, .what = what};
-	/* A new pod waits for such a dump, so it asks the kernel as little as it can. */
+	/* A new pod waits for a dump of only these kinds, so it skips all avoidable requests. */
 	const bool elements = !(what->kinds & ~(OBJECT_BIT(OBJECT_NFT_ELEMENT) |
 						OBJECT_BIT(OBJECT_LIVENESS_ROUTE)));
 	int r = elements && os->roles_known ? 0 : kernel_roles(os, err);

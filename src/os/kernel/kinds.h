@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_KINDS_H
 #define OS_KERNEL_KINDS_H
-/* How each kind of object is dumped and changed. kinds.c has a row for each, of these functions. */
+/* The functions that dump and change each kind of object. kinds.c has a table of them. */
 
 #include "os/kernel/impl.h"
 
@@ -13,7 +13,7 @@ struct kernel_dump {
 	unsigned enforcers;
 };
 
-/* Passes an object of d->kind on. */
+/* Passes an object of d->kind to the dump's callback. */
 void kinds_feed(struct kernel_dump *d, const void *value);
 
 struct kernel_apply {
@@ -24,12 +24,12 @@ struct kernel_apply {
 	size_t n_failures, room;
 };
 
-/* `words` NULL or "" = those of the code. */
+/* Records that an op has failed. If `words` is NULL or "", the message is strerror(-code). */
 void kinds_fail(struct kernel_apply *run, size_t op, int code, const char *words);
 
 typedef int kinds_dump_fn(struct kernel_dump *d, struct err *err);
-/* Runs the op `first`, and perhaps some behind it, but not `end`. Returns how many, also if they
- * failed; -errno if the kernel does not answer. */
+/* Applies the op with index `first`, and perhaps more of those before `end`. Returns how many ops
+ * it has handled, including failed ones, or -errno if the kernel does not answer. */
 typedef int kinds_apply_fn(struct kernel_apply *run, size_t first, size_t end, struct err *err);
 
 kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump,
@@ -37,7 +37,8 @@ kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump
 kinds_apply_fn kinds_link_apply, kinds_port_apply, kinds_rt_apply, kinds_sysctl_apply,
 	kinds_envfile_apply, kinds_firewall_apply, kinds_wg_peer_apply, kinds_liveness_route_apply;
 
-/* link.wireguard is not in rtnetlink's messages. `old` NULL = the link is new. */
+/* These read and set link.wireguard, which rtnetlink's messages do not contain. `old` is NULL for a
+ * new interface. */
 int kinds_wg_link_read(struct os *os, struct link *l, struct err *err);
 int kinds_wg_link_set(struct os *os, const struct link *l, const struct link *old,
 		      struct nl_ack *ret_ack);

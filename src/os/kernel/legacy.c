@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/kernel/legacy.h"
 
-/* Must come before the kernel's headers, which then leave out what it defines. */
+/* Must come before the kernel's headers, which then omit their conflicting definitions. */
 #include <netinet/in.h>
 
 #include <errno.h>
@@ -34,8 +34,8 @@ static const struct family families[] = {
 	 IP6T_SO_GET_ENTRIES},
 };
 
-/* A chain begins with an entry whose target is XT_ERROR_TARGET and has the chain's name. NULL =
- * this is another entry. */
+/* Returns the chain's name if this entry begins a chain, and otherwise NULL. Such an entry has the
+ * target XT_ERROR_TARGET, which holds the name. */
 static const char *chain_name(const uint8_t *entry, size_t target, size_t next)
 {
 	const struct xt_error_target *t =
@@ -47,7 +47,7 @@ static const char *chain_name(const uint8_t *entry, size_t target, size_t next)
 	return t->errorname;
 }
 
-/* False if the mask is not a prefix. */
+/* Converts an address and a mask. Returns false if the mask is not a prefix. */
 static bool to_cidr(const void *addr, const void *mask, size_t n, struct cidr *ret)
 {
 	const uint8_t *m = mask;
@@ -78,7 +78,7 @@ static int read_table(const struct family *f, const char *table, struct arena *a
 		      struct legacy_table *ret)
 {
 	_cleanup_(file_close) int fd = socket(f->domain, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct ipt_getinfo info = {0}; /* those of IPv6 have the same layout */
+	struct ipt_getinfo info = {0}; /* the IPv6 structs have the same layout */
 	struct ipt_get_entries *get;
 	socklen_t len = sizeof(info);
 
@@ -134,7 +134,7 @@ bool legacy_is_used(const char *proc)
 
 const char *const legacy_hooks[] = {"PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"};
 
-/* What the entries of both families have. */
+/* The fields that IPv4 and IPv6 entries have in common. */
 struct head {
 	const uint8_t *at;
 	size_t size_bytes, target, next;
@@ -221,7 +221,7 @@ static void meet_entry(const struct head *h, const struct fw_packet *p, struct f
 	}
 }
 
-/* A jump leads to the entry behind that with the chain's name. */
+/* Returns the size of the entry that holds a chain's name. A jump points just past that entry. */
 static size_t name_bytes(const struct legacy_table *t)
 {
 	return head_at(t, 0).size_bytes + XT_ALIGN(sizeof(struct xt_error_target));
@@ -257,7 +257,7 @@ static void run_target(const struct legacy_table *t, size_t at, struct fw_packet
 	} else if (verdict < 0) {
 		fw_act_hand_over(act, "QUEUE");
 		fw_act_watch(act, "QUEUE");
-	} else if ((size_t)verdict != at + h.next) { /* else it has no target */
+	} else if ((size_t)verdict != at + h.next) { /* otherwise the rule has no target */
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL
 				: name_at(t, (size_t)verdict - name_bytes(t));
@@ -313,7 +313,7 @@ uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_ru
 	return head_at(t, offset_of(t, rule)).n_packets;
 }
 
-/* The offset of its first rule; that of the end, if there is no such chain. */
+/* Returns the offset of the chain's first rule, or the table's size if there is no such chain. */
 static size_t find_chain(const struct legacy_table *t, const char *chain)
 {
 	size_t at = 0;
@@ -337,7 +337,7 @@ const struct fw_verdict_rule *legacy_rules(const struct legacy_table *t, const c
 	}
 	if (at == SIZE_MAX)
 		at = find_chain(t, chain);
-	/* The last entry of a chain is its policy, or a RETURN that nobody wrote. */
+	/* Skips the last entry of the chain, which is its policy or an implicit RETURN. */
 	for (uint64_t n = 1; at < t->size_bytes && at != policy; n++) {
 		const size_t size = head_at(t, at).next;
 		struct fw_verdict_rule *rule;
@@ -392,7 +392,7 @@ bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
 	return true;
 }
 
-/* ---- what the agent asks ---- */
+/* ---- queries of the agent ---- */
 
 static void read_rule(const struct legacy_table *t, size_t at, struct fw_rule *rule,
 		      struct fw_step *step)

@@ -13,13 +13,13 @@
 #include "os/kernel/ops.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
- * FORWARD in table filter. `proc` is "/proc"; `networks` as in struct fw_walk. What cannot be read
- * is left out. Returns the set of fw_enforcers that have their chain there. */
+ * FORWARD in table filter. `proc` is "/proc"; `networks` is as in struct fw_walk. Unreadable tables
+ * are skipped. Returns a bit for each of fw_enforcers whose chain is in table filter. */
 unsigned legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg);
 
-/* Is there any table? */
+/* Returns whether any iptables-legacy table exists. */
 bool legacy_is_used(const char *proc);
-/* Is there this chain? */
+/* Returns whether this chain exists. It does not find base chains. */
 bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain);
 
 /* A base chain: the offsets of its first entry and of its policy. */
@@ -41,30 +41,30 @@ struct legacy_table {
 	bool v6;
 	const uint8_t *entries;
 	size_t size_bytes;
-	unsigned hooks; /* a bit for each that has a chain */
+	unsigned hooks; /* a bit for each hook that has a chain */
 	struct legacy_span bases[LEGACY_HOOKS];
 };
 
-/* 1; 0 = there is no such table; or -errno. The entries are in `a`. */
+/* Reads a table into `a`. Returns 1, 0 if there is no such table, or -errno. */
 int legacy_read(const char *proc, bool v6, const char *table, struct arena *a,
 		struct legacy_table *ret);
 /* Returns the name of the next chain that is no base chain, or NULL. Start with *at = 0. */
 const char *legacy_next_chain(const struct legacy_table *t, size_t *at);
-/* "UFW", "firewalld", or "iptables-legacy". */
+/* Returns the firewall that manages the table: "UFW", "firewalld", or else "iptables-legacy". */
 const char *legacy_owner(const struct legacy_table *t);
-/* False: the table has no chain at this hook. */
+/* Reads the policy and its counter for a hook. Returns false if the table has no chain there. */
 bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
 		   uint64_t *ret_n_packets);
-/* The rules borrow `chain`. */
+/* Returns the list of a chain's rules. They point to the string `chain`, which must stay valid. */
 const struct fw_verdict_rule *legacy_rules(const struct legacy_table *t, const char *chain,
 					   struct arena *a);
 void legacy_run(const struct legacy_table *t, const struct fw_verdict_rule *rule,
 		struct fw_packet *p, struct fw_act *ret);
-/* The name of its target; "" = a verdict or a jump. */
+/* Returns the name of the rule's target; "" = a verdict or a jump. */
 const char *legacy_target(const struct legacy_table *t, const struct fw_verdict_rule *rule);
-/* Whether it has a condition. A comment is none. */
+/* Returns whether the rule has any condition. A comment match does not count. */
 bool legacy_is_selective(const struct legacy_table *t, const struct fw_verdict_rule *rule);
-/* How many have matched the rule so far. */
+/* Returns how many packets have matched the rule so far. */
 uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_rule *rule);
 
 #endif

@@ -10,7 +10,7 @@
 #include "os/kernel/port_user.h"
 #include "os/kernel/tun.h"
 
-/* A bridge that we no longer need, if it is ours. */
+/* Dumps the spare bridge, which is no longer needed, if it has our mark. */
 static int dump_spare(struct kernel_dump *d, struct err *err)
 {
 	struct link spare = d->os->link[DEV_SPARE].link;
@@ -99,7 +99,7 @@ static int delete_link(struct os *os, const struct link *l, struct nl_ack *ret_a
 		       ret_ack);
 }
 
-/* In the place of the link that has its role, if there is one. */
+/* Creates a TUN interface. It replaces the interface that has the same role, if there is one. */
 static int make_tun(struct os *os, const struct link *l, struct text *why, struct nl_ack *ret_ack,
 		    struct err *err)
 {
@@ -108,7 +108,7 @@ static int make_tun(struct os *os, const struct link *l, struct text *why, struc
 
 	if (r < 0)
 		return r;
-	delete_link(os, l, ret_ack); /* if it stays, its name is not free */
+	delete_link(os, l, ret_ack); /* frees the name */
 	*ret_ack = (struct nl_ack){0};
 	r = tun_create(l, r, why);
 	memcpy(made.name, l->name, sizeof(made.name));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Liveness routes (OBJECT_LIVENESS_ROUTE). A marker alone opens an address. So it is made
- * last, and deleted first. */
+/* Liveness routes (OBJECT_LIVENESS_ROUTE). A marker without the route on the pod interface lifts
+ * the isolation of the address. So the marker is added last, and deleted first. */
 #include "wire/nl/liveness_route.h"
 
 #include <errno.h>
@@ -38,7 +38,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return MIN(r, 0);
 }
 
-/* Feeds the liveness route whose routes begin at `v`, and returns their number. */
+/* Reports one liveness route, which consists of the kernel routes with the same shadow address as
+ * `v`. Returns the number of these routes. */
 static size_t feed(struct kernel_dump *d, const struct nl_liveness_route *v, size_t most)
 {
 	struct liveness_route w = {v->shadow};
@@ -64,7 +65,7 @@ int kinds_liveness_route_dump(struct kernel_dump *d, struct err *err)
 		if (cidr_is_set(&l.ours.networks[v6]) &&
 		    nl_liveness_route_dump(&b, v6, nlsock_seq(&d->os->request)))
 			r = nlsock_dump(&d->os->request, &b, on_route, &l, err);
-		if (r == -ENOENT) /* the table comes with its first route */
+		if (r == -ENOENT) /* the table does not exist until it has a route */
 			r = 0;
 	}
 	for (size_t i = 0; r >= 0 && i < l.n;)
@@ -106,7 +107,9 @@ int kinds_liveness_route_apply(struct kernel_apply *run, size_t first, size_t en
 	}
 	if (want && r == 0)
 		r = change(run->os, want, true, true, &ack);
-	if (r < 0) /* the planner takes ENETDOWN for a link of its own, and would not wait */
+	/* For ENETDOWN the planner would assume that one of its own interfaces has just changed,
+	 * and retry without a backoff. */
+	if (r < 0)
 		kinds_fail(run, first, r == -ENETDOWN ? -EIO : r, ack.text);
 	return 1;
 }

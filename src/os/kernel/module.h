@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_MODULE_H
 #define OS_KERNEL_MODULE_H
-/* Which kernel runs here, for messages about missing kernel modules (model/module.h). */
+/* Identifies the running kernel, for messages about missing kernel modules (model/module.h). */
 
 #include "model/module.h"
 
-/* `module_dir` is "/lib/modules". */
+/* Describes the running kernel. `module_dir` is "/lib/modules". */
 struct kernel_build module_kernel(const char *module_dir);
 /* module_explain() and module_explain_remedy() for this host. */
 void module_missing(const char *module, struct text *t);

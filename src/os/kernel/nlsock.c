@@ -69,7 +69,7 @@ int nlsock_join(struct nlsock *s, unsigned group, struct err *err)
 
 uint32_t nlsock_seq(struct nlsock *s)
 {
-	/* 0 is the number of notifications. */
+	/* Skips 0, which is the sequence number of notifications. */
 	if (++s->seq == 0)
 		s->seq = 1;
 	return s->seq;
@@ -154,7 +154,7 @@ struct exchange {
 	nlsock_fail_fn *fail;
 	void *arg;
 	bool done, interrupted;
-	struct nl_ack ack; /* that of `last` */
+	struct nl_ack ack; /* the acknowledgement of `last` */
 };
 
 static int answer(struct exchange *x, const struct nl_msg *m)

@@ -40,10 +40,10 @@ typedef int nlsock_msg_fn(void *arg, const struct nl_msg *m);
 /* Called for each request of a batch that failed. `ack` is borrowed. */
 typedef void nlsock_fail_fn(void *arg, const struct nl_ack *ack);
 
-/* `protocol` is NETLINK_ROUTE or NETLINK_NETFILTER. The socket is non-blocking and close-on-exec,
- * with extended acknowledgements and strict checks of dump filters if the kernel supports them. */
+/* Opens a socket for `protocol`, such as NETLINK_ROUTE. It is non-blocking and close-on-exec, with
+ * extended acknowledgements and strict checks of dump filters if the kernel supports them. */
 int nlsock_open(struct nlsock *ret, int protocol, uint8_t *rx, struct err *err);
-/* NLSOCK_CLOSED is fine. */
+/* Closes the socket. Accepts NLSOCK_CLOSED. */
 void nlsock_close(struct nlsock *s);
 
 /* Joins a multicast group, and makes the receive buffer large. */
@@ -57,23 +57,26 @@ uint32_t nlsock_seq(struct nlsock *s);
 int nlsock_request(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg,
 		   struct nl_ack *ret_ack);
 
-/* As nlsock_request(), and empties `b`. `ret` gets the link in the answer; NULL = there is none. */
+/* Like nlsock_request(), but also empties `b`. Stores the interface from the reply in `ret`, unless
+ * `ret` is NULL. */
 struct nl_link;
 int nlsock_link(struct nlsock *s, struct nl_buf *b, struct nl_link *ret);
 
-/* Asks by which route the kernel would send a packet. -errno says why it would not. */
+/* Looks up the route by which the kernel would send a packet. Returns -errno if it would not send
+ * it. */
 int nlsock_route(struct nlsock *s, const struct nl_lookup_packet *p, struct nl_route *ret);
 
-/* Sends all messages in `b`, at most NLSOCK_BATCH: so many answers fit the default receive buffer.
- * Asks for an acknowledgement of the last one only, because the kernel always reports a failure;
- * `fn` is called for each of these. 0 even if requests failed; -errno if there is no answer. */
+/* nlsock_batch() sends all messages in `b`. There may be at most NLSOCK_BATCH, so that the replies
+ * fit into the default receive buffer. Only the last message is acknowledged, but the kernel
+ * reports each failure, and `fn` is called for it. Returns 0 even if requests have failed, and
+ * -errno if there is no reply. */
 #define NLSOCK_BATCH 128
 int nlsock_batch(struct nlsock *s, struct nl_buf *b, nlsock_fail_fn *fn, void *arg,
 		 struct err *err);
 
-/* Sends one transaction of nf_tables, which the kernel applies completely or not at all. 0 or
- * -errno. If the kernel refused it, `ret_ack` is its first error, the cause of the later ones; else
- * ret_ack->code is 0. */
+/* Sends one nf_tables transaction, which the kernel applies completely or not at all. Returns 0 or
+ * -errno. If the kernel has refused it, `ret_ack` holds the first error, which causes the later
+ * ones. Otherwise ret_ack->code is 0. */
 int nlsock_transact(struct nlsock *s, struct nl_buf *b, struct nl_ack *ret_ack, struct err *err);
 
 /* Sends the dump request in `b` and passes all messages to `fn`. NLSOCK_INTERRUPTED if objects
@@ -99,8 +102,9 @@ int nl_list_add(void *list, const struct nl_msg *m);
 int nlsock_list(struct nlsock *s, const struct nl_buf *request, struct nl_list *to,
 		struct err *err);
 
-/* Passes notifications to `fn` until the queue is empty, or until very many were read: then the
- * descriptor is still readable. -ENOBUFS if some were lost; the receive buffer grows once. */
+/* Passes notifications to `fn` until the queue is empty or a limit is reached; in that case the
+ * descriptor stays readable. Returns -ENOBUFS if notifications were lost. The first loss enlarges
+ * the receive buffer. */
 int nlsock_drain(struct nlsock *s, nlsock_msg_fn *fn, void *arg);
 
 #endif

@@ -12,7 +12,7 @@
 
 /* syscalls: socket ioctl close */
 
-/* ethtool's netlink family needs Linux 5.6. */
+/* Runs an ethtool command by ioctl, because ethtool's netlink interface needs Linux 5.6. */
 static int ask(const char *link, struct ethtool_value *v)
 {
 	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), r;

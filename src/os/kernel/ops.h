@@ -21,32 +21,35 @@
 
 struct os; /* opaque, os/kernel/kernel.h */
 
-/* The names of links by role, and the marks of our objects. All borrowed until the next call. */
+/* The interface names by role, and the marks of our objects. All pointers must stay valid until the
+ * next kernel_set_names(). */
 struct os_names {
 	char dev[DEV__COUNT][LINK_NAME_SIZE]; /* "" = no link has this role now */
 	/* Our mark on links. If no link has the name of a role, a link with the mark is used: it
 	 * was renamed, or the VNI has changed. "" = find links by name only. */
 	char link_alias[LINK_ALIAS_SIZE];
-	/* Links of the overlay with the mark and none of these names get the free roles of the
-	 * second transport: an earlier configuration left them. */
+	/* If set, overlay interfaces that have our mark but none of these names get the free roles
+	 * of the second transport. An earlier configuration has left them behind. */
 	bool leftovers;
 	bool leftovers6; /* list IPv6 routes also without an IPv6 network */
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE]; /* of nf_tables, for nft_role_of() */
-	char fw_comment[FW_COMMENT_SIZE];	    /* marks our accepts in foreign chains */
+	char fw_comment[FW_COMMENT_SIZE];	    /* marks our accept rules in foreign chains */
 	/* The cluster's networks, or unset. Firewall rules that cannot drop their packets are
 	 * ignored. Foreign routes to subnets in them are dumped, too. */
 	struct cidr networks[2];
 	/* This node's subnets. A port dump reports the addresses that ptp pods have in them. */
 	struct cidr pod_subnets[IPV__COUNT];
-	bool all_pod_addresses;	       /* and those of pods on the bridge */
-	struct cidr foreign_subnet;    /* if set, a pod with an address in it is `stranded` */
-	struct cidr unchecked_network; /* the same, if they lack one of our subnet */
-	bool no_port_isolation;	       /* the CNI configuration is known, and does not ask for it */
-	bool masquerades;	       /* if set, dumps find masquerade exemptions */
+	bool all_pod_addresses;	    /* it also reports the addresses of pods on the bridge */
+	struct cidr foreign_subnet; /* if set, a pod with an address in it is `stranded` */
+	/* If set, a pod with an address in it is `stranded`, unless the pod also has one in our
+	 * subnet. */
+	struct cidr unchecked_network;
+	bool no_port_isolation; /* the CNI configuration is known not to request port isolation */
+	bool masquerades;	/* if set, dumps find masquerade exemptions */
 	/* The host's routes decide how peers are reached, so changes of them are reported. */
 	bool host_routes;
-	/* The overlay's packets from peers. Rules at hook input that cannot drop them are
-	 * ignored. */
+	/* Describes the overlay packets that arrive from peers. Rules at the input hook that cannot
+	 * drop them are ignored. */
 	struct fw_arrival arrival;
 	const struct wg_key *private_key, *psk; /* of WireGuard; NULL = none */
 	const char *envfile_path;
@@ -71,12 +74,14 @@ struct os_dump {
 	bool peek; /* not for the planner: the watch still reports what this dump finds */
 };
 
-/* What a dump of firewall kinds finds beside the objects. */
+/* What a dump of the firewall finds in addition to the objects. */
 struct os_taken {
 	struct culprit flanneld;		/* pid 0 = none runs here */
-	const struct fw_exemptions *exemptions; /* borrowed; NULL = not looked for */
-	unsigned enforcers;	     /* a set of fw_enforcers, if OBJECT_FW_CHAIN was dumped */
-	enum nft_doubt policy_doubt; /* a dump does not have the elements of policies */
+	const struct fw_exemptions *exemptions; /* borrowed; NULL = not searched for */
+	unsigned enforcers; /* a set of fw_enforcers, if OBJECT_FW_CHAIN was dumped */
+	/* Whether another program may have changed the policy table, whose set elements are not
+	 * dumped. */
+	enum nft_doubt policy_doubt;
 	bool hostports_ahead; /* the dump may show host port changes before their notification */
 };
 
@@ -94,9 +99,9 @@ struct os_notice {
 
 void kernel_set_names(struct os *os, const struct os_names *names);
 
-/* Calls what->fn for each object of ours of these kinds. If the kernel interrupts a list
- * (NLM_F_DUMP_INTR), it is read again, at most LIMIT_DUMP_TRIES times, and its objects are
- * passed again: the last one counts. After an error ignore all objects. */
+/* Calls what->fn for each of our objects of the kinds in `what`. If the kernel interrupts a dump
+ * (NLM_F_DUMP_INTR), it is repeated, at most LIMIT_DUMP_TRIES times. An object can then be passed
+ * several times, and its last version counts. After an error, ignore all objects. */
 int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_taken,
 		struct err *err);
 

@@ -113,7 +113,8 @@ static void look_inside(const struct os *os, const struct nl_port *link, struct 
 	p->stranded = has_address(link, &os->names.foreign_subnet) || has_earlier_address(os, link);
 	if (p->place != PORT_PTP && !os->names.all_pod_addresses)
 		return;
-	/* Only what is not known yet: a pod may be able to change its addresses. */
+	/* Reads only addresses that are not known yet, because a pod may be able to change its
+	 * addresses. */
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!ip_is_set(&p->ip[v6]))
 			p->ip[v6] = kernel_port_address(link, &os->names.pod_subnets[v6]);
@@ -273,7 +274,7 @@ bool kernel_port_is_news(const struct os *os, const struct nl_msg *m)
 	struct nl_addr address;
 	struct nl_port p;
 
-	if (nl_addr_decode(m, &address) == 0) /* a ptp pod comes or goes */
+	if (nl_addr_decode(m, &address) == 0) /* a ptp pod was added or deleted */
 		return port_is_ptp_gateway(&address.cidr, os->names.pod_subnets);
 	return nl_port_decode(m, &os->map, &p) == 0 && ports_is_news(&os->ports, &p.port);
 }

@@ -12,8 +12,9 @@
 #include "model/link.h"
 #include "os/kernel/nlsock.h"
 
-/* Appends its user in words to `t`; nothing if it is not found. `map` has our own links, which
- * are ignored. `proc` is "/proc". Dumps all links, so call it only after a failure. */
+/* Appends a description of the port's user to `t`, if one is found. `map` has our own interfaces,
+ * which are ignored. `proc` is "/proc". This dumps all interfaces, so call it only after a
+ * failure. */
 void port_user_name(struct nlsock *s, struct nl_buf *b, const struct devmap *map,
 		    const struct link *ours, const char *proc, struct text *t);
 

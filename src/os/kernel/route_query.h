@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_ROUTE_QUERY_H
 #define OS_KERNEL_ROUTE_QUERY_H
-/* Asks the kernel which route a packet takes, and because of which rule. Nothing is sent. */
+/* Looks up the route that a packet would take, and the routing rule that selects it. No packet is
+ * sent. */
 
 #include "model/route_lookup.h"
 #include "os/kernel/nlsock.h"
 
-/* If the main table does not deliver the packet, this also dumps the rules and that table. */
+/* Looks up the route. If the packet has no route or is policy-routed, this also dumps the rules and
+ * the main table. */
 struct route_lookup route_query(struct nlsock *s, const struct nl_lookup_packet *p);
 
 #endif

@@ -19,7 +19,8 @@ static int on_message(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* The kernel reports if a list of addresses changed while it was read. Then it is read again. */
+/* Dumps one kind of object, and repeats the dump if the kernel reports that the list has changed
+ * meanwhile, as it does for addresses. */
 static int dump_rt(struct kernel_dump *d, uint32_t ifindex, bool v6, struct err *err)
 {
 	int r = NLSOCK_INTERRUPTED;

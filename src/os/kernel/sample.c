@@ -41,7 +41,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Keeps ordinary traffic from overflowing the socket. The kernel may refuse so long a filter. */
+/* Attaches a filter, so that ordinary traffic does not overflow the socket. With many pods, the
+ * kernel may refuse the filter as too long. */
 static void attach_filter(int fd, const struct pods *pods)
 {
 	enum {

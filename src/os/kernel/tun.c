@@ -25,8 +25,8 @@
 /* syscalls: socket bind openat ioctl pipe2 clone close wait4 clock_nanosleep */
 
 #define DEVICE	"/dev/net/tun"
-#define END_MS	1000		 /* for the forwarder to end; it needs some 20 */
-#define NOTE_MS (60 * 60 * 1000) /* how long the status tells of its death */
+#define END_MS	1000 /* the longest wait for the forwarder to exit; it needs about 20 ms */
+#define NOTE_MS (60 * 60 * 1000) /* how long the status reports a forwarder's death */
 
 static struct {
 	pid_t pid; /* 0 = none */

@@ -1,26 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_TUN_H
 #define OS_KERNEL_TUN_H
-/* A link of the kind LINK_TUN: a TUN device, a UDP socket, and a child process that carries packets
- * between the two, the forwarder (os/net/forward.h). A process has at most one.
+/* An interface of the kind LINK_TUN. It consists of a TUN device, a UDP socket, and the forwarder:
+ * a child process that carries packets between the two (os/net/forward.h). A process has at most
+ * one such interface.
  *
- * Only the forwarder holds the device. So the kernel deletes the link when the forwarder ends, and
- * the planner makes it again, like any link that is missing. The forwarder ends with the agent: a
- * link that stayed would take the route of a flanneld that starts next.
- */
+ * Only the forwarder keeps the device open. So the kernel deletes the interface when the forwarder
+ * exits, and the planner recreates it like any missing interface. The forwarder exits with the
+ * agent, because a leftover interface would take the route of a flanneld that starts next. */
 
 #include "base/text.h"
 #include "model/health/condition.h"
 #include "model/link.h"
 
-/* Ends an earlier one, and takes the UDP port of `l`: before a link with its name is deleted, which
- * may be that of a running flanneld. Returns the socket; or -errno, and adds the reason. */
+/* Stops any earlier forwarder, and binds the UDP port of `l`. Call it before deleting an interface
+ * of the same name, which may belong to a running flanneld. Returns the socket, or -errno with the
+ * reason in `why`. */
 int tun_bind(const struct link *l, struct text *why);
-/* Makes the link, which is down, and closes the socket. 0; or -errno, and adds the reason. */
+/* Creates the interface, which is still down, and starts the forwarder. Always closes `socket_fd`.
+ * Returns 0, or -errno with the reason in `why`. */
 int tun_create(const struct link *l, int socket_fd, struct text *why);
-/* If it is our link, fills in its address and port. */
+/* Fills in the tunnel's address and port, if `ifindex` is our TUN interface. */
 void tun_describe(uint32_t ifindex, struct link *l);
-/* Adds a line if a forwarder has died lately. */
+/* Adds a condition if a forwarder has died within the last hour. */
 void tun_conditions(struct conditions *ret);
 /* Ends the forwarder, if there is one, and waits until link and port are free. */
 void tun_close(void);

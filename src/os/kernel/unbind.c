@@ -16,7 +16,8 @@ struct listing {
 	int code; /* of the first failure */
 };
 
-/* The connection may have ended meanwhile, and another may have taken its place. */
+/* Records the first real failure. ENOENT and EEXIST are harmless: the connection has ended
+ * meanwhile, or another one has taken its place. */
 static void on_failure(void *arg, const struct nl_ack *ack)
 {
 	struct listing *l = arg;
@@ -25,7 +26,7 @@ static void on_failure(void *arg, const struct nl_ack *ack)
 		l->code = ack->code;
 }
 
-/* A connection is made anew at once, while its listed state is fresh. The list may then show it a
+/* Recreates a connection at once, while its dumped state is current. The dump may then list it a
  * second time, which does no harm. */
 static int on_connection(void *arg, const struct nl_msg *m)
 {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_UNBIND_H
 #define OS_KERNEL_UNBIND_H
-/* Frees masqueraded connections from their link (core/want/carry.h). The kernel cannot change that
- * in place. So each is deleted and made anew with the same addresses, in one system call. */
+/* Unbinds masqueraded connections from their outgoing interface (core/want/carry.h). The kernel
+ * cannot change that in place. So each conntrack entry is deleted and recreated with the same
+ * addresses, in one system call. */
 
 #include "base/err.h"
 #include "model/lease.h"
@@ -13,9 +14,9 @@ struct unbind {
 	bool only_count;
 };
 
-/* Takes the pings and the connections of TCP and UDP that lead to pods of other nodes, but not
- * those that a pod has begun with its own address. `ret_n_outside`: the connections that are open,
- * and leave with a source outside Network. 0 or -errno. */
+/* Unbinds the TCP, UDP and ping connections to pods of other nodes, except those that a pod has
+ * opened without SNAT. `ret_n_outside` counts the open connections that leave with a source address
+ * outside Network. Returns 0 or -errno. */
 int unbind_all(const struct unbind *what, size_t *ret_n_outside, struct err *err);
 
 #endif

@@ -36,7 +36,7 @@ int kernel_watch_open(struct os *os, struct err *err)
 #define AT_FAMILY  (NLMSG_HDRLEN + offsetof(struct ndmsg, ndm_family))
 #define AT_IFINDEX (NLMSG_HDRLEN + offsetof(struct ndmsg, ndm_ifindex))
 
-/* Lines of the program below, and the jump from one line to another. */
+/* The indexes of instructions in the filter below. GO() computes the offset of a jump. */
 #define LINKS	     8
 #define DROP	     (LINKS + DEV_SECOND6 - DEV_OVERLAY + 1)
 #define KEEP	     (DROP + 1)
@@ -85,7 +85,7 @@ struct reading {
 	const struct os *os;
 	struct nl_watch watch;
 	struct os_notice notice;
-	uint32_t port; /* of the last foreign change */
+	uint32_t port; /* the netlink port of the last foreign change */
 };
 
 static int on_message(void *arg, const struct nl_msg *m)

@@ -8,8 +8,8 @@
 
 #include "os/kernel/kinds.h"
 
-/* It lives for one dump or batch: the type of the messages changes when the module is loaded
- * again. */
+/* A netlink socket for WireGuard. It is opened for each dump or batch, because the message type
+ * changes when the module is reloaded. */
 struct channel {
 	struct nlsock sock;
 	uint16_t type;
@@ -75,7 +75,7 @@ static int read_link(uint8_t *rx, const char *link, struct nl_wg_reader *reader,
 	if (r == NLSOCK_INTERRUPTED)
 		return err_set(err, -EAGAIN, "the peers of %s keep changing while they are read",
 			       TEXT_ESCAPED(link));
-	if (r == -EOPNOTSUPP) /* it is of another kind */
+	if (r == -EOPNOTSUPP) /* the interface is not a WireGuard interface */
 		r = -ENODEV;
 	return r < 0 ? err_wrap(err, r, "cannot read %s", TEXT_ESCAPED(link)) : 0;
 }
@@ -157,7 +157,7 @@ int kinds_wg_link_set(struct os *os, const struct link *l, const struct link *ol
 	return nlsock_request(&c.sock, &b, NULL, NULL, ret_ack);
 }
 
-/* Sends the first ops of `plan`; *ret_n says how many. */
+/* Sends as many ops of `plan` as fit into one request, and stores their number in *ret_n. */
 static int set_peers(struct os *os, struct channel *c, const struct plan *plan, size_t *ret_n)
 {
 	const struct nl_role *link = &os->link[plan->ops[0].object.wg_peer->dev];
@@ -182,7 +182,7 @@ int kinds_wg_peer_apply(struct kernel_apply *run, size_t first, size_t end, stru
 		return r;
 	if (set_peers(run->os, &c, &(struct plan){ops, end - first}, &n) == 0)
 		return (int)n;
-	for (size_t i = 0; i < n; i++) { /* which one was it? */
+	for (size_t i = 0; i < n; i++) { /* finds the peer that was refused */
 		r = set_peers(run->os, &c, &(struct plan){ops + i, 1}, &one);
 		if (r < 0)
 			kinds_fail(run, first + i, r, NULL);
