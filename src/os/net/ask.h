@@ -3,8 +3,9 @@
 #define OS_NET_ASK_H
 /* The client's side of a unix socket that serve.h offers. */
 
-/* Sends a request, a line with its end. Returns the connection, from which the caller reads the
- * answer, or -errno. Reading from it fails with EAGAIN after `patience_s`; with 0 nothing waits. */
+/* Connects, and sends a request, which must include its newline. Returns the socket, from which the
+ * caller reads the response, or -errno. A read fails with EAGAIN after `patience_s`; 0 makes the
+ * socket non-blocking. */
 int ask_socket(const char *path, const char *request, unsigned patience_s);
 
 #endif

@@ -14,7 +14,8 @@
 #define LOOKUP_TIMEOUT_MS  5000
 #define SILENCE_MIN_MS	   7000
 #define SILENCE_EQUAL_MS   1500
-#define SILENCES	   3 /* equal ones in a row; two may be chance */
+/* Connections in a row that end after the same idle time; two may be chance. */
+#define SILENCES	   3
 
 struct dial {
 	struct dial_conf conf;
@@ -24,12 +25,12 @@ struct dial {
 	struct dns_lookup *lookup; /* of the place's name; NULL = none */
 	struct ip addresses[DNS_ADDRESSES_MAX];
 	size_t n_addresses, address;
-	size_t n_failed;   /* places in this round */
-	char problem[600]; /* of this round */
+	size_t n_failed;   /* places that have failed in this round */
+	char problem[600]; /* the errors of this round */
 	struct dial_unreached unreached;
-	uint64_t serves_since_ms; /* 0 = it does not serve yet */
-	uint64_t silence_ms;	  /* before the last connection that served was lost */
-	unsigned n_silences;	  /* equal ones in a row */
+	uint64_t serves_since_ms; /* the time of dial_well(); 0 = not called yet */
+	uint64_t silence_ms; /* the idle time after which the last working connection was lost */
+	unsigned n_silences; /* connections in a row that were lost after about that idle time */
 	struct backoff backoff;
 	uint64_t random;
 	struct loop_watch *timer;
@@ -85,8 +86,8 @@ static void add_problem(struct dial *d, const char *problem)
 	text_add(&t, ": %s", problem);
 }
 
-/* After a connection was lost: did a load balancer end it because it was silent? Then sends PINGs
- * earlier, but never more often than every 5 s, as etcd demands (--grpc-keepalive-min-time). */
+/* Detects a load balancer that closes idle connections; call it when a connection is lost. PINGs
+ * are then sent earlier, but at most every 5 s, as etcd demands (--grpc-keepalive-min-time). */
 static void learn_silence(struct dial *d)
 {
 	const uint64_t before_ms = d->silence_ms, now_ms = h2_silence_ms(d->conn);
@@ -102,7 +103,7 @@ static void learn_silence(struct dial *d)
 		 (unsigned)(now_ms / 1000), d->conf.ping_after_ms / 1000);
 }
 
-/* The connection is lost, or the place does not serve. */
+/* Closes a connection that has failed or is unusable, and moves on to the next attempt. */
 static void leave(struct dial *d, const char *why)
 {
 	char problem[sizeof(((struct err *)0)->text)];

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NET_DIAL_H
 #define OS_NET_DIAL_H
-/* Keeps up an HTTP/2 connection to one of several places.
+/* Keeps up an HTTP/2 connection to one of several servers, called places.
  *
- * The places are tried in order, each at all addresses that its name has at that time. After a
- * round without success the owner is told (`failed`), and the next round begins after 0.5 to 30 s.
+ * The places are tried in order, each at all addresses that its name resolves to at that time.
+ * After a round without success, `failed` is called, and the next round begins after 0.5 to 30 s.
  *
- * A server that accepts connections may still be useless. So the owner says which is which: it
- * calls dial_well() when the place serves, and dial_leave() when it does not. If a connection
- * breaks that has served for DIAL_WELL_MS, a new one is opened at once, without `failed`.
+ * A server that accepts connections may still be unusable. So the owner calls dial_well() when the
+ * server answers properly, and dial_leave() when it does not. If a connection breaks after it has
+ * worked for DIAL_WELL_MS, a new one is opened at once, without a call of `failed`.
  *
- * Load balancers end connections that were silent for a fixed time: 20 s in kubeadm's example for
- * HAProxy. After three equal silences in a row, a PING is sent before that time. Other connections
- * need no such wake-ups.
+ * Load balancers close connections that were idle for a fixed time: 20 s in kubeadm's example for
+ * HAProxy. If three connections in a row end after the same idle time, later ones send a PING
+ * before that time. Other connections need no such wake-ups.
  *
  *	        ┌──────────── dial_leave(), connection lost ────────────────┐
  *	        ▼                                                           │
@@ -24,10 +24,10 @@
 
 #include "os/net/h2.h"
 
-/* A connection that served for this long was a success: its end is not one more failure. */
+/* A connection that has worked for this long counts as a success, so its end is not a failure. */
 #define DIAL_WELL_MS 10000
 
-/* All borrowed. */
+/* A server to connect to. All pointers are borrowed. */
 struct dial_place {
 	const char *name;      /* for messages: "etcd-1:2379" */
 	const char *authority; /* h2_conf.authority */
@@ -39,7 +39,7 @@ struct dial_place {
 	const char *proves;	    /* the name or address that its certificate must have */
 };
 
-/* All borrowed until dial_free(); the places until dial_set_places(). */
+/* All pointers must stay valid until dial_free(); `places` only until dial_set_places(). */
 struct dial_conf {
 	struct loop *loop;
 	const struct dial_place *places;
@@ -49,7 +49,8 @@ struct dial_conf {
 	void (*connected)(void *arg);
 	/* The connection was lost, and all its streams with it: they get no callback. */
 	void (*broken)(void *arg, const char *problem);
-	/* `problem` names each place with its problem. dial_set_places() may be called here. */
+	/* Called after a round without success. `problem` names each place with its error. The
+	 * callback may call dial_set_places(). */
 	void (*failed)(void *arg, const char *problem);
 	void *arg;
 };
@@ -61,23 +62,25 @@ struct dial_unreached {
 
 struct dial;
 
-/* Never NULL. Connecting begins in the loop. */
+/* Creates a dialer, and never returns NULL. It begins to connect when the loop runs. */
 struct dial *dial_new(const struct dial_conf *conf);
-/* NULL is fine. `broken` is not called. */
+/* Closes the connection without calling `broken`. Accepts NULL. */
 void dial_free(struct dial *d);
 
 /* Sets the places of the next round. Only to be called from `failed`. */
 void dial_set_places(struct dial *d, const struct dial_place *places, size_t n);
 
-/* NULL = not connected. */
+/* Returns the connection; NULL = not connected. */
 struct h2 *dial_conn(const struct dial *d);
 /* The place of the connection, or of the next try. */
 const struct dial_place *dial_place(const struct dial *d);
-/* In `failed`: the first server of that round to which no connection came about. */
+/* Returns the first server of the failed round that could not be connected to. Call it from
+ * `failed`. */
 struct dial_unreached dial_unreached(const struct dial *d);
-/* The place serves. */
+/* Records that the server answers properly. */
 void dial_well(struct dial *d);
-/* The place does not serve: `broken` is called, then the next is tried. Only if connected. */
+/* Closes the connection to an unusable server, calls `broken`, and tries the next one. Does nothing
+ * if there is no connection. */
 void dial_leave(struct dial *d, const char *problem);
 
 #endif

@@ -150,7 +150,8 @@ static void unwatch(struct watched **at)
 	free(w);
 }
 
-/* c-ares waits for these events of its socket `fd`. None: it is about to close the socket. */
+/* Watches a socket for the events that c-ares waits for. If there are none, c-ares is about to
+ * close the socket. */
 static void on_want(void *arg, ares_socket_t fd, int readable, int writable)
 {
 	short what = (short)((readable ? EV_READ : 0) | (writable ? EV_WRITE : 0) | EV_PERSIST);
@@ -190,7 +191,7 @@ static int on_close(ares_socket_t fd, void *arg _unused_)
 	return close(fd);
 }
 
-/* Counted from 1; 0 = no server is on it. */
+/* Returns the interface's position in l->links, counted from 1; 0 = it is not there. */
 static uint16_t number_of(const struct dns_lookup *l, uint32_t ifindex)
 {
 	for (size_t i = 0; i < l->n_links; i++) {
@@ -221,8 +222,9 @@ static ares_ssize_t on_send(ares_socket_t fd, const struct iovec *pieces, int n,
 	return writev(fd, pieces, n);
 }
 
-/* c-ares cannot store the link of a server. So these servers have, instead of a port, the number of
- * their link in l->links, counted from 1. */
+/* Connects to a name server. c-ares cannot store the interface of a link-local server. So the port
+ * of such a server holds the interface's position in l->links, counted from 1, and this function
+ * translates it back. */
 static int on_connect(ares_socket_t fd, const struct sockaddr *to, ares_socklen_t size, void *arg)
 {
 	const struct dns_lookup *l = arg;

@@ -26,11 +26,11 @@ struct dns_conf {
 	bool is_probe; /* its queries are Loden's own traffic (model/firewall/own_traffic.h) */
 };
 
-/* Never NULL. */
+/* Starts a lookup, and never returns NULL. */
 struct dns_lookup *dns_lookup_new(const struct dns_conf *conf);
-/* After `done`: was it called because the time limit had passed? */
+/* Returns whether `done` was called because the time limit had passed. Call it after `done`. */
 bool dns_lookup_timed_out(const struct dns_lookup *l);
-/* `done` is not called any more. NULL is fine. */
+/* Cancels the lookup: `done` is not called any more. Accepts NULL. */
 void dns_lookup_free(struct dns_lookup *l);
 
 #endif

@@ -18,20 +18,21 @@
 
 /* syscalls (forwarder): ppoll recvmmsg sendmmsg */
 
-#define READS	     64 /* from the link, before the other direction has its turn */
-#define RECEIVES     16 /* in one system call; the kernel may have joined many datagrams in each */
+#define READS	     64 /* reads from the TUN interface before the other direction has its turn */
+#define RECEIVES     16 /* messages in one system call; each may hold many datagrams (UDP_GRO) */
 #define SENDS	     64
 #define SEGMENTS_MAX 64	   /* of one message: UDP_MAX_SEGMENTS, linux/udp.h */
 #define MESSAGE_MAX  65507 /* 65535 less the headers of IP and UDP */
 #define OUT_BYTES    ((size_t)3 * TUNNEL_PACKET_MAX)
 #define QUEUE_BYTES  (2 << 20) /* of the socket, in each direction */
 
-/* Addresses in host order. */
+/* A peer's address range and its gateway, in host byte order. */
 struct hop {
 	uint32_t first, last, gateway;
 };
 
-/* Datagrams to one node, of one size; the last one may be shorter. The kernel cuts them apart. */
+/* Datagrams of one size to one node; the last one may be shorter. The kernel splits them
+ * (UDP_SEGMENT). */
 struct message {
 	struct sockaddr_in to;
 	struct iovec bytes;
@@ -41,7 +42,7 @@ struct message {
 
 struct forward {
 	struct forward_conf conf;
-	bool kernel_cuts; /* UDP_SEGMENT: since Linux 4.18 */
+	bool kernel_cuts; /* the kernel supports UDP_SEGMENT: since Linux 4.18 */
 
 	struct nlsock request, watch;
 	struct arena arena; /* of hops[] */
@@ -134,8 +135,8 @@ static struct msghdr header_of(struct message *m)
 	return h;
 }
 
-/* The kernel does not cut a message whose datagrams must become fragments, and before Linux 6.11
- * none for a card that makes no checksums. */
+/* Sends the datagrams one by one. The kernel refuses UDP_SEGMENT if they need fragmentation, and
+ * before Linux 6.11 also on a NIC without checksum offload. */
 static void send_singly(const struct forward *f, const struct message *m)
 {
 	const uint8_t *bytes = m->bytes.iov_base;
@@ -145,7 +146,7 @@ static void send_singly(const struct forward *f, const struct message *m)
 		       (const struct sockaddr *)&m->to, sizeof(m->to));
 }
 
-/* What cannot be sent is lost, as on any link. */
+/* Sends the queued messages. Those that cannot be sent are dropped, as on any interface. */
 static void send_all(struct forward *f)
 {
 	struct mmsghdr h[SENDS];
@@ -172,7 +173,7 @@ static bool has_room(const struct message *m, uint32_t gateway, size_t n)
 	       len + n <= MESSAGE_MAX;
 }
 
-/* The datagram is at the end of f->out. */
+/* Queues the datagram of n bytes that was just written to the end of f->out. */
 static void queue(struct forward *f, uint32_t gateway, size_t n)
 {
 	struct message *next = &f->messages[f->n_messages];
@@ -190,7 +191,8 @@ static void queue(struct forward *f, uint32_t gateway, size_t n)
 		send_all(f);
 }
 
-/* False: the link is deleted. */
+/* Forwards packets from the TUN interface to other nodes. Returns false if the interface was
+ * deleted. */
 static bool from_link(struct forward *f)
 {
 	for (int i = 0; i < READS; i++) {
@@ -350,7 +352,7 @@ int forward_run(const struct forward_conf *conf, struct err *err)
 	f->conf = *conf;
 	f->stale = true;
 	f->kernel_cuts = set(f, SOL_UDP, UDP_SEGMENT, 0);
-	/* Without these it is only slower. */
+	/* Failures are ignored, because these options only improve speed. */
 	set(f, SOL_UDP, UDP_GRO, 1);
 	set(f, SOL_SOCKET, SO_RCVBUFFORCE, QUEUE_BYTES);
 	set(f, SOL_SOCKET, SO_SNDBUFFORCE, QUEUE_BYTES);

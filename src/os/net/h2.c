@@ -32,17 +32,18 @@
 #define FRAME_HEAD_SIZE	   9
 #define AUTHORITY_SIZE	   264 /* a host name and a port */
 #define PROBLEM_SIZE	   400
-/* How much the server may send before it needs a WINDOW_UPDATE. Each costs as much as an event, and
- * a large window needs fewer of them. It takes no memory, because all data is passed on at once. */
+/* How much the server may send before it needs a WINDOW_UPDATE. Each update costs as much as
+ * handling an event, and a large window needs fewer updates. The window takes no memory, because
+ * all data is passed on at once. */
 #define WINDOW_BYTES	   (1 << 20)
-/* For so long, waiting input is read within one iteration of the event loop. */
+/* How long one iteration of the event loop may keep reading pending input. */
 #define BATCH_US	   10000
 
 /* A connection only moves down this list. It may skip states. */
 enum state {
 	STATE_CONNECTING, /* TCP, then TLS */
 	STATE_CONNECTED,  /* the server has sent nothing yet */
-	STATE_GREETED,	  /* what came first looks like HTTP/2; its SETTINGS are not complete */
+	STATE_GREETED,	  /* the first bytes look like HTTP/2; SETTINGS is not complete yet */
 	STATE_UP,	  /* requests can be sent */
 	/* The server has sent GOAWAY, and still answers the requests under way. The Kubernetes API
 	 * server does so with a 401. */
@@ -55,7 +56,7 @@ struct h2_stream {
 	struct h2 *conn;
 	struct h2_stream *next;
 	int32_t id;
-	bool cancelled;	      /* the owner has forgotten it, nghttp2 has not */
+	bool cancelled;	      /* cancelled for the owner, but still known to nghttp2 */
 	struct h2_request on; /* the callbacks */
 	size_t n_body, n_sent;
 	uint8_t body[];
@@ -71,12 +72,12 @@ struct h2 {
 	struct h2_stream *streams; /* all that nghttp2 still knows */
 	struct loop_watch *timer;
 	uint64_t timer_ms; /* when the timer fires; UINT64_MAX = never */
-	/* When a frame was last complete. Single bytes do not count: over a link that passes one
-	 * byte a second, the answer to a PING takes too long, and an event several minutes. */
+	/* The time of the last complete frame. Single bytes do not count as progress: at one byte a
+	 * second, the reply to a PING takes too long, and an event takes several minutes. */
 	uint64_t heard_ms;
 	uint64_t batch_us; /* spent on the present batch of input, after its first read */
 	bool in_batch;	   /* the next read continues a batch */
-	bool ping_sent;	   /* and no frame has come since */
+	bool ping_sent;	   /* a PING was sent, and no frame has arrived since */
 	enum state state;
 	unsigned depth;		    /* calls on the stack that use this object */
 	char problem[PROBLEM_SIZE]; /* "" = none yet */
@@ -112,8 +113,9 @@ static void conn_free(struct h2 *c)
 	free(c);
 }
 
-/* Around all code that may call the owner's callbacks. These may close the connection. The last
- * leave() frees it then: nghttp2 needs its session until its own callbacks have returned. */
+/* enter() and leave() enclose all code that may call the owner's callbacks, which may close the
+ * connection. The outermost leave() then frees it, because nghttp2 needs its session until its own
+ * callbacks have returned. */
 static void enter(struct h2 *c)
 {
 	c->depth++;
@@ -140,7 +142,8 @@ static void timer_at(struct h2 *c, uint64_t at_ms)
 	loop_timer_at(c->timer, at_ms);
 }
 
-/* The first problem is the cause, later ones are its consequences. */
+/* Records why the connection fails. Only the first problem is kept, because later ones are its
+ * consequences. */
 _printf_(2, 3) static void set_problem(struct h2 *c, const char *fmt, ...)
 {
 	va_list ap;
@@ -164,7 +167,8 @@ static void set_problem_errno(struct h2 *c, int code)
 	set_problem(c, "%c%s", tolower((unsigned char)why[0]), why + 1);
 }
 
-/* Tells the owner, once. The problem must be set. Only between enter() and leave(). */
+/* Ends the connection, and calls `down` once. The problem must be set. Call it only between enter()
+ * and leave(). */
 static void go_down(struct h2 *c)
 {
 	if (c->state >= STATE_DOWN)
@@ -240,7 +244,8 @@ static int on_stream_close(nghttp2_session *session, int32_t id, uint32_t code, 
 	return 0;
 }
 
-/* Is a request under way? Watches, whose answers have no end, count only `with_watches`. */
+/* Returns whether a request is in progress. Watches, which never end, count only with
+ * `with_watches`. */
 static bool is_waiting(const struct h2 *c, bool with_watches)
 {
 	for (const struct h2_stream *s = c->streams; s; s = s->next)
@@ -323,7 +328,7 @@ static ssize_t on_body_wanted(nghttp2_session *session _unused_, int32_t id _unu
 
 static void session_open(struct h2 *c)
 {
-	/* No server of ours pushes, or sends more headers than this. */
+	/* Neither etcd nor the API server pushes, or sends more headers than this. */
 	const nghttp2_settings_entry settings[] = {
 		{NGHTTP2_SETTINGS_ENABLE_PUSH, 0},
 		{NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, 8192},
@@ -387,8 +392,9 @@ static void take_tls_problem(struct h2 *c)
 		c->problem[0] = '\0';
 }
 
-/* For a server that has sent nothing. A server without ALPN (RFC 7301) may still speak HTTP/2, so
- * that is no error by itself; but it is the likely cause if the server is silent. */
+/* Sets the problem for a server that has sent nothing. A server without ALPN (RFC 7301) may still
+ * speak HTTP/2, so missing ALPN is not an error by itself. For a silent server it is the likely
+ * cause. */
 static void set_problem_silent(struct h2 *c, const char *what)
 {
 	if (c->tls && !tls_is_for_h2(c->tls))
@@ -418,7 +424,7 @@ static void check_preface(struct h2 *c, struct evbuffer *in, bool last)
 	}
 	if (n == 0) {
 		take_tls_problem(c);
-		/* etcd does so when plain text comes to its TLS port. */
+		/* etcd closes the connection like this if plain text arrives at its TLS port. */
 		set_problem_silent(c,
 				   c->tls ? "the server closed the connection without an answer"
 					  : "the server closed the connection without an answer: "
@@ -455,12 +461,12 @@ static void receive(struct h2 *c, struct evbuffer *in)
 	}
 }
 
-/* Schedules another read in this iteration of the loop, while input waits and the batch has time.
- * libevent alone reads one TLS record in each. If each iteration also did a slice of other work,
- * input would queue up without bound.
+/* Schedules another read in this iteration of the loop, while input is pending and the batch has
+ * time left. libevent by itself reads only one TLS record in each iteration. If each iteration also
+ * did other work, input would queue up without bound.
  *
- * The first read does not count: its callback may do the work that has become due since the last
- * batch, such as a reconcile pass over all peers. */
+ * The time of the first read does not count: its callback may do the work that has become due since
+ * the last batch, such as a reconcile pass over all peers. */
 static void continue_batch(struct h2 *c, uint64_t spent_us)
 {
 	const int fd = bufferevent_getfd(c->transport);
@@ -500,7 +506,7 @@ static void on_writable(struct bufferevent *transport _unused_, void *arg)
 {
 	struct h2 *c = arg;
 
-	enter(c); /* nghttp2 may refuse a request now, and its owner close the connection */
+	enter(c); /* nghttp2 may refuse a request now, whose owner may then close the connection. */
 	flush(c);
 	leave(c);
 }
@@ -508,7 +514,7 @@ static void on_writable(struct bufferevent *transport _unused_, void *arg)
 /* The transport is connected: HTTP/2 begins. */
 static void begin(struct h2 *c)
 {
-	if (c->state < STATE_CONNECTED) /* else it is down: TLS took too long */
+	if (c->state < STATE_CONNECTED) /* otherwise the TLS handshake has already timed out */
 		c->state = STATE_CONNECTED;
 	bufferevent_enable(c->transport, EV_READ);
 	flush(c);

@@ -68,16 +68,17 @@ struct h2_request {
 
 #define H2_HEADERS_MAX 8
 
-/* Never NULL. If the server cannot be reached, `down` is called. */
+/* Begins to connect, and never returns NULL. If the server cannot be reached, `down` is called. */
 struct h2 *h2_open(const struct h2_conf *conf);
 void h2_close(struct h2 *c);
 
 /* The time since the last frame from the server. */
 uint64_t h2_silence_ms(const struct h2 *c);
 
-/* Only between `up` and `down`. Never NULL. Callbacks come from the loop, not during this call. */
+/* Sends a request, and never returns NULL. Call it only between `up` and `down`. Callbacks come
+ * from the loop, never during this call. */
 struct h2_stream *h2_send(struct h2 *c, const struct h2_request *req);
-/* Ends a stream, and tells the server. */
+/* Cancels a stream, and sends RST_STREAM to the server. */
 void h2_cancel(struct h2_stream *s);
 
 #endif

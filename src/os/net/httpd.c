@@ -25,7 +25,8 @@ static bool path_is(const char *path, size_t n, const char *name)
 	return n == strlen(name) && !memcmp(path, name, n);
 }
 
-/* "Host: 10.0.0.1:8081", "[::1]" or "localhost". Browsers send exactly one such line. */
+/* Returns whether there is exactly one Host header, as from a browser, and it has an IP address or
+ * "localhost". Examples are "10.0.0.1:8081" and "[::1]". */
 static bool host_is_no_name(const char *request)
 {
 	static const char header[] = "\r\nHost:";

@@ -15,11 +15,11 @@
 #define LIMIT_HTTPD_REQUEST_BYTES (32 << 10)
 
 typedef bool httpd_ready_fn(void *arg);
-/* Borrowed until the next call. */
+/* Returns the text for /metrics, which must stay valid until the next call. */
 typedef const char *httpd_metrics_fn(void *arg);
-/* Returns an HTML document, to be freed, and its Content-Security-Policy. `here`: the request comes
- * from this machine, and not from a page of somebody else: its Host is an address or localhost, and
- * no name that others can let point to this machine (DNS rebinding). */
+/* httpd_page_fn returns an HTML document, which the caller frees, and its Content-Security-Policy.
+ * `here` means that the request comes from this machine, and that its Host header is an IP address
+ * or localhost. Another site could point any other name to this machine (DNS rebinding). */
 #define HTTPD_POLICY_SIZE 300
 typedef char *httpd_page_fn(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE]);
 
@@ -36,9 +36,9 @@ struct httpd_conf {
 	void *arg;
 };
 
-/* -errno if the address cannot be used. */
+/* Starts the server. Returns -errno if the address cannot be used. */
 int httpd_open(const struct httpd_conf *conf, struct httpd **ret, struct err *err);
-/* NULL is fine. */
+/* Stops the server. Accepts NULL. */
 void httpd_close(struct httpd *h);
 
 #endif

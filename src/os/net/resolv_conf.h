@@ -15,7 +15,7 @@ struct resolv_conf {
 	unsigned ndots;
 };
 
-/* Parses the text, and destroys it. */
+/* Parses the text, and modifies it in place. */
 void resolv_conf_parse(char *text, struct resolv_conf *ret);
 /* Reads a file. If that fails, it returns false, and sets the defaults. */
 bool resolv_conf_read(const char *path, struct resolv_conf *ret);

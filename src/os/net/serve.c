@@ -202,7 +202,8 @@ static void client_answer(struct client *c, const struct answering *a)
 	if (fclose(answer) != 0)
 		abort();
 	c->answered = true;
-	/* At once, because a CNI plugin may wait, and timers run before the next poll. */
+	/* Sends at once, because a CNI plugin may be waiting, and timers would run before the next
+	 * poll. */
 	n_sent = send(bufferevent_getfd(c->bev), buf, n, MSG_NOSIGNAL);
 	n_sent = MAX(n_sent, (ssize_t)0);
 	if ((size_t)n_sent == n) {
@@ -280,7 +281,8 @@ static struct client *free_slot(struct serve *s)
 	return oldest;
 }
 
-/* The kernel accepts no packet from a loopback address that comes from another machine. */
+/* Returns whether the client is on this machine. The kernel drops packets from other machines that
+ * have a loopback source address. */
 static bool is_local(const union sockaddr_ip *from)
 {
 	struct ip ip = {0};

@@ -21,7 +21,7 @@
 #define SERVE_CLIENTS_MAX 8
 #define SERVE_REQUEST_MAX 4096
 #define SERVE_TIMEOUT_MS  2000
-#define SERVE_READER_MS	  300000 /* instead, while a client does not read its answer */
+#define SERVE_READER_MS	  300000 /* the timeout while a client is not reading its answer */
 #define SERVE_ASK_FRAME	  "+"
 
 struct serve;
@@ -39,8 +39,8 @@ typedef void serve_fn(void *arg, const struct serve_request *request, FILE *ret_
 struct serve_conf {
 	struct loop *loop;
 	const char *end; /* the end mark of a request: "\n", "\r\n\r\n" */
-	/* `fn` also answers a request that is longer. 0 = SERVE_REQUEST_MAX, and such a client is
-	 * dropped. */
+	/* The longest request. For a longer one, `fn` is called with `too_long`. If this is 0, the
+	 * limit is SERVE_REQUEST_MAX, and a client that exceeds it is disconnected. */
 	size_t limit_bytes;
 	serve_fn *fn;
 	void *arg;
@@ -56,9 +56,9 @@ struct serve_conf {
 int serve_listen_unix(const char *path, unsigned mode, int *ret_fd, struct err *err);
 int serve_listen_tcp(const struct ip *ip, uint16_t port, int *ret_fd, struct err *err);
 
-/* Takes over `listen_fd`. Never NULL. */
+/* Starts a server, which takes ownership of `listen_fd`. Never returns NULL. */
 struct serve *serve_open(const struct serve_conf *conf, int listen_fd);
-/* NULL is fine. */
+/* Stops the server. Accepts NULL. */
 void serve_close(struct serve *s);
 
 #endif

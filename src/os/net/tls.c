@@ -23,7 +23,8 @@
 
 #define NAMES_SHOWN		   8
 #define ROOTS_SHOWN		   3
-#define NO_PASSPHRASE		   ((void *)(uintptr_t)"") /* NULL = ask the terminal */
+/* With NULL, OpenSSL would prompt on the terminal. */
+#define NO_PASSPHRASE		   ((void *)(uintptr_t)"")
 /* Descriptions of alerts (RFC 8446, 6). OpenSSL reports SSL_AD_REASON_OFFSET + this number. */
 #define ALERT_HANDSHAKE_FAILURE	   40
 #define ALERT_BAD_CERTIFICATE	   42
@@ -71,7 +72,7 @@ static void add_time(struct text *t, const ASN1_TIME *when)
 	text_add(t, "%s", buf);
 }
 
-/* False if the name is of another kind, for example an e-mail address. */
+/* Appends a DNS name or an IP address. Returns false for other kinds, such as an e-mail address. */
 static bool add_alt_name(struct text *t, const char *separator, const GENERAL_NAME *name)
 {
 	char ip[INET6_ADDRSTRLEN];
@@ -120,7 +121,8 @@ static struct text new_text(struct err *e)
 	return TEXT(e->text);
 }
 
-/* Is there a trusted authority of this name? It must have another key than the one that signed. */
+/* Returns whether a trusted CA has this name. After a failed verification, that CA must have
+ * another key than the one that signed the certificate. */
 static bool has_name(const struct tls *tls, const X509_NAME *wanted)
 {
 	const STACK_OF(X509_OBJECT) *all =
@@ -406,7 +408,8 @@ static void load_system(SSL_CTX *ctx)
 	ERR_clear_error();
 }
 
-/* A callback of OpenSSL. There is nobody who could type a passphrase in. */
+/* OpenSSL's passphrase callback. It only records the request, because nobody can type in a
+ * passphrase. */
 static int no_passphrase(char *buf _unused_, int size _unused_, int rw _unused_, void *arg)
 {
 	bool *asked = arg;
@@ -654,7 +657,7 @@ bool tls_problem(struct tls *t, struct bufferevent *transport, struct text *ret)
 	unsigned long code = 0;
 	int reason;
 
-	/* The newest error comes first. The oldest is the cause. */
+	/* Takes the oldest error, which is the cause. libevent returns the newest first. */
 	for (unsigned long e; (e = bufferevent_get_openssl_error(transport)) != 0;)
 		code = ERR_GET_LIB(e) != 0 ? e : code;
 	reason = ERR_GET_REASON(code);

@@ -46,21 +46,22 @@ struct tls_conf {
 	bool insecure; /* do not check the server's certificate */
 };
 
-/* `host` is the name or address that the server's certificate must have. The text of an error names
- * the file that is wrong. */
+/* Prepares a connection. `host` is the name or address that the server's certificate must have. An
+ * error message names the file that is wrong. */
 int tls_new(const struct tls_conf *conf, const char *host, struct tls **ret, struct err *err);
-/* Free the transport first. NULL is fine. */
+/* Frees `t`; free the transport first. Accepts NULL. */
 void tls_destroy(struct tls *t);
 
-/* Takes over `fd`, which must be connected. To be called once. Never NULL. */
+/* Creates the transport, which takes ownership of the connected socket `fd`. Call it only once.
+ * Never returns NULL. */
 struct bufferevent *tls_transport(struct tls *t, struct event_base *base, int fd);
 /* Call it after the handshake: frees the memory that only the handshake needs. */
 void tls_settled(struct tls *t);
 /* True if the server has agreed to HTTP/2. Call it after the handshake, and before the transport
  * ends. */
 bool tls_is_for_h2(const struct tls *t);
-/* After the transport ended with an error, or before the server has sent anything: appends the
- * reason to `ret`. False = TLS is not the reason. */
+/* Appends the reason for a TLS failure to `ret`, or returns false if TLS is not the cause. Call it
+ * when the transport has ended with an error, or before the server has sent anything. */
 bool tls_problem(struct tls *t, struct bufferevent *transport, struct text *ret);
 
 #endif
