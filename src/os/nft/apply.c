@@ -14,7 +14,8 @@ static int too_large(struct err *err)
 	return err_set(err, -EMSGSIZE, "the change is too large for one transaction");
 }
 
-/* The last dump may be out of date, so the places of the rules are read again. */
+/* Changes our rules in a foreign chain. It reads their positions again, because the last dump may
+ * be out of date. */
 static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 {
 	const struct fw_chain *c = op->object.fw_chain;
@@ -32,7 +33,8 @@ static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 	return nft_batch_end(&t) ? nft_send(&n->request, &b, err) : too_large(err);
 }
 
-/* Shortens the plan to the ops that fit. */
+/* Applies ops to one of our tables, and shortens the plan to the ops that fit into one
+ * transaction. */
 static int put_ours(struct nft *n, struct plan *plan, struct err *err)
 {
 	const struct object *first = &plan->ops->object;
@@ -67,7 +69,8 @@ static int put_ours(struct nft *n, struct plan *plan, struct err *err)
 	return r;
 }
 
-/* Adding or deleting a chain outdates their list; new rules do not. */
+/* Returns whether the plan adds or deletes a chain, which invalidates the cached list of chains.
+ * New rules do not. */
 static bool changes_chains(const struct plan *plan)
 {
 	for (const struct op *op = plan->ops; op < plan->ops + plan->n; op++) {
@@ -86,7 +89,8 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return nft_msg_decode(m, arg) ? 0 : -EBADMSG;
 }
 
-/* False: no process owns the table. */
+/* Explains EPERM: CAP_NET_ADMIN is missing, or a process owns the table. Returns false if neither
+ * applies. */
 static bool explain_owner(struct nft *n, const struct object *o, struct text *t)
 {
 	const struct nft_table *ours = object_nft_table(o);

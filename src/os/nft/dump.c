@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists our tables, and what is in them. Another program may change them meanwhile. Then the dump
- * can mix two states, but no op follows from it (nft_apply), and a notice asks for the next one. */
+/* Lists our tables and their contents. If another program changes them meanwhile, the dump can mix
+ * two states. That is harmless: nft_apply() then refuses the ops, and the notification triggers
+ * another dump. */
 #include <errno.h>
 #include <linux/netfilter/nf_tables.h>
 #include <stdlib.h>
@@ -20,7 +21,7 @@ struct dump {
 	struct nft_mirror *old;
 	struct nft_chain chain;
 	struct nft_rules rules; /* of the table `in` */
-	struct arena arena;	/* for them */
+	struct arena arena;	/* holds `rules` */
 };
 
 static void feed(struct dump *d, const void *value)
@@ -28,7 +29,7 @@ static void feed(struct dump *d, const void *value)
 	d->fn(d->arg, &(struct object){.kind = d->kind, .any = value});
 }
 
-/* What was deleted meanwhile is no error. */
+/* Treats ENOENT as success, because an object may have been deleted meanwhile. */
 static int result_of(int r)
 {
 	return r == -ENOENT ? 0 : MIN(r, 0);
@@ -163,7 +164,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Of flannel's table only the table itself is an object. */
+/* Dumps one table. For flannel's table, it reports only the table itself, and not its contents. */
 static int dump_table(struct dump *d)
 {
 	const struct nft_table *table = &d->in->table;

@@ -19,7 +19,7 @@ struct nft_foreign_chain {
 	struct fw_chain chain;
 	struct fw_place place;
 	bool dormant; /* its table is switched off: the chain has no effect */
-	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* complete */
+	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* not truncated */
 };
 
 void nft_foreign_fini(struct nft_foreign *rd)
@@ -60,15 +60,15 @@ static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 	return 0;
 }
 
-/* Does this base chain see our packets, and so may drop them? Those of pods are forwarded, the
- * overlay's packets from peers are input. */
+/* Returns whether this base chain sees our packets, and so may drop them. Pod packets pass the
+ * forward hook, and overlay packets from peers pass the input hook. */
 static bool is_in_our_way(const struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
 	return c->base &&
 	       (c->hook == FW_HOOK_FORWARD || (c->hook == FW_HOOK_INPUT && rd->arrival.protocol));
 }
 
-/* Did flannel make this chain, in a table of iptables? */
+/* Returns whether flannel has made this chain in an iptables table. */
 static bool is_left_by_flannel(const struct nft_msg_chain *c)
 {
 	return !c->base && c->family != FW_INET && fw_flannel_chain(c->table, c->name);
@@ -124,7 +124,7 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* For struct fw_table. After a failure nothing more is read. */
+/* The argument for the callback of struct fw_table. After a failure nothing more is read. */
 struct reading {
 	struct nft_foreign *rd;
 	struct err *err;
@@ -166,7 +166,7 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 		x->result = 0;
 }
 
-/* What a chain at hook input does with the overlay's packets to this port. */
+/* Evaluates a chain at the input hook for the overlay's packets to this port. */
 static struct fw_verdict verdict_of_outer(struct nft_foreign *rd, struct nft_foreign_chain *f,
 					  bool v6, uint16_t port)
 {
@@ -190,7 +190,8 @@ static const char *name_of(const struct nft_foreign *rd, enum dev dev)
 	return dev == DEV_BRIDGE && rd->arrival.ptp ? PTP_ANY_LINK : rd->dev[dev];
 }
 
-/* What a chain at hook forward does with a packet between pods. `to` DEV_NONE: to the outside. */
+/* Evaluates a chain at the forward hook for a packet between pods. If `to` is DEV_NONE, the packet
+ * goes from a pod to an external address. */
 static enum fw_result verdict_of_pods(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
 				      enum dev from, enum dev to)
 {
@@ -236,8 +237,8 @@ static void find_closed_devs(struct nft_foreign *rd, struct nft_foreign_chain *f
 	}
 }
 
-/* Does this chain drop the overlay's packets at hook input, or those of pods at hook forward: to
- * other nodes, from them, or to the outside? */
+/* Returns whether this chain may drop our packets. At the input hook these are the overlay's. At
+ * the forward hook they are pod packets to or from other nodes, or to external addresses. */
 static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
 {
 	const enum dev overlay = dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0]);
@@ -283,7 +284,8 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 	else if (c->hook != FW_HOOK_INPUT)
 		fw_walk(&(struct fw_walk){table, f->chain_name, rd->networks, rd->fw_comment}, c,
 			&f->place);
-	/* Where we add no accepts, those of the administrator count, in whatever form. */
+	/* In chains where we add no accept rules, the administrator's may exist in any form. So
+	 * these chains are evaluated with sample packets. */
 	if (c->hook == FW_HOOK_INPUT || (c->drops && c->owner == FW_OWNER_NATIVE))
 		c->drops = drops_ours(rd, f, false) + drops_ours(rd, f, true) > 0;
 	if (f->dormant)
@@ -327,8 +329,9 @@ static int read_all(struct nft_foreign *rd, struct err *err)
 	return r;
 }
 
-/* Is the last reading still right? It is if generation and names are the same. But a table with the
- * owner flag disappears without a new generation when its owner ends (nft_rcv_nl_event). */
+/* Returns whether the last reading is still valid: the generation and the names are the same, and
+ * no table has the owner flag. Such a table disappears without a new generation when its owner
+ * exits (nft_rcv_nl_event). */
 static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 			const struct os_names *names)
 {

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NFT_FOREIGN_H
 #define OS_NFT_FOREIGN_H
-/* Reads the foreign chains that matter to us: all base chains at hook forward, those at hook input
- * while there is an overlay, and what flannel has left. Part of os/nft/nft.h.
+/* Reads the foreign chains that affect us: all base chains at the forward hook, those at the input
+ * hook while there is an overlay, and flannel's leftovers. Part of os/nft/nft.h.
  *
- * One reading takes several dumps: tables, and of each such chain the rules that a packet may reach
- * (model/firewall/fw_walk.h chooses them). A reading is valid if the generation is the same before
- * and after it, and it is kept until the generation changes.
- */
+ * One reading takes several dumps: the tables, and for each such chain the rules that a packet may
+ * reach (model/firewall/fw_walk.h chooses them). A reading is valid if the ruleset's generation is
+ * the same before and after it. It is cached until the generation changes. */
 
 #include "model/firewall/fw_walk.h"
 #include "os/kernel/nlsock.h"
@@ -20,7 +19,7 @@ struct nft_foreign_chain;
 struct nft_foreign {
 	struct nlsock *sock; /* borrowed */
 	struct nft_chains chains;
-	bool valid; /* all below was read in `generation`, and for these names */
+	bool valid; /* the results below are for this generation and these names */
 	uint32_t generation;
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE], fw_comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
@@ -37,8 +36,9 @@ struct nft_foreign {
 
 void nft_foreign_fini(struct nft_foreign *rd);
 
-/* Where our accepts are, in rd->generation, in the chain with c's key, and where they belong. If
- * there is no such chain, there are none, and they belong at the end. */
+/* Finds where our accept rules are in the chain with the key of `c`, and where they belong. The
+ * result is valid for rd->generation. If the chain does not exist, it has no such rules, and they
+ * belong at the end. */
 int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
 		      const struct fw_chain *c, struct fw_place *ret, struct err *err);
 

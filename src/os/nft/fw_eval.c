@@ -17,9 +17,10 @@
 
 /* syscalls: ioctl */
 
-#define LIMIT_FW_EVAL_CHAINS 4096 /* of one table that packets get to */
+#define LIMIT_FW_EVAL_CHAINS 4096 /* the most chains that are read from one table */
 
-/* The numbers of the hooks between these two are in a packet's order, too. */
+/* Two more hook numbers, chosen so that all hooks sort in the order in which a packet passes
+ * them. */
 #define HOOK_INGRESS (-1)
 #define HOOK_EGRESS  NF_INET_NUMHOOKS
 
@@ -41,12 +42,12 @@ struct fw_eval_table {
 	struct fw_eval_table *next;
 	struct fw_eval *fw_eval;
 	enum fw_family family;
-	const char *name, *owner; /* owner NULL = iptables or nftables */
+	const char *name, *owner; /* `owner` is NULL for plain iptables or nftables */
 	bool dormant;
-	const struct legacy_table *legacy; /* NULL = of nf_tables */
-	struct chain *chains;		   /* that have been read, the last one first */
+	const struct legacy_table *legacy; /* NULL = an nf_tables table */
+	struct chain *chains;		   /* those read so far, the newest first */
 	size_t n_chains;
-	const struct fw_verdict_rule **end; /* of the rules that are being read */
+	const struct fw_verdict_rule **end; /* where to append the next rule that is read */
 	uint32_t n_read;
 	struct searched_set *sets;
 };
@@ -364,7 +365,8 @@ static int on_elements(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Reads each set once. One that cannot be read may have limits. */
+/* Returns whether a set has elements with limits. Each set is read once, and an unreadable one is
+ * assumed to have limits. */
 static bool has_limits(void *arg, const char *name)
 {
 	struct fw_eval_table *t = arg;
@@ -395,7 +397,8 @@ static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet 
 	else
 		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
 			       (struct nft_packet_sets){look_up, t, has_limits}, ret);
-	/* The chains of macspoofchk drop only what a pod has forged. */
+	/* Also ignores jumps to the chains of macspoofchk, which drop only packets with a forged
+	 * source. */
 	if ((t->fw_eval->skips_unread && ret->meets == FW_MEETS_UNREAD) ||
 	    text_begins(ret->chain, "cni-br-iface-"))
 		ret->meets = FW_MEETS_NO;
@@ -412,7 +415,8 @@ static bool sees(const struct fw_eval_base *b, const struct fw_packet *p)
 {
 	if (b->table->family == (p->v6 ? FW_IP : FW_IP6) || (b->nat && p->later))
 		return false;
-	/* iptables writes the names of base chains in capitals. Its table nat cannot drop. */
+	/* Skips iptables' table nat, which cannot drop packets. iptables is recognized by its
+	 * upper-case chain names. */
 	if (b->nat && strcmp(b->table->name, "nat") == 0 && b->name[0] < 'a' && !diverts(b, p))
 		return false;
 	if (b->table->family == FW_BRIDGE) /* its hooks have the same numbers */
@@ -563,7 +567,8 @@ int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
 		    (packet->in_port[0] && !of_links))
 			continue;
 		p = at_chain(b, packet);
-		/* It may be for a Service, or masqueraded. */
+		/* Leaves the address unknown where NAT may change it: the destination may be a
+		 * Service, and the source may be masqueraded. */
 		if (p.hook == FW_HOOK_FORWARD && b->hook <= NF_INET_PRE_ROUTING)
 			p.daddr = (struct ip){{0}};
 		else if (p.hook == FW_HOOK_FORWARD && b->hook >= NF_INET_POST_ROUTING)
@@ -600,7 +605,7 @@ struct fw_verdict fw_eval_chain_drops(struct nlsock *sock, const char *table, co
 		verdict = follow(&b, &p);
 	if (verdict.result == FW_NOT_KNOWN && !c->policy_drop)
 		verdict.result = FW_PASSES;
-	verdict.rule = NULL; /* they were in the arena */
+	verdict.rule = NULL; /* the rules were in the arena, which is freed */
 	verdict.n_all = 0;
 	return verdict;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the agent needs for host ports beside dumps and ops: what the plugin portmap has done, what
- * the last agent knew, and UDP connections that are forgotten. */
+/* The agent's support for host ports, apart from dumps and ops. It tracks the changes of the
+ * portmap plugin, saves the host ports for the next agent, and deletes stale UDP conntrack
+ * entries. */
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,7 +53,8 @@ void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
 	}
 }
 
-/* The agent of another network removes pods that are gone, too. */
+/* Keeps the transaction's changes only if portmap or a Loden agent has made it. The agent of
+ * another network also removes the host ports of deleted pods. */
 void nft_hostports_end(struct nft_heard *h, const struct nft_msg_gen *gen)
 {
 	if (strcmp(gen->comm, HOSTPORT_PLUGIN) == 0 || strcmp(gen->comm, "loden") == 0)
@@ -71,8 +73,9 @@ const struct hostport_news *nft_hostports_tell(struct nft_heard *h, bool by_plug
 	return h->news.n || h->news.lost ? &h->news : NULL;
 }
 
-/* A dump can show a transaction before the kernel has sent its notifications. A batch has to wait
- * until then, also one that is refused because it is for an earlier generation. */
+/* Waits until the kernel has sent the notifications of the last transaction, which a dump can
+ * already show. For that it sends an empty batch for an earlier generation: the kernel refuses it,
+ * but only after that transaction has completed. */
 static void wait_for_commit(struct nft *n)
 {
 	struct nl_buf b = NL_BUF(n->tx);
@@ -106,7 +109,8 @@ bool nft_hostports_ahead(struct nft *n)
 
 /* ---- the file ---- */
 
-/* Returns the hash of the messages; 0 = there are none. */
+/* Encodes the host ports as messages, and writes them unless `to` is NULL. Returns their hash; 0 =
+ * there are none. */
 static uint64_t write_all(const struct netstate *want, struct file_new *to)
 {
 	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_NFT_CHAIN};

@@ -16,18 +16,22 @@ struct nft_found {
 	uint64_t handle;
 };
 
-/* Changes of host ports, from notifications. Only the end of a transaction says who has made it. */
+/* Host port changes, collected from notifications. Only the last message of a transaction names the
+ * process that has made it. */
 struct nft_heard {
 	struct arena arena;
 	struct hostport_change *v;
 	size_t n, room;
-	size_t n_told, n_ended; /* the first ones: in notices; of transactions that have ended */
-	uint32_t generation;	/* up to which all is heard */
-	bool lost;		/* notifications, since the last notice */
+	/* The first n_told changes were reported in a notice. The first n_ended belong to completed
+	 * transactions. */
+	size_t n_told, n_ended;
+	uint32_t generation; /* all notifications up to this generation were received */
+	bool lost;	     /* notifications were lost since the last notice */
 	struct hostport_news news;
 };
 
-/* The UDP host ports that a plan has changed; after a change of rules all. */
+/* The UDP host ports that a plan has changed, whose conntrack entries may be stale. `all` is set if
+ * a table or chain has changed. */
 struct nft_misled {
 	struct arena arena;
 	struct hostports ports[IPV__COUNT];
@@ -36,18 +40,19 @@ struct nft_misled {
 
 struct nft {
 	const struct os_names *names;
-	/* `watch` hears only the end of each transaction, so it never misses who made one.
-	 * `details` hears what others change, and overflows if that is much. */
+	/* `watch` receives only the last message of each transaction, so it never misses who has
+	 * made one. `details` receives the changes of other programs, and overflows if there are
+	 * many. */
 	struct nlsock request, watch, details;
-	uint32_t generation;	  /* up to which `details` was read; 0 = not known */
-	unsigned outdated;	  /* bits of enum nft_role: others have changed it since the dump */
+	uint32_t generation; /* the last generation read from `details`; 0 = unknown */
+	unsigned outdated;   /* a bit for each nft_role whose table others changed since the dump */
 	struct os_notice news;	  /* what `details` has shown since the last notice */
-	bool in_ours;		  /* the transaction that is being heard has changed our tables */
-	struct nft_found *tables; /* of this dump */
+	bool in_ours;		  /* the transaction being received has changed our tables */
+	struct nft_found *tables; /* found by the current dump */
 	size_t n_tables, room;
-	uint64_t tables_hash; /* of all tables */
+	uint64_t tables_hash; /* of the handles of all tables */
 	struct nft_mirror *mirrors;
-	bool sets_known; /* `mirrors` has each set, unless `outdated` says otherwise */
+	bool sets_known; /* `mirrors` has a copy of each set, unless `outdated` is set */
 	enum nft_doubt policy_doubt;
 	struct nft_heard heard;
 	struct nft_misled misled;
@@ -58,23 +63,26 @@ struct nft {
 
 /* Opens the sockets if nft_open() could not: a module may have been loaded since. */
 int nft_ensure_open(struct nft *n, struct err *err);
-/* Is it one of os_names.tables, or flannel's? Then *ret has its key and role. */
+/* Returns whether the table is one of os_names.tables, or flannel's. If so, *ret gets its key and
+ * role. */
 bool nft_find_table(const struct nft *n, enum fw_family family, const char *name,
 		    struct nft_table *ret);
-/* The list of chains must be read again. */
+/* Invalidates the cached list of chains. */
 void nft_forget_chains(struct nft *n);
 
 int nft_watch_open(struct nft *n, struct err *err);
-/* Reads `details`, and forgets what it outdates. */
+/* Reads the socket `details`, and invalidates the caches that its notifications affect. */
 void nft_watch_details(struct nft *n);
 
-/* hostports_agent.c: a message about such a table; the end of a transaction; and what is to be told
- * of all that (NULL = nothing). `by_plugin`: portmap has made a transaction since the last call. */
+/* hostports_agent.c: nft_hostports_hear() records a message about a host port table, and
+ * nft_hostports_end() the end of a transaction. nft_hostports_tell() returns the changes that were
+ * not reported yet; NULL = none. `by_plugin` means that portmap has made a transaction since the
+ * last call. */
 void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
 			const struct nft_msg *msg);
 void nft_hostports_end(struct nft_heard *h, const struct nft_msg_gen *gen);
 const struct hostport_news *nft_hostports_tell(struct nft_heard *h, bool by_plugin);
-/* Forgets the connections of `misled`. */
+/* Deletes the stale conntrack entries of the ports in `misled`. */
 void nft_hostports_forget(struct nft *n);
 
 #endif

@@ -106,7 +106,7 @@ static int ask_elements(struct list_elements *l, const struct nft_set *set)
 	struct nl_buf b = NL_REQUEST;
 	int r = 0;
 
-	if (l->reading) /* only this ends a dump early */
+	if (l->reading) /* closing the socket is the only way to end a dump early */
 		nlsock_close(&l->socket);
 	if (l->socket.fd < 0)
 		r = nlsock_open(&l->socket, NETLINK_NETFILTER, NULL, NULL);

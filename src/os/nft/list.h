@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NFT_LIST_H
 #define OS_NFT_LIST_H
-/* Reads nf_tables, and keeps nothing. `s` is a socket for NETLINK_NETFILTER. -ERESTART: something
- * has changed meanwhile; read again. */
+/* Reads nf_tables without caching. `s` is a socket for NETLINK_NETFILTER. -ERESTART means that the
+ * ruleset has changed meanwhile, so the caller should read again. */
 
 #include "model/firewall/nft.h"
 #include "os/kernel/nlsock.h"
 #include "wire/nft/msg.h"
 
-/* -EOPNOTSUPP: the kernel has no nf_tables. */
+/* Reads the ruleset's generation. Returns -EOPNOTSUPP if the kernel has no nf_tables. */
 int list_generation(struct nlsock *s, uint32_t *ret, struct err *err);
 
 struct list_chain {
 	enum fw_family family;
-	const char *table, *chain; /* chain NULL = all of the table */
+	const char *table, *chain; /* `chain` NULL = all chains of the table */
 	void (*fn)(void *arg, const struct nft_msg_rule *rule);
 	void *arg;
 };
 
-/* Passes its rules to `fn`. Returns as nlsock_dump(). */
+/* Passes the chain's rules to `fn`. Returns the same values as nlsock_dump(). */
 int list_each_rule(struct nlsock *s, struct list_chain c, struct err *err);
-/* Sends a request for a list. A table that does not exist is an empty one. */
+/* Sends a dump request, and passes the replies to `fn`. A missing table counts as empty. */
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 /* Appends the rules of a chain, or with NULL of the whole table. */
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
@@ -38,8 +38,8 @@ struct list_elements {
 	void (*counted)(void *arg, const struct nft_set *set, const struct nft_counted *e);
 };
 
-/* Passes the next piece to `fn`. 1 = more follows, 0 = the list is complete, or -errno. A set that
- * does not exist is empty. */
+/* Passes the next part of the elements to `fn`. Returns 1 if more follow, 0 at the end, or -errno.
+ * A missing set counts as empty. */
 int list_elements(struct list_elements *l, const struct nft_set *set, bool continues);
 
 #endif

@@ -13,7 +13,7 @@ struct nft_mirror {
 	struct nft_set set;
 	uint64_t identity, read_ms;
 	bool valid, doubted;
-	uint8_t *bytes; /* of n elements, sorted by key; each has `stride` */
+	uint8_t *bytes; /* n elements of `stride` bytes each, sorted by key */
 	size_t n, room, stride;
 	size_t key_bytes;
 	char name[];
@@ -59,7 +59,7 @@ static uint8_t *at(const struct nft_mirror *m, size_t i)
 	return m->bytes + i * m->stride;
 }
 
-/* Makes room for so many elements, each as long as `e`. */
+/* Makes room for n elements, each as long as `e`. */
 static void make_room(struct nft_mirror *m, size_t n, const struct nft_element *e)
 {
 	const size_t before = m->stride;
@@ -97,8 +97,9 @@ static int by_key(const void *a, const void *b, void *key_bytes)
 	return memcmp(a, b, *(size_t *)key_bytes);
 }
 
-/* Any transaction interrupts the list, but one that changes this set also makes it invalid. The
- * kernel lists some elements twice while it resizes its hash table. */
+/* Reads a set from the kernel. An interrupted dump is accepted: any transaction interrupts it, and
+ * one that changes this set invalidates the copy anyway. Duplicates are removed, because the kernel
+ * lists some elements twice while it resizes its hash table. */
 static int read_set(struct nft_mirror *m, struct nlsock *s, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -125,7 +126,8 @@ int nft_mirror_dump(struct nft_mirror *list, struct nlsock *s, os_object_fn *fn,
 		    struct err *err)
 {
 	for (struct nft_mirror *m = list; m; m = m->next) {
-		/* The plugin changes host ports, and the planner learns that from the dump. */
+		/* Host ports are always read again at once: the plugin changes them, and the
+		 * planner learns that from the dump. */
 		const bool due = m->n <= NFT_LARGE_SET || m->set.table.role == NFT_ROLE_HOSTPORTS ||
 				 clock_ms() - m->read_ms >= NFT_LARGE_SET_MS;
 		const int r = !m->valid || (m->doubted && due) ? read_set(m, s, err) : 0;
@@ -149,7 +151,7 @@ static struct nft_mirror *find(struct nft_mirror *list, const struct nft_set *se
 	return list;
 }
 
-/* How many elements come before this key? */
+/* Returns the number of elements whose key is less than `key`. */
 static size_t count_less(const struct nft_mirror *m, const uint8_t *key)
 {
 	size_t first = 0;
@@ -174,7 +176,8 @@ bool nft_mirror_apply(struct nft_mirror *list, const struct plan *plan)
 		return false;
 	for (size_t i = 0; i < plan->n; i++)
 		make_room(m, m->n + plan->n, plan->ops[i].object.nft_element);
-	/* The later elements move back, and are merged with the ops towards the front. */
+	/* Shifts the later elements towards the end to make room, and then merges them with the ops
+	 * from the front. */
 	to = count_less(m, plan->ops->object.nft_element->bytes);
 	from = to + plan->n;
 	end = m->n + plan->n;
@@ -189,7 +192,7 @@ bool nft_mirror_apply(struct nft_mirror *list, const struct plan *plan)
 		to += less;
 		from += less;
 		if (from < end && memcmp(at(m, from), e->bytes, m->key_bytes) == 0) {
-			/* The kernel leaves an element that is added again as it is. */
+			/* Adding an existing element does not change it in the kernel. */
 			if (plan->ops[i].verb == OP_ADD)
 				continue;
 			from++;

@@ -17,36 +17,38 @@ struct nft;
  * nfnetlink is missing, there is no socket to watch; each dump tries again to open it. `rx` is a
  * buffer of NLSOCK_RX_BYTES, which is used only during calls. It and `names` are borrowed. */
 int nft_open(uint8_t *rx, const struct os_names *names, struct nft **ret, struct err *err);
-/* NULL is fine. */
+/* Closes the sockets. Accepts NULL. */
 void nft_close(struct nft *n);
 
-/* Does this kernel have nf_tables? */
+/* Returns whether this kernel has nf_tables. */
 bool nft_is_there(struct nft *n);
 
-/* Call the first once for a dump, and then the second for each kind. A dump of `only_elements` asks
- * the kernel nothing, unless tables or sets may have changed. */
+/* For a dump, call nft_dump_begin() once, and then nft_dump() for each kind. With `only_elements`,
+ * the kernel is not queried unless tables or sets may have changed. */
 int nft_dump_begin(struct nft *n, bool only_elements, struct err *err);
 int nft_dump(struct nft *n, enum object_kind kind, os_object_fn *fn, void *arg, struct err *err);
 
-/* What the last dump has found. Borrowed. */
+/* These return what the last dump has found. The exemptions are borrowed. */
 const struct fw_exemptions *nft_exemptions(const struct nft *n);
 unsigned nft_enforcers(const struct nft *n);
 
-/* Applies the first op and those behind it that fit, together *ret_n, in one transaction. 0, or
- * -errno with the reason in `why`. -EAGAIN: another program has changed their table since the dump,
- * so the ops may be wrong. */
+/* Applies the first op, and as many following ones as fit, in one transaction; *ret_n is their
+ * number. Returns 0, or -errno with the reason in `why`. -EAGAIN means that another program has
+ * changed their table since the dump, so the ops may be wrong. */
 int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text *why);
 
-/* Whether elements of policies may have changed since the last call. */
+/* Returns whether the elements of the policy table may have changed since the last call. */
 enum nft_doubt nft_take_policy_doubt(struct nft *n);
 
-/* After a dump: has portmap made changes that no notice has told yet? */
+/* Returns whether portmap has made changes that no notice has reported yet. Call it after a
+ * dump. */
 bool nft_hostports_ahead(struct nft *n);
-/* After each slice of a plan. The next dump forgets the UDP connections that its ops on host ports
- * have left misled. */
+/* Records the UDP host ports that the ops have changed. The next dump deletes their stale conntrack
+ * entries. Call it after each slice of a plan. */
 void nft_hostports_applied(struct nft *n, const struct plan *plan);
 
-/* The descriptor to watch, -1 = none; and kernel_watch_read() for it. */
+/* nft_watch_fd() returns the descriptor to watch; -1 = none. nft_watch_read() is
+ * kernel_watch_read() for that descriptor. */
 int nft_watch_fd(const struct nft *n);
 int nft_watch_read(struct nft *n, struct os_notice *ret);
 

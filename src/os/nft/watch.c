@@ -14,8 +14,9 @@
 
 /* syscalls: setsockopt */
 
-/* NEWGEN ends a transaction, and is in a datagram of its own. The messages before it share
- * datagrams, whatever their tables are, so a filter cannot pick those of ours. */
+/* Opens a socket for NEWGEN messages, and with `details` also for the changes of other programs.
+ * NEWGEN ends a transaction, and has a datagram of its own. The messages before it share datagrams
+ * regardless of their tables, so a filter cannot select those about our tables. */
 static int listen_to(struct nft *n, struct nlsock *s, bool details, struct err *err)
 {
 	struct sock_filter code[] = {
@@ -33,7 +34,8 @@ static int listen_to(struct nft *n, struct nlsock *s, bool details, struct err *
 		return r;
 	/* Without the filter the agent only has more to read. */
 	(void)setsockopt(s->fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
-	s->grown = details; /* no queue holds a large transaction, so this one stays small */
+	/* Keeps the buffer of `details` small, because no size would hold a large transaction. */
+	s->grown = details;
 	return nlsock_join(s, NFNLGRP_NFTABLES, err);
 }
 
@@ -49,7 +51,8 @@ int nft_watch_fd(const struct nft *n)
 	return n->watch.fd;
 }
 
-/* The name of its unit is looked up later, and only for the last one. */
+/* Returns the process that has made a transaction. Its unit is looked up later, and only for the
+ * last transaction. */
 static struct culprit author(const struct nft_msg_gen *gen)
 {
 	struct culprit who = {.pid = gen->pid};
@@ -155,7 +158,8 @@ int nft_watch_read(struct nft *n, struct os_notice *ret)
 	if (r < 0 && r != -ENOBUFS)
 		return r;
 	nft_watch_details(n);
-	/* `watch` may hear the end of a transaction first, and no other notice would follow. */
+	/* `watch` may receive the end of a transaction before `details` does. So this waits for it,
+	 * because no other notification would follow. */
 	if (n->heard.n > n->heard.n_ended)
 		nft_hostports_ahead(n);
 	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.only;
