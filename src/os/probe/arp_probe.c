@@ -66,7 +66,8 @@ struct replies {
 	size_t n;
 };
 
-/* Drops the replies of a local interface: Linux answers on each of its NICs in a network. */
+/* Removes the replies that came from a local interface. Linux answers on each of its NICs in a
+ * network. */
 static int drop_own(void *arg, const struct nl_msg *m)
 {
 	struct replies *r = arg;

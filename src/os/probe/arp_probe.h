@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PROBE_ARP_PROBE_H
 #define OS_PROBE_ARP_PROBE_H
-/* Asks by ARP which other hosts answer for an IPv4 address. Nothing wakes up when a reply comes; it
+/* Sends ARP probes to find other hosts that use an IPv4 address. A reply causes no wake-up; it
  * waits in the socket. Only opening the socket needs CAP_NET_RAW. */
 
 #include "model/reach.h"

@@ -49,7 +49,8 @@ static bool is_translated(const struct nl_ct *ct)
 	return ct->answered && !ip_eq(&ct->connection.answers, &ct->connection.to);
 }
 
-/* The only request of its socket. */
+/* The sequence number of a dump request. It can be constant, because each dump has its own
+ * socket. */
 #define LIST_SEQ 1
 
 static void list(struct nl_buf *request, bool (*is_wanted)(const struct nl_ct *ct),

@@ -19,7 +19,7 @@
 
 #define PACKET_MAX  9216
 #define BYTES_MIN   16	/* with the payload that marks the packet as ours */
-#define READ_MAX    256 /* packets; more are a flood, and wait */
+#define READ_MAX    256 /* packets in one call; in a flood, the rest waits */
 #define RCVBUF_SIZE (64 << 10)
 
 /* Attaches a filter that drops other ICMP packets. BPF loads in network byte order. */

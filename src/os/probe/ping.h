@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PROBE_PING_H
 #define OS_PROBE_PING_H
-/* Sends echo requests, and receives answers and the requests of other Loden agents.
+/* Sends echo requests, and receives the replies and the requests of other Loden agents.
  *
- * Only opening the sockets needs CAP_NET_RAW. Received packets wait in the socket until somebody
- * reads them, with the time when they came. So nobody has to wake up for each. */
+ * Only opening the sockets needs CAP_NET_RAW. Received packets wait in the socket with a timestamp
+ * of their arrival, so the agent need not wake up for each. */
 
 #include "base/err.h"
 #include "model/ip.h"
@@ -12,7 +12,7 @@
 struct ping {
 	int fd[IPV__COUNT]; /* -1 = closed */
 	uint16_t id;
-	const char *payload; /* in place of ICMP_PAYLOAD; NULL = that */
+	const char *payload; /* NULL = ICMP_PAYLOAD */
 };
 
 #define PING_CLOSED ((struct ping){.fd = {-1, -1}})
@@ -32,7 +32,7 @@ int ping_send_by(const struct ping *p, const struct change_ask *ask);
 
 struct ping_echo {
 	struct ip from;
-	bool request;	     /* of another Loden; else an answer to a request of ours */
+	bool request;	     /* a request of another Loden agent; otherwise a reply to ours */
 	uint16_t number;     /* of the request */
 	uint32_t size_bytes; /* with the IP header */
 	uint64_t at_us;	     /* when it came, by ping_now_us() */

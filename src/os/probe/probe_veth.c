@@ -22,14 +22,15 @@
 
 /* syscalls: socket setsockopt bind sendto recvfrom close */
 
-/* A bridge takes the smallest MTU of its ports. The other end is too small for IPv6, so the kernel
- * never sends from it. */
+/* The port has the largest MTU, because a bridge adopts the smallest MTU of its ports. The other
+ * end's MTU is too small for IPv6, so the kernel never sends from it. */
 #define PORT_MTU_BYTES UINT16_MAX
 #define END_MTU_BYTES  128
 #define HOPS	       2   /* a packet survives one router, and no second one */
-#define READ_MAX       256 /* packets in one call that are no SYNs */
+#define READ_MAX       256 /* the most irrelevant packets that one call skips */
 
-/* A bridge takes the lowest address of its ports, so this is a high one. It marks the link. */
+/* The port's MAC address, which also identifies it as ours. It is a high one, because a bridge
+ * adopts the lowest address of its ports. */
 static const struct mac port_mac = {{0xfe, 0xff, 'l', 'o', 'd', 0}};
 
 /* ---- the link ---- */

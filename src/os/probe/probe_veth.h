@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PROBE_PROBE_VETH_H
 #define OS_PROBE_PROBE_VETH_H
-/* A veth pair that stands in for a pod, and a socket that sends through it and captures packets.
- * Packets sent from the pod end enter the pod bridge. A tc filter redirects those sent from the
- * bridge port to the interface towards the other nodes, as if that had received them.
+/* A veth pair that simulates a pod, and a socket that sends through it and captures packets.
+ * Packets sent from the pod end enter the pod bridge. Packets sent from the bridge port are
+ * redirected by a tc filter, and appear to arrive on the interface towards the other nodes.
  *
- * The link has no address, and pods cannot send to it. The socket captures only between
- * probe_veth_watch() and probe_veth_rest(), because that slows traffic down. Only opening it needs
- * CAP_NET_RAW. */
+ * The veth has no address, and pods cannot send to it. The socket captures only between
+ * probe_veth_watch() and probe_veth_rest(), because capturing slows traffic down. Only opening the
+ * socket needs CAP_NET_RAW. */
 
 #include "model/reach.h"
 #include "wire/packet/syn.h"
@@ -17,7 +17,7 @@ struct probe_veth {
 	char name[LINK_NAME_SIZE]; /* of the bridge's port */
 	uint32_t ifindex;	   /* of the other end; 0 = there is no link */
 	uint32_t port, bridge;
-	uint32_t inlets[IPV__COUNT]; /* the links of the filters */
+	uint32_t inlets[IPV__COUNT]; /* the interfaces to which the tc filters redirect */
 	bool hands_over[IPV__COUNT]; /* the kernel has accepted the filter */
 	bool watches;
 	struct mac bridge_mac;
@@ -31,7 +31,7 @@ void probe_veth_close(struct probe_veth *s);
 /* Creates or recreates the veth pair if needed. Returns true if it was on the bridge already, so
  * that packets can enter. `links` are the interfaces towards the other nodes; 0 = any. */
 bool probe_veth_attach(struct probe_veth *s, const char *bridge, const uint32_t links[IPV__COUNT]);
-/* Deletes the link, also that of an earlier run. Returns whether there was one. */
+/* Deletes the veth pair, even if an earlier agent has created it. Returns whether there was one. */
 bool probe_veth_detach(struct probe_veth *s);
 
 /* Returns the interface by which this node's packets to `to` leave; 0 = none that is running. */
@@ -44,8 +44,8 @@ bool probe_veth_watch(struct probe_veth *s);
 void probe_veth_rest(struct probe_veth *s);
 /* Sends the SYN of a forwarding probe, which passes only one router. */
 bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *probe, bool inward);
-/* Reads the next packet that wire/packet/syn.h knows, or returns false. Inbound, it sees only
- * probes. */
+/* Reads the next packet that wire/packet/syn.h can decode, or returns false. Of incoming packets,
+ * only probes are captured. */
 bool probe_veth_read(const struct probe_veth *s, struct reach_seen *ret);
 
 #endif

@@ -56,8 +56,8 @@ static bool send_probe(int fd, struct round_probe *p, uint16_t query_id)
 		set_tcp_options(fd);
 	if (ip_is_set(&p->from.ip) && bind(fd, &from.any, sockaddr_fill(&p->from.ip, 0, &from)) < 0)
 		return false;
-	/* A missing route of the node itself says nothing about pods, whose packets get DNAT before
-	 * they are routed. */
+	/* Leaves the result unknown if the node has no route. Pods may still have one, because
+	 * their packets get DNAT before they are routed. */
 	if (connect(fd, &to.any, size) < 0 && errno != EINPROGRESS)
 		return false;
 	note_source(fd, p);

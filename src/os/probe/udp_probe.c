@@ -125,7 +125,7 @@ int udp_probe_send(const struct udp_probe *k, const struct udp_probe_packet *p)
 	memcpy(bytes, k->name, sizeof(mark.name));
 	if (p->expires)
 		set_hops(k->fd[v6], v6, 1);
-	/* An answer that has just come makes the next call fail, once. */
+	/* Retries, because each ICMP error that has arrived makes one later send fail. */
 	for (int i = 0;
 	     i < TRIES && (r == -ECONNREFUSED || r == -EHOSTUNREACH || r == -ENETUNREACH); i++)
 		r = send_one(k->fd[v6], bytes, MIN(n, sizeof(bytes)), p);
@@ -148,7 +148,8 @@ static bool is_answer(struct msghdr *m, const struct udp_probe_packet *p)
 		if (c->cmsg_type == IP_RECVERR || c->cmsg_type == IPV6_RECVERR)
 			memcpy(&said, CMSG_DATA(c), MIN(sizeof(said), c->cmsg_len - CMSG_LEN(0)));
 	}
-	/* With flannel, a node has no route to its subnet before its first pod. */
+	/* Also accepts "network unreachable": with flannel, a node has no route to its subnet
+	 * before its first pod. */
 	if (p->expires)
 		return said.e.ee_origin == SO_EE_ORIGIN_ICMP
 			       ? said.e.ee_type == ICMP_TIME_EXCEEDED ||

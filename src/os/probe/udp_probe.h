@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PROBE_UDP_PROBE_H
 #define OS_PROBE_UDP_PROBE_H
-/* Sends UDP packets to a port where nobody listens. The kernel there answers by ICMP: port
- * unreachable. Nothing wakes up when an answer comes; it waits in the socket. Needs no privileges.
- */
+/* Sends UDP packets to a closed port. The receiver's kernel answers with ICMP port unreachable. An
+ * answer causes no wake-up; it waits in the socket. This needs no privileges. */
 
 #include "model/ip.h"
 
@@ -21,8 +20,8 @@ struct udp_probe_packet {
 	/* Compute the checksum in software. Otherwise the kernel offloads it to the NIC, if the
 	 * interface offers that. */
 	bool software;
-	bool expires;	/* at the first router, whose "time exceeded" is the answer */
-	struct ip from; /* of one that expires: an address of this node */
+	bool expires;	/* TTL 1: the answer is the first router's "time exceeded" */
+	struct ip from; /* only with `expires`: an address of this node */
 };
 
 void udp_probe_open(struct udp_probe *ret);
@@ -30,7 +29,7 @@ void udp_probe_close(struct udp_probe *k);
 /* Returns 0 or -errno. */
 int udp_probe_send(const struct udp_probe *k, const struct udp_probe_packet *p);
 
-/* `p` is the packet that was answered by its receiver. */
+/* Called for each probe `p` that was answered. */
 typedef void udp_probe_fn(void *arg, const struct udp_probe_packet *p);
 void udp_probe_read(const struct udp_probe *k, udp_probe_fn *fn, void *arg);
 
