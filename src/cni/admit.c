@@ -13,13 +13,14 @@
 #define PAUSE_MAX_MS 64
 #define NOT_YET	     '1' /* the first line of the answer; agent/control/control.h */
 
-/* "-" stands for what is not known. */
+/* Returns `text` as one word of the request, or "-" if it is missing or has white space. */
 static const char *word(const char *text)
 {
 	return text && text[0] && !strpbrk(text, " \n") ? text : "-";
 }
 
-/* The node's end of the pod's link is the last interface outside of the pod. */
+/* Returns the node's end of the pod's veth: the last interface in the result that is outside the
+ * pod. */
 static const char *link_of(const struct cni_result *result)
 {
 	const char *link = NULL;
@@ -62,7 +63,8 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 	send_request(a);
 }
 
-/* An agent that does not know the request has no policies. */
+/* Reads the response, and returns whether the pod may start. An agent that does not understand the
+ * request enforces no policies, so that counts as approval. */
 static bool is_admitted(struct admit *a, struct err *why)
 {
 	char answer[sizeof(why->text)] = "";

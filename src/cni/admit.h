@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CNI_ADMIT_H
 #define CNI_ADMIT_H
-/* Waits until the agent has put a new pod's NetworkPolicies in force. The runtime starts no
- * container before ADD has ended, so the pod is closed from its first packet. */
+/* Waits until the agent enforces a new pod's NetworkPolicies. The runtime starts no container
+ * before ADD has ended, so the pod is isolated from its first packet. */
 
 #include "cni/call.h"
 
@@ -11,16 +11,17 @@
 struct admit {
 	const struct call *c;
 	const struct flannel_env *env;
-	char request[800]; /* that is under way; "" = none */
-	int fd;		   /* for its answer, or -errno */
+	char request[800]; /* the pending request; "" = none */
+	int fd;		   /* the socket for the response, or -errno */
 };
 
-/* Asks ahead, so that the agent works while the plugin does. Call it when the node's end of the
- * pod's link is complete. `a` may be NULL. */
+/* Sends the request early, so that the agent and the plugin work in parallel. Call it when the
+ * node's end of the pod's veth is complete. `a` may be NULL. */
 void admit_ask(struct admit *a, const char *link, const struct cni_result *result);
 
-/* Returns 0, also for a container that is no pod of Kubernetes; or < 0 and c->error. If policies
- * are only audited, it tells the agent, and neither waits nor fails. */
+/* Waits for the agent's approval. Returns 0, or a negative number with c->error set. A container
+ * that is not a Kubernetes pod needs no approval. In audit mode this only notifies the agent, and
+ * neither waits nor fails. */
 int admit_pod(struct call *c, const struct cni_result *result);
 
 #endif

@@ -80,7 +80,8 @@ struct nl_gso_sizes big_tcp_sizes(struct nlsock *host, uint32_t bridge)
 
 	if (!kernel_checks_sizes() || !uplink_has_big_tcp(host))
 		return (struct nl_gso_sizes){0};
-	/* Other ADDs may interrupt the dump. It then still has the interfaces that stay. */
+	/* An interrupted dump is accepted. Other ADDs may interrupt it, but it still lists all
+	 * unchanged interfaces. */
 	if (!nl_link_dump(&b, nlsock_seq(host)) || nlsock_dump(host, &b, on_link, &s, NULL) < 0)
 		return (struct nl_gso_sizes){0};
 	return (struct nl_gso_sizes){if_big(s.least.ipv4_bytes), if_big(s.least.ipv6_bytes)};

@@ -11,7 +11,7 @@
 #include "cni/pod.h"
 
 /* Returns the sizes for a new veth pair, with 0 for the kernel's default. `bridge` is the index of
- * its bridge, or 0. After an error the pod only has no BIG TCP. */
+ * its bridge, or 0. After an error it returns 0, so the pod starts without BIG TCP. */
 struct nl_gso_sizes big_tcp_sizes(struct nlsock *host, uint32_t bridge);
 /* Gives the bridge the sizes of a new port, unless they are the default. */
 void big_tcp_set_bridge(struct nlsock *host, uint32_t bridge, struct nl_gso_sizes sizes);

@@ -34,7 +34,7 @@ int call_decode(struct call *c)
 	}
 	c->conf.ipam_type = "";
 	r = cni_decode_ipam_type(c->root, &c->conf.ipam_type, &err);
-	/* No ADD has succeeded with such a configuration. */
+	/* DEL ignores an invalid IPAM type, because no ADD can have succeeded with it. */
 	if (c->env.verb == CNI_DEL)
 		return 0;
 	return r < 0 ? cni_fail(c->error, CNI_CODE_PLAIN, "failed to load netconf: %s", err.text)

@@ -19,11 +19,12 @@ struct call {
 	json_t *root;		/* the configuration */
 	const char *text;	/* the same as text, for plugins that are other programs; n bytes */
 	size_t n;
-	/* The plugin flannel sets it for its delegate. The subnet is then the node's own. */
+	/* Set by the flannel plugin for its delegate. If it is set, the subnet is the node's
+	 * own. */
 	const char *subnet_file;
-	struct admit *admit;  /* the same, while policies exist (cni/admit.h) */
-	bool big_tcp;	      /* the same: its key bigTCP */
-	bool builtin_plugins; /* the same: its key builtinPlugins */
+	struct admit *admit;  /* set by flannel while policies exist (cni/admit.h) */
+	bool big_tcp;	      /* set by flannel from its key bigTCP */
+	bool builtin_plugins; /* set by flannel from its key builtinPlugins */
 	struct arena *arena;
 	struct cni_error *error; /* set by the function that returns < 0 */
 };
@@ -33,15 +34,15 @@ int call_fail(struct call *c, const struct err *err);
 /* Sets c->conf from c->root: name, version, type of the IPAM plugin. */
 int call_decode(struct call *c);
 
-/* The attachments that exist, as the runtime tells GC. */
+/* The attachments that still exist, which the runtime passes to GC. */
 struct call_valid {
 	struct cni_attachment *v;
-	const char **keys; /* of each: how rules name it (core/cni/owner.h) */
+	const char **keys; /* each attachment's key in rule comments (core/cni/owner.h) */
 	size_t n;
 	bool known; /* false: there is no list, and GC deletes only what has certainly ended */
 };
 
-/* 0, or < 0 and c->error. */
+/* Decodes that list from the configuration. Returns 0, or a negative number with c->error set. */
 int call_decode_valid(struct call *c, struct call_valid *ret);
 
 /* From now on SIGTERM, SIGINT and SIGHUP interrupt waits (EINTR) and make call_stopped() true. A

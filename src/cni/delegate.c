@@ -33,7 +33,7 @@ static int plain(struct call *c, const char *text)
 
 /* ---- finding ---- */
 
-/* "[/a /b]", as Go prints a list. */
+/* Formats a search path as Go prints a list: "[/a /b]". */
 static const char *path_list(const char *path, struct arena *a)
 {
 	char *list = arena_printf(a, "[%s]", path);
@@ -43,10 +43,10 @@ static const char *path_list(const char *path, struct arena *a)
 	return list;
 }
 
-/* Is the file this program, or a copy of it? `loden install-cni` makes a copy for each name. The
- * program headers tell the size of each part to the byte, and are in our memory, too. If they are
- * the same although a constant differs, the plugin is also one of Loden's: then it does not matter
- * which of both does the work. */
+/* Returns whether the file is this program or a copy of it; `loden install-cni` makes a copy for
+ * each name. It compares the ELF program headers, which have the exact size of each segment, with
+ * those in our memory. A build that differs only in a constant also matches. That is harmless,
+ * because it is Loden's plugin, too. */
 static bool is_us(const char *path)
 {
 	const void *ours = (const void *)(uintptr_t)getauxval(AT_PHDR);
@@ -61,7 +61,8 @@ static bool is_us(const char *path)
 	return same;
 }
 
-/* Finds the plugin's file. *ret_plugin: the plugin, if it is built in or is_us(); else NULL. */
+/* Finds the plugin's file. Sets *ret_plugin if the plugin can be called as a function, because it
+ * is built in or is_us(); otherwise NULL. */
 static int find(struct call *c, const char *type, const char **ret_path,
 		const struct cni_plugin **ret_plugin)
 {
@@ -107,7 +108,7 @@ struct output {
 	int status; /* of waitpid() */
 };
 
-/* Our environment with another verb. */
+/* Returns a copy of our environment with CNI_COMMAND set to `verb`. */
 static char **environment(enum cni_verb verb, struct arena *a)
 {
 	static const char key[] = "CNI_COMMAND=";
@@ -125,7 +126,7 @@ static char **environment(enum cni_verb verb, struct arena *a)
 	return env;
 }
 
-/* The configuration in a file of its own, because writing to a pipe could block. */
+/* Returns a memfd with the configuration, for the plugin's stdin. Writing to a pipe could block. */
 static int stdin_file(const struct call *c)
 {
 	int fd = memfd_create("cni-config", MFD_CLOEXEC);
@@ -143,7 +144,8 @@ static void close_pair(int fd[2])
 		file_close(&fd[i]);
 }
 
-/* *ret_errno: the error of execve(). After vfork() the child shares our memory and can store it. */
+/* Starts the plugin, and stores the error of execve() in *ret_errno. After vfork() the child shares
+ * our memory, so it can store that error. */
 static pid_t spawn(const char *path, char **env, int in, int out, int err, int *ret_errno)
 {
 	char *argv[] = {(char *)(uintptr_t)path, NULL};
@@ -183,8 +185,8 @@ static bool read_some(int fd, struct stream *s, struct arena *a)
 	return n > 0 && s->n < LIMIT_OUTPUT;
 }
 
-/* Reads both streams to their ends. If this process must stop, tells the plugin and goes on
- * reading. */
+/* Reads both streams to their ends. If this process gets a signal to stop, it sends SIGTERM to the
+ * plugin, and keeps reading. */
 static void read_output(pid_t pid, int out, int err, struct output *o, struct arena *a)
 {
 	struct pollfd fds[2] = {{.fd = out, .events = POLLIN}, {.fd = err, .events = POLLIN}};
@@ -204,7 +206,7 @@ static void read_output(pid_t pid, int out, int err, struct output *o, struct ar
 	}
 }
 
-/* 0 and the output, or -errno: the plugin could not be started. */
+/* Runs the plugin, and collects its output. Returns 0, or -errno if it could not be started. */
 static int run_once(struct call *c, const char *path, char **env, struct output *ret)
 {
 	int out[2] = {-1, -1}, err[2] = {-1, -1}, in, failed = 0;
@@ -230,7 +232,7 @@ static int run_once(struct call *c, const char *path, char **env, struct output 
 	return -failed;
 }
 
-/* Texts of libc begin with a capital letter, those of Go do not. */
+/* Returns a libc message with its first letter in lower case, as Go writes it. */
 static const char *go_words(const char *text, struct arena *a)
 {
 	char *copy = arena_strdup(a, text);
@@ -240,7 +242,7 @@ static const char *go_words(const char *text, struct arena *a)
 	return copy;
 }
 
-/* How a process ended, in the words of Go. */
+/* Describes an exit status in the same words as Go. */
 static const char *status_text(int status, struct arena *a)
 {
 	if (WIFSIGNALED(status))
@@ -273,7 +275,7 @@ static int plugin_error(struct call *c, const struct output *o)
 		return -EINVAL;
 	}
 	json_decref(root);
-	/* The reference plugins give no code for a message of their own. */
+	/* The reference plugins set no error code for the messages that they generate here. */
 	c->error->code = CNI_CODE_UNKNOWN;
 	return -EINVAL;
 }
@@ -375,8 +377,9 @@ static int decode_output(struct call *c, const struct output *o, struct cni_resu
 	return call_fail(c, &err);
 }
 
-/* Before 0.3.0, results have routes only of families with an address, and these only a destination
- * and a gateway. A function returns more than a program could print. */
+/* Reduces a result to what a plugin could print before CNI 0.3.0, because a plugin called as a
+ * function returns more. Routes then have only a destination and a gateway, and exist only for IP
+ * families with an address. */
 static void keep_printable(struct cni_result *r)
 {
 	bool has[IPV__COUNT] = {false};

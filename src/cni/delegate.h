@@ -15,11 +15,11 @@
 
 /* Calls the plugin `type` with ADD. 0, or < 0 and c->error. */
 int delegate_add(struct call *c, const char *type, struct cni_result *ret);
-/* The same for a verb without a result. */
+/* Like delegate_add(), for a verb without a result. */
 int delegate_run(struct call *c, enum cni_verb verb, const char *type);
-/* For CHECK and GC: calls only plugins of Loden, of any version, and returns 0 for a foreign one.
- * The CHECK of the reference's bridge plugin before 1.2 fails for all pods of flannel, and no
- * reference plugin supports GC. */
+/* Like delegate_run(), for CHECK and GC, but calls only Loden's plugins, of any version. For a
+ * foreign plugin it returns 0. Before 1.2, CHECK of the reference bridge plugin fails for all
+ * flannel pods, and no reference plugin supports GC. */
 int delegate_ask_ours(struct call *c, enum cni_verb verb, const char *type);
 /* GC for a plugin that gets its addresses from an IPAM plugin. */
 int delegate_gc_ipam(struct call *c);

@@ -7,9 +7,8 @@
  *
  * The file's name does not contain the interface, so a second attachment of the same container
  * replaces the file. So DEL may find no file, an invalid one, or that of another network. It then
- * checks whether host-local has an address for the attachment. If so, it makes a configuration for
- * the delegate's DEL from its own one.
- */
+ * checks whether host-local has an address for the attachment. If so, it derives the configuration
+ * for the delegate's DEL from its own configuration. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -277,8 +276,8 @@ static int flannel_del(struct call *c)
 	return r;
 }
 
-/* Calls the delegate's CHECK, if the delegate is ours: with the configuration of its ADD, and with
- * the result that the following plugins may have changed. Without a saved configuration, there is
+/* Calls the delegate's CHECK, if the delegate is ours. It passes the configuration saved by ADD,
+ * and the prevResult, which later plugins may have changed. Without a saved configuration, there is
  * nothing to compare. */
 static int flannel_check(struct call *c)
 {
@@ -370,8 +369,8 @@ static int flannel_gc(struct call *c)
 	r = delegate_call(c, d.root, &d);
 	if (r == 0)
 		r = delegate_ask_ours(&d, CNI_GC, type_of(&d));
-	/* Run our GC even if the installed plugin is foreign: it may have none, and uses the same
-	 * files. */
+	/* Runs our GC even if the installed host-local is foreign. That one may have no GC, and
+	 * uses the same files. */
 	if (r == 0 && strcmp(d.conf.ipam_type, "host-local") == 0)
 		r = host_local_gc(&d);
 	if (r == 0)

@@ -64,7 +64,7 @@ static int check_ifname(const char *name, struct cni_error *e)
 
 struct needed {
 	const char *name;
-	unsigned verbs; /* that need it */
+	unsigned verbs; /* the verbs that need this variable */
 	int (*check)(const char *value, struct cni_error *e);
 };
 

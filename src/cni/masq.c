@@ -14,8 +14,8 @@ static const struct nft_table table = {
 	.comment = "Masquerading for plugins from github.com/containernetworking/plugins"};
 
 struct masq {
-	char key[CNI_OWNER_KEY_SIZE];	/* or the part that stands for the network */
-	const struct call_valid *valid; /* of the network's rules, these stay */
+	char key[CNI_OWNER_KEY_SIZE];	/* of the attachment; for GC, of the network */
+	const struct call_valid *valid; /* the rules of these attachments are kept */
 	const struct cni_result *pod;	/* a new rule for each address; NULL = none */
 	char comment[CNI_OWNER_COMMENT_SIZE];
 };

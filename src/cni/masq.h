@@ -24,9 +24,10 @@
 /* Makes one rule for each address, and deletes earlier rules of the same attachment. */
 int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct arena *a,
 	     struct err *err);
-/* Returns 0 also if there are no rules, or if the kernel has no nf_tables. */
+/* Deletes the attachment's rules. Also succeeds if there are none, or the kernel has no
+ * nf_tables. */
 int masq_del(const struct cni_plan_owner *o, struct arena *a, struct err *err);
-/* The same for all attachments of a network that do not exist any more. */
+/* Deletes the rules of all attachments of a network that no longer exist. */
 int masq_gc(const char *network, const struct call_valid *valid, struct arena *a, struct err *err);
 
 #endif

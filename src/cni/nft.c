@@ -15,7 +15,8 @@
 #define LIMIT_ATTEMPTS 100
 #define FIRST_BYTES    32768 /* of a batch; it grows */
 
-/* While the kernel waits, no link can be deleted, and that is what the next plugin does. */
+/* Delays the child's close() (nft_end()). No interface can be deleted while it runs, and the next
+ * plugin is about to delete one. */
 #define CLOSE_AFTER_MS 50
 
 static struct nlsock sock = {.fd = -1};
@@ -67,7 +68,7 @@ static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct er
 	c->b.len = 0;
 	c->t = (struct nft_batch){0};
 	r = fn(c, arg, err);
-	if (r < 0 || !c->t.b || c->t.ack) /* the first request takes `ack` */
+	if (r < 0 || !c->t.b || c->t.ack) /* `ack` is still set if the batch is empty */
 		return r;
 	if (!nft_batch_end(&c->t)) {
 		make_room(c, c->b.size_bytes * 8);
@@ -97,7 +98,7 @@ int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err)
 
 void nft_end(void)
 {
-	int alive[2] = {-1, -1}; /* reading ends when this process has ended */
+	int alive[2] = {-1, -1}; /* a pipe that reaches EOF when this process exits */
 	char none;
 
 	if (deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {

@@ -2,8 +2,8 @@
 #ifndef CNI_NFT_H
 #define CNI_NFT_H
 /* Changes nf_tables for a plugin. Other programs do so at the same time, so a change is a function
- * that reads what is there, and then writes one batch. It is called again if that was outdated.
- */
+ * that reads the current state, and then writes one batch. The function is called again if the
+ * state has changed in between. */
 
 #include "os/nft/list.h"
 #include "wire/nft/put.h"
@@ -11,25 +11,26 @@
 struct nft_change {
 	struct nlsock *s;
 	struct arena *a;
-	uint32_t generation; /* before the function began to read */
+	uint32_t generation; /* of the ruleset, before the function began to read */
 	struct nl_buf b;
 	struct nft_batch t;
 };
 
 typedef int nft_change_fn(struct nft_change *c, void *arg, struct err *err);
 
-/* Runs `fn` until its batch is made. Call it in the host's namespace. */
+/* Calls `fn` and sends its batch, and retries after a conflict. Call it in the host's namespace. */
 int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err);
-/* For `fn`: begins the batch. `exact`: it is only right if nothing at all has changed since. */
+/* Begins the batch; `fn` calls this. With `exact`, the kernel refuses the batch if anything in the
+ * ruleset has changed since `fn` began to read. */
 struct nft_batch *nft_change_batch(struct nft_change *c, bool exact);
-/* The one socket of this process, after nft_change(). */
+/* Returns this process's nf_tables socket, which is open after nft_change(). */
 struct nlsock *nft_socket(void);
-/* Closes it, at the end. If something was deleted lately, the kernel then waits until no processor
- * uses that any more, which takes 10 ms (nft_rcv_nl_event() in net/netfilter), and changes nothing
- * that can be seen. So after a deletion a child process closes it, after this one has ended. */
+/* Closes the socket at the end of the process. After a recent deletion, close() takes 10 ms: the
+ * kernel waits until no CPU uses the deleted objects (nft_rcv_nl_event() in net/netfilter). That
+ * has no visible effect, so a child process then closes the socket after this one has exited. */
 void nft_end(void);
 
-/* Does the kernel answer so because it has no nf_tables? Then it has no rules to delete. */
+/* Returns whether the error means that the kernel has no nf_tables, and so no rules to delete. */
 bool nft_is_unsupported(int r);
 
 #endif

@@ -21,7 +21,7 @@ struct cni_plugin {
 	extern const struct cni_plugin symbol##_plugin;
 CNI_PLUGINS(CNI_PLUGINS_EXTERN)
 
-/* NULL: this program has no plugin of that name. */
+/* Returns the plugin of this name, or NULL if this program has none. */
 const struct cni_plugin *plugins_find(const char *name);
 /* The oldest version that the plugin supports; the oldest of all for NULL. */
 enum cni_version plugins_since(const struct cni_plugin *plugin);
@@ -29,13 +29,14 @@ enum cni_version plugins_since(const struct cni_plugin *plugin);
 /* In link/bridge_check.c. */
 int bridge_check(struct call *c);
 
-/* For the plugin flannel, which also works with a foreign host-local. */
+/* Runs host-local's GC. The flannel plugin calls it even if the installed host-local is foreign. */
 int host_local_gc(struct call *c);
 /* Reads all reservations of the network, and holds their lock. Without a directory there are none,
  * and *ret_store stays closed. */
 int host_local_look_up(struct call *c, struct reserve *ret_store, struct reserve_view *ret,
 		       struct err *err);
-/* Does the attachment have an address? Needs only name and data directory of the configuration. */
+/* Stores whether the attachment has a reserved address. It needs only the name and the data
+ * directory from the configuration. */
 int host_local_holds(struct call *c, bool *ret);
 
 #endif

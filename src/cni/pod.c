@@ -199,9 +199,9 @@ static int ignore(void *arg, const struct nl_msg *m)
 struct waiting {
 	struct pod *p;
 	struct nlsock *s;
-	unsigned group; /* that announces the change */
+	unsigned group; /* the netlink group that announces the change */
 	uint64_t timeout_ms;
-	/* After NOT_YET, `err` has the words for the end of the time. */
+	/* Checks the condition. With NOT_YET, it sets `err` to the message for a timeout. */
 	int (*look)(struct waiting *w, struct err *err);
 	const char *name;
 	struct nl_link link;
@@ -226,7 +226,8 @@ static int wait_until(struct waiting *w, struct err *err)
 			return err_set(err, r < 0 ? r : -ETIMEDOUT, "%s", why.text);
 		if (call_stopped())
 			return err_set(err, -EINTR, "stopped by a signal");
-		/* It looks again after joining, because the change may have come before. */
+		/* Checks again right after joining the group, because the change may have happened
+		 * before. */
 		r = joined ? 0 : nlsock_join(w->s, w->group, err);
 		if (r < 0)
 			return r;
@@ -338,7 +339,8 @@ static int look_at_routes(struct waiting *w, struct err *err)
 		       ip_format(w->ip, text), DAD_TIMEOUT_MS / 1000);
 }
 
-/* The pod's end of our veth pair has a carrier, but may not show that yet. */
+/* Returns whether the pod interface has a carrier. The end of our own veth pair always has one, but
+ * may not show it yet. */
 static bool has_carrier(struct pod *p)
 {
 	struct nl_link link;

@@ -17,8 +17,8 @@ struct pod {
 	int host_fd;  /* the host's namespace, while the process is in the pod */
 	struct nlsock host, inside;
 	uint32_t index[CNI_PLAN_LINK__COUNT]; /* of links that are known; 0 = none yet */
-	bool created;			      /* the link that DEL must delete exists */
-	bool inherits_big_tcp;		      /* a new veth pair does (cni/big_tcp.h) */
+	bool created;			      /* an interface was created that DEL must delete */
+	bool inherits_big_tcp;		      /* a new veth pair inherits BIG TCP (cni/big_tcp.h) */
 	struct nl_link made;		      /* the new link; of a veth, the host's end */
 };
 
@@ -33,10 +33,10 @@ int pod_leave(struct pod *p, struct err *err);
 /* Sends the message in `b`. `fits` is the result of the function that wrote it, and `what` begins
  * the error's text. */
 int pod_request(struct nlsock *s, struct nl_buf *b, bool fits, const char *what, struct err *err);
-/* The error of a request: `what` and the kernel's words. Returns `code`. */
+/* Sets `err` to `what` and the kernel's error message. Returns `code`. */
 int pod_explain(int code, const struct nl_ack *ack, const char *what, struct err *err);
-/* Sends a request that creates a link, with sequence number `seq`. *ret is that link. Its index is
- * 0 if the kernel does not tell. */
+/* Sends a request that creates an interface, with sequence number `seq`, and stores the interface
+ * in *ret. Its index is 0 if the kernel's reply does not include it. */
 int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link *ret,
 	       struct nl_ack *ret_ack);
 
@@ -45,7 +45,7 @@ int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link 
 int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret,
 	     struct err *err);
 
-/* All links of a namespace. */
+/* Lists all interfaces in the socket's namespace. */
 int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *ret_n,
 	      struct err *err);
 
@@ -59,11 +59,12 @@ int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, stru
 int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t *ret_n,
 	       struct err *err);
 
-/* Does the host's firewall see the packets that a bridge passes from port to port? */
+/* Returns whether the host's firewall sees the packets that a bridge forwards between its ports. */
 bool pod_is_filtered(bool v6);
 
-/* Carries out a plan, and enters the pod for that. POD_NAME_TAKEN: another link has the name of the
- * host's end, and no veth pair was created. < 0: p->created tells whether there is a veth pair. */
+/* pod_run() executes a plan, and enters the pod for that. It returns POD_NAME_TAKEN, and creates no
+ * veth pair, if another interface has the name of the host's end. After an error, p->created shows
+ * whether the pair exists. */
 #define POD_NAME_TAKEN 2
 
 struct pod_names {
@@ -71,7 +72,7 @@ struct pod_names {
 	const char *host, *ifname, *alias;
 	const char *gateway, *gateway_port; /* for CNI_OP_GATEWAY */
 	const struct cni_plan_owner *owner; /* for CNI_OP_MAC_CHECK */
-	struct admit *admit;		    /* is asked before the work in the pod; may be NULL */
+	struct admit *admit; /* its request is sent before the work in the pod; may be NULL */
 };
 
 int pod_run(struct pod *p, const struct cni_plan *plan, const struct pod_names *names,
@@ -81,21 +82,23 @@ int pod_run(struct pod *p, const struct cni_plan *plan, const struct pod_names *
  * the error's text. */
 int pod_wait_up(struct pod *p, const char *what, struct nl_link *ret, struct err *err);
 
-/* Waits until the kernel has looked for duplicates of the pod's IPv6 addresses. A duplicate is an
- * error. Call it after pod_wait_up(). */
+/* Waits until duplicate address detection has finished for the pod's IPv6 addresses. A duplicate is
+ * an error. Call it after pod_wait_up(). */
 int pod_wait_dad(struct pod *p, const char *ifname, struct err *err);
 
-/* Waits until the pod takes packets for its IPv6 addresses. A worker of the kernel adds their local
- * routes, and is late on a busy node. Without a carrier it does not wait. It enters the pod. */
+/* Enters the pod, and waits until it accepts packets for its IPv6 addresses. A kernel worker adds
+ * their local routes, which can be late on a busy node. If the interface has no carrier, this does
+ * not wait. */
 int pod_wait_addresses(struct pod *p, const struct cni_result *result, struct err *err);
 
-/* Announces the pod's IPv4 addresses on the bridge. Call it after pod_wait_up(). `mac` is the MAC
- * of the pod's link. Errors do not matter: without it, neighbours ask by ARP. */
+/* Announces the pod's IPv4 addresses on the bridge by gratuitous ARP. Call it after pod_wait_up().
+ * `mac` is the MAC address of the pod interface. Errors are ignored, because neighbours can still
+ * send ARP requests. */
 void pod_announce(struct pod *p, const struct mac *mac);
 
-/* Deletes a link; for a veth, both ends. Afterwards nobody who asks the kernel finds them, and
- * their names can be used again. Returns 0 also if there was no such link.
- * `s` must belong to the current namespace, and is replaced with a new socket. */
+/* Deletes an interface; for a veth, both ends. Afterwards no request to the kernel finds them, and
+ * their names can be used again. Also succeeds if there was no such interface. `s` must belong to
+ * the current namespace, and is replaced with a new socket. */
 int pod_delete(struct nlsock *s, uint32_t ifindex, struct err *err);
 
 #endif

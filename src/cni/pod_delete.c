@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Deletes a link without waiting until the kernel has freed its memory.
+/* Deletes an interface without waiting until the kernel has freed its memory.
  *
- * For RTM_DELLINK, the kernel sets the link down, which it tells, and takes it out of all lists.
- * Then it waits twice until nothing points to the device any more: for 1 ms or more with the rtnl
- * lock, and removes the link's bridge port; for about 20 ms without the lock. Only then it answers
- * the request (net/core/dev.c: unregister_netdevice_many_notify(), netdev_run_todo()).
+ * For RTM_DELLINK, the kernel sets the interface down, sends a notification of that, and unlinks it
+ * from all lists. Then it waits twice until nothing refers to the device. The first wait takes 1 ms
+ * or more with the rtnl lock held, and is followed by the removal of the bridge port. The second
+ * takes about 20 ms without the lock. Only then does the kernel answer the request (net/core/dev.c:
+ * unregister_netdevice_many_notify(), netdev_run_todo()).
  *
- * So a child process sends the request. The parent continues as soon as no list has the link.
- * Whoever then asks for a link or makes one, such as the next ADD or GC, waits for the rtnl lock,
- * and finds both ends gone (tests/root/assume/deleted_link_is_gone_early.c).
+ * So a child process sends the request. The parent continues as soon as the interface is unlinked.
+ * A process that then queries or creates an interface, such as the next ADD or GC, waits for the
+ * rtnl lock, and finds both ends gone (tests/root/assume/deleted_link_is_gone_early.c).
  *
  * The child keeps the caller's socket, and the parent gets a new one. On a shared socket, each
  * could read the other's replies.
  *
- * If the kernel refuses the deletion, the child reports the error. If there is no news, because the
- * link was down already, the parent waits until the kernel tells the deletion.
- */
+ * If the kernel refuses the deletion, the child reports the error. If the interface was already
+ * down, the first notification is missing, and the parent waits for that of the deletion. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/rtnetlink.h>
@@ -34,7 +34,7 @@ struct deleting {
 	struct nlsock watch; /* for the notification, in the parent */
 	uint32_t ifindex;
 	int answer[2]; /* pipe: the child writes a struct nl_ack */
-	bool begun;    /* the kernel has told something about the link */
+	bool begun;    /* a notification about the interface has arrived */
 	bool done;     /* the link is deleted */
 };
 
@@ -50,7 +50,7 @@ static int on_news(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Does no list of the kernel have the link? This does not wait for the rtnl lock. */
+/* Returns whether the kernel has unlinked the interface. This does not wait for the rtnl lock. */
 static bool is_gone(const struct deleting *d)
 {
 	struct ifreq link = {.ifr_ifindex = (int)d->ifindex};

@@ -91,7 +91,7 @@ static bool encode_inside(struct run *r, const struct cni_op *op, uint32_t seq)
 }
 
 /* Adds op i to the batch. If it does not fit, sends the batch first. A batch has only consecutive
- * ops, so that the sequence number of an error tells the op. */
+ * ops, so that the sequence number of an error identifies the op. */
 static int append(struct run *r, size_t i)
 {
 	const struct cni_op *op = &r->plan->ops[i];

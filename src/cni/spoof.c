@@ -42,7 +42,8 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 		if (strcmp(have.v[i].chain, base.name) == 0)
 			nft_put_del_rule(t, &base, rule->handle);
 	}
-	/* A chain that may be absent is made before it is deleted. One jumps to the other. */
+	/* Creates each chain before deleting it, because it may be missing. The first jumps to the
+	 * second, so it is deleted first. */
 	for (int i = 0; found && i < 2; i++) {
 		nft_put_chain(t, i ? &of_mac : &of_link);
 		nft_put_del_chain(t, i ? &of_mac : &of_link);
@@ -73,7 +74,8 @@ static int run(const struct cni_plan_owner *o, struct spoof *x, struct arena *a,
 {
 	x->id = arena_printf(a, "%s-%s", o->container_id, o->ifname);
 	x->comment = arena_printf(a, "macspoofchk-%s", x->id);
-	/* The reference has no such rules, either: nft refuses such a long comment. */
+	/* The reference plugin cannot have made rules for this id either: nft refuses such a long
+	 * comment. */
 	if (strlen(x->comment) >= NFT_COMMENT_SIZE)
 		return err_set(err, -EINVAL, "the container's id is too long");
 	return nft_change(a, change, x, err);

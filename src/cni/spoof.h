@@ -20,10 +20,12 @@
 
 #include "core/cni/plan.h"
 
-/* `link` is the pod's port on the bridge. Replaces earlier rules of the same attachment. */
+/* Adds the rules, and replaces earlier ones of the same attachment. `link` is the pod's port on the
+ * bridge. */
 int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac *mac,
 	      struct arena *a, struct err *err);
-/* Returns 0 also if there are no rules, or if the kernel has no nf_tables for bridges. */
+/* Deletes the attachment's rules. Also succeeds if there are none, or the kernel has no nf_tables
+ * for bridges. */
 int spoof_del(const struct cni_plan_owner *o, struct arena *a, struct err *err);
 
 #endif
