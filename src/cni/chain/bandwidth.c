@@ -16,7 +16,7 @@
 
 /* ---- requests ---- */
 
-/* The first failure of a batch. */
+/* Records the first failure of a batch. */
 static void on_failure(void *arg, const struct nl_ack *ack)
 {
 	struct nl_ack *first = arg;
@@ -25,7 +25,8 @@ static void on_failure(void *arg, const struct nl_ack *ack)
 		*first = *ack;
 }
 
-/* Sends the messages in `b`. `module` has what they ask for. */
+/* Sends the messages in `b`. `module` is the kernel module that they need, for the error
+ * message. */
 static int request(struct nlsock *s, struct nl_buf *b, const char *what, const char *module,
 		   struct err *err)
 {
@@ -41,7 +42,7 @@ static int request(struct nlsock *s, struct nl_buf *b, const char *what, const c
 		       ack.text[0] ? ": " : "", ack.text, why[0] ? ": " : "", why);
 }
 
-/* Removes what an earlier ADD has made, also an incomplete one. `veth` 0 = it is gone. */
+/* Removes what an earlier ADD has made, even an incomplete one. `veth` is 0 if the veth is gone. */
 static int clear(struct nlsock *s, uint32_t veth, const char *ifb, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -120,7 +121,8 @@ static int limit_egress(struct nlsock *s, const struct nl_link *veth,
 	struct nl_link link = {0};
 	int r;
 
-	/* In one send(): a plugin that is killed leaves no ifb without its alias. */
+	/* Sends both requests in one call, so that a killed plugin leaves no ifb without its
+	 * alias. */
 	nl_shaper_add_ifb(&b, ifb->name, &ifb->mac, veth->mtu_bytes, nlsock_seq(s));
 	nl_shaper_set_alias(&b, ifb->name, ifb->alias, nlsock_seq(s));
 	r = request(s, &b, "adding link", "ifb", err);
@@ -180,7 +182,7 @@ static int limit(struct call *c, struct pod *p, const struct cni_bandwidth *conf
 	return r;
 }
 
-/* For ADD and CHECK, which need a result of earlier plugins. */
+/* Decodes the configuration for ADD and CHECK, which need the result of earlier plugins. */
 static int decode(struct call *c, struct cni_bandwidth *ret, struct err *err)
 {
 	int r = cni_bandwidth_conf(c->root, ret, err);
@@ -361,7 +363,7 @@ static int bandwidth_gc(struct call *c)
 	w.valid = valid;
 	r = pod_open(p, &err);
 	if (r == 0) {
-		/* What an interrupted dump misses, the next GC finds. */
+		/* An interrupted dump may miss an ifb, which the next GC then finds. */
 		nl_shaper_dump_ifbs(&b, nlsock_seq(&p->host));
 		r = nlsock_dump(&p->host, &b, on_ifb, &w, &err);
 	}

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin firewall: lets a pod's packets through the node's firewall.
  *
- * The accepts stand in iptables' chain FORWARD (core/cni/firewall.h). If firewalld runs, it gets
- * the addresses, too. DEL and GC read them from the accepts. */
+ * It adds accept rules for iptables' chain FORWARD (core/cni/firewall.h). If firewalld runs, the
+ * pod's addresses are also added to a zone. DEL and GC read the addresses from the accept rules. */
 #include <errno.h>
 #include <string.h>
 
@@ -21,7 +21,7 @@ struct firewall {
 	struct nft_table table;		/* of one family */
 	struct firewall_pod pod;	/* with the addresses of that family */
 	const struct call_valid *valid; /* for GC; else NULL */
-	struct firewalld *firewalld;	/* for DEL and GC; NULL = it has no addresses */
+	struct firewalld *firewalld;	/* for DEL and GC; NULL = firewalld is not used */
 };
 
 /* ---- table filter ---- */
@@ -46,7 +46,8 @@ static struct nft_chain chain_of(const struct firewall *f, const char *name)
 				  .hook = FW_HOOK_FORWARD};
 }
 
-/* Also makes the table and the chains of new rules, if they are missing. */
+/* Writes the plan into a batch. Also creates the table and the chains of new rules, if they are
+ * missing. */
 static void put(const struct firewall *f, struct nft_change *c, const struct firewall_change *plan)
 {
 	struct nft_batch *t = nft_change_batch(c, plan->shared);
@@ -124,7 +125,8 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 		firewall_plan_gc(f->c->conf.name, f->valid->keys, f->valid->n, &have, c->a, &plan);
 	else
 		firewall_plan_del(&f->pod, &have, c->a, &plan);
-	/* First, because the next DEL finds the addresses only by the rules. */
+	/* Removes the addresses from firewalld before the rules, because a repeated DEL can find
+	 * them only in the rules. */
 	for (size_t i = 0; r == 0 && f->firewalld && i < plan.n_addrs; i++)
 		r = firewalld_remove(f->firewalld, &plan.addrs[i], err);
 	put(f, c, &plan);
@@ -195,7 +197,7 @@ static int find_policy(struct firewall *f, struct err *err)
 		       : err_set(err, -EINVAL, "\"%s\" cannot name a bridge", f->pod.bridge);
 }
 
-/* For ADD and CHECK, which need a result of earlier plugins. */
+/* Decodes the configuration for ADD and CHECK, which need the result of earlier plugins. */
 static int decode(struct firewall *f, struct call *c, struct err *err)
 {
 	int r = cni_firewall_conf(c->root, &f->conf, err);
@@ -211,7 +213,7 @@ static int decode(struct firewall *f, struct call *c, struct err *err)
 	return find_policy(f, err);
 }
 
-/* Calls fn() for each address of the pod, if firewalld is to have them. */
+/* Calls fn() for each address of the pod, if firewalld is in use. */
 static int for_firewalld(struct firewall *f,
 			 int (*fn)(struct firewalld *to, const struct cidr *addr, struct err *err),
 			 struct err *err)
@@ -261,7 +263,7 @@ static int firewall_del(struct call *c)
 	struct firewall *f = arena_new(c->arena, struct firewall);
 	struct err err = {0};
 
-	/* What cannot be decoded is not needed: the rules have the attachment's name. */
+	/* Ignores decoding errors, because the rules can be found by the attachment's name. */
 	if (cni_firewall_conf(c->root, &f->conf, NULL) < 0)
 		f->conf = (struct cni_firewall){.zone = "trusted"};
 	if (cni_decode_prev(c->root, c->arena, &c->conf, NULL) < 0)

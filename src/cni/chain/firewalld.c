@@ -66,7 +66,7 @@ int firewalld_add(struct firewalld *f, const struct cidr *addr, struct err *err)
 
 int firewalld_remove(struct firewalld *f, const struct cidr *addr, struct err *err)
 {
-	struct dbus_msg_answer answer; /* a failure: the zone, or the address in it, is unknown */
+	struct dbus_msg_answer answer; /* ignored: an error only means an unknown zone or address */
 
 	return call(f, "removeSource", addr, &answer, err);
 }

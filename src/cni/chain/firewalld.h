@@ -11,7 +11,8 @@ struct firewalld {
 	const char *zone; /* borrowed */
 };
 
-/* FIREWALLD_NONE: it does not run. It is not started. */
+/* firewalld_open() connects to firewalld. It returns FIREWALLD_NONE if firewalld does not run, and
+ * never starts it. */
 #define FIREWALLD_NONE 1
 int firewalld_open(struct firewalld *ret, const char *zone, struct err *err);
 void firewalld_close(struct firewalld *f);

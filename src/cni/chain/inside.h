@@ -12,18 +12,19 @@
 struct inside {
 	struct nlsock sock;
 	int netns_fd;	     /* never closed, as the memory of a call is never freed */
-	struct nl_list done; /* by inside_change() */
+	struct nl_list done; /* the changes of inside_change(), for inside_undo() */
 };
 
-/* NETNS_NONE (os/netns.h): there is no such namespace. */
+/* Enters the namespace, and opens a socket. Returns NETNS_NONE (os/netns.h) if it does not
+ * exist. */
 int inside_enter(const char *netns, struct arena *a, struct inside *ret, struct err *err);
-/* Waits until no other call that has a lock works in this pod. The lock ends with the process. The
- * reference plugin sbr takes the same one. */
+/* Takes an exclusive lock on the pod's namespace, which is held until the process exits. The
+ * reference sbr plugin takes the same lock. */
 int inside_lock(struct inside *in, struct err *err);
 
-/* For an ADD that may have to undo its work: like pod_request(), for a message that creates or
- * deletes an object. inside_undo() deletes and creates the same objects, the last one first. Never
- * use it to change an object that exists: undoing would delete it. */
+/* inside_change() is like pod_request(), but records the request, which must create or delete an
+ * object. inside_undo() reverts the recorded requests, the last one first. Never record a change to
+ * an existing object: undoing it would delete the object. */
 int inside_change(struct inside *in, struct nl_buf *b, bool fits, const char *what,
 		  struct err *err);
 void inside_undo(struct inside *in);

@@ -25,7 +25,8 @@
 #include "wire/cni/portmap.h"
 #include "wire/nft/set.h"
 
-/* Each network namespace has this file, and only root can open it. Nothing is written. */
+/* The file to lock. Each network namespace has its own, and only root can open it. Nothing is
+ * written to it. */
 #define LOCK_FILE "/proc/sys/net/ipv4/route/flush"
 
 struct mapping {
@@ -33,11 +34,12 @@ struct mapping {
 	struct portmap_conf conf;
 	struct pod node;
 	char owner[CNI_OWNER_COMMENT_SIZE];
-	char key[CNI_OWNER_KEY_SIZE];		/* its elements go; for GC that of the network */
-	struct call_valid valid;		/* GC: these stay */
+	/* Elements with this key are removed. For GC it is the network's key. */
+	char key[CNI_OWNER_KEY_SIZE];
+	struct call_valid valid;		/* GC: attachments whose elements stay */
 	struct hostport_table want[IPV__COUNT]; /* ADD, CHECK: with the pod's elements */
 	struct ifaces addresses[IPV__COUNT];	/* ADD */
-	struct hostports_route route;		/* ADD: of the pod, if it needs route_localnet */
+	struct hostports_route route;		/* ADD: the pod's route, for route_localnet */
 	struct hostports_tables have, next;
 	bool again, is_second; /* see guard() */
 };
@@ -79,7 +81,8 @@ static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 	return r;
 }
 
-/* Does the new pod need the only guard that there is? Then the routes of others do not matter. */
+/* Returns whether the new pod needs a guard, and its interface is the only one that already has
+ * one. The routes of other pods then need no lookup. */
 static bool joins_the_guard(const struct mapping *x)
 {
 	bool guarded = false, needs = false;
@@ -102,8 +105,10 @@ static bool joins_the_guard(const struct mapping *x)
 	return x->route.added && needs && guarded;
 }
 
-/* Gives the tables their guards. First a link loses its last pod, so that the agent no longer wants
- * route_localnet there. In a second batch it loses that, and then its guard. */
+/* Updates the guards: the elements that protect an interface with route_localnet. Removing a guard
+ * takes two batches. The first removes the interface's last pod, so that the agent no longer
+ * restores route_localnet there. Then route_localnet is cleared, and the second removes the
+ * guard. */
 static void guard(struct mapping *x, struct arena *a)
 {
 	const bool joins = joins_the_guard(x);
@@ -149,7 +154,8 @@ static void put_elements(struct nft_batch *b, const struct nft_set *sets, bool d
 	nft_set_put_elements(b, del, e, list->n);
 }
 
-/* A table whose elements stay is left as it is, unless the pod needs it. */
+/* Writes the changes of one table. A table whose elements do not change is skipped, unless the pod
+ * needs it. */
 static void put_table(struct nft_batch *b, const struct hostport_table *have,
 		      const struct hostport_table *next, bool needed, struct arena *a)
 {
@@ -205,7 +211,8 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 		hostports_follow(t, &x->addresses[v6], c->a);
 	}
 	guard(x, c->a);
-	/* An element is deleted by its key, which another pod may have got meanwhile. */
+	/* Deletions need an unchanged ruleset: an element is deleted by its key, which another pod
+	 * may have taken over meanwhile. */
 	for (size_t i = 0; i < x->have.n; i++)
 		deletes |= hostport_minus(&x->have.v[i].elements, &x->next.v[i].elements, c->a).n;
 	b = nft_change_batch(c, deletes);
@@ -215,8 +222,9 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 	return 0;
 }
 
-/* Also for all ports of the configuration: an earlier call may have been killed before it came
- * here, and the reference's plugin may have made them. */
+/* Deletes the stale conntrack entries of the removed ports, and of all ports in the configuration.
+ * An earlier call may have been killed before this step, or the reference plugin may have made the
+ * ports. */
 static void forget_connections(struct mapping *x, bool v6)
 {
 	struct arena *a = x->c->arena;
@@ -241,8 +249,8 @@ static void forget_connections(struct mapping *x, bool v6)
 	conntrack_forget(nft_socket(), v6, &changed, &now, a);
 }
 
-/* Calls take turns, because a guard and its sysctl cannot change in one batch. Without the lock
- * they go on all the same. */
+/* Takes a lock that serializes calls, because a guard and its sysctl cannot change in one batch. If
+ * that fails, the call continues without the lock. */
 static int lock(void)
 {
 	const int fd = open(LOCK_FILE, O_WRONLY | O_CLOEXEC);
@@ -256,7 +264,8 @@ static int run_once(struct mapping *x, struct err *err)
 {
 	int fd = lock(), r;
 
-	/* By this name the agent knows whose changes it must not repair. */
+	/* The agent recognizes the plugin's changes by this process name, and does not revert
+	 * them. */
 	prctl(PR_SET_NAME, HOSTPORT_PLUGIN);
 	if (x->route.added) /* without a route nobody reaches the pod */
 		x->route.added =
@@ -281,13 +290,13 @@ static int run(struct mapping *x, struct err *err)
 		return r;
 	x->is_second = true;
 	x->route.ifindex = 0; /* route_localnet may have changed */
-	x->conf.n_ports = 0;  /* their connections are forgotten */
+	x->conf.n_ports = 0;  /* their conntrack entries are already deleted */
 	return run_once(x, err);
 }
 
 /* ---- the verbs ---- */
 
-/* Sets c->conf.prev, too. */
+/* Decodes the configuration into a new struct mapping, and sets c->conf.prev. */
 static int decode(struct call *c, struct mapping **ret, struct err *err)
 {
 	const struct cni_plan_owner owner = {c->conf.name, c->env.container_id, c->env.ifname};
@@ -300,7 +309,8 @@ static int decode(struct call *c, struct mapping **ret, struct err *err)
 	return r == 0 ? cni_portmap_conf(c->root, c->arena, &x->conf, err) : r;
 }
 
-/* With `node`, also what depends on the node. */
+/* Computes the pod's elements in x->want. With `node`, it also adds what depends on the node's
+ * routes and addresses. */
 static int want(struct mapping *x, struct pod *node, struct err *err)
 {
 	struct arena *a = x->c->arena;

@@ -31,7 +31,7 @@ bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_ro
 	return true;
 }
 
-/* Does the pod send to its own subnet through its gateway (core/cni/plan_bridge.h)? */
+/* Returns whether the pod sends to its own subnet through its gateway (core/cni/plan_bridge.h). */
 static bool is_routed(struct pod *p, const struct call *c, const struct cidr *pod)
 {
 	const struct cidr subnet = cidr_masked(pod);
@@ -62,7 +62,7 @@ const char *portmap_bridge(struct pod *p, const struct call *c, const struct cid
 
 struct addresses {
 	struct arena *a;
-	struct iface *links; /* kube-proxy's, and all others */
+	struct iface *links; /* kube-proxy's interface, and one for all others */
 	struct iface_addr *v[2];
 	size_t room[2];
 };
@@ -83,8 +83,8 @@ static int on_addr(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* An interrupted dump is used as it is: kube-proxy may add addresses for minutes, and the agent
- * follows them. */
+/* An interrupted dump is accepted: kube-proxy may keep adding addresses for minutes, and the agent
+ * updates the tables later. */
 int portmap_addresses(struct pod *p, bool v6, struct arena *a, struct ifaces *ret, struct err *err)
 {
 	struct addresses x = {.a = a, .links = arena_array(a, struct iface, 2)};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Removes the host ports that the reference's portmap has made for a pod: after an upgrade to
- * Loden's plugins, the pods that run have such ones.
+/* Removes the host ports that the reference portmap plugin has made for a pod. Pods that were
+ * started before an upgrade to Loden's plugins have such ports.
  *
  *	iptables-nft	ip[6] nat: a chain CNI-DN-<hash>, and jumps to it in CNI-HOSTPORT-DNAT
  *	iptables-legacy	the same in tables that nf_tables does not have
@@ -62,8 +62,8 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 	return r;
 }
 
-/* Old systems have iptables-legacy under the name iptables alone. Each program takes the lock, so
- * they run one after the other. */
+/* A script that removes the chain from iptables-legacy, which old systems call just iptables. Each
+ * command takes the xtables lock, so they run one after the other. */
 static const char remove_legacy[] =
 	"exec </dev/null >/dev/null 2>&1\n"
 	"command -v $1-legacy && set -- $1-legacy $2\n"

@@ -22,7 +22,7 @@ struct adding {
 
 /* ---- reading ---- */
 
-/* Both families. */
+/* Lists the routing rules of IPv4 and IPv6. */
 static int read_rules(struct inside *in, struct nl_list *to, struct err *err)
 {
 	int r = 0;
@@ -36,7 +36,8 @@ static int read_rules(struct inside *in, struct nl_list *to, struct err *err)
 	return r;
 }
 
-/* The addresses of the interface. Those without an interface may be of any. */
+/* Selects the interface's addresses from prevResult. Addresses that name no interface are
+ * included. */
 static int choose_ips(struct adding *x, struct err *err)
 {
 	const struct cni_result *prev = &x->c->conf.prev;
@@ -66,7 +67,8 @@ static int find_link(struct inside *in, const char *ifname, uint32_t *ret, struc
 	return r;
 }
 
-/* Tables are in use if a rule or a route names them. */
+/* Reads the interface's routes, and the numbers of the tables in use: those that a rule or a route
+ * names. */
 static int read_tables(struct adding *x, struct err *err)
 {
 	struct nl_list rules = {x->c->arena};
@@ -152,7 +154,7 @@ static int run(struct adding *x, const struct sbr_plan *plan, struct err *err)
 		struct nl_buf b = NL_REQUEST;
 		int r;
 
-		/* The optional ones come last, and are not undone. */
+		/* Optional ops come last, and are not undone, so a signal does not stop them. */
 		if (!op->optional && call_stopped())
 			return err_set(err, -EINTR, "stopped by a signal");
 		r = inside_change(&x->in, &b, encode(x, op, &b), failures[op->type], err);
@@ -162,7 +164,8 @@ static int run(struct adding *x, const struct sbr_plan *plan, struct err *err)
 	return 0;
 }
 
-/* The configuration names a table that somebody else fills: only rules are needed. */
+/* Plans only the rules. It is used if the configuration names a table, which another program
+ * fills. */
 static struct sbr_plan rules_only(const struct adding *x, uint32_t table)
 {
 	struct sbr_plan plan = {.n = x->input.n_ips};
@@ -253,7 +256,7 @@ static int sbr_del(struct call *c)
 	struct inside in;
 	int r;
 
-	/* Without a valid configuration: in all tables. */
+	/* If the configuration is invalid, this deletes the rules for any table. */
 	cni_sbr_conf(c->root, c->arena, &conf, NULL);
 	r = inside_enter(c->env.netns, c->arena, &in, &err);
 	if (r == 0)
@@ -261,7 +264,7 @@ static int sbr_del(struct call *c)
 	return r < 0 ? call_fail(c, &err) : 0;
 }
 
-/* As in the reference plugin: an administrator may change routes. */
+/* Checks nothing, like the reference plugin, because an administrator may change routes. */
 static int sbr_check(struct call *c)
 {
 	(void)c;

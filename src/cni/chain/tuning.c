@@ -68,7 +68,7 @@ static int enter(struct call *c, struct target *t, struct err *err)
 		       : 0;
 }
 
-/* Sets all that `s` has, also after a failure. `err` is about the first one. */
+/* Applies all settings in `s`, and continues after a failure. `err` describes the first failure. */
 static int set_link(struct target *t, const struct nl_settings *s, struct err *err)
 {
 	int first = 0;
@@ -107,13 +107,13 @@ static int save(const char *dir, const char *name, const char *text, struct err 
 	fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
 		return file_fail(err, "open", dir);
-	/* Only an ADD without DEL has left one. */
+	/* Removes a file left by an earlier ADD that had no DEL. */
 	unlinkat(fd, name, 0);
 	r = file_create(fd, name, FILE_MODE, text, err);
 	return r == FILE_EXISTS ? err_set(err, -EEXIST, "%s/%s exists", dir, name) : r;
 }
 
-/* No settings, and the network "", if there is no valid file. */
+/* Loads the saved settings. Without a valid file, it returns no settings and the network "". */
 static struct nl_settings load(const char *dir, const char *name, struct arena *a,
 			       const char **ret_network)
 {
@@ -149,7 +149,7 @@ static int decode(struct call *c, struct cni_tuning *conf, struct err *err)
 	return r;
 }
 
-/* Without a list, all sysctls are allowed. */
+/* Checks the sysctls against the allowlist. Without that file, all sysctls are allowed. */
 static int check_allowed(struct call *c, const struct cni_tuning *conf, struct err *err)
 {
 	uint8_t *list = NULL;
@@ -183,8 +183,8 @@ static int set_sysctls(struct call *c, struct adding *x, struct err *err)
 	return 0;
 }
 
-/* A promiscuous link is remembered even if the configuration does not ask for one: CHECK must not
- * complain about what was there before. */
+/* Saves the old values of the settings that will change. Promiscuous mode is saved whenever it is
+ * on, so that CHECK does not report what was there before ADD. */
 static int save_old(struct call *c, struct adding *x, struct err *err)
 {
 	x->old = x->target.now;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin vrf: puts an interface, which an earlier plugin has made, into a VRF of the pod. The
- * last interface that leaves the VRF takes it along. */
+ * VRF is deleted when its last interface leaves. */
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
@@ -15,13 +15,13 @@
 #include "wire/nl/rule.h"
 #include "wire/nl/vrf.h"
 
-#define SETTLE_LIMIT_MS 2000 /* the last wait; all together twice as long */
+#define SETTLE_LIMIT_MS 2000 /* the longest single wait; the total is about twice that */
 
 struct vrf {
 	struct call *c;
 	struct inside in;
 	struct cni_vrf conf;
-	struct nl_link *links; /* all of the pod */
+	struct nl_link *links; /* all interfaces of the pod */
 	size_t n_links;
 	struct nl_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
 	/* What the interface loses when it moves. */
@@ -30,7 +30,7 @@ struct vrf {
 	size_t n_routes;
 };
 
-/* ---- looking ---- */
+/* ---- reading ---- */
 
 static int read_links(struct vrf *x, struct err *err)
 {
@@ -79,8 +79,8 @@ static int read_addrs(struct vrf *x, struct nl_list *ret, bool *ret_tentative, s
 	return r;
 }
 
-/* Reads the interface's routes in table main. The kernel itself makes those of the scope "link" and
- * "host" again. */
+/* Reads the interface's routes in table main. It skips the scopes "link" and "host", because the
+ * kernel recreates those routes itself. */
 static int read_routes(struct vrf *x, struct err *err)
 {
 	size_t n;
@@ -96,7 +96,7 @@ static int read_routes(struct vrf *x, struct err *err)
 
 /* ---- ADD ---- */
 
-/* The lowest that no VRF has. */
+/* Returns the lowest table number that no VRF uses. */
 static uint32_t free_table(const struct vrf *x)
 {
 	uint32_t table = 1;
@@ -112,7 +112,7 @@ static uint32_t free_table(const struct vrf *x)
 	return table;
 }
 
-/* The VRF, as it is or new. */
+/* Creates the VRF, or checks the existing one. */
 static int make_device(struct vrf *x, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -152,8 +152,8 @@ static int move(struct vrf *x, uint32_t vrf, struct err *err)
 	return pod_request(&x->in.sock, &b, fits, what, err);
 }
 
-/* Waits until the kernel has looked for duplicates of the addresses. Before, they cannot be the
- * source address of a route. */
+/* Waits until duplicate address detection has finished. Until then, an address cannot be the source
+ * address of a route. */
 static int settle(struct vrf *x, struct err *err)
 {
 	struct nl_list addrs;
@@ -176,8 +176,8 @@ static int settle(struct vrf *x, struct err *err)
 	}
 }
 
-/* Adds the addresses and routes again that the interface has lost. Goes on after an error; `err` is
- * about the last one. */
+/* Restores the addresses and routes that the interface has lost. Continues after an error; `err`
+ * describes the last one. */
 static int restore(struct vrf *x, uint32_t table, struct err *err)
 {
 	int worst = 0, r;
@@ -287,7 +287,7 @@ static int vrf_del(struct call *c)
 	struct err err = {0};
 	int r;
 
-	/* With such a configuration, no ADD has made anything. */
+	/* With an invalid configuration, no ADD can have created anything. */
 	if (cni_vrf_conf(c->root, &x.conf, NULL) < 0)
 		return 0;
 	r = inside_enter(c->env.netns, c->arena, &x.in, &err);
