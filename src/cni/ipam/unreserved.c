@@ -28,7 +28,7 @@
 struct cached {
 	uint64_t inode; /* in INTERFACES */
 	struct ip ip;	/* its address in the set; unset = it belongs to another network */
-	uint64_t link;	/* the ifindex of its bridge, or else its own; 0 = it never counts */
+	uint64_t link;	/* the ifindex of its bridge, or else its own; 0 = another network */
 	uint64_t sum;	/* sum_of() */
 };
 
@@ -39,8 +39,8 @@ struct search {
 	uint64_t context; /* context_of() */
 	struct cached *old, *new;
 	size_t n_old, n_new;
-	bool has_skipped; /* a veth, because of the cache */
-	bool is_open;	  /* the next two are set */
+	bool has_skipped; /* the cache has let the scan skip a veth */
+	bool is_open;	  /* `pod` and `bridge` are set */
 	struct pod pod;
 	struct nl_link bridge;
 };
@@ -161,8 +161,9 @@ static bool open_netlink(struct search *s)
 	return s->is_open;
 }
 
-/* Reads the pod's first address in the set. Further ones do not count: a pod may be able to add all
- * that are free. Returns whether it has one, or belongs to another network. */
+/* Reads the pod's first address in the set. Further addresses are ignored, because a pod could
+ * otherwise take all free ones. Returns whether the pod has such an address, or belongs to another
+ * network. */
 static bool inspect(struct search *s, const char *veth, struct cached *ret)
 {
 	struct nlsock *host = &s->pod.host;
