@@ -55,7 +55,8 @@ int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT
 	return 0;
 }
 
-/* Is it from an ADD in this network that was killed before it set the alias? */
+/* Returns whether the interface is from an ADD in this network that was killed before it set the
+ * alias. */
 static bool is_unfinished(const char *network, const struct nl_link *link)
 {
 	const struct mac marked = cni_plan_mark_mac(network, link->name, link->mac);
@@ -112,8 +113,8 @@ int attach_find(struct attach *x, const char *name, struct err *err)
 	return 0;
 }
 
-/* The kernel refuses a name that a link of the host has, even if the new link is for the pod. So
- * the link begins with the name of a veth. */
+/* Creates the interface under a temporary veth name, and then renames it in the pod. The kernel
+ * refuses a name that exists on the host, even if the new interface is for the pod. */
 static int create_from_host(struct attach *x, const struct nl_pod_new *wanted, const char *what,
 			    struct err *err)
 {
@@ -352,7 +353,7 @@ static int delete_on_host(struct attach *x, struct err *err)
 	return 0;
 }
 
-/* POD_NO_LINK: the pod has no link of that name. */
+/* Deletes the interface inside the pod. Returns POD_NO_LINK if the pod has none of that name. */
 static int delete_in_pod(struct attach *x, struct err *err)
 {
 	struct pod *p = x->pod;
@@ -381,7 +382,7 @@ static int delete_link(struct attach *x, struct err *err)
 	return r < 0 ? err_wrap(err, r, "failed to delete \"%s\"", x->owner.ifname) : 0;
 }
 
-/* There may be no namespace any more. */
+/* Opens the pod's namespace. It is not an error if that no longer exists. */
 static int open_netns(struct attach *x, struct err *err)
 {
 	const char *path = x->c->env.netns;
@@ -409,7 +410,7 @@ int attach_del(struct attach *x)
 	if (r == 0)
 		r = x->release ? x->release(x, &err) : delete_link(x, &err);
 	pod_close(x->pod);
-	/* After the link: a pod must not have a moment without the check. */
+	/* Removes the MAC check only after the interface, so that the pod is never unchecked. */
 	if (r == 0 && x->mac_check)
 		r = spoof_del(&x->owner, x->c->arena, &err);
 	if (r < 0)
@@ -446,7 +447,8 @@ static bool is_stale(const char *network, const struct call_valid *valid,
 	return stale;
 }
 
-/* A link exists as long as the pod's namespace, which somebody may keep. */
+/* Deletes the veths of attachments that no longer exist. A veth lives as long as the pod's
+ * namespace, which a process may keep open. */
 static int delete_stale(const struct call *c, struct pod *p, const struct call_valid *valid,
 			struct err *err)
 {

@@ -22,7 +22,7 @@
 #include "cni/pod.h"
 
 struct attach;
-/* A plugin's step. */
+/* A callback with a step that is specific to the plugin. */
 typedef int attach_fn(struct attach *x, struct err *err);
 
 struct attach {
@@ -31,56 +31,56 @@ struct attach {
 	const void *conf; /* the plugin's configuration */
 	bool ip_masq;	  /* masquerade the pod */
 	bool mac_check;	  /* the plan has CNI_OP_MAC_CHECK */
-	bool needs_ipam;  /* without an IPAM plugin it is an error */
-	/* Its DEL deletes the link before it calls any IPAM plugin. */
+	bool needs_ipam;  /* a configuration without an IPAM plugin is an error */
+	/* DEL deletes the interface before it calls any IPAM plugin. */
 	bool deletes_link_first;
 	/* The part of the plugin's step that needs no addresses; NULL = there is none. */
 	attach_fn *create_link;
 	/* Undoes that step, at DEL and after an ADD that failed. NULL: the link is deleted. */
 	attach_fn *release;
 
-	/* For the plugin's step, which also makes the plan. */
+	/* For the plugin's step, which also fills `plan`. */
 	struct pod *pod;
 	const struct cni_result *ipam; /* the pod's addresses; NULL = none: layer 2 only */
 	struct cni_plan plan;	       /* with the result for the runtime */
 
 	/* For plugins with a veth pair: its end on the host. */
 	char host_name[LINK_NAME_SIZE], alias[CNI_PLAN_ALIAS_SIZE];
-	struct cni_plan link_plan; /* that `create_link` has carried out, if any */
+	struct cni_plan link_plan; /* the plan that `create_link` has executed, if any */
 };
 
-/* In the arena, because the result points into it. */
+/* Allocates a struct attach in the call's arena, because the result will point into it. */
 struct attach *attach_new(struct call *c);
-/* Is the configuration's IPAM plugin one that Loden does not have? */
+/* Returns whether the configuration names an IPAM plugin that Loden does not have. */
 bool attach_has_foreign_ipam(const struct call *c);
-/* The plugin's step sets x->pod->created as soon as there is something to undo. */
+/* Runs ADD. `connect_pod` must set x->pod->created as soon as there is something to undo. */
 int attach_add(struct attach *x, attach_fn *connect_pod, struct cni_result *ret);
-/* For a plugin's step that makes a veth pair: calls `run`, which carries out a plan with it. If
- * another link has the name of the host's end, calls it again with another x->host_name. */
+/* Chooses a name for the host's end of a veth pair, and calls `run`, which creates the pair. If
+ * another interface has that name, it calls `run` again with another x->host_name. */
 int attach_veth(struct attach *x, attach_fn *run, struct err *err);
-/* For plugins whose link has no end on the host. Enters the pod and creates the link there, with
- * the interface's name. With l->netns_fd, which is then x->pod->netns_fd, the request comes from
- * the host, where l->lower is. */
+/* Enters the pod, and creates an interface there that has no end on the host. It gets the name
+ * CNI_IFNAME. If l->lower is on the host, set l->netns_fd to x->pod->netns_fd; the request is then
+ * sent from the host. */
 int attach_create(struct attach *x, struct nl_pod_new *l, struct err *err);
-/* For a link that was not made by attach_create(): finds it in the pod. */
+/* Finds an interface in the pod that attach_create() has not made, and records it in x->pod. */
 int attach_find(struct attach *x, const char *name, struct err *err);
 /* Sets addresses and routes of the link, and makes the result. how->ifname is filled in. `dns`
  * replaces the IPAM plugin's settings; NULL: they stay. */
 int attach_configure(struct attach *x, const struct cni_plan_pod *how, const struct cni_dns *dns,
 		     struct err *err);
-/* Sets the link up if a foreign IPAM plugin follows: some reference plugins do so. */
+/* Sets the interface up if a foreign IPAM plugin runs next, as some reference plugins do. */
 int attach_up_for_ipam(struct attach *x, struct err *err);
-/* Random MACs for the links that are created. That of the host's end has our mark. */
+/* Generates random MAC addresses for the new interfaces. That of the host's end has our mark. */
 int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err);
 /* Adds a link's name and MAC to the result. */
 void attach_name(struct attach *x, size_t iface, const char *name, const struct mac *mac);
 
-/* x->pod->netns_fd is -1 if there is no namespace any more. */
+/* Runs DEL. In x->release, x->pod->netns_fd is -1 if the namespace no longer exists. */
 int attach_del(struct attach *x);
-/* GC for plugins with a veth pair: deletes links and rules of pods that do not exist any more, and
- * asks the IPAM plugin. */
+/* GC for plugins with a veth pair: deletes the interfaces and rules of pods that no longer exist,
+ * and calls the IPAM plugin's GC. */
 int attach_gc(struct call *c);
-/* Asks the IPAM plugin, if there is one. */
+/* Passes STATUS on to the IPAM plugin, if there is one. */
 int attach_status(struct call *c);
 
 #endif

@@ -9,8 +9,8 @@
 #include "core/cni/plan_bridge.h"
 #include "wire/cni/conf.h"
 
-/* Finds the host's link in the VLAN. *ret_works: it is up and connected to the bridge, or somebody
- * else has made it. */
+/* Finds the host's gateway interface in the VLAN. Sets *ret_works if it is up and connected to the
+ * bridge, or if another program has made it. */
 static int look_at_gateway(struct attach *x, bool *ret_works, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
@@ -167,7 +167,8 @@ static int fill_ifaces(struct attach *x, struct err *err)
 	return 0;
 }
 
-/* Only before a foreign IPAM plugin: one plan for everything takes fewer requests. */
+/* Creates the veth pair in a separate step. This is used only before a foreign IPAM plugin, because
+ * a single plan takes fewer requests. */
 static int create_link(struct attach *x, struct err *err)
 {
 	const int r = attach_veth(x, plan_and_run, err);

@@ -38,7 +38,8 @@ bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link)
 {
 	struct mac want;
 
-	/* tuning leaves the text of its configuration there: 02-00-00-00-00-0A. */
+	/* Parses the address, because tuning copies it from its configuration as written, such as
+	 * 02-00-00-00-00-0A. */
 	return *text_of(i->mac) && !(mac_parse(i->mac, &want) && mac_eq(&want, &link->mac));
 }
 
@@ -80,7 +81,7 @@ int check_pod_link(struct link_check *x, enum nl_link_kind kind, struct err *err
 	return 0;
 }
 
-/* `gw` unset = any gateway. */
+/* Returns whether the route exists. An unset `gw` matches any gateway. */
 static bool has_route(const struct nl_route *routes, size_t n, const struct cidr *dst, bool v6,
 		      const struct ip *gw, uint32_t table)
 {
@@ -152,7 +153,8 @@ int check_routing(struct link_check *x, struct err *err)
 		r = check_addrs(x, routes, n, err);
 	if (r == 0)
 		r = check_routes(x, routes, n, err);
-	/* The kernel then removes routes and IPv6 addresses. */
+	/* Reports a down interface as the cause, because the kernel then removes routes and IPv6
+	 * addresses. */
 	return r < 0 && !x->link.up ? err_set(err, -ENETDOWN, "Interface %s is down", x->link.name)
 				    : r;
 }

@@ -17,17 +17,17 @@ struct link_check {
 
 typedef int check_fn(struct link_check *x, struct err *err);
 
-/* Opens the pod's namespace, asks the IPAM plugin, and reads prevResult; then calls `compare`.
- * `needs_ipam`: without an IPAM plugin it is an error. */
+/* Opens the pod's namespace, calls the IPAM plugin's CHECK, decodes prevResult, and then calls
+ * `compare`. With `needs_ipam`, a configuration without an IPAM plugin is an error. */
 int check_run(struct call *c, const void *conf, bool needs_ipam, check_fn *compare);
 
-/* The link of an interface in prevResult, which must have it in the right place. */
+/* Looks up an interface of prevResult. Fails unless its `sandbox` there agrees with `in_pod`. */
 int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct nl_link *ret,
 	       struct err *err);
 bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link);
 
-/* Enters the pod, reads its link into x->link, and compares it. NL_LINK_OTHER: any kind is
- * right. */
+/* Enters the pod, reads its interface into x->link, and compares it with prevResult. NL_LINK_OTHER
+ * accepts any kind. */
 int check_pod_link(struct link_check *x, enum nl_link_kind kind, struct err *err);
 /* Compares addresses and routes of the pod. */
 int check_routing(struct link_check *x, struct err *err);

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin host-device: moves an interface of the host into the pod, and back at DEL.
  *
- * A pod can give its interface any name and alias, so a file on the host says how it was there. ADD
- * writes the file before it moves the interface, and DEL removes it at the end. In between, DEL
- * finds the interface wherever a killed call has left it, or the kernel: when a namespace ends,
- * hardware returns to the host with the name that it had in the pod.
- */
+ * A pod can give its interface any name and alias, so a file on the host records the original
+ * state. ADD writes the file before it moves the interface, and DEL removes it at the end. With the
+ * file, DEL finds the interface wherever a killed call or the kernel has left it. When a namespace
+ * ends, the kernel returns hardware to the host under the name that it had in the pod. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -28,7 +27,7 @@
 #define AUXILIARY      "/sys/bus/auxiliary/devices"
 #define LIMIT_RECORD   4096
 
-/* The three names contain no colon. */
+/* Returns the path of the record. Colons separate the three names, which cannot contain one. */
 static const char *record_path(const struct attach *x)
 {
 	return arena_printf(x->c->arena, DIR_OF_RECORDS "/%s:%s:%s", x->owner.network,
@@ -52,7 +51,7 @@ static const char *first_in(const char *dir, struct arena *a)
 	return name;
 }
 
-/* Interfaces of virtio are one directory further down. */
+/* Returns the first interface of a PCI device. Those of virtio are one directory further down. */
 static const char *first_of_pci(const char *id, struct arena *a)
 {
 	const char *dir = arena_printf(a, PCI "/%s", id);
@@ -68,7 +67,8 @@ static const char *first_of_pci(const char *id, struct arena *a)
 	return name;
 }
 
-/* Has a program such as DPDK taken the device from the kernel? Then there is no interface. */
+/* Returns whether a userspace driver, as for DPDK, has taken the device. It then has no
+ * interface. */
 static bool is_userspace(const char *pci_id, struct arena *a)
 {
 	static const char *const drivers[] = {"vfio-pci", "uio_pci_generic", "igb_uio"};
@@ -126,15 +126,15 @@ static int find_device(struct attach *x, struct nl_link *ret, struct err *err)
 
 /* ---- moving ---- */
 
-/* Is it the device that was moved? A pod can fake a virtual one, but gets nothing by it: the name
- * on the host comes from the record. */
+/* Returns whether this is the device that was moved. A pod can fake a virtual device, but gains
+ * nothing, because the name on the host comes from the record. */
 static bool is_device(const struct cni_device *d, const struct nl_link *link)
 {
 	return link->is_virtual == d->is_virtual && mac_eq(&link->permanent_mac, &d->mac) &&
 	       (mac_is_set(&d->mac) || strcmp(link->alias, d->name) == 0);
 }
 
-/* POD_NO_LINK: it is not in this namespace. */
+/* Finds the device in the namespace of `s`. Returns POD_NO_LINK if it is not there. */
 static int find_moved(struct attach *x, struct nlsock *s, const struct cni_device *d,
 		      struct nl_link *ret, struct err *err)
 {
@@ -165,8 +165,9 @@ static int change(struct nlsock *s, const struct nl_link *link, const struct nl_
 			   err);
 }
 
-/* Moves the device out of the pod. It first gets its name, if that is free there: else the host
- * sees it for a moment under the pod's name, and udev may look at that. */
+/* Moves the device out of the pod. It first restores the original name, if that is free in the pod.
+ * Otherwise the host briefly sees the device under its name in the pod, and udev may act on
+ * that. */
 static int move_out(struct attach *x, const struct cni_device *d, const struct nl_link *link,
 		    struct err *err)
 {
@@ -193,7 +194,8 @@ static int move_out(struct attach *x, const struct cni_device *d, const struct n
 	return change(s, link, &move, err);
 }
 
-/* The device is on the host: ADD was killed early, or the pod's namespace has ended. */
+/* Restores the name and alias of a device that is already on the host, because ADD was killed early
+ * or the pod's namespace has ended. */
 static int restore(struct attach *x, const struct cni_device *d, const struct nl_link *link,
 		   struct err *err)
 {
@@ -209,8 +211,9 @@ static int restore(struct attach *x, const struct cni_device *d, const struct nl
 
 /* ---- DEL ---- */
 
-/* What the reference plugin has moved has no record, but its old name as alias. A pod can write
- * that, too; so it must be hardware, or the configured device. */
+/* Returns a device to the host that the reference plugin has moved. It has no record, but has its
+ * old name as its alias. A pod can set the alias, too, so the device must be hardware or the
+ * configured device. */
 static int release_unknown(struct attach *x, struct err *err)
 {
 	struct cni_device d = {0};
@@ -287,7 +290,7 @@ static int host_device_del(struct call *c)
 
 /* ---- ADD ---- */
 
-/* A killed ADD leaves the whole file or none. */
+/* Writes the record atomically, so that a killed ADD leaves the whole file or none. */
 static int write_record(struct attach *x, const struct cni_device *d, struct err *err)
 {
 	_cleanup_(file_close) int dir = -1;

@@ -7,8 +7,8 @@
 #include "cni/plugins.h"
 #include "wire/cni/cni.h"
 
-/* If it is not the first plugin of its list, its master can be the interface of the earlier one,
- * and its addresses can be the earlier ones. */
+/* Takes the master and the addresses from prevResult, if an earlier plugin has run and the
+ * configuration does not set them. */
 static int take_prev(struct attach *x, struct cni_upper_conf *conf, struct err *err)
 {
 	struct call *c = x->c;

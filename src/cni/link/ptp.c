@@ -41,7 +41,8 @@ static int connect_pod(struct attach *x, struct err *err)
 	struct nl_link host;
 	int r = attach_veth(x, plan_and_run, err);
 
-	/* Until then the kernel drops what the host sends to the pod. */
+	/* Waits for the host's end, because the kernel drops packets to the pod until it is
+	 * operational. */
 	return r == 0 ? pod_wait_up(x->pod, x->host_name, &host, err) : r;
 }
 

@@ -38,7 +38,7 @@ static int create(const struct cni_tap_conf *conf, const char *name, struct err 
 	return 0;
 }
 
-/* Sets what the device could not be created with. */
+/* Applies the settings that cannot be given at creation: MTU, MAC address and bridge. */
 static int complete(struct attach *x, const struct cni_tap_conf *conf, struct err *err)
 {
 	struct nl_pod_change c = {

@@ -6,7 +6,7 @@
 
 #include "cni/link/check.h"
 
-/* The link of the first default route. */
+/* Finds the interface of the first default route. */
 static int find_default(struct nlsock *s, struct arena *a, uint32_t *ret_ifindex, struct err *err)
 {
 	struct nl_route *routes;

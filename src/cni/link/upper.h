@@ -12,10 +12,10 @@ struct upper {
 	struct cni_upper_conf conf;
 };
 
-/* `u` is in the arena. */
+/* Runs ADD. `u` must be allocated in the call's arena. */
 int upper_add(struct attach *x, const struct upper *u, struct cni_result *ret);
 int upper_del(struct call *c);
-/* `needs_ipam`: without an IPAM plugin it is an error. */
+/* Runs CHECK. With `needs_ipam`, a configuration without an IPAM plugin is an error. */
 int upper_check(struct call *c, const struct upper *u, bool needs_ipam);
 
 #endif
