@@ -35,7 +35,7 @@ static void run(struct part p, const struct opts *o)
 	text_add(&TEXT(run_dir), "--run-dir=%s", o->run_dir);
 	text_add(&TEXT(state_dir), "--state-dir=%s", o->state_dir);
 	printf("\n==== loden %s\n", p.name);
-	fflush(stdout); /* complaints come after it */
+	fflush(stdout); /* so that error messages follow the heading */
 	if (agent_place.is_another)
 		puts("No agent with this --instance runs.");
 	else
@@ -60,7 +60,7 @@ int bundle_main(int argc, char *argv[])
 		return 0;
 	}
 	target_choose(&o);
-	dup2(STDOUT_FILENO, STDERR_FILENO); /* complaints are a part of it */
+	dup2(STDOUT_FILENO, STDERR_FILENO); /* error messages are part of the bundle */
 	if (uname(&u) == 0)
 		printf("loden %s on %s, %s %s %s\n", LODEN_VERSION, u.nodename, u.sysname,
 		       u.release, u.machine);

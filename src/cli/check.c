@@ -28,10 +28,11 @@
 #include "wire/lines_json.h"
 #include "wire/netconf.h"
 
-#define NODES_NAMED 5 /* with a bad lease */
+#define NODES_NAMED 5 /* the most nodes with a bad lease that are named */
 
 #define VXLAN_PORT		8472
-#define KUBE_PROXY_METRICS_PORT 10249 /* Cilium can serve its health port, but not this one */
+/* Cilium can serve kube-proxy's health port, but not this one. */
+#define KUBE_PROXY_METRICS_PORT 10249
 
 enum verdict {
 	STOPS,
@@ -45,7 +46,7 @@ static const char *const ids[VERDICT__COUNT] = {"stops", "unknown", "differs", "
 
 struct check {
 	char lines[VERDICT__COUNT][8192];
-	json_t *items; /* owned; the same for --json */
+	json_t *items; /* owned; the same results for --json */
 	char **facts;
 	struct text settings; /* flags for Helm */
 	struct opts opts;
@@ -90,7 +91,7 @@ static void check_shape(struct check *c)
 	static const struct {
 		const char *fact, *part;
 		enum verdict verdict;
-		const char *before, *after; /* its value */
+		const char *before, *after; /* the text around the fact's value */
 	} rows[] = {
 		{"beside", "calico", STOPS, "this is Canal (",
 		 "): Loden does not do Calico's work. Keep Canal, or see "
@@ -367,7 +368,8 @@ static void check_kube_proxy(struct check *c)
 		    "--config of your kubeadm init");
 }
 
-/* With nftablesMode Auto, only its table on a node shows which data plane Calico has chosen. */
+/* Reports if Calico uses its nftables data plane. With nftablesMode Auto, only Calico's table on a
+ * node shows that. */
 static void check_calico_data_plane(struct check *c)
 {
 	static char facts[256u << 10];

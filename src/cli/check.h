@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_CHECK_H
 #define CLI_CHECK_H
-/* `loden cluster check FACT… -- WORD…`, for `kubectl loden check`: could Loden replace flannel, and
- * what would differ?
+/* `loden cluster check FACT… -- WORD…`, for `kubectl loden check`: reports whether Loden could
+ * replace flannel, and what would differ.
  *
- * It runs in a pod with the account, variables and files of a pod of flannel. WORDs are that pod's
- * command. They, net-conf.json and the Nodes go through the code that an agent reads them with.
+ * It runs in a pod with the ServiceAccount, variables and files of a flannel pod. WORDs are that
+ * pod's command. They, net-conf.json and the Nodes are parsed by the same code as in the agent.
  * FACTs are what such a pod cannot see, as NAME=VALUE:
  *
  *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm

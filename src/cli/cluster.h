@@ -7,7 +7,7 @@
  *	nodes [NS/SERVICE]…	view/node_facts.h for each Node, "selector NS/SERVICE TERM" for
  *				each term of these Services, and a line "end"
  *	resolve NAMESPACE A B	diag/cmd/where.h; "where" is its name in 0.3.0
- *	records, deniers	cli/report.h
+ *	records, deniers	cli/report.h, cli/deniers.h
  *	wait			keeps a temporary pod running, for `kubectl exec`
  *	check FACT… -- WORD…	cli/check.h
  *
@@ -19,11 +19,11 @@
  *	order			"NAME ADDRESS ADDRESS6" of each Linux node, the worst first
  *	merge [FLAG]…		cli/merge.h
  *
- * The first two of them read the lines of view/node_facts.h and "now SECONDS" from standard input,
- * up to a line "end": some proxies lose the end of a stream, or a part of it. They list the Nodes
- * themselves. */
+ * overview and order read the lines of view/node_facts.h and "now SECONDS" from standard input. A
+ * line "end" must follow, because some proxies lose the end of a stream, or a part of it. Both
+ * commands list the Nodes themselves. */
 
-#define CLUSTER_CANNOT 3 /* exit code: not known */
+#define CLUSTER_CANNOT 3 /* the exit code if the result is unknown */
 
 int cluster_main(int argc, char *argv[]);
 

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_COMMANDS_H
 #define CLI_COMMANDS_H
-/* The commands that start the agent or ask it; cli/main.c lists them. Each gets its own part
- * of the command line (argv[0] is the command) and returns the exit code. 2 = a bad flag, or no
- * agent answers. */
+/* The commands that start or query the agent; cli/main.c lists them. Each gets its own part of the
+ * command line (argv[0] is the command) and returns the exit code. 2 = a bad flag, or no agent
+ * answers. */
 
 int commands_agent(int argc, char *argv[]);
 int commands_status(int argc, char *argv[]);
 int commands_rotate_key(int argc, char *argv[]);
 int commands_alive(int argc, char *argv[]);
 
-/* Prints the agent's response, and returns the exit code. `command`: for messages. */
+/* Sends a request, prints the agent's response, and returns the exit code. `command` is used in
+ * error messages. */
 int commands_relay(const char *command, const char *request, const char *run_dir);
 
 #endif

@@ -39,7 +39,8 @@ static int read_input(struct arena *a, struct conntest_input *ret, struct err *e
 	return err_set(err, -EPIPE, "the input is truncated. Try again");
 }
 
-/* Each check has a process, so that their timeouts overlap. One without a result is unknown. */
+/* Runs this pod's checks, each in its own process, so that their timeouts overlap. A check that
+ * prints no result counts as unknown. */
 static void probe(const struct conntest *test, const char *space, const char *pod)
 {
 	const unsigned settle_ms = client_patience(SETTLE_MS);

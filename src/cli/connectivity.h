@@ -7,12 +7,13 @@
  *	manifests	diag/wire/conntest/output.h. The plugin of 0.4.0 creates them; later ones
  *			write the same themselves, and only check whether there is a policy
  *	serve NAME	the process of each test pod
+ *	declare IP…	in the agent's pod: declares the addresses of a client pod
  *	probe POD	in that pod: runs its checks, and prints their results
  *	failures	"KEY A B" of each failure that `why A B` should explain
  *	report [--json]	exit code: 0 passed, 1 a check fails, 3 unknown
  *
- * All but serve read what the plugin has collected (diag/wire/conntest/input.h) from standard
- * input, up to a line "end". Exit code 2: wrong usage or input. */
+ * All but serve and declare read what the plugin has collected (diag/wire/conntest/input.h) from
+ * standard input, up to a line "end". Exit code 2: wrong usage or input. */
 
 int connectivity_main(int argc, char *argv[]);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_FLOW_HISTORY_H
 #define CLI_FLOW_HISTORY_H
-/* `loden flows` with flags that ask for flow history. Two of them are for the plugin:
+/* `loden flows` with flags that select the flow history. Two flags are for the kubectl plugin:
  *
  *	--export	prints this node's history, with --since only its recent part
  *	--merge		for the plugin of 0.4.0: reads those of all nodes (cli/flow_input.h)

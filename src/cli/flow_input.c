@@ -38,7 +38,7 @@ static int ask_agent(const struct opts *o, line_fn *on_line, void *arg, struct e
 	/* Agents up to 0.5.0 mark the end only by the last line. */
 	if (agent_socket_close(answer, NULL) < 0 || (text[0] && strcmp(text, "end") != 0))
 		return err_set(err, -EPIPE, "the agent's flow history is truncated. Try again");
-	if (!text[0]) /* also an agent that is too old for it */
+	if (!text[0]) /* history is off, or the agent is too old to have one */
 		on_line(arg, FLOW_QUERY_OFF);
 	return 0;
 }
@@ -107,10 +107,11 @@ int flow_input_ask_agent(const struct opts *o, struct combine *c, struct flow_hi
 
 /* ---- exporting ---- */
 
-/* Workloads come before their entries, so the history is read twice. */
+/* The state of an export with --since. A workload's line comes before its entries, so the history
+ * is read twice: first to find the workloads that are needed. */
 struct recent {
 	uint32_t since_s;
-	struct map workloads; /* the ids of those that recent entries refer to */
+	struct map workloads; /* ids of the workloads that recent entries refer to */
 };
 
 static void note_workloads(void *arg, const char *text)
@@ -129,7 +130,8 @@ static void note_workloads(void *arg, const char *text)
 		MAP_GET(&r->workloads, uint64_t, &key->to.workload);
 }
 
-/* Returns whether the first reading has seen the workloads of this entry, which may be newer. */
+/* Returns whether the first pass has seen this entry's workloads. The entry may have been added
+ * since. */
 static bool are_noted(const struct recent *r, const struct flow_key *k)
 {
 	return (k->from_kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &k->from.workload)) &&

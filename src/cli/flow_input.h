@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_FLOW_INPUT_H
 #define CLI_FLOW_INPUT_H
-/* Reads flow history for commands. `c` says what is wanted, and the result is in its arena. Nodes
- * get their names from the API server; if it does not answer, they keep their addresses, and a
+/* Reads flow history for commands. `c` selects the records, and the result is in its arena. Nodes
+ * get their names from the API server. If it does not answer, they keep their addresses, and a
  * warning goes to standard error. */
 
 #include <stdio.h>
@@ -13,7 +13,7 @@
 /* Reads what the plugin has collected, up to the line "@end": for each node a line "@node NAME",
  * and then whatever `loden flows --export` has printed there. 0 or -errno. */
 int flow_input_read(FILE *in, struct combine *c, struct flow_history *ret, struct err *err);
-/* The same for this node alone. */
+/* Reads this node's history from its agent. Returns 0 or -errno. */
 int flow_input_ask_agent(const struct opts *o, struct combine *c, struct flow_history *ret,
 			 struct err *err);
 /* Prints this node's history (wire/flow_lines.h). With `since_s`, a Unix time, only the entries

@@ -35,7 +35,7 @@
 
 #define LIMIT_FLOWS    5000
 #define UNJUDGED_SHOWN 5
-#define PART_FLOWS     15000 /* of JSON, at a time; they take about 6 MiB */
+#define PART_FLOWS     15000 /* flows in each part of the JSON output; they take about 6 MiB */
 
 enum {
 	EXIT_ENDS = 1,
@@ -72,7 +72,7 @@ static const char policy_usage[] =
 
 struct node_name {
 	struct ip ip;
-	const char *name; /* NULL = the agent was not asked yet */
+	const char *name; /* NULL = not yet requested from the agent */
 };
 
 struct run {
@@ -82,12 +82,14 @@ struct run {
 	struct node_name *nodes; /* sorted */
 	size_t n_nodes, n_connections;
 	struct review review, before; /* `before`: without the files of policy try */
-	/* `before` without the applied versions of the files, if these are only audited. */
+	/* Like `before`, but without the cluster's versions of the files' policies if these are
+	 * only audited. */
 	struct review unaudited;
 	struct traffic traffic;
-	struct flow_query query;    /* of policy try: only its time */
+	struct flow_query query;    /* for policy try; only its time is used */
 	struct templates templates; /* of policy try, if flow history is on */
-	size_t part, n_parts;	    /* if there are parts, all flows of this one are read */
+	/* If n_parts > 0, only the flows of `part` are read, without a limit. */
+	size_t part, n_parts;
 };
 
 static int by_address(const void *a, const void *b)
@@ -115,8 +117,8 @@ static struct node_name *find_node(const struct run *r, const struct ip *ip)
 	return r->nodes ? bsearch(ip, r->nodes, r->n_nodes, sizeof(*r->nodes), by_address) : NULL;
 }
 
-/* Returns the name of the node with this address, or "". It asks the agent for each name, because
- * the agent keeps only the names that are asked for. */
+/* Returns the name of the node with this address, or "". It requests each name separately, because
+ * the agent keeps only the names that were requested. */
 static const char *name_node(void *arg, const struct ip *ip)
 {
 	struct run *r = arg;
@@ -205,7 +207,7 @@ static bool is_wanted(void *arg, const struct review_flow *f)
 	if (r->n_parts && part_of(r, &f->flow) != r->part)
 		return false;
 	if (!policies_can_judge(&r->p, &f->flow))
-		return false; /* it is newer than load() */
+		return false; /* the flow began after load() */
 	if (!r->before.store)
 		return true;
 	is_denied = review_judge(&r->review, f).denied;
@@ -319,8 +321,8 @@ static void print_json_rows(struct run *r, struct json_writer *w)
 	}
 }
 
-/* Prints all flows. If the first reading has left some out, it reads conntrack again for each
- * part of them, so that any number fits into the memory of the agent's pod. */
+/* Prints all flows. If the first pass has hit the limit, it splits the flows into parts, and reads
+ * conntrack again for each. So any number of flows fits into the memory of the agent's pod. */
 static int print_json(struct run *r, struct err *err)
 {
 	struct json_writer w = {terminal_stdout()};
@@ -448,7 +450,7 @@ static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
 	return r;
 }
 
-/* The store has both the cluster's policies and those of the files. */
+/* Selects policies from the store, which has both the cluster's and those of the files. */
 enum selection {
 	OF_CLUSTER,
 	WITH_FILES,
@@ -492,7 +494,8 @@ static struct review begin_reviews(struct run *r)
 	return review_of(&r->p, WITH_FILES, WITH_FILES);
 }
 
-/* Prints the rows that are `denied` with the files, or the others. */
+/* Prints the connections that the files would end if `denied` is true, and otherwise those that
+ * they would allow. Returns the number of rows. */
 static size_t print_changes(struct run *r, const struct review_row *rows, size_t n_rows,
 			    bool denied)
 {

@@ -6,7 +6,7 @@
 #include "agent/options/opts.h"
 #include "wire/status/metrics.h"
 
-#define WIDTH 79 /* of a terminal, less a full stop */
+#define WIDTH 79 /* the width of a terminal, minus one column for a full stop */
 
 static void write_plain(FILE *out, const char *text, size_t n)
 {

@@ -10,10 +10,10 @@ void help_agent(FILE *out);
 void help_man(FILE *out);
 void help_conf(FILE *out);
 
-/* For man pages: text in which roff finds no requests of its own. */
+/* Writes text for a man page, escaped so that roff does not interpret it. */
 void help_roff(FILE *out, const char *text);
-/* The explanation of a flag or key (sentences, the last one without full stop) and its default;
- * NULL = none. */
+/* Writes the explanation of a flag or key for a man page. `help` has no final full stop. `fallback`
+ * is the default; NULL = none. */
 void help_entry(FILE *out, const char *help, const char *fallback);
 
 #endif

@@ -43,7 +43,7 @@ static void local_time(int64_t at_s, struct history_time *ret)
 	};
 }
 
-/* A missing file is no failure: nothing has happened yet. */
+/* Reads one history file. A missing file is not an error, because nothing may have happened yet. */
 static int read_file(const char *dir, const char *name, struct history *h, struct arena *a)
 {
 	char path[FILE_PATH_SIZE];

@@ -2,8 +2,8 @@
 #ifndef CLI_HISTORY_H
 #define CLI_HISTORY_H
 
-/* loden history: reads what the agent has kept (agent/state/recorder.h), also when no agent
- * runs. */
+/* `loden history`: prints the events that the agent has recorded (agent/state/recorder.h). It needs
+ * no running agent. */
 int history_main(int argc, char *argv[]);
 
 #endif

@@ -54,7 +54,8 @@ static int version_main(int argc, char *argv[])
 	return 0;
 }
 
-/* Keeps a pod alive whose init container has done the work. The image has no sleep. */
+/* Waits for a signal, to keep a pod alive after its init container has done the work. The image has
+ * no sleep command. */
 static int pause_main(int argc, char *argv[])
 {
 	sigset_t ends;
@@ -73,7 +74,7 @@ static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
 	const char *help;      /* NULL: not listed */
-	int no_memory;	       /* exit code for memory_limit_enforce(); 0 = never stopped */
+	int no_memory;	       /* exit code for memory_limit_enforce(); 0 = no limit */
 	bool wraps;	       /* its output is laid out for a terminal */
 	unsigned pipe_columns; /* see terminal_start() */
 } commands[] = {
@@ -109,7 +110,8 @@ static const struct command {
 
 #define N_COMMANDS (sizeof(commands) / sizeof(commands[0]))
 
-/* The linker redirects all allocations here, also those of libraries (--wrap). */
+/* The command whose memory is limited. The linker redirects all allocations to the wrappers below,
+ * including those of libraries (--wrap). */
 static const struct command *volatile running;
 
 void *real_malloc(size_t bytes) __asm__("__real_malloc");

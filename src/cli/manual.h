@@ -15,7 +15,7 @@ struct manual_page {
 extern const struct manual_page manual_pages[];
 extern const size_t manual_pages_n;
 
-/* Without PAGE: loden(8). */
+/* Prints the page; the default is loden(8). */
 int manual_main(int argc, char *argv[]);
 
 #endif

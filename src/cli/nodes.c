@@ -24,7 +24,7 @@ struct tour {
 	struct ping ping;
 	struct survey_node *nodes; /* owned */
 	size_t n, room;
-	uint64_t *sent_us; /* owned; of each node's packet, by ping_now_us() */
+	uint64_t *sent_us; /* owned; when each node's probe was sent, by ping_now_us() */
 	uint16_t pass;
 };
 
@@ -63,8 +63,8 @@ static void show_progress(const struct tour *t, size_t i)
 			t->n);
 }
 
-/* Pings each node that still needs a probe, and waits for the replies. Returns false if none
- * did. */
+/* Pings each node that still needs a probe, and waits for the replies. Returns false if no node
+ * needed one. */
 static bool make_pass(struct tour *t)
 {
 	bool asks = false;

@@ -29,7 +29,7 @@ static void print_obstacle(const struct finding *f)
 	}
 }
 
-/* Prints what on this node would cut pods off with this net-conf.json. */
+/* Prints the problems on this node that would cut pods off with this net-conf.json. */
 static void foresee(const char *json, struct opts *o)
 {
 	static collect_fn *const collectors[] = {collect_kernel, collect_links, collect_firewall};

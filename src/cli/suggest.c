@@ -132,8 +132,8 @@ static int find_service(const struct suggest_cluster *c, struct view_end *end, s
 
 #define MORE_ARE_MANAGED 1
 
-/* Reads the policies that `s` extends, because the store lacks their metadata. Adds those that
- * another program manages to *managed, and then returns MORE_ARE_MANAGED. */
+/* Fetches the policies that `s` extends, because the store does not have their metadata. If another
+ * program manages some of them, it adds these to *managed, and returns MORE_ARE_MANAGED. */
 static int ask_existing(struct asked *all, struct suggestion *s, const char **managed,
 			struct err *err)
 {

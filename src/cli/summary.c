@@ -58,7 +58,7 @@ static void add_node(void *all, const struct kube_node *n)
 	node_records_add_node(all, n);
 }
 
-/* The result is in `all`. */
+/* Reads the input and the Nodes, and builds the overview. Its memory belongs to `all`. */
 static int gather(const struct opts *o, struct node_records *all, struct overview *ret)
 {
 	struct kube_ask *ask = NULL;

@@ -60,7 +60,7 @@ struct job {
 	struct os *os;
 	struct adopt adopt;
 	struct os_names names;
-	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* names of their links */
+	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* interface names */
 	size_t n_overlays;
 	struct link found; /* by the last look(); all zeroes = no such link */
 	size_t removed[OBJECT__COUNT];
@@ -117,7 +117,7 @@ static void print_unmarked(const struct job *j, const char *what, const char *na
 		       what, name, name);
 }
 
-/* No link has this name. Given such a name, a dump finds the link by its mark. */
+/* A name that no interface has. With it, a dump finds the interface by its mark. */
 #define NO_NAME "?"
 
 static bool is_found(const struct job *j, const char *name)
@@ -244,9 +244,9 @@ static void on_firewall(void *arg, const struct object *o)
 	j->flannel_rules |= adopt_is_flannel_firewall(o);
 }
 
-/* Fails if flannel may be running: after a rollback, it uses the link and the plugins that still
- * have our marks. A flannel inside another program, as in k3s, shows only by its firewall rules,
- * which our agent had deleted. */
+/* Fails if flannel may be running: after a rollback, it uses the interface and the plugins that
+ * still have our marks. A flannel inside another program, as in k3s, is detected only by its
+ * firewall rules. They cannot be old, because our agent had deleted them. */
 static int refuse_beside_flannel(struct job *j, struct err *err)
 {
 	const struct os_dump what = {OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
@@ -392,7 +392,8 @@ static void print_table(void *arg, const char *table, bool v6, int r)
 	j->n_failed += r < 0;
 }
 
-/* Removes the tables of the plugin portmap, unless pods remain. Its DEL works without an agent. */
+/* Removes the tables of the portmap plugin, unless pods remain. The plugin's DEL then removes their
+ * ports, even without an agent. */
 static int remove_hostports(struct job *j, struct err *err)
 {
 	static uint8_t rx[NLSOCK_RX_BYTES];
@@ -502,7 +503,8 @@ static bool find_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 static bool remove_conflist(const struct opts *o, const char *conflist, bool is_there)
 {
 	char path[FILE_PATH_SIZE];
-	/* flannel's configuration has the same name. The plugin shows whose it is. */
+	/* flannel's configuration has the same name. The flannel plugin's mark shows whether it is
+	 * ours. */
 	const bool has_plugin = install_is_ours(file_in_dir(o->cni_bin_dir, "flannel", path));
 
 	if (!is_there && !has_plugin)
@@ -522,14 +524,14 @@ static bool remove_conflist(const struct opts *o, const char *conflist, bool is_
 		       TEXT_VALUE(conflist));
 		return true;
 	}
-	(void)unlink(install_backup_path(conflist, path)); /* that of an empty file */
+	(void)unlink(install_backup_path(conflist, path)); /* the backup may be an empty file */
 	return remove_file(o->cni_conf_dir, CNI_FILES_CONFLIST) &&
 	       remove_file(o->cni_conf_dir, CNI_FILES_RECORD);
 }
 
-/* Removes the plugins with our mark. Releases before 0.5.0 replaced flannel without a backup, and
- * on an overlay file system, removing ours would hide the image's for good. So the plugin flannel
- * stays if it has no backup. */
+/* Removes the plugins with our mark, but keeps the flannel plugin if it has no backup. Releases
+ * before 0.5.0 replaced it without one. On an overlay file system, removing ours would then hide
+ * the image's plugin permanently. */
 static void remove_plugins(struct job *j, const char *dir)
 {
 	char path[FILE_PATH_SIZE], backup[FILE_PATH_SIZE];
@@ -755,7 +757,8 @@ int uninstall_main(int argc, char *argv[])
 		     "           etcd moved? Then give --etcd-endpoints, too.");
 		return 0;
 	}
-	/* With FLANNELD_INSTANCE misspelt, the wrong agent's network would be removed. */
+	/* Refuses misspelled variables: with a typo in FLANNELD_INSTANCE, another agent's network
+	 * would be removed. */
 	opts_notes_variables(environ, &o, &bad);
 	if (bad.len) {
 		fprintf(stderr, "loden uninstall: %sNothing was done.\n", complaints);
