@@ -132,6 +132,10 @@ void cause_insert_text(const struct cause *c, struct buffer *status)
 	}
 	if (t->result == CAUSE_PROVEN)
 		add_lines("do", t->fix, &out);
+	if (out.len && c->symptom->fault == FAULT_NONE)
+		buffer_printf(&out,
+			      LABEL "%s has just lost a probe. It reports a fault if that lasts\n",
+			      "note", c->symptom->node);
 	insert(&out, 0, status);
 }
 

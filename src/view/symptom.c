@@ -95,11 +95,29 @@ static struct symptom of_stray_query(const struct overview *o)
 	return (struct symptom){0};
 }
 
+/* Returns the symptom of a node whose last probe was lost, and whose agent reports no fault yet. It
+ * leaves out the outside, which may be unreachable on purpose. */
+static struct symptom of_lost_probe(const struct overview *o)
+{
+	static const enum outcome_id inside[] = {OUTCOME_SERVICES, OUTCOME_DNS};
+
+	for (const struct overview_node *n = o->v; n < o->v + o->n; n++) {
+		for (size_t i = 0; i < ARRAY_SIZE(inside); i++) {
+			const struct outcome *outcome = &n->status.outcomes[inside[i]];
+
+			if (outcome->state == OUTCOME_UNKNOWN && outcome->probe.port)
+				return describe(n, inside[i]);
+		}
+	}
+	return (struct symptom){0};
+}
+
 struct symptom symptom_choose(const struct overview *o)
 {
 	/* The first pass ignores failures to resolve outside names, because any fault on the node
 	 * of a DNS pod causes them. */
 	static const enum fault ignored[] = {FAULT_DNS_OUTSIDE_FAILING, FAULT_NONE};
+	struct symptom stray;
 
 	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++) {
 		for (const struct overview_node *n = o->v; n < o->v + o->n_faults; n++) {
@@ -111,5 +129,6 @@ struct symptom symptom_choose(const struct overview *o)
 				return (struct symptom){0};
 		}
 	}
-	return of_stray_query(o);
+	stray = of_stray_query(o);
+	return *stray.node || o->n_faults ? stray : of_lost_probe(o);
 }

@@ -405,11 +405,12 @@ int run_status(struct session *s)
 		s->deadline_ms = began_ms + limit_s * 1000ull;
 		code = wait_until_ready(s, code, &round);
 	}
-	/* A wait looks for the cause only once, when it gives up. */
-	if (code > 0)
-		add_cause(s, &round);
-	else if (code == 0 && round.symptom.fault == FAULT_CLUSTER_DNS_WRONG_ADDRESS)
+	/* A wait looks for the cause only once, when it gives up. The cause of a lost probe leaves
+	 * the exit code at 0, because probes are also lost while CoreDNS restarts. */
+	if (code == 0 && round.symptom.fault == FAULT_CLUSTER_DNS_WRONG_ADDRESS)
 		code = add_cause(s, &round) ? EXIT_FAULT : 0;
+	else if (code > 0 || (code == 0 && !limit_s))
+		add_cause(s, &round);
 	has_taints = print_with_migration(s, code, &round.out);
 	if (code > 0 && limit_s)
 		buffer_printf(&s->output.notes, "kubectl-loden: still not ready after %u s\n",
