@@ -396,12 +396,12 @@ void flows_agent_free(struct flows_agent *f)
 	if (!f)
 		return;
 	f->conf.source_ops->watch_pods(f->conf.source, NULL);
+	child_wait(f->child); /* its file is older, and must not come last */
 	if (f->tracks.last_round_s) {
 		tracks_flush(&f->tracks, &f->ledger);
 		if (write_out(f, &err) < 0)
 			log_warn("flows.not_saved", "why=\"%s\"", err.text);
 	}
-	child_free(f->child);
 	loop_watch_free(f->timer);
 	flows_stop(&f->walk);
 	nlsock_close(&f->list.socket);

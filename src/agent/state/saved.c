@@ -486,16 +486,19 @@ struct saved *saved_new(struct loop *loop, const struct opts *o, struct planner 
 
 void saved_free(struct saved *s)
 {
+	bool was_writing;
 	uint64_t version;
 	struct err err;
 
 	if (!s)
 		return;
-	/* A child that is still writing may be killed before it is done: write the file here. */
+	/* Waits for a child that is still writing, so that its older file cannot replace the one
+	 * below. Its result is not read, so the file is written in any case. */
+	was_writing = s->child;
+	child_wait(s->child);
 	version = planner_snapshot_version(s->planner);
-	if (version != 0 && (version != s->version || s->child) && write_out(s, &err) != 0)
+	if (version != 0 && (version != s->version || was_writing) && write_out(s, &err) != 0)
 		log_warn("last_good.not_kept_at_end", "why=\"%s\"", err.text);
-	child_free(s->child);
 	loop_watch_free(s->timer);
 	free(s);
 }
