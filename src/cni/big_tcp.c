@@ -2,7 +2,7 @@
 #include "cni/big_tcp.h"
 
 #include <net/if_arp.h>
-#include <stdlib.h>
+#include <string.h>
 #include <sys/utsname.h>
 
 #include "model/firewall/own_traffic.h"
@@ -19,13 +19,8 @@ struct search {
 static bool kernel_checks_sizes(void)
 {
 	struct utsname system;
-	unsigned long major;
-	char *rest;
 
-	if (uname(&system) < 0)
-		return false;
-	major = strtoul(system.release, &rest, 10);
-	return major > 6 || (major == 6 && *rest && strtoul(rest + 1, NULL, 10) >= 12);
+	return uname(&system) == 0 && strverscmp(system.release, "6.12") >= 0;
 }
 
 /* Returns whether the interface of a default route has BIG TCP. This spares most nodes the list of
