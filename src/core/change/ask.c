@@ -22,7 +22,7 @@
 #define HELD_ROUNDS 3 /* see count_held_silence() */
 #define PEER_ASKS   (2 * IPV__COUNT + 2)
 
-static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_way() lies below the flags");
+static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_path() lies below the flags");
 
 static uint16_t number_of(const struct netconf *net)
 {
