@@ -148,10 +148,10 @@ void report_map_add_tiles(const struct report_map *m, struct text *t)
 		return;
 	text_add(t,
 		 "<div><dt>Workloads</dt><dd>%zu</dd><dd>in %zu namespace%s</dd></div>\n"
-		 "<div><dt>Policy drops</dt><dd class=\"%s\"><b>%llu</b></dd><dd>%s</dd></div>\n",
+		 "<div><dt>Policies</dt><dd class=\"%s\"><b>%llu</b></dd><dd>%s</dd></div>\n",
 		 m->n_workloads, m->n_spaces, m->n_spaces == 1 ? "" : "s",
 		 m->counts[worst] ? page_drawing_classes[worst] : "", m->counts[worst],
-		 worst == FLOW_DROPPED ? "connections dropped" : "would be dropped");
+		 worst == FLOW_DROPPED ? "connections denied" : "would be dropped");
 }
 
 /* ---- one namespace ---- */
@@ -199,7 +199,7 @@ static void add_row(struct text *t, const struct flow_record *r, size_t line, st
 	static const char *const verdicts[FLOW_VERDICT__COUNT] = {[FLOW_ALLOWED] = "allowed",
 								  [FLOW_WOULD_DROP] =
 									  "would be dropped",
-								  [FLOW_DROPPED] = "dropped"};
+								  [FLOW_DROPPED] = "denied"};
 	const bool allowed = r->verdict == FLOW_ALLOWED;
 	const char *kind = is_routine(r) ? "routine" : "";
 
@@ -241,7 +241,7 @@ static void add_space(struct text *t, const struct space *s, size_t n_rows, bool
 	text_add(t, "<small>%zu workload%s, %llu allowed connections</small>", s->n_workloads,
 		 s->n_workloads == 1 ? "" : "s", s->counts[FLOW_ALLOWED]);
 	if (s->counts[FLOW_DROPPED])
-		text_add(t, "<span class=\"bad\">%llu dropped</span>", s->counts[FLOW_DROPPED]);
+		text_add(t, "<span class=\"bad\">%llu denied</span>", s->counts[FLOW_DROPPED]);
 	if (s->counts[FLOW_WOULD_DROP])
 		text_add(t, "<span class=\"part\">%llu would be dropped</span>",
 			 s->counts[FLOW_WOULD_DROP]);
@@ -290,7 +290,7 @@ void report_map_add(const struct report_map *m, struct text *t)
 		 "<div id=\"filter\" hidden><input id=\"words\" type=\"search\" "
 		 "aria-label=\"Filter\" "
 		 "placeholder=\"Filter by name, address or port\">\n"
-		 "<label><input id=\"drops\" type=\"checkbox\"> Only drops</label>\n"
+		 "<label><input id=\"drops\" type=\"checkbox\"> Only denied</label>\n"
 		 "<label><input id=\"routine\" type=\"checkbox\"> DNS and probes</label></div>\n");
 	for (size_t i = 0; i < m->n_spaces; i++)
 		n_busy += m->spaces[i].n_busy;

@@ -415,7 +415,7 @@ static void add_flow(struct text *t, const struct page *p, const struct page_flo
 		text_add(t, "<td>none</td>");
 	text_add(t, "<td class=\"%s\"><b>%s</b>", page_drawing_classes[verdict_of(p, f)],
 		 f->ended    ? "ended"
-		 : f->denied ? (on ? "dropped" : "would be dropped")
+		 : f->denied ? (on ? "denied" : "would be dropped")
 			     : (f->policies[0] ? "allowed" : "no policy"));
 	page_html_element(t, "small", f->policies);
 	text_add(t, "</td></tr>\n");

@@ -36,7 +36,7 @@ reaches 'the policy is in force' a2 a1:80 a1:81
 reaches 'the node passes' a a1:81
 
 wait_for 5 'a drop is there, with its policy' page_has a 127.0.0.1 \
-	'<td>shop/a2</td><td>shop/a1</td><td>81/tcp</td>.*<b>dropped</b><small>ingress: db<'
+	'<td>shop/a2</td><td>shop/a1</td><td>81/tcp</td>.*<b>denied</b><small>ingress: db<'
 wait_for 10 'what had passed was not dropped' page_has a 127.0.0.1 '<td>5023/udp</td>.*<b>ended<'
 want_match 'so is what is allowed' '<td>shop/a2</td><td>shop/a1</td><td>80/tcp</td><td>[0-9]+</td>.*<b>allowed<' "$(cat "$T/page")"
 want_match 'the node is not taken for a stranger' '<td>this-node</td><td>shop/a1</td><td>81/tcp</td>.*<b>no policy<' "$(cat "$T/page")"

@@ -217,7 +217,7 @@ want_match 'the report names tier, policy and rule' "<td>shop/api</td><td>shop/c
 	"$(kubectl loden report)"
 page_names_rule() {
 	on "$(pod_of cache .spec.nodeName)" curl -s http://127.0.0.1:8081/ | grep '^<tr><td>' | tee /dev/stderr |
-		grep "<td>shop/cache-.*<b>dropped</b><small>$RULE"
+		grep "<td>shop/cache-.*<b>denied</b><small>$RULE"
 }
 wait_for 30 "so does the agent's page" page_names_rule
 

@@ -162,7 +162,7 @@ static void the_map_begins_with_drops(void **state)
 	has(html, "<dd class=\"part\"><b>100</b></dd><dd>would be dropped");
 	saw(db, web, 80)->verdict = FLOW_DROPPED;
 	html = format(A);
-	has(html, "<dd class=\"bad\"><b>100</b></dd><dd>connections dropped");
+	has(html, "<dd class=\"bad\"><b>100</b></dd><dd>connections denied");
 	assert_true(strstr(html, "<b>shop</b>") < strstr(html, "<b>test</b>"));
 	assert_true(strstr(html, "<b>test</b>") < strstr(html, "<b>ops</b>"));
 	assert_true(strstr(html, "<b>ops</b>") < strstr(html, "<b>base</b>"));
@@ -176,7 +176,7 @@ static void the_map_begins_with_drops(void **state)
 	page.namespace = "ops";
 	html = format(A);
 	assert_int_equal(count(html, "<details"), 1);
-	has(html, "<b>0</b></dd><dd>connections dropped");
+	has(html, "<b>0</b></dd><dd>connections denied");
 	page.namespace = "none";
 	html = format(A);
 	has(html, "class=\"card\">No connection matches");
@@ -227,8 +227,8 @@ static void a_drop_names_the_policies_that_deny_it_now(void **state)
 	saw(web, db, 84);
 	html = format_with_deniers();
 	has(html,
-	    "80/tcp</td><td class=\"bad\"><b>dropped</b><small>now by egress: Admin/lan rule 2<");
-	has(html, "81/tcp</td><td class=\"bad\"><b>dropped</b><small>now by ingress: db<");
+	    "80/tcp</td><td class=\"bad\"><b>denied</b><small>now by egress: Admin/lan rule 2<");
+	has(html, "81/tcp</td><td class=\"bad\"><b>denied</b><small>now by ingress: db<");
 	assert_int_equal(count(html, "now by "), 2);
 	has_not(html, "are not known");
 	present.audits_tiers = true;

@@ -363,7 +363,7 @@ static void flows_are_drawn(void **state)
 	assert_int_equal(count(html, "<circle"), 4);
 	has(html, "y=\"5\">kube-system/coredns-wit...-x7k2p</text>");
 	has(html, "<td>ops/agent</td><td>shop/db</td><td>9187/tcp</td><td>none</td>"
-		  "<td class=\"bad\"><b>dropped</b><small>ingress: db</small>");
+		  "<td class=\"bad\"><b>denied</b><small>ingress: db</small>");
 	has(html, "<td>12</td><td class=\"pass\"><b>allowed</b>");
 	has(html, "<td>1</td><td class=\"pass\"><b>no policy</b>");
 	has_not(html, "There are more");
