@@ -48,6 +48,8 @@ class Comparison:
             action(sockets, *arguments)
             sockets.settle()
         self.compare(name, self.settled_observations(), f'{action.__name__}{arguments}')
+        for sockets in self.sockets.values():
+            sockets.end_connects()
 
     def settled_observations(self) -> dict[str, dict]:
         """Returns the observations as soon as the clusters agree, or else after LATE_S."""

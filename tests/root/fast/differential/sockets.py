@@ -96,9 +96,12 @@ class Sockets:
         streams = {('sockets', f'{name} gets {n} bytes {self.sums[name]:x}'): 1 for name, n in self.streams.items()}
         return {**self.seen, **unanswered, **streams}
 
-    def forget(self):
+    def end_connects(self) -> None:
+        """Closes the sockets that have got no answer, before a timer repeats their SYN."""
         while self.connecting:
             self.clients[self.connecting.pop()].close()
+
+    def forget(self):
         self.seen.clear()
         self.streams.clear()
 
