@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_ARRIVE_H
 #define BPF_ARRIVE_H
-/* The flow cache at an ingress hook: forwards a packet that has a permit. VXLAN headers are left
- * to the shortcut, which has proven its peers. */
+/* The flow cache at an ingress hook: forwards a packet whose flow has a permit. VXLAN headers are
+ * left to the shortcut, which handles them only for peers that probes have tested. */
 
 #include "bpf/flows.h"
 
-/* Sends both directions of a flow to the normal path for good, so that conntrack sees its end. */
+/* Sends both directions of a flow to the normal path permanently, so that conntrack sees the end of
+ * the connection. */
 INLINE void close_flow(uint32_t number, bool reset)
 {
 	struct fast_direction *first = direction(number & ~1u);
@@ -17,8 +18,8 @@ INLINE void close_flow(uint32_t number, bool reset)
 		wake_agent(FAST_NEWS_VISIT);
 }
 
-/* Returns whether the IP header's length fits the packet. It is 0 in a packet of BIG TCP, which is
- * fast only if the flow's sequence numbers do not matter. */
+/* Returns whether the length in the IP header fits the packet. A BIG TCP packet has the length 0.
+ * It is accepted only if conntrack does not check the flow's sequence numbers. */
 INLINE bool has_sound_length(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			     const struct fast_direction *d)
 {
@@ -27,8 +28,8 @@ INLINE bool has_sound_length(const struct __sk_buff *skb, const uint8_t *f, bool
 	return length_of(f, v6) >= IP_BYTES + UDP_BYTES && ETH_BYTES + length_of(f, v6) <= skb->len;
 }
 
-/* Forwards a packet if its flow has a permit, and otherwise asks for one. Returns UNCACHED if the
- * flow has no grant. */
+/* Forwards a packet if its flow has a permit, and otherwise requests a permit. Returns UNCACHED if
+ * the flow has no grant. */
 INLINE int arrive(struct __sk_buff *skb, bool v6)
 {
 	struct fast_direction *d;
@@ -71,7 +72,8 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	return rewrite(skb, d, v6) ? send_by(skb, d, v6) : DROP;
 }
 
-/* Leaves VXLAN packets to the shortcut. Their inner packets arrive at the VXLAN interface. */
+/* Runs the flow cache for a packet from the uplink, unless it is a VXLAN packet. The flow cache
+ * sees the inner packet later, at the VXLAN interface. */
 INLINE int arrive_by_uplink(struct __sk_buff *skb, bool v6)
 {
 	return is_vxlan(skb, frame_of(skb), v6) ? NEXT : arrive(skb, v6);

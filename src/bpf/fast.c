@@ -7,8 +7,8 @@
  *	leave_overlay	at the egress of VXLAN interfaces
  *	leave		at the egress of the others
  *
- * Each is compiled twice: with only the shortcut, and with the flow cache in front of it. `flows`
- * is a constant that says which. */
+ * Each program is compiled twice: with only the shortcut, and with the flow cache in front of the
+ * shortcut. The constant `flows` is true in the second version. */
 #include "bpf/arrive.h"
 #include "bpf/depart.h"
 #include "bpf/tunnel_in.h"
@@ -39,7 +39,8 @@ INLINE int enter_uplink(struct __sk_buff *skb, bool v6, bool flows)
 	return verdict == NEXT || verdict == UNCACHED ? from_peer(skb, v6) : verdict;
 }
 
-/* A packet that the flow cache has noted must show it what the kernel does. */
+/* Handles a packet at the egress of a VXLAN interface. A packet with a token of the flow cache
+ * skips the shortcut, because the flow cache must observe the normal path. */
 INLINE int leave_overlay(struct __sk_buff *skb, bool v6, bool flows)
 {
 	if (flows && skb->tc_index) {

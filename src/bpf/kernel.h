@@ -40,7 +40,7 @@
 		map_;                                                                       \
 	})
 
-/* Makes the compiler forget what it knows about the variable. */
+/* Stops the compiler from reusing what it has derived about the variable's value. */
 #define FORGET(variable) __asm__ volatile("" : "+r"(variable))
 
 /* These store a value, ordered after all earlier writes. */
@@ -67,9 +67,9 @@ INLINE void wake_agent(enum fast_news news)
 	ring_submit(t, 0);
 }
 
-/* Returns `index` modulo `n`, a power of two. Linux 6.12 refuses an index whose range depends on
- * the path to it. The verifier does not know that `zero` is 0, so it sees the whole range on each
- * path. */
+/* Returns `index` modulo `n`, a power of two. The verifier of Linux 6.12 rejects an index whose
+ * range depends on the branches taken before. It does not know that `zero` is 0, so after the XOR
+ * it assumes the whole range in every branch. */
 INLINE uint64_t below(uint64_t index, uint64_t n)
 {
 	return (index ^ table()->zero) & (n - 1);

@@ -5,11 +5,12 @@
 
 #include "bpf/packet.h"
 
-/* Applies the NAT, the hop limit and the MAC addresses. Checksums change by the difference, so a
- * wrong one stays wrong. Returns the frame, or NULL if the kernel has no memory. */
+/* Rewrites the packet's addresses, ports, hop limit and MAC addresses. Checksums are updated
+ * incrementally, so a wrong checksum stays wrong. Returns the frame, or NULL if the kernel has no
+ * memory. */
 INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6)
 {
-	uint16_t change; /* of the sum of the IP header */
+	uint16_t change; /* the amount by which the IP header's sum changes */
 	uint8_t *f;
 
 	if (d->translated) {
@@ -22,7 +23,9 @@ INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6
 			return 0;
 	}
 	change = fold(d->address_sum + minus(v6 ? d->hops << 8 : d->hops));
-	if (v6) /* no header checksum offsets the change, so update the NIC's packet sum */
+	/* IPv6 has no header checksum to cancel the change, so update the NIC's sum of the
+	 * packet. */
+	if (v6)
 		csum_update(skb, change);
 	f = frame_of(skb);
 	if (!has(skb, f, AT_L4 + UDP_BYTES))
@@ -49,12 +52,13 @@ INLINE bool may_wait(const struct fast_exit *out, bool v6)
 	       out->ifindex == family->overlay;
 }
 
-/* Sends the packet by the exit of its permit.
+/* Sends the packet through the interface that its permit has recorded.
  *
- * The normal path takes a packet off its socket's account. A redirect does not, so a queue of the
- * node would fill the send buffer of a UDP socket, and block its packets to all destinations. No
- * helper does only that, but a clone has no socket. So a clone is sent, and the original dropped. A
- * TCP socket has only one destination, and gains from feeling that queue. */
+ * The normal path stops charging a packet to its socket's send buffer, but a redirect does not. So
+ * packets that wait in a queue of the node could fill the buffer of a UDP socket, and block its
+ * packets to all destinations. No helper only detaches the socket, but a clone has none. So a UDP
+ * packet is cloned, and the original is dropped. TCP needs no clone: its socket has only one
+ * destination, and benefits from the backpressure. */
 INLINE int send_by(struct __sk_buff *skb, const struct fast_direction *d, bool v6)
 {
 	skb->mark = d->out.mark;

@@ -8,8 +8,10 @@
 /* Tokens, in the tc_index of a packet on the normal path. bpf/flows.h uses other numbers. */
 #define TOKEN_MASK    0xfe00u
 #define TOKEN_OUT     0x7000u
-#define TOKEN_UNKNOWN 0x7002u /* it has come in, but cannot earn a peer's permit */
-#define TOKEN_IN      0x7100u /* it has its peer's outer addresses; the low byte is its outer TTL */
+/* Marks an incoming packet that cannot give its peer a permit. */
+#define TOKEN_UNKNOWN 0x7002u
+/* Marks an incoming packet with the outer addresses of its peer. The low byte is its outer TTL. */
+#define TOKEN_IN      0x7100u
 #define TOKEN_TTL     0x00ffu
 
 INLINE struct shortcut_table *shortcut(void)
@@ -19,7 +21,7 @@ INLINE struct shortcut_table *shortcut(void)
 
 INLINE struct shortcut_cpu *shortcut_cpu(void)
 {
-	return (struct shortcut_cpu *)this_cpu(); /* its first member */
+	return (struct shortcut_cpu *)this_cpu(); /* the first member of struct fast_cpu */
 }
 
 /* Clears any token of the shortcut on a packet, because a pod can set tc_index, too. */
@@ -29,8 +31,8 @@ INLINE void forget_token(struct __sk_buff *skb)
 		skb->tc_index = 0;
 }
 
-/* Returns the time, or 0 if the agent has not recently confirmed that no capture runs. It also asks
- * the agent for the next check when that is due. */
+/* Returns the current time, or 0 if the agent has not recently confirmed that no packet capture is
+ * running. Also wakes the agent when the next check for captures is due. */
 INLINE uint64_t checked_now(void)
 {
 	const uint64_t now = now_ns();
@@ -58,7 +60,8 @@ INLINE bool is_mac(const void *a, const void *b)
 	return U32(a, 0) == U32(b, 0) && U16(a, 4) == U16(b, 4);
 }
 
-/* Returns whether the TTL ends here. The forwarding probes need such packets on the normal path. */
+/* Returns whether the packet's TTL expires at the next hop. The agent's probes rely on such packets
+ * taking the normal path. */
 INLINE bool is_on_last_hop(const uint8_t *f, bool v6)
 {
 	return f[AT_HOP_LIMIT] <= 1;

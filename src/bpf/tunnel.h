@@ -4,16 +4,17 @@
 /* The shortcut between the VXLAN interface and the uplink, which skips the kernel's handling of the
  * outer headers.
  *
- * A packet needs two things. The agent must have proven its peer by probes (core/fast/proofs.h).
- * And the peer must have a permit for its direction: within the last second, a packet has taken the
- * normal path, and has passed the routes, the firewall and the port guard. */
+ * A packet takes the shortcut on two conditions. First, the agent's probes have shown that the
+ * shortcut works for the peer (core/fast/proofs.h). Second, the peer has a permit for the packet's
+ * direction: within the last second, a packet has taken the normal path, and has passed the routes,
+ * the firewall and the port guard. */
 
 #include "bpf/vxlan.h"
 
 #define ICMP	     (v6 ? ICMP6 : ICMP4)
 #define ECHO_REQUEST (v6 ? 128 : 8)
 #define ECHO_REPLY   (v6 ? 129 : 0)
-#define PROBE_WORD   0x65646f4cu /* how SHORTCUT_PROBE begins */
+#define PROBE_WORD   0x65646f4cu /* the first four bytes of SHORTCUT_PROBE */
 
 INLINE struct shortcut_place *place_of(const uint8_t *mac, bool v6)
 {
@@ -33,16 +34,18 @@ INLINE struct shortcut_peer *peer_of(const uint8_t *mac, bool v6)
 	return is_mac(mac, p->macs_out) && p->v6 == v6 ? p : 0;
 }
 
-/* Counts a packet of a peer that needs a proof. Once a second it reports a busy peer to the agent,
- * and returns true. That packet takes the normal path, so no value has to outlive the helper
- * calls. */
+/* Counts a packet of a peer that the agent has yet to probe. Once a second it reports a busy peer
+ * to the agent, and returns true. The caller then leaves the packet to the normal path, so that the
+ * program need not keep any value across the helper calls. */
 INLINE bool count_unproven(const uint8_t *mac, bool v6, uint64_t now)
 {
 	const uint16_t second = (uint16_t)(now >> 30);
 	struct shortcut_place *place;
 	struct fast_tuple *t;
 
-	FORGET(mac); /* or the compiler keeps the place from peer_of() on the stack */
+	/* Without this, the compiler would keep the result of place_of() in peer_of() on the
+	 * stack. */
+	FORGET(mac);
 	place = place_of(mac, v6);
 	if (place->second != second) {
 		place->second = second;
@@ -60,8 +63,8 @@ INLINE bool count_unproven(const uint8_t *mac, bool v6, uint64_t now)
 	return true;
 }
 
-/* Returns whether the packet has a mark, a priority or a DSCP. Each can select another route, rule
- * or outer header, and a peer has only one permit for each direction. */
+/* Returns whether the packet has a mark, a priority or a DSCP. Such a packet cannot take the
+ * shortcut: it may get another route, rule or outer header than the peer's permit has recorded. */
 INLINE bool is_classified(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 {
 	return skb->mark || skb->priority || class_of(f, v6) >> 2;

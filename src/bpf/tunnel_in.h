@@ -7,16 +7,17 @@
 
 #define ALL_HEADERS (OUTER_BYTES + AT_L4 + TCP_BYTES)
 
-/* How long packets follow one that this CPU does not see again, as with RPS. It is two ticks of the
- * coarsest clock, because a tick can fall between two packets. */
+/* While an incoming packet is on the normal path, later ones take that path, too, to stay in order.
+ * This is the time limit for that, in case this CPU never sees the packet again, as with RPS. It is
+ * two ticks of the coarsest clock, because a tick can fall between two packets. */
 #define FOLLOW_NS 20000000
 
-/* BPF_F_ADJ_ROOM_DECAP_L4_UDP: clears the tunnel's bits of a merged packet. Older kernels refuse
- * it, and leave the packet as it is. */
+/* BPF_F_ADJ_ROOM_DECAP_L4_UDP: clears the tunnel flags of a GSO or GRO packet. Older kernels reject
+ * this option, and leave the packet unchanged. */
 #define DECAPSULATE_UDP (1ull << 10)
 
-/* Returns whether the packet is for the VXLAN port, and then pulls its inner headers into the
- * linear data. Without GRO, a driver may have left even the outer ones in the packet's pages. */
+/* Returns whether the packet is for the VXLAN port. If so, also pulls its inner headers into the
+ * linear data. Without GRO, a driver may have left even the outer headers in the packet's pages. */
 INLINE bool pull_headers(struct __sk_buff *skb, bool v6)
 {
 	const uint8_t *f;
@@ -44,7 +45,8 @@ INLINE bool may_decapsulate(const struct __sk_buff *skb, const uint8_t *inner, b
 	return is_single(skb, inner, v6, OUTER_BYTES) && !is_full_segment(skb, inner, v6);
 }
 
-/* Returns whether the source port is in a range for which the agent has checked the firewall. */
+/* Returns whether the outer UDP source port is in this node's range or in flannel's. The agent has
+ * checked the firewall only for these ranges. */
 INLINE bool has_usual_port(const uint8_t *f, bool v6)
 {
 	const struct shortcut_family *family = &shortcut()->families[v6];
@@ -80,7 +82,8 @@ INLINE bool remove_outer(struct __sk_buff *skb, bool v6)
 	return true;
 }
 
-/* Sends a packet to the normal path with a token, and notes that the next ones must follow it. */
+/* Sends a packet to the normal path with a token. Later packets on this CPU must take that path,
+ * too, so that they do not overtake it. */
 INLINE int leave_to_overlay(struct __sk_buff *skb, uint32_t token)
 {
 	const uint64_t now = now_ns();
@@ -94,8 +97,8 @@ INLINE int leave_to_overlay(struct __sk_buff *skb, uint32_t token)
 }
 
 /* Decapsulates a peer's packet at the uplink's ingress, or gives it a token. A packet that already
- * has a tc_index belongs to another program. It writes through a helper, because the kernel copies
- * each shared packet for a program that can write directly. */
+ * has a tc_index belongs to another program. This function writes only through helpers: if a
+ * program writes directly, the kernel copies every shared packet before it runs the program. */
 INLINE int from_peer(struct __sk_buff *skb, bool v6)
 {
 	struct shortcut_peer *p;
@@ -123,9 +126,9 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 	return (int)redirect(shortcut()->families[v6].overlay, BPF_F_INGRESS);
 }
 
-/* Gives a peer its incoming permit when a packet with its token leaves the normal path, at the
- * VXLAN interface's ingress. Only such packets count towards a busy peer, so one that only sends is
- * proven again after its proof has expired. */
+/* Gives a peer its incoming permit when a packet with a token reaches the VXLAN interface's
+ * ingress. Also counts the packet if the peer is due to be probed. Packets on the shortcut are not
+ * counted, so a peer that only sends is probed again only after its proof has expired. */
 INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 {
 	const uint64_t now = now_ns();
@@ -138,7 +141,8 @@ INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 	cpu->follow_until_ns = 0;
 	p = peer_of(f + MAC_BYTES, v6);
 	if ((token & ~TOKEN_TTL) == TOKEN_IN && p) {
-		if (skb->mark || skb->priority) { /* a rule has set it, which cannot be repeated */
+		/* A firewall rule has set the mark or priority. The shortcut cannot repeat that. */
+		if (skb->mark || skb->priority) {
 			p->in.until_ns = 0;
 		} else if (!holds(&p->in, now)) {
 			p->ttl_in = token & TOKEN_TTL;

@@ -11,7 +11,8 @@ INLINE bool is_own_probe(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 	       (f[AT_PROTOCOL] == UDP || is_echo(f, v6, ECHO_REQUEST));
 }
 
-/* Returns the port that udp_flow_src_port() of Linux chooses. */
+/* Returns the outer UDP source port for a packet hash, as udp_flow_src_port() of Linux computes it.
+ * `omits_last` imitates older kernels, which never use the last port of the source port range. */
 INLINE uint16_t source_port_be(uint32_t hash, bool v6, bool omits_last)
 {
 	const struct shortcut_family *family = &shortcut()->families[v6];
@@ -20,7 +21,8 @@ INLINE uint16_t source_port_be(uint32_t hash, bool v6, bool omits_last)
 	return SWAP(((uint64_t)hash * (family->n_ports - omits_last) >> 32) + family->first_port);
 }
 
-/* Sends a packet to the normal path with a token, and notes what learn_out() must compare. */
+/* Sends a packet to the normal path with a token. Saves the packet's hash, so that learn_out() can
+ * check the outer source port. */
 INLINE int ask_out(struct __sk_buff *skb)
 {
 	struct shortcut_cpu *cpu = shortcut_cpu();
@@ -47,7 +49,7 @@ INLINE int encapsulate(struct __sk_buff *skb, const struct shortcut_peer *p, boo
 	return (int)redirect(shortcut()->uplink, 0);
 }
 
-/* Returns whether all kernels choose the same source port for this hash. */
+/* Returns whether old and new kernels compute the same outer source port from this packet hash. */
 INLINE bool has_one_port(uint32_t hash, bool v6)
 {
 	return source_port_be(hash, v6, false) == source_port_be(hash, v6, true);
@@ -69,7 +71,8 @@ INLINE bool is_confirmed_here(const struct shortcut_peer *p)
 	return cpu && cpu->confirmed[below(p->number, SHORTCUT_PEERS)] == p->serial;
 }
 
-/* Returns whether our own probe may take the shortcut, and if so, records that for the proof. */
+/* Returns whether a probe of this node's agent may take the shortcut. If so, records in the peer
+ * that the probe took it. */
 INLINE bool admit_probe(struct __sk_buff *skb, const uint8_t *f, bool v6, struct shortcut_peer *p,
 			uint64_t now)
 {
@@ -87,8 +90,8 @@ INLINE bool is_ordinary_out(struct __sk_buff *skb, const uint8_t *f, bool v6)
 	return has_ports(skb, f, v6) && is_single(skb, f, v6, 0) && !is_on_last_hop(f, v6);
 }
 
-/* Encapsulates a packet at the VXLAN interface's egress, or asks for a permit. It passes on merged
- * packets, because only that interface can ask the NIC for their outer checksums. */
+/* Encapsulates a packet at the VXLAN interface's egress, or requests a permit. GSO packets take the
+ * normal path, because only the VXLAN interface can offload their outer checksums to the NIC. */
 INLINE int to_peer(struct __sk_buff *skb, bool v6)
 {
 	const uint64_t now = shortcut()->families[v6].n_ports ? checked_now() : 0;
@@ -118,8 +121,9 @@ INLINE int to_peer(struct __sk_buff *skb, bool v6)
 	return encapsulate(skb, p, v6);
 }
 
-/* Returns whether encapsulate() would choose the kernel's source port, so that a flow keeps its
- * path between the nodes. It also learns whether this kernel uses the last port of the range. */
+/* Returns whether encapsulate() would have chosen the same outer UDP source port as the kernel did
+ * for the frame `f`. Routers choose a path by that port, so it must not change within a flow. Also
+ * records whether this kernel uses the last of the VXLAN interface's source ports. */
 INLINE bool has_expected_port(const uint8_t *f, bool v6, const struct shortcut_cpu *cpu)
 {
 	const bool omits_last = U16(f, AT_L4) != source_port_be(cpu->hash, v6, false);
@@ -133,7 +137,8 @@ INLINE bool has_expected_port(const uint8_t *f, bool v6, const struct shortcut_c
 	return true;
 }
 
-/* Returns whether this node made the outer headers, and no rule changed what cannot be repeated. */
+/* Returns whether encapsulate() can reproduce the packet's outer headers. This node must have built
+ * them, and no rule may have set a mark or priority, or changed the destination or source port. */
 INLINE bool is_repeatable(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			  const struct shortcut_peer *p)
 {
@@ -144,8 +149,9 @@ INLINE bool is_repeatable(const struct __sk_buff *skb, const uint8_t *f, bool v6
 	return same(f + AT_TO, p->addresses_be, ADDRESS_BYTES) && has_expected_port(f, v6, cpu);
 }
 
-/* Gives a peer its outgoing permit when a packet with a token reaches the uplink's egress. A later
- * one with the same next hop extends a valid permit to its CPU and its length, but not in time. */
+/* Gives a peer its outgoing permit when a packet with a token reaches the uplink's egress. If the
+ * permit is already valid and has the same next hop, this CPU may now use it, too, for packets up
+ * to this length. The permit's expiry time then stays. */
 INLINE void learn_out(struct __sk_buff *skb, bool v6)
 {
 	const uint8_t *f = frame_of(skb);

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_VXLAN_H
 #define BPF_VXLAN_H
-/* Builds the outer headers of a VXLAN packet. Only the shortcut does that, for a proven peer. */
+/* Builds the outer headers of a VXLAN packet for the shortcut. */
 
 #include "bpf/shortcut.h"
 
-/* Returns whether outer headers can be added or removed: it is one complete packet, not merged,
- * with a checksum of its own. `in_front` is the number of bytes before this frame. */
+/* Returns whether the frame is one complete packet with its own TCP or UDP checksum, and not a GSO
+ * or GRO packet. Outer headers can then be added or removed. `in_front` is the number of bytes
+ * before the frame. */
 INLINE bool is_single(const struct __sk_buff *skb, const uint8_t *f, bool v6, uint32_t in_front)
 {
 	const uint32_t length = length_of(f, v6);
@@ -16,9 +17,9 @@ INLINE bool is_single(const struct __sk_buff *skb, const uint8_t *f, bool v6, ui
 		(U16(f, AT_UDP_SUM) && SWAP(U16(f, AT_UDP_LENGTH)) == length - IP_BYTES));
 }
 
-/* Returns the outer UDP checksum without reading the data: a segment with a correct checksum sums
- * to minus its pseudo header, whose addresses cancel those in the inner IP header. ICMP for IPv4
- * has no pseudo header. */
+/* Computes the outer UDP checksum without reading the payload. If the inner checksum is correct,
+ * the inner segment's sum is the negated sum of its pseudo header. The addresses in that pseudo
+ * header cancel those in the inner IP header. ICMP for IPv4 has no pseudo header. */
 INLINE uint16_t outer_udp_sum(const uint8_t *f, bool v6)
 {
 	const uint8_t *inner = f + OUTER_BYTES;
@@ -54,8 +55,9 @@ INLINE uint8_t *put_outer(const struct __sk_buff *skb, const uint32_t *outer, bo
 	return f;
 }
 
-/* Returns the next IPv4 identification for the frame's destination. Two CPUs can get the same one:
- * newer clang has no atomic fetch for this instruction set, nor has the JIT of armv7. */
+/* Returns the next IPv4 identification for the frame's destination. Two CPUs can get the same
+ * value, because the addition is not atomic. Newer clang has no atomic fetch-and-add for this BPF
+ * instruction set, and neither has the JIT of armv7. */
 INLINE uint16_t next_id(const uint8_t *f, bool v6)
 {
 	uint16_t *counter =
@@ -71,7 +73,8 @@ INLINE void finish_outer(struct __sk_buff *skb, uint8_t *f, bool v6)
 	const uint8_t ecn = class_of(f + OUTER_BYTES, v6) & 3;
 	const uint16_t udp_bytes = (uint16_t)(skb->len - AT_L4);
 
-	skb->queue_mapping = 0; /* as the VXLAN interface does, so the hash selects the TX queue */
+	/* Let the packet's hash select the TX queue, as the VXLAN interface does. */
+	skb->queue_mapping = 0;
 	set_ecn(f, v6, ecn == 3 ? 2 : ecn); /* RFC 3168 9.1.1, as the kernel does */
 	U16(f, AT_LENGTH) = SWAP(udp_bytes + (v6 ? 0 : IP_BYTES));
 	U16(f, AT_UDP_LENGTH) = SWAP(udp_bytes);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_WINDOW_H
 #define BPF_WINDOW_H
-/* Keeps conntrack ahead of a strict TCP flow, so that it can keep checking sequence numbers
- * although it misses the fast segments (docs/design/fast-path.md#external-tcp).
+/* Keeps conntrack's TCP window valid for a flow whose segments bypass conntrack. This is needed for
+ * "strict" flows, whose sequence numbers conntrack checks (docs/design/fast-path.md#external-tcp).
  *
  * Conntrack accepts a segment if its sequence number is not beyond the right edge of the receiver's
  * window, and if it acknowledges nothing beyond the highest sequence number seen. So a segment is
@@ -23,8 +23,9 @@
  * number moves ahead only if both directions agree.
  *
  * `leave` cannot see whether conntrack has ignored a copy because its ACK number is more than a
- * window old. So the sequence number moves only with a window no larger than a recorded one. Such a
- * record is wrong only if the segment was that late when the window reached a new maximum.
+ * window old. So make_lookahead() advances the sequence number only if the copy's window is no
+ * larger than one recorded earlier. That earlier record is wrong only if its segment was more than
+ * a window old just when the window reached a new maximum.
  *
  * This follows net/netfilter/nf_conntrack_proto_tcp.c of Linux 6.1 and 6.12. tests/root/assume and
  * tests/root/fast/forged.py check it on the running kernel.
@@ -32,7 +33,8 @@
 
 #include "bpf/packet.h"
 
-#define LOOKAHEAD      0x4000u /* in tc_index, with the number of the direction */
+/* Marks a lookahead ACK in tc_index. The low bits are the number of its flow direction. */
+#define LOOKAHEAD      0x4000u
 #define LOOKAHEAD_MASK 0xe000u
 
 /* Compares two sequence numbers, which wrap around (RFC 9293 3.4). */
@@ -41,7 +43,8 @@ INLINE bool is_before(uint32_t a, uint32_t b)
 	return (a - b) >> 31;
 }
 
-/* Returns whether `n` is in a range. That is empty if its ends are swapped, as during a write. */
+/* Returns whether `n` is between `first` and `last`, inclusive. Returns false if `last` is before
+ * `first`, which can happen while another CPU writes them. */
 INLINE bool is_within(uint32_t n, uint32_t first, uint32_t last)
 {
 	return !is_before(n, first) && !is_before(last, n);
@@ -94,8 +97,8 @@ INLINE bool is_in_window(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 	       is_within(seq_of(f, v6), receiver_of(d)->ack, receiver_of(d)->edge);
 }
 
-/* Clones the segment, so that the copy arrives behind it and becomes a lookahead ACK. If the last
- * one has made no packet fast, the next waits for the clock's next tick. */
+/* Clones the segment to the same ingress hook, where the copy becomes a lookahead ACK. If no packet
+ * was fast since the previous copy, no new copy is made until the clock's next tick. */
 INLINE void request_lookahead(struct __sk_buff *skb, struct fast_direction *d)
 {
 	const uint64_t progress = now_ns() + d->n_packets;
@@ -116,7 +119,8 @@ INLINE bool is_outdated(const uint8_t *f, bool v6, const struct fast_direction *
 	       (is_before(seq_of(f, v6), oldest_seq(d)) || is_before(ack_of(f, v6), d->window.ack));
 }
 
-/* Returns whether both directions agree on both sequence numbers, so neither record is forged. */
+/* Returns whether the segment's sequence and ACK numbers match the window that is recorded for the
+ * opposite direction. If so, neither the segment nor that record is forged. */
 INLINE bool is_consistent(const uint8_t *f, bool v6, const struct fast_direction *d)
 {
 	const struct fast_window *receiver = receiver_of(d);
@@ -127,7 +131,8 @@ INLINE bool is_consistent(const uint8_t *f, bool v6, const struct fast_direction
 	       is_within(ack_of(f, v6), receiver->seq - bytes, receiver->seq + bytes);
 }
 
-/* Turns the copy into a lookahead ACK. The kernel cuts off the data, by the new IP length. */
+/* Turns the copy from request_lookahead() into a lookahead ACK. The kernel later trims the payload
+ * to the new IP length. */
 INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fast_direction *d)
 {
 	uint32_t window;
@@ -155,8 +160,9 @@ INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fas
 	return NEXT;
 }
 
-/* Records the numbers of a leaving lookahead ACK, and drops it. One that conntrack found invalid
- * has had no NAT, and is not recorded. Other packets pass: other programs may use tc_index, too. */
+/* Records the sequence number, ACK number and window of an outgoing lookahead ACK, and drops it. If
+ * the ACK has had no NAT, conntrack found it invalid, so it is dropped without a record. Packets of
+ * other flows pass, because other programs may use tc_index, too. */
 INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
 {
 	struct fast_direction *d = direction(skb->tc_index);
