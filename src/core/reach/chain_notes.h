@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_REACH_CHAIN_NOTES_H
 #define CORE_REACH_CHAIN_NOTES_H
-/* Hides the notes that a foreign firewall chain may drop packets, once probes have passed that
- * chain's netfilter hook. A probe counts only if it was sent after the notes last changed. */
+/* Hides the warnings ("notes") that another program's firewall chain may drop packets, once probes
+ * have passed that chain's netfilter hook. A probe counts only if it was sent after the notes last
+ * changed. */
 
 #include "base/hash.h"
 #include "model/health/condition.h"
 
 struct chain_notes {
 	struct conditions conditions;
-	uint64_t hash;	  /* of `conditions`, at the end of the last round */
-	uint8_t n_passed; /* rounds in a row whose probes have passed, with this hash */
+	uint64_t hash; /* the hash of `conditions` at the end of the last round */
+	/* The number of rounds in a row in which probes have passed and `hash` has not changed. */
+	uint8_t n_passed;
 };
 
 /* Records whether this round's probes have passed the hook. */

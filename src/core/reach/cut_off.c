@@ -3,7 +3,9 @@
 
 #include <string.h>
 
-#define DOWN_ROUNDS 2 /* the last round in which the Node was NotReady, and one more */
+/* For how many rounds a node counts as down: the last round in which it was NotReady, and one
+ * more. */
+#define DOWN_ROUNDS 2
 
 /* Returns the node's index, or c->n if it is not listed. */
 static size_t find(const struct cut_off *c, uint64_t node)
@@ -62,7 +64,8 @@ void cut_off_set_readiness(struct cut_off *c, uint64_t node, enum reach_readines
 
 	if (i == c->n)
 		return;
-	/* A Ready node proves nothing once any peer answers again. */
+	/* A silent but Ready node is no evidence that this node is cut off once any peer answers
+	 * again. */
 	if (readiness == REACH_READY && !c->may_prove_cut_off[i])
 		readiness = REACH_READINESS_UNKNOWN;
 	c->readiness[i] = readiness;

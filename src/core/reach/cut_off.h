@@ -22,12 +22,14 @@
 
 #define CUT_OFF_NODES 3
 
-/* The silent nodes. Zero = none. */
+/* The nodes that do not answer probes. A zeroed struct is an empty list. */
 struct cut_off {
-	uint64_t nodes[REACH_PEERS]; /* lease.node */
+	uint64_t nodes[REACH_PEERS]; /* their ids, as in lease.node */
 	enum reach_readiness readiness[REACH_PEERS];
-	bool may_prove_cut_off[REACH_PEERS]; /* if its Node is Ready */
-	uint8_t n_down_rounds[REACH_PEERS];  /* until it no longer counts as down */
+	/* Whether the node's silence counts as evidence of a cut-off, provided that it is Ready. */
+	bool may_prove_cut_off[REACH_PEERS];
+	/* The number of rounds for which the node still counts as down. */
+	uint8_t n_down_rounds[REACH_PEERS];
 	size_t n;
 };
 

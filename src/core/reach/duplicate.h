@@ -12,15 +12,15 @@
 
 #define DUPLICATE_EVERY_MS 60000
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct duplicate {
 	struct ip own, peer; /* the addresses in the two ARP requests */
 	uint64_t next_ms;
 	struct mac found; /* the other host with our address; unset = none is known */
 };
 
-/* Returns whether to send ARP requests for both addresses now. Call it in each round, and pass the
- * replies to duplicate_take_replies() in the next one. */
+/* Returns whether to send ARP requests for d->own and d->peer now. Call it in each round of probes,
+ * and pass the replies to duplicate_take_replies() in the next round. */
 bool duplicate_is_due(struct duplicate *d, const struct ip *own, const struct reach_peer *peers,
 		      size_t n, uint64_t now_ms);
 void duplicate_take_replies(struct duplicate *d, const struct reach_arp_reply *replies, size_t n);

@@ -5,9 +5,10 @@
 
 #include "base/byte_order.h"
 
-#define TRIES 3 /* in each phase; the second try sends to all ports */
-/* How many free addresses each direction uses in turn. Each probe thus creates a new conntrack
- * entry, which it needs because only new entries get the probes' conntrack label. */
+/* The number of tries in each direction. The second try sends a SYN to each of `ports`. */
+#define TRIES 3
+/* How many free addresses each direction uses in turn, so that each probe creates a new conntrack
+ * entry. Only a new entry gets the conntrack label that identifies probes. */
 #define TURNS 4
 
 static const uint16_t ports[] = {REACH_PORT, 443, 80, 53};
@@ -94,7 +95,8 @@ static size_t count_addresses(const struct cidr *subnet)
 	return bits >= 2 ? (1u << bits) - 3 : 0;
 }
 
-/* Returns an address by its index, which counts down from the subnet's last address but one. */
+/* Returns the subnet's address with this index. Index 0 is the second-to-last address, and higher
+ * indexes count downwards. */
 static struct ip address_at(const struct cidr *subnet, size_t index)
 {
 	const struct ip last = cidr_last(subnet);
@@ -118,9 +120,9 @@ void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip)
 	f->is_taken[index] |= ip_eq(&there, ip);
 }
 
-/* Finds the free address for the next packet, or returns false. The two directions use different
- * addresses. An ICMP error about the outbound packet makes the bridge solicit its source address,
- * and that would look as if the inbound packet had passed. */
+/* Finds a free local address for the next packet, or returns false. The two directions use
+ * different addresses. Otherwise an ICMP error about the outbound packet would cause an ARP request
+ * or neighbour solicitation that looks as if the inbound packet had passed. */
 static bool find_free_address(const struct forward_probe_family *f, struct ip *ret)
 {
 	size_t indexes[2 * TURNS], n = 0;
@@ -162,7 +164,7 @@ void forward_probe_not_sent(struct forward_probe_family *f)
 	finish(f, result_without_fault(f));
 }
 
-/* Counts a try as lost, and after the last one ends the phase. Returns false like finish(). */
+/* Counts a try as lost, and ends the phase after the last try. Always returns false. */
 static bool lose_try(struct forward_probe_family *f)
 {
 	struct forward_probe_direction *d = direction(f);
@@ -225,8 +227,8 @@ void forward_probe_set_inconclusive(struct forward_probe_family *f)
 /* ---- observed packets ---- */
 
 /* Evaluates a packet that leaves toward the peer. The probe is recognized by its destination,
- * because it may have been masqueraded. A loss becomes inconclusive if a pod's own SYN passes, or
- * an IPsec packet, which may contain the probe. */
+ * because its source may have been masqueraded. The loss of the probe proves nothing if a real
+ * pod's SYN leaves, or if an IPsec packet leaves, which may contain the probe. */
 static void take_outbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const struct ip gateway = ip_add(&f->route.own.ip, 1);
@@ -241,8 +243,8 @@ static void take_outbound(struct forward_probe_family *f, const struct reach_see
 		f->out.is_inconclusive = true;
 }
 
-/* Evaluates a packet that leaves through the bridge. A loss becomes inconclusive if a SYN from a
- * pod of another node passes. */
+/* Evaluates a packet that leaves through the bridge. The loss of the probe proves nothing if a SYN
+ * from a real pod of another node passes. */
 static void take_inbound(struct forward_probe_family *f, const struct reach_seen *s)
 {
 	const bool is_syn = s->kind == REACH_SEEN_SYN;

@@ -52,15 +52,16 @@
 
 #include "model/reach.h"
 
-#define FORWARD_PROBE_ADDRESSES 256 /* the last ones of the subnet, from which probes choose */
-/* This is every second round of core/reach/reach.h. A test costs two wake-ups, and an idle agent
- * can spare three a minute. */
+/* Probes choose their local address among this many addresses at the end of the node's subnet. */
+#define FORWARD_PROBE_ADDRESSES 256
+/* The time between tests, which amounts to every second round of core/reach/reach.h. A test wakes
+ * the agent twice, and an idle agent may spend three wake-ups a minute on tests. */
 #define FORWARD_PROBE_EVERY_MS	21000
 #define FORWARD_PROBE_AGAIN_MS	1000
 
 struct forward_probe_route {
 	struct cidr network, own, peer;
-	uint32_t link; /* to the peer */
+	uint32_t link; /* the index of the interface that leads to the peer */
 };
 
 struct forward_probe_family {
@@ -68,44 +69,45 @@ struct forward_probe_family {
 
 	/* Private. */
 	struct forward_probe_direction {
-		uint8_t port; /* the index of the port that has passed last */
-		/* Observed since a probe last passed: */
+		uint8_t port; /* indexes ports[]: the port of the last SYN that passed */
+		/* These two flags are cleared when a probe passes. */
 		bool is_inconclusive; /* packets of pods may pass, although probes do not */
 		bool has_ipsec; /* an IPsec packet has passed, which may have held the probe */
 	} out, in;
 
-	struct forward_probe_route route; /* link 0 = idle */
+	struct forward_probe_route route; /* route.link is 0 while no test runs */
 	bool is_inbound;
 	bool entered; /* the SYN has entered the node, so that its loss counts */
 	bool passed;
-	uint8_t n_lost; /* tries in this phase */
-	uint8_t n_sent; /* in this try */
-	uint8_t turn;	/* counts the tests, which take turns among a few addresses */
+	uint8_t n_lost; /* lost tries in this phase */
+	uint8_t n_sent; /* SYNs sent in this try */
+	uint8_t turn;	/* counts the tests, so that each uses another local address */
 	struct reach_syn sent;
-	/* The addresses that pods have. Index 0 is the subnet's last address but one. */
+	/* Marks the addresses that pods use. Index 0 is the subnet's second-to-last address. */
 	bool is_taken[FORWARD_PROBE_ADDRESSES];
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct forward_probe {
 	struct forward_probe_family of[IPV__COUNT];
 	uint64_t begun_ms, firewall;
-	bool has_waited; /* for the veth pair, in this test */
+	bool has_waited; /* this test has already waited once for the probes' veth pair */
 };
 
-/* Returns whether to begin a test now, with forward_probe_begin() for IPv4 and IPv6. Call it in
- * each round of core/reach/reach.h. `firewall` is a hash of the notes on foreign chains: if it
- * changes, a test is due at once. */
+/* Returns whether to begin a test now. If so, call forward_probe_begin() for IPv4 and IPv6. Call
+ * this in each round of core/reach/reach.h. `firewall` is a hash of the warnings about other
+ * programs' firewall chains: if it changes, a test is due at once. */
 bool forward_probe_is_due(struct forward_probe *probe, uint64_t firewall, uint64_t now_ms);
 /* Returns a peer whose route is known to work; NULL = none. `has_overlay`: see struct reach. */
 const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size_t n, bool v6,
 					    bool has_overlay, uint64_t now_ms);
 /* Begins the outbound phase. A route without a link resets the result to UNKNOWN instead. */
 void forward_probe_begin(struct forward_probe_family *f, const struct forward_probe_route *route);
-/* Records that a local pod has this address. It holds until the next forward_probe_begin(). */
+/* Records that a local pod has this address, so that probes do not use it. The next
+ * forward_probe_begin() clears the record. */
 void forward_probe_avoid(struct forward_probe_family *f, const struct ip *ip);
-/* Records that the veth pair for the probes does not work yet. The first call waits for the next
- * try, and the second gives up. */
+/* Records that the veth pair for the probes does not work yet. After the first call, the test waits
+ * for its next try. A second call ends the test. */
 void forward_probe_wait_for_link(struct forward_probe *probe);
 /* Ends the test, and keeps the previous result. */
 void forward_probe_give_up(struct forward_probe_family *f);

@@ -55,7 +55,7 @@ static void add_peer(struct reach *r, const struct reach *old, const struct peer
 		return;
 	for (size_t i = 0; i < r->n; i++) {
 		if (ip_eq(&r->peers[i].to, &new.to))
-			return; /* in a small cluster it is on both sides */
+			return; /* in a small cluster, a node can be on both sides of the ring */
 	}
 	for (size_t i = 0; i < old->n; i++) {
 		const struct reach_peer *was = &old->peers[i];
@@ -67,7 +67,7 @@ static void add_peer(struct reach *r, const struct reach *old, const struct peer
 	r->peers[r->n++] = new;
 }
 
-/* Adds the nearest `each` nodes of both sides. */
+/* Adds the nearest `each` nodes on each side of the ring to the probed peers. */
 static void add_sides(struct reach *r, const struct reach *old, const struct side sides[2],
 		      size_t each, const struct transport *t, bool v6)
 {
@@ -130,9 +130,11 @@ void reach_reset_sizes(struct reach *r, const uint32_t mtu_bytes[IPV__COUNT])
 
 /* ---- probes ---- */
 
-#define FIRST_LARGE_ROUND 2   /* the first round with large probes */
-#define RETEST_ROUNDS	  2   /* the first one's probes may leave before offload is on */
-#define RETEST_MS	  250 /* the length of such a round */
+#define FIRST_LARGE_ROUND 2 /* the first round with large probes */
+/* The number of rounds in a retest of checksum offload. The first round's probes may leave before
+ * offload is on. */
+#define RETEST_ROUNDS	  2
+#define RETEST_MS	  250 /* the length of a round during that retest */
 #define SEARCH_SIZES	  5   /* probe sizes in one round of an MTU search */
 #define RAISE_BYTES	  8   /* added to a low path MTU, to notice that it has grown */
 
@@ -155,8 +157,8 @@ static bool is_measuring(const struct reach_peer *p)
 	return is_searching || is_size_undecided || is_offload_undecided;
 }
 
-/* Returns whether the peer gets large probes in this round. A peer that answers, but has missed the
- * first ones, gets them at once. */
+/* Returns whether the peer gets large probes in this round. A peer that answers small probes gets
+ * them at once if it has missed the first round of large probes. */
 static bool gets_large_probes(const struct reach *r, const struct reach_peer *p)
 {
 	const bool missed =
@@ -209,7 +211,8 @@ static size_t list_sizes(const struct reach *r, const struct reach_peer *p,
 }
 
 /* Returns whether the peer's ICMP rate limit has room for a TTL probe. Linux sends one ICMP error a
- * second, after a burst of six. The UDP probes for losses, sizes and checksums need all of them. */
+ * second, after a burst of six. While UDP probes check a loss, the MTU or checksums, their answers
+ * use up that limit. */
 static bool may_get_ttl_probe(const struct reach *r, const struct reach_peer *p)
 {
 	return !p->n_lost && !p->answers_only_udp && !is_measuring(p) && r->sums != LINK_SUMS_CARD;
@@ -290,8 +293,8 @@ uint16_t reach_begin_round(struct reach *r)
 	return r->round;
 }
 
-/* Returns the destination of TTL probes: the last address but one of the peer's subnet. It is no
- * broadcast address, and the last that a pod gets. */
+/* Returns the destination of TTL probes: the second-to-last address of the peer's subnet. It is not
+ * the broadcast address, and pods get it last. */
 static struct ip last_pod_address(const struct reach_peer *p)
 {
 	struct ip ip = cidr_last(&p->subnet);
@@ -309,8 +312,8 @@ static bool gets_small_echo(const struct reach *r, const struct reach_peer *p)
 	return !p->answers_only_udp || p->n_lost || r->round % 2 == 0;
 }
 
-/* Returns whether the peer gets a small UDP probe. That keeps a peer that only ignores echo
- * requests from becoming silent. */
+/* Returns whether the peer gets a small UDP probe. Without it, a peer that merely ignores echo
+ * requests would be reported as silent. */
 static bool gets_small_udp(const struct reach_peer *p)
 {
 	const bool is_loss_unconfirmed = p->n_lost && p->n_lost < REACH_LOST;
@@ -469,8 +472,8 @@ static void continue_search(struct reach *r, struct reach_peer *p)
 	p->n_large_lost = 0;
 }
 
-/* Evaluates the largest answer of a round with large probes. It begins an MTU search after
- * REACH_LOST rounds of losses, or if more than the known path MTU has arrived. */
+/* Evaluates the largest answer of a round with large probes. Begins an MTU search after REACH_LOST
+ * rounds of losses, or if a probe larger than the known path MTU was answered. */
 static void update_mtu(struct reach *r, struct reach_peer *p)
 {
 	if (p->got_bytes >= interface_mtu(r, p)) {
@@ -519,8 +522,8 @@ static void update_offload(struct reach *r)
 		r->sums = passes && !damages ? LINK_SUMS_ANY : LINK_SUMS_SOFTWARE;
 }
 
-/* Returns whether the loss of a TTL probe shows something about this peer. That is so if the peer
- * may be blocked, or if it has answered TTL probes before and still answers the other probes. */
+/* Returns whether a lost TTL probe is evidence of a fault. That is so if the peer may be blocked,
+ * or if it has answered TTL probes before and still answers the other probes. */
 static bool is_ttl_loss_meaningful(const struct reach_peer *p)
 {
 	if (p->answers_only_udp)
@@ -559,7 +562,7 @@ static void count_losses(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 				p->fits_bytes = p->n_large_lost ? 0 : p->got_bytes;
 		}
 	} else if (large && !is_measuring(p) && p->n_large_lost < REACH_LOST) {
-		p->n_large_lost++; /* no small packet was sent */
+		p->n_large_lost++; /* only large probes were sent, so the peer may be up */
 	} else if (!large || is_measuring(p)) {
 		p->lost_ms = p->n_lost ? p->lost_ms : now_ms;
 		p->n_lost = MIN(p->n_lost + 1, REACH_LOST);
@@ -596,7 +599,7 @@ void reach_end_round(struct reach *r, uint64_t now_ms)
 
 /* ---- results ---- */
 
-/* If at least so many probed paths have a low MTU, and none has the full one, the routes to all
+/* If at least this many probed paths have a low MTU, and none has the full MTU, the routes to all
  * other nodes get a low MTU, too. */
 #define MIN_NARROW_PATHS 3
 

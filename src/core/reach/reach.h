@@ -93,17 +93,21 @@
 #include "backend/backend.h"
 #include "model/reach.h"
 
-/* Peers on each side of the ring. A dual-stack node has 3 in its leading family, and 2 in the
- * other. */
+/* How many nodes are probed on each side of this node on the ring. A dual-stack node probes only 3
+ * on each side in its leading family, and 2 in the other family. */
 #define REACH_EACH_SIDE	   4
 #define REACH_EVERY_MS	   20000
-#define REACH_RETRY_MS	   3000 /* at the start, and until a loss is confirmed */
-#define REACH_MEASURING_MS 1000 /* while an MTU or checksums are being measured */
-#define REACH_LARGE_ROUNDS 6	/* every two minutes */
+/* The time between rounds after the agent's start, and while a loss is not yet confirmed. */
+#define REACH_RETRY_MS	   3000
+/* The time between rounds while an MTU or checksums are being measured. */
+#define REACH_MEASURING_MS 1000
+/* Large probes are sent once in this many rounds, which is every two minutes. */
+#define REACH_LARGE_ROUNDS 6
 
 #define REACH_SMALL_BYTES   64
-/* The smallest path MTU that is plausible. No link between nodes carries less than 1280 bytes,
- * which is the minimum for IPv6 and what VPNs choose. An overlay takes 50 of them. */
+/* The smallest plausible path MTU for pods. No link between nodes has an MTU below 1280 bytes,
+ * which is the minimum for IPv6 and the choice of VPNs. The overlay's headers take 50 of these
+ * bytes. */
 #define REACH_MIN_MTU_BYTES 1230
 
 struct reach {
@@ -112,21 +116,22 @@ struct reach {
 	uint16_t round;
 	struct ip gateway[IPV__COUNT]; /* this node's address in the pod network */
 	struct cidr network[IPV__COUNT], own[IPV__COUNT]; /* the pod network; this node's subnet */
-	uint32_t mtu_bytes[IPV__COUNT];			  /* of pods, according to the interfaces */
-	/* Pod traffic always uses an overlay, so a packet from a node address says nothing about
-	 * it. */
+	uint32_t mtu_bytes[IPV__COUNT]; /* the pod MTU, derived from the interfaces */
+	/* True if all pod traffic between nodes is encapsulated. A packet from a peer's node
+	 * address then does not show that pod traffic arrives. */
 	bool has_overlay;
 	bool measured;	       /* the first measurement of sizes and checksums has ended */
 	bool sends_ttl_to_all; /* all peers get a TTL probe in the next round */
 	/* See "Checksum offload" above. */
 	enum link_sums sums;
-	uint8_t n_retest_rounds; /* so far, in the state LINK_SUMS_CARD */
+	uint8_t n_retest_rounds; /* rounds completed in the state LINK_SUMS_CARD */
 };
 
 enum reach_packet {
 	REACH_ECHO,
-	REACH_UDP, /* to a closed port, with an offloaded checksum; the answer is an ICMP error */
-	REACH_UDP_SOFTWARE, /* the same with a checksum computed in software */
+	/* UDP to a closed port, with an offloaded checksum. The answer is an ICMP error. */
+	REACH_UDP,
+	REACH_UDP_SOFTWARE, /* like REACH_UDP, but with a checksum computed in software */
 	REACH_UDP_TTL,	    /* the TTL probe; its checksum is computed in software, too */
 };
 
@@ -156,8 +161,8 @@ void reach_take_answer(struct reach *r, const struct reach_probe *probe, uint16_
 void reach_not_sent(struct reach *r, const struct reach_probe *probe);
 /* Records an echo request from another node. */
 void reach_take_request(struct reach *r, const struct ip *from, uint64_t now_ms);
-/* Returns the silent peer for which this echo is the first sign of life, as after its reboot; NULL
- * = none. Call it before the echo is recorded. */
+/* Returns the silent peer from which this echo request or reply is the first packet to arrive
+ * again, as after its reboot; NULL = none. Call it before the packet is recorded. */
 const struct reach_peer *reach_find_returning(const struct reach *r, const struct ip *from,
 					      bool is_request, uint64_t now_ms);
 bool reach_has_silent_peer(const struct reach *r);

@@ -8,7 +8,7 @@
 
 #define TRIES	    2
 #define EXACT_BYTES 4		/* the precision at which the search ends */
-#define NOT_LINUX   "not-linux" /* in place of a version */
+#define NOT_LINUX   "not-linux" /* written in place of the version of a non-Linux node */
 
 bool survey_write(const struct netconf *net, const struct peer *peer, bool v6, uint32_t mtu_bytes,
 		  const char *version, struct text *ret)

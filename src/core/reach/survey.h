@@ -16,14 +16,14 @@ struct survey_node {
 	struct ip node; /* its public address */
 	struct ip to;	/* the address that answers through the pod network */
 	char version[REACH_VERSION_SIZE];
-	uint32_t mtu_bytes;    /* of pods, according to the interfaces */
+	uint32_t mtu_bytes;    /* the pod MTU, derived from the interfaces */
 	uint32_t took_us;      /* the round trip of the small packet; 0 = no answer */
 	uint32_t passed_bytes; /* the largest packet that was answered */
-	uint32_t lost_bytes;   /* the smallest that was not; 0 = none */
-	uint32_t sent_bytes;   /* in this pass; 0 = nothing */
-	uint8_t n_tries;       /* of this size */
-	bool not_linux;	       /* it gets no packets */
-	bool answered;	       /* in this pass */
+	uint32_t lost_bytes;   /* the smallest packet that was not answered; 0 = none */
+	uint32_t sent_bytes;   /* the size of this pass's echo request; 0 = none is sent */
+	uint8_t n_tries;       /* unanswered requests of the current size */
+	bool not_linux;	       /* the node does not run Linux, and is not probed */
+	bool answered;	       /* the node has answered in this pass */
 };
 
 /* Write and parse the line that describes one IP family of a node. The agent writes these lines,
