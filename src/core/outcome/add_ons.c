@@ -3,7 +3,7 @@
 
 static bool has_proxy_failed(const struct add_ons_round *r)
 {
-	/* Otherwise the node has no kube-proxy, or one with another health port. */
+	/* Without either sign, the node may have no kube-proxy, or one with another health port. */
 	const bool is_known = r->has_proxy_worked || r->is_proxy_pod_unready;
 
 	if (r->proxy == SERVICE_REPLY_NONE || r->proxy == SERVICE_REPLY_NO_LISTENER)

@@ -22,15 +22,17 @@ struct add_ons_round {
 	char deniers[200]; /* the policies that deny DNS (core/outcome/dns_denial.h); "" = none */
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct add_ons {
 	struct add_ons_round last;
-	unsigned n_proxy_failed, n_denied; /* rounds in a row */
+	/* The number of rounds in a row in which kube-proxy has failed, and in which DNS was
+	 * denied. */
+	unsigned n_proxy_failed, n_denied;
 };
 
-/* Records a round, and returns the time between its start and that of the next. */
+/* Records the results of a round, and returns the time from its start to the next round. */
 uint64_t add_ons_take(struct add_ons *a, const struct add_ons_round *round);
-/* Adds the conditions. Call it after service_check_status(). */
+/* Adds the conditions about kube-proxy and denied DNS. Call it after service_check_status(). */
 void add_ons_status(const struct add_ons *a, const char *run_dir, struct status *s);
 
 #endif

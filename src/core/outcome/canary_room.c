@@ -8,7 +8,8 @@ void canary_room_set_node(struct canary_room *r, const struct kube_node *node)
 	r->is_labelled = node->has_no_canary_label;
 }
 
-/* Returns whether a canary can run here. One that runs already keeps its place. */
+/* Returns whether a canary can run on this node. That is always true if kubelet has admitted
+ * one. */
 static bool has_room(const struct canary_room *r, const struct node_pods *pods)
 {
 	if (node_pods_has_canary(pods))

@@ -11,12 +11,13 @@
 #include "core/outcome/node_pods.h"
 #include "model/kube.h"
 
-/* Every agent receives each change of a Node, so these are the pauses after a patch. The label
- * stays for longer, because the pods of a full node often come and go. */
+/* The minimum times from the last patch until the label is set or removed. They limit the load,
+ * because every agent receives each change of a Node. Removal waits longer, because the pods of a
+ * full node often come and go. */
 #define CANARY_ROOM_SET_PAUSE_MS    30000
 #define CANARY_ROOM_REMOVE_PAUSE_MS 300000
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct canary_room {
 	unsigned max_pods; /* 0 = the Node is not known */
 	bool admits_only_critical;

@@ -27,8 +27,8 @@ static struct judge_policies egress_tiers(const struct store *s, struct arena *a
 	return all;
 }
 
-/* Returns the verdict for one client's query: that of its egress if it is final, or else that of
- * the server's ingress. */
+/* Returns the verdict for one client's DNS query. The client's egress rules decide if their verdict
+ * is final. Otherwise the server's ingress rules decide. */
 static struct judge_reason judge_client(const struct judge_policies *tiers,
 					const struct judge_pod *server,
 					const struct netpol_item *client,

@@ -154,8 +154,8 @@ bool firewall_paths_is_failing(const struct firewall_paths *f)
 	return f->n_internet_closed || f->n_port_closed;
 }
 
-/* Returns whether a probe has found a fault, too. This module then reports nothing, because a trace
- * of that probe identifies the rule better. */
+/* Returns whether a probe has already found a fault. This module then adds no condition, because
+ * tracing that probe identifies the firewall rule more exactly. */
 static bool has_failed_probe(const struct status *s)
 {
 	const unsigned probed = OUTCOME_BIT(OUTCOME_POD_TO_POD) | OUTCOME_BIT(OUTCOME_SERVICES) |

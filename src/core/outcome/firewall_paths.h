@@ -18,16 +18,20 @@
 #include "core/outcome/outside_hosts.h"
 #include "model/firewall/fw_verdict.h"
 
-#define FIREWALL_PATHS_PORTS	  8 /* ports to remember; a firewall seldom closes only a few */
+/* The maximum number of NodePorts and host ports that are remembered as having worked. A small
+ * sample is enough, because a firewall that closes such ports usually closes most of them. */
+#define FIREWALL_PATHS_PORTS	  8
 #define FIREWALL_PATHS_LINE_SIZE  sizeof("65535/tcp\n")
 #define FIREWALL_PATHS_FILE_SIZE  (FIREWALL_PATHS_PORTS * FIREWALL_PATHS_LINE_SIZE)
-/* In the state directory: the ports that have worked, such as "30080/tcp", one in each line. */
+/* The file in the state directory that lists the ports that have worked, one on each line, such as
+ * "30080/tcp". */
 #define FIREWALL_PATHS_PORTS_FILE "worked-ports"
 
-/* The addresses and interfaces of both paths, in the leading IP family. */
+/* The addresses and interfaces of the paths from pods to the internet and from outside clients to
+ * pods, in the leading IP family. */
 struct firewall_ends {
-	struct cidr network, subnet; /* of all pods, and of this node's */
-	struct ip address;	     /* of the uplink */
+	struct cidr network, subnet; /* the pod network, and this node's part of it */
+	struct ip address;	     /* the node's address on the uplink */
 	char uplink[LINK_NAME_SIZE];
 	char pod_link[LINK_NAME_SIZE];
 	struct outside_route internet;
@@ -35,8 +39,11 @@ struct firewall_ends {
 
 /* The rule or chain policy that drops a packet. */
 struct firewall_drop {
-	char place[200];   /* such as "rule 3 of the chain FORWARD"; "" = nothing drops it */
-	char command[200]; /* that lists the chain; "" = the chain's name cannot be quoted */
+	/* Names the rule or policy, such as "rule 3 of the chain FORWARD"; "" = nothing drops the
+	 * packet. */
+	char place[200];
+	/* A shell command that lists the chain; "" = the chain's name cannot be quoted. */
+	char command[200];
 };
 
 /* A port of the node that DNAT forwards to pods. */
@@ -44,7 +51,7 @@ struct published_port {
 	uint16_t number;
 	bool is_udp;
 	bool has_worked;
-	bool has_rule; /* for DNAT */
+	bool has_rule; /* a DNAT rule for the port exists */
 	bool passes_before_dnat;
 	struct firewall_drop drop;
 };
@@ -57,23 +64,27 @@ struct published_ports {
 
 /* What one evaluation of the rules has found. */
 struct firewall_verdicts {
-	bool passes_internet; /* false if a rule drops it, or that is not known */
+	/* The rules accept packets from pods to the internet. False if the verdict is unknown. */
+	bool passes_internet;
 	struct firewall_drop internet;
 	struct published_ports ports;
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct firewall_paths {
 	struct firewall_drop internet;
 	struct published_port port;
-	unsigned n_internet_closed, n_port_closed; /* evaluations in a row */
+	/* The number of evaluations in a row that have found each path closed. */
+	unsigned n_internet_closed, n_port_closed;
 };
 
 /* ---- the packets ---- */
 
-/* Returns the first packet of any pod of this node to any TCP port of a public address. */
+/* Returns a packet pattern for rule evaluation: a new connection from any pod of this node to any
+ * TCP port of a public address. */
 struct fw_packet firewall_paths_to_internet(const struct firewall_ends *e);
-/* Return the first packet of any client to the port, before and after DNAT. */
+/* These return the pattern of a new connection from any client to the port: the first function
+ * before DNAT, and the second after it. */
 struct fw_packet firewall_paths_to_port(const struct firewall_ends *e,
 					const struct published_port *p);
 struct fw_packet firewall_paths_to_pods(const struct firewall_ends *e,
@@ -81,7 +92,7 @@ struct fw_packet firewall_paths_to_pods(const struct firewall_ends *e,
 
 /* ---- the ports ---- */
 
-/* Adds the ports of FIREWALL_PATHS_PORTS_FILE. It skips other lines. */
+/* Parses the content of FIREWALL_PATHS_PORTS_FILE, and adds its ports. Skips malformed lines. */
 void firewall_paths_parse_ports(const char *text, struct published_ports *ret);
 /* Adds the destination port of a connection from outside the cluster to the node's address. Other
  * connections are ignored. The caller passes only those that have DNAT and a reply. */
@@ -97,7 +108,7 @@ void firewall_paths_take(struct firewall_paths *f, const struct firewall_verdict
 			 const struct worked *worked);
 /* Returns whether the last evaluation found a path closed that has worked before. */
 bool firewall_paths_is_failing(const struct firewall_paths *f);
-/* Adds the conditions. Call it after all probes have added theirs. */
+/* Adds a condition for each closed path. Call it after all probes have added their conditions. */
 void firewall_paths_status(const struct firewall_paths *f, const struct worked *worked,
 			   const char *state_dir, struct status *s);
 

@@ -24,7 +24,7 @@ void host_ports_begin(struct host_ports *h)
 
 static void add(struct host_ports *h, const struct node_pod *pod, uint8_t index, bool v6)
 {
-	const uint8_t place[] = {index, v6}; /* a Pod's ports never change */
+	const uint8_t place[] = {index, v6}; /* the index is stable: a Pod's ports never change */
 	const uint64_t id = hash_bytes(pod->id, place, sizeof(place));
 	struct host_port *p = MAP_GET(&h->all, struct host_port, &id);
 

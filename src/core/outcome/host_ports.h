@@ -27,31 +27,36 @@
 #include "model/node_pod.h"
 
 #define HOST_PORTS_EVERY_MS 30000
-/* A rule must be missing for so long, because kubelet reports the end of a sandbox only after its
- * rules are gone. */
+/* How long a DNAT rule must be missing before that is a fault. The delay is needed because kubelet
+ * reports the end of a sandbox only after the sandbox's rules are gone. */
 #define HOST_PORTS_AGAIN_MS 15000
 
 /* A host port in one IP family. */
 struct host_port {
-	uint64_t id; /* the key */
+	uint64_t id; /* the key in host_ports.all */
 	struct node_pod_port port;
 	bool v6;
-	bool is_listed;	 /* in this check */
+	bool is_listed;	 /* host_ports_add() has added the port in the current check */
 	bool is_started; /* its pod has a sandbox */
 	bool had_rule, is_lost;
-	struct ip pod_ip;    /* unset = the pod's primary address is of the other family */
-	struct ip stale_ip;  /* where portmap's first rule leads instead; unset = nowhere */
-	uint64_t missing_ms; /* since when its rule is missing; 0 = it is not */
+	/* The pod's primary address; unset if that address is of the other IP family. */
+	struct ip pod_ip;
+	/* The wrong address to which a stale rule of portmap sends the port; unset = no stale
+	 * rule. */
+	struct ip stale_ip;
+	/* The time since which the port's rule is missing or stale; 0 = it is neither. */
+	uint64_t missing_ms;
 	char pod[NODE_POD_NAME_SIZE];
 };
 
 /* The first rule that may translate a port's packet. */
 struct host_port_rule {
 	bool exists;
-	struct ip portmap_to; /* unset = it is no rule of the reference portmap plugin */
+	/* The rule's DNAT address; unset if the reference portmap plugin did not write the rule. */
+	struct ip portmap_to;
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct host_ports {
 	struct map all;
 };
@@ -62,7 +67,7 @@ void host_ports_restore(struct host_ports *h, uint64_t id);
 
 void host_ports_begin(struct host_ports *h);
 void host_ports_add(struct host_ports *h, const struct node_pod *pod);
-/* Forgets the ports that were not added. */
+/* Removes the ports that were not added since host_ports_begin(). */
 void host_ports_end(struct host_ports *h);
 
 static inline struct host_port *host_ports_at(const struct host_ports *h, size_t i)

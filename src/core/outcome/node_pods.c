@@ -5,12 +5,13 @@
 
 #include "model/health/facts.h"
 
-#define ATTEMPT_MS	  10000 /* for the plugins to run, or for kubelet to report a new pod */
+/* The time allowed for the CNI plugins to run, and for kubelet to report a new pod. */
+#define ATTEMPT_MS	  10000
 #define LIMIT_DNS_SERVERS 8
 
 struct watched_pod {
 	struct node_pod pod;
-	uint64_t since_ms; /* of its state and address */
+	uint64_t since_ms; /* when the pod's state or address last changed */
 };
 
 static const struct watched_pod *at(const struct node_pods *p, size_t i)
@@ -27,15 +28,15 @@ static size_t count(const struct node_pods *p, enum node_pod_state state)
 	return n;
 }
 
-/* Returns whether the pod should have a bridge port. Pods of an earlier pod network have routes of
- * their own. */
+/* Returns whether the pod should have a bridge port. A pod that an earlier pod network has set up
+ * needs none, because it has a route of its own. */
 static bool needs_port(const struct node_pods *p, const struct node_pod *pod)
 {
 	return p->bridge[0] && pod->state == NODE_POD_STARTED && strcmp(pod->link, p->bridge) == 0;
 }
 
-/* Returns how many pods lack an interface: those that need a bridge port, less the ports that are
- * up. */
+/* Returns how many pods have no working interface: the number of pods that need a bridge port,
+ * minus the number of ports that are up. */
 static size_t count_lost(const struct node_pods *p)
 {
 	const size_t n_up = p->interfaces.n_bridged - p->interfaces.n_down;
@@ -43,8 +44,8 @@ static size_t count_lost(const struct node_pods *p)
 	return p->n_need_port > n_up ? p->n_need_port - n_up : 0;
 }
 
-/* Records since when an interface is missing. A pod that ends restarts the wait, because kubelet
- * reports its end only after its interface is deleted. */
+/* Updates the time since which a pod's interface is missing. The time restarts when a pod ends,
+ * because kubelet reports the end only after the pod's interface is deleted. */
 static void update_lost_since(struct node_pods *p, bool has_pod_ended, uint64_t now_ms)
 {
 	if (!count_lost(p))
@@ -90,7 +91,8 @@ void node_pods_put(struct node_pods *p, const struct node_pod *pod, uint64_t now
 	has_ended = w->pod.state == NODE_POD_STARTED && pod->state != NODE_POD_STARTED;
 	p->n_need_port -= needs_port(p, &w->pod);
 	w->pod = *pod;
-	w->pod.is_canary = pod->is_canary && is_in_own_namespace(p, pod); /* not a tenant's */
+	/* A tenant's pod could pose as the canary, so accept only one in the agent's namespace. */
+	w->pod.is_canary = pod->is_canary && is_in_own_namespace(p, pod);
 	p->n_need_port += needs_port(p, &w->pod);
 	update_lost_since(p, has_ended, now_ms);
 }
@@ -102,7 +104,9 @@ void node_pods_remove(struct node_pods *p, uint64_t id, uint64_t now_ms)
 	if (!w)
 		return;
 	if (w->pod.state == NODE_POD_WAITING && w->pod.has_network_annotation)
-		p->first_attempt_ms = p->last_attempt_ms = 0; /* they may have been for this pod */
+		/* Forget the failed attempts to set up a network, which may have been for this
+		 * pod. */
+		p->first_attempt_ms = p->last_attempt_ms = 0;
 	p->n_need_port -= needs_port(p, &w->pod);
 	map_remove(&p->all, w);
 	update_lost_since(p, true, now_ms);
@@ -205,8 +209,8 @@ bool node_pods_list_host_ports(struct node_pods *p)
 	return true;
 }
 
-/* Returns whether a state has lasted long enough to be reported. Time without the API server does
- * not count, because kubelet could not report either. */
+/* Returns whether a state has lasted long enough to be reported. Time in which the API server was
+ * unreachable does not count, because kubelet could not update the Pods then. */
 static bool is_past_grace(const struct node_pods *p, uint64_t since_ms, uint64_t now_ms)
 {
 	return since_ms && now_ms >= MAX(since_ms, p->watched_ms) + NODE_PODS_GRACE_MS;
@@ -217,7 +221,8 @@ static bool has_failed_attempt(const struct node_pods *p, uint64_t since_ms, uin
 {
 	const size_t n_interfaces = (size_t)p->interfaces.n_bridged + p->interfaces.n_ptp;
 
-	/* With a delegate such as ipvlan, even running pods have no interface on the node. */
+	/* Attempts prove nothing if even running pods have no interface on the node, as with the
+	 * ipvlan plugin. */
 	if (!p->first_attempt_ms || n_interfaces < count(p, NODE_POD_STARTED))
 		return false;
 	for (size_t i = 0; i < p->all.n; i++) {
@@ -301,7 +306,8 @@ static void judge_interfaces(const struct node_pods *p, struct status *s)
 	condition_set_fix(c, TEMPLATE_OF("link", FACT_WORD(p->interfaces.down)));
 }
 
-/* Reports lost host ports if the pods really run. After a reboot, their status may be outdated. */
+/* Reports host ports that have lost their rules, but only if the pods have interfaces. After a
+ * reboot, a Pod's status may wrongly say that it runs. */
 static void judge_host_ports(const struct node_pods *p, struct status *s)
 {
 	if ((p->interfaces.n_bridged || p->interfaces.n_ptp) && !count_lost(p))

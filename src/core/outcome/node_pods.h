@@ -24,27 +24,29 @@
 #include "model/port.h"
 
 #define NODE_PODS_GRACE_MS 40000
-/* An interface must be missing for so long. The time counts from the resync that shows the loss,
- * which may itself take 36 s to come. */
+/* How long a pod's interface must be missing before that is a fault. The time counts from the
+ * resync that finds the loss, which can be up to 36 s after the loss. */
 #define NODE_PODS_LOST_MS  20000
-#define LIMIT_NODE_PODS	   1024 /* kubelet's default is 110 */
+#define LIMIT_NODE_PODS	   1024 /* the most Pods that are tracked; maxPods is 110 by default */
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct node_pods {
-	const char *own_namespace; /* of the agents, and so of the canary; NULL = not known */
+	/* The namespace of the agents and the canary; NULL = not known. */
+	const char *own_namespace;
 	struct map all;
-	bool is_truncated;   /* LIMIT_NODE_PODS was exceeded since the last list */
-	uint64_t watched_ms; /* since when `all` is current; 0 = it is not */
+	bool is_truncated; /* LIMIT_NODE_PODS was exceeded since the last list */
+	/* The time since which the Pod watch has kept `all` up to date; 0 = `all` may be stale. */
+	uint64_t watched_ms;
 	uint64_t started_ms; /* when a pod last got its sandbox */
 	uint64_t unready_ms; /* since when the container runtime has no network; 0 = it has one */
-	/* When the runtime created the first and the last network namespace, counted since a plugin
-	 * last connected one. */
-	uint64_t first_attempt_ms, last_attempt_ms; /* 0 = it has created none */
+	/* When the container runtime created the first and the latest network namespace that got no
+	 * interface yet. Both are reset to 0 when a CNI plugin connects any namespace. */
+	uint64_t first_attempt_ms, last_attempt_ms; /* 0 = no such namespace */
 	struct port_summary interfaces;
-	char bridge[LINK_NAME_SIZE]; /* "" = it has no pods */
+	char bridge[LINK_NAME_SIZE]; /* the bridge's name; "" = no pods use a bridge */
 	size_t n_need_port;	     /* started pods that the node routes to the bridge */
 	uint64_t lost_ms; /* since when a started pod lacks its interface; 0 = none does */
-	struct host_ports host_ports; /* outlasts node_pods_clear() */
+	struct host_ports host_ports; /* node_pods_clear() does not clear this */
 };
 
 /* Forgets all Pods. Call it before they are listed again, and to free the memory. */
@@ -55,14 +57,15 @@ void node_pods_set_watched(struct node_pods *p, bool is_watched, uint64_t now_ms
 void node_pods_set_runtime(struct node_pods *p, bool lacks_network, uint64_t now_ms);
 void node_pods_set_interfaces(struct node_pods *p, const struct port_summary *interfaces,
 			      const char *bridge, uint64_t now_ms);
-/* Record that the runtime has created a network namespace, and that one has got an interface. */
+/* The first function records that the container runtime has created a network namespace. The second
+ * records that a namespace has got an interface. */
 void node_pods_netns_created(struct node_pods *p, uint64_t now_ms);
 void node_pods_netns_connected(struct node_pods *p);
 
-/* These return a pod, or NULL. It is borrowed until the next change. */
+/* These return a pod, or NULL. The pointer is valid until `p` changes. */
 const struct node_pod *node_pods_find(const struct node_pods *p, const struct ip *ip);
 const struct node_pod *node_pods_kube_proxy(const struct node_pods *p);
-const struct node_pod *node_pods_canary(const struct node_pods *p); /* if it has started */
+const struct node_pod *node_pods_canary(const struct node_pods *p); /* only a started one */
 /* Returns one of the ready DNS pods. They take turns as `turn` grows. */
 const struct node_pod *node_pods_dns_server(const struct node_pods *p, unsigned turn);
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_OUTCOME_OBSERVATION_H
 #define CORE_OUTCOME_OBSERVATION_H
-/* Chooses whose result counts for a probe. This header also introduces the terms and states that
- * all of core/outcome shares. docs/design/outcomes.md gives the reasons for the design.
+/* Chooses whether the canary's or the node's result of a probe is used. This header also introduces
+ * the terms and states that all of core/outcome shares. docs/design/outcomes.md gives the reasons
+ * for the design.
  *
  *
  * Terms
@@ -46,10 +47,11 @@
 #include "model/health/round.h"
 
 #define OBSERVATION_EVERY_MS   30000
-#define OBSERVATION_RETRY_MS   12000  /* while a probe fails */
-#define OBSERVATION_BACKOFF_MS 300000 /* between tries of what is absent or has never worked */
-/* So many failures in a row are a fault. With the canary's and the node's timeout, that is at most
- * 30 + 12 + 12 + 3 + 3 s after an outage began. */
+#define OBSERVATION_RETRY_MS   12000 /* the time between rounds while a probe fails */
+/* The time between checks of something that is absent or has never worked, such as a Service. */
+#define OBSERVATION_BACKOFF_MS 300000
+/* This many failures in a row are a fault. An outage is thus reported within 60 s: 30 s until the
+ * next round, two retries of 12 s, and timeouts of 3 s for the canary and for the node. */
 #define OBSERVATION_FAILURES   3
 
 struct observation {
@@ -61,17 +63,17 @@ struct observation {
 /* Returns the result that counts for this probe. `canary` is all zero if there is no canary. */
 struct observation observation_choose(enum round_probe_id id, const struct round *canary,
 				      const struct round *node);
-/* Returns whether the node must send the probes, too: to replace the canary's results, or to
- * compare a failure with. */
+/* Returns whether the node must send the probes, too. Its results replace missing results of the
+ * canary, or show whether a failure affects only pods. */
 bool observation_needs_node(const struct round *canary);
 /* Returns whether the probe was sent, and has failed although no policy denies it. */
 bool observation_has_failed(enum round_probe_id id, const struct observation *o);
 /* Returns whether the same probe has succeeded from the node. */
 bool observation_is_only_for_pods(enum round_probe_id id, const struct observation *o);
-/* Returns the probe for the status, which borrows its name from `o`. */
+/* Converts the probe to the form that the status uses. The result's name points into `o`. */
 struct outcome_probe observation_probe(const struct observation *o);
 
-/* Changes an outcome from ok to unknown, and leaves any other alone. `reason` is a literal. */
+/* Changes an outcome from ok to unknown. Other states stay. `reason` must be a string literal. */
 void observation_make_unknown(struct outcome *o, const char *reason);
 
 #endif

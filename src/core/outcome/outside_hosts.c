@@ -34,15 +34,15 @@ struct service_address outside_hosts_target(const struct outside_hosts *h,
 			   : (struct service_address){0};
 }
 
-/* Returns whether no route matches, or a rule rejects. A lookup for a forwarded packet also fails
- * for other reasons, such as rp_filter. */
+/* Returns whether no route matches, or a routing rule rejects the packet. Other errors of the
+ * lookup do not count, because they have other causes, such as rp_filter. */
 static bool is_route_missing(const struct outside_route *r)
 {
 	return r->lookup.none && (r->lookup.error == ENETUNREACH || r->lookup.has_rule);
 }
 
-/* Returns whether the route ends at a link where no router is. One with a next hop may lead to a
- * pod that routes on purpose. */
+/* Returns whether the route sends internet traffic to a pod interface or one of Loden's, without a
+ * next hop. A route with a next hop is accepted, because a pod may be a router on purpose. */
 static bool is_misrouted(const struct outside_route *r)
 {
 	return r->lookup.unicast && r->is_pod_link && !ip_is_set(&r->lookup.via);
@@ -55,8 +55,8 @@ void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 	const bool has_failed = observation_has_failed(ROUND_OUTSIDE_ADDRESS, o);
 	const bool lacks_route = is_route_missing(route) || is_misrouted(route);
 
-	/* Keep the first failure of a series, because it names the host that has answered before. A
-	 * failure that only pods have replaces it. */
+	/* Keep the first failure of a series, because it names the host that has answered before.
+	 * Replace it only with a failure that affects pods but not the node. */
 	if (!has_failed || !h->n_failed || observation_is_only_for_pods(ROUND_OUTSIDE_ADDRESS, o))
 		h->last = *o;
 	h->route = *route;
@@ -75,8 +75,8 @@ static bool has_lost_route(const struct outside_hosts *h, const struct worked *w
 	return h->n_misrouted && (is_misrouted(&h->route) || worked->has[WORKED_DEFAULT_ROUTE]);
 }
 
-/* Returns whether the host may merely ignore probes now, as a router does that gets a firewall.
- * That is likely if it ignores the node, too, while outside names still resolve. */
+/* Returns whether the outside host may merely have begun to ignore probes, like a router with a new
+ * firewall. That is likely if the node gets no answer either, while outside names still resolve. */
 static bool may_ignore_probes(const struct outside_hosts *h)
 {
 	return h->has_other_evidence &&

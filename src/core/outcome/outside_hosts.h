@@ -24,22 +24,25 @@ struct outside_route {
 	bool is_pod_link; /* lookup.dev is the interface of a pod, or one of Loden's */
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct outside_hosts {
 	struct observation last;
 	struct outside_route route;
-	unsigned n_failed, n_misrouted; /* rounds in a row */
-	bool is_name_servers_turn;	/* and not the gateway's; flips after each failure */
-	/* Set by the caller: outside names resolve, and --probe-address names no host. */
+	/* The number of rounds in a row with a failed probe, and with a missing or wrong route. */
+	unsigned n_failed, n_misrouted;
+	/* The next probe goes to the name server instead of the gateway. This flips after each
+	 * failure. */
+	bool is_name_servers_turn;
+	/* True if outside names resolve and --probe-address names no host. The caller sets it. */
 	bool has_other_evidence;
-	const char *pause; /* why nothing is sent; NULL = something is */
+	const char *pause; /* the reason why no probes are sent; NULL = they are sent */
 	uint64_t observed_ms;
 };
 
 /* Returns a public address for the route lookup. Nothing is ever sent to it. */
 struct ip outside_hosts_internet(bool v6);
-/* Returns the destination of the next connection; unset = there is none. `name_server` is the
- * node's own, if that is outside the node and the cluster. */
+/* Returns the destination of the next probe; unset = there is none. `name_server` is the node's
+ * name server, or unset if that server is on the node or in the cluster. */
 struct service_address outside_hosts_target(const struct outside_hosts *h,
 					    const struct round_outside *settings,
 					    const struct outside_route *route,
@@ -48,7 +51,7 @@ struct service_address outside_hosts_target(const struct outside_hosts *h,
 void outside_hosts_take(struct outside_hosts *h, const struct observation *o,
 			const struct outside_route *route, uint64_t now_ms,
 			bool works[WORKED__COUNT]);
-/* Returns whether the last round has lost a host or route that should work. */
+/* Returns whether the last round found a host unreachable, or a route missing, that should work. */
 bool outside_hosts_is_failing(const struct outside_hosts *h, const struct worked *worked);
 /* Fills in the outcome, and adds its conditions. */
 void outside_hosts_status(const struct outside_hosts *h, const struct worked *worked,

@@ -49,7 +49,8 @@ static void mark_working(const struct observation *o, bool works[WORKED__COUNT])
 	works[WORKED_OUTSIDE_RECORD] |= o->probe.reply == SERVICE_REPLY_ARRIVED;
 }
 
-/* Counts the wildcard answers in a row. Without one, the next search domain takes its turn. */
+/* Counts the rounds in a row with a wildcard answer. After a round without one, moves on to the
+ * next search domain. */
 static void take_search(struct outside_names *n, const struct observation *search)
 {
 	if (observation_has_failed(ROUND_SEARCH_DOMAIN, search)) {

@@ -21,21 +21,24 @@
 #include "model/health/worked.h"
 #include "model/node_pod.h"
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct outside_names {
 	char queried_pod[NODE_POD_NAME_SIZE]; /* the target of ROUND_DNS_POD; the caller sets it */
 	struct observation failed, wildcard;
 	/* The DNS pod at which the query has failed; "" = it failed at the pods' name server. */
 	char dns_pod[NODE_POD_NAME_SIZE];
-	unsigned n_failed, n_wildcard; /* rounds in a row */
+	/* The number of rounds in a row with a failed query, and with a wildcard answer. */
+	unsigned n_failed, n_wildcard;
 	uint64_t queried_ms;
-	/* These choose the next DNS pod and search domain. One that fails is queried again. */
+	/* These counters select the DNS pod and the search domain for the next round. They do not
+	 * advance after a failure, so that the same query is repeated. */
 	unsigned pod_turn;
 	uint8_t search_turn;
-	bool is_second_names_turn; /* flips after each NXDOMAIN */
+	/* The next round queries the second outside name. This flips after each NXDOMAIN. */
+	bool is_second_names_turn;
 };
 
-/* Returns the name for the next round. `setting` is that of --probe-name. */
+/* Returns the outside name to query in the next round. `setting` is the value of --probe-name. */
 const char *outside_names_choose(const struct outside_names *n, const char *setting);
 /* Returns whether this round queries the outside name. If that has never worked, it is repeated
  * only every OBSERVATION_BACKOFF_MS, because CoreDNS logs each failure. */
@@ -48,7 +51,7 @@ void outside_names_take(struct outside_names *n, const struct round *canary,
 /* Returns whether the last round had a failure or a wildcard answer. Failures no longer count once
  * they have confirmed that this cluster has never resolved outside names. */
 bool outside_names_is_failing(const struct outside_names *n, const struct worked *worked);
-/* Adds the conditions. Call it after service_check_status(). */
+/* Adds the conditions about outside names and wildcards. Call it after service_check_status(). */
 void outside_names_status(const struct outside_names *n, const struct worked *worked,
 			  struct status *s);
 

@@ -9,7 +9,8 @@
 
 #define DNS_LABELS SERVICE_DNS_LABEL " " SERVICE_DNS_APP "\n"
 
-/* Returns whether the selector may match the DNS pods by labels that are not known here. */
+/* Returns whether the selector may match the DNS pods. Only one of their labels is known here, so
+ * terms about other labels are assumed to match. */
 static bool may_select_dns(const char *selector)
 {
 	struct netpol_term term;

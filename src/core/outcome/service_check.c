@@ -50,7 +50,8 @@ struct round_probe service_check_probe(const struct service_check *c)
 
 /* ---- results ---- */
 
-/* Makes the outcome unknown, and forgets the losses. A suspect Service is no longer checked. */
+/* Makes the outcome unknown, and resets the count of lost probes. For a suspect Service, this also
+ * ends the check. */
 static void set_unknown(struct service_check *c, const char *reason)
 {
 	c->outcome = (struct outcome){.observed_ms = c->outcome.observed_ms, .reason = reason};
@@ -98,7 +99,9 @@ static const char *why_no_answer_is_expected(const struct service_check *c,
 	case SERVICE_FOUND:
 		break;
 	}
-	if (!s->knows_endpoints) /* the API server itself has just answered */
+	/* The API server's Service needs no EndpointSlices as evidence: the server has just
+	 * answered. */
+	if (!s->knows_endpoints)
 		return c->id == SERVICE_API ? NULL : "the agent may not list EndpointSlices";
 	return s->n_ready ? NULL : "the Service has no ready endpoint";
 }
@@ -138,7 +141,8 @@ bool service_check_take_reply(struct service_check *c, const struct observation 
 	if (!round_is_expected(ROUND_INSIDE_NAME, of_node))
 		c->is_reverse = !c->is_reverse;
 	if (c->id == SERVICE_SUSPECT && !lacks_dnat_rule(o)) {
-		/* Only missing rules count. A reply also depends on its pods and their policies. */
+		/* A suspect Service fails only if its DNAT rules are missing. A missing reply may
+		 * be due to the Service's pods or their policies. */
 		set_unknown(c, "its rules exist");
 		return false;
 	}
@@ -287,8 +291,9 @@ static void add_unanswered(const struct service_check *check, struct conditions 
 }
 
 /* Returns whether the DNS Service answers neither pods nor the node, although it has ready
- * endpoints. Other Services may then fail, too, even if the Service kubernetes works: like most
- * Services, and unlike that one, DNS has pods as its endpoints. */
+ * endpoints. Other Services may then fail, too, even if the API server's Service works. The reason
+ * is that their endpoints are pods, like those of DNS, whereas the API server is not on the pod
+ * network. */
 static bool may_show_service_outage(const struct service_check *c)
 {
 	return c->id == SERVICE_DNS && c->n_lost && c->service.n_ready &&
@@ -296,8 +301,9 @@ static bool may_show_service_outage(const struct service_check *c)
 	       c->last.of_node != SERVICE_REPLY_ARRIVED;
 }
 
-/* Makes a good DNS outcome unknown. It is no fault, because any pod can send such a query. The
- * kubectl plugin compares the query's server with kubelet's settings. */
+/* Changes the DNS outcome from ok to unknown, because a pod's query to another name server got no
+ * answer. That is no fault, because any pod can send such a query. The kubectl plugin compares the
+ * query's server with kubelet's settings. */
 static void add_stray_query(const struct service_check *c, struct outcome *dns)
 {
 	if (dns->state != OUTCOME_OK)

@@ -20,15 +20,16 @@
 #include "model/health/status.h"
 #include "model/health/worked.h"
 
-#define SERVICE_CHECK_UNREADY_MS 20000 /* two retries */
+#define SERVICE_CHECK_UNREADY_MS 20000 /* long enough for two retries of the probe */
 
 /* The caller sets `id`, `worked`, `has_stray_query` and `stray_service`. */
 struct service_check {
 	enum service_id id;
 	const struct worked *worked;
-	bool has_stray_query; /* core/outcome/service_suspect.h */
+	/* A pod's query to another name server got no answer (core/outcome/service_suspect.h). */
+	bool has_stray_query;
 	struct ip stray_service;
-	struct probed_service service; /* the last answer of the API server */
+	struct probed_service service; /* the Service as the API server last returned it */
 	struct observation last;
 	bool is_lost; /* the last probe has failed, and is not known to be inconclusive */
 	struct outcome outcome;
@@ -37,7 +38,8 @@ struct service_check {
 	 * cluster may answer only one kind of query. */
 	bool is_reverse;
 	unsigned n_lost;
-	uint64_t unready_ms; /* since when DNS has no ready endpoint; 0 = it has one */
+	/* The time since which the DNS Service has had no ready endpoint; 0 = it has one. */
+	uint64_t unready_ms;
 	bool stays_unready;
 };
 
@@ -45,7 +47,7 @@ struct service_check {
 enum round_probe_id service_check_probe_id(const struct service_check *c);
 /* Returns the node's next probe. It is not sent if the Service is not known. */
 struct round_probe service_check_probe(const struct service_check *c);
-/* Makes the outcome unknown, and forgets all failures. `reason` is a literal. */
+/* Makes the outcome unknown, and forgets all failures. `reason` must be a string literal. */
 void service_check_pause(struct service_check *c, const char *reason);
 /* Records the result of a probe, and returns whether the caller must look up the Service. */
 bool service_check_take_reply(struct service_check *c, const struct observation *o, bool has_proxy,
@@ -57,8 +59,8 @@ void service_check_take_lookup(struct service_check *c, const struct probed_serv
 bool service_check_is_failing(const struct service_check *c);
 /* Returns the delay before the next lookup of a Service that was not found. */
 uint64_t service_check_lookup_delay_ms(const struct service_check *c);
-/* Fills in its outcome, and adds its conditions. Call it for the checks in the order of their
- * ids. */
+/* Fills in the check's outcome, and adds its conditions. Call it for the checks in the order of
+ * their ids. */
 void service_check_status(const struct service_check *c, struct status *s);
 
 #endif

@@ -37,8 +37,8 @@ static void keep_lower(struct service_address *kept, const struct service_addres
 		*kept = *other;
 }
 
-/* Returns whether the address could be a clusterDNS. A recursive resolver in a pod always has some
- * unanswered queries to public addresses. */
+/* Returns whether the address could be kubelet's clusterDNS. Public addresses are excluded, because
+ * a recursive resolver in a pod always has some unanswered queries to them. */
 static bool is_internal(const struct service_suspects *s, const struct ip *ip)
 {
 	static const char *const private[] = {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16",

@@ -8,8 +8,9 @@
  * such a connection, so it is only a hint, which the API server and a probe must confirm. Several
  * suspects take turns, so that the clients of a deleted Service cannot hide another one.
  *
- * The same search notices stray queries: unanswered DNS queries of pods to another name server than
- * the DNS Service, as with a wrong clusterDNS. The agent's own queries then say nothing about pods.
+ * The same search finds stray queries: unanswered DNS queries from pods to a name server other than
+ * the DNS Service, as with a wrong clusterDNS. The agent's own queries then do not show whether DNS
+ * works for pods.
  */
 
 #include "core/outcome/node_pods.h"
@@ -18,11 +19,12 @@
 struct service_suspects {
 	struct cidr services, pods;
 	struct service_address previous;
-	/* The lowest suspect of all, and the lowest above `previous`. */
+	/* The lowest address of a suspect Service, and the lowest such address above `previous`. */
 	struct service_address lowest, next;
-	const struct node_pods *clients; /* the caller sets it */
+	const struct node_pods *clients; /* this node's pods; the caller sets it */
 	bool has_stray_query;
-	struct ip stray_service; /* the server of such a query, if it is in the Service range */
+	/* The destination of a stray query, if that address is in the Service range. */
+	struct ip stray_service;
 };
 
 /* Begins a search. `api`: the ClusterIP of the Service kubernetes. `pods`: the pod network. */
