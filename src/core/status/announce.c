@@ -15,7 +15,7 @@ static bool is_repeat(const struct announce *a)
 	return has_open_event(a) && is_same_fault && a->current.unready == a->written.unready;
 }
 
-/* Returns when the current problem must be written. */
+/* Returns the time at which the current problem must be written as an Event. */
 static uint64_t due_ms(const struct announce *a)
 {
 	if (is_repeat(a))

@@ -34,15 +34,15 @@ struct announce_event {
 	unsigned count;
 };
 
-/* Zero is ready to use. */
+/* A zeroed struct is a valid initial state. */
 struct announce {
 	struct announce_event current, written;
 };
 
 /* Records the node's current problem, or that it has none. */
 void announce_update(struct announce *a, const struct status *s, uint64_t now_ms);
-/* Restarts the wait of a pending problem. Call it when Events can be written again. While the API
- * server is down, every node has a problem, and it ends a moment after the server's return. */
+/* Restarts the delay before a pending problem is written. Call it when the API server is reachable
+ * again. Its outage is a problem on every node, which ends a moment later and needs no Event. */
 void announce_begin(struct announce *a, uint64_t now_ms);
 /* Assumes that an earlier agent has left an open Event, whose end must be written. Further calls
  * have no effect. */

@@ -126,7 +126,8 @@ static void add_no_masq(const struct planner_conf *c, const struct ip *ip, struc
 		facts_add(facts, FACT_NAME("agent/no-masq/%s", ip_format(ip, buf)), "%s", flag);
 }
 
-/* Adds why this peer gets no route. The status has that only for the first few such peers. */
+/* Adds a fact that explains why this peer gets no route. The status explains that only for the
+ * first few peers without a route. */
 static void add_left_out(struct planner *pl, const struct peer *p, const struct ip *ip,
 			 struct text *facts)
 {

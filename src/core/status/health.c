@@ -110,8 +110,8 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 			"This kernel has no nf_tables, so no rule drops unencrypted pod traffic");
 }
 
-/* Returns whether all peers answer probes or are down. The probes may be newer than the last dump
- * of WireGuard's handshakes. */
+/* Returns whether each peer either answers probes or is down. The probe results may be newer than
+ * the last dump of WireGuard's handshakes. */
 static bool all_peers_answer(const struct planner *pl)
 {
 	const struct losses *probes = &pl->learnt.losses;
@@ -138,8 +138,8 @@ static void add_handshakes(const struct planner *pl, struct conditions *ret)
 			   count.n_unanswered > 1 ? " and others" : "",
 			   p->relay ? ", directly or through the relay" : "");
 	c->peer = p->endpoint;
-	/* This is only a risk if traffic may still pass, as through the other backend during a
-	 * change. */
+	/* Lower the severity to a risk if traffic may still pass, as through the other backend
+	 * during a backend change. */
 	if (change_is_on(&pl->learnt.change) || all_peers_answer(pl))
 		c->severity = SEVERITY_RISK;
 	if (!ip_is_set(&relay) && p->keepalive_s)

@@ -8,11 +8,12 @@
 
 void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret);
 
-/* The evidence for some of these conditions. core/status/facts.c also passes it to doctor. */
+/* The declarations below provide the evidence for some conditions. core/status/facts.c also passes
+ * that evidence to `loden doctor`. */
 
 struct health_drops {
 	uint64_t n;	/* dropped packets; 0 = none in the last ten minutes */
-	uint64_t age_s; /* of the last drop */
+	uint64_t age_s; /* the time since the last drop */
 };
 
 /* Sums up a drop counter over the IP families in which it has grown recently. */

@@ -3,8 +3,10 @@
 
 #include <string.h>
 
-#define SET_BACK_S   120 /* a smaller step back of the clock is not reported */
-#define MERGE_WINDOW 100 /* earlier entries to search for a repeat; it bounds the time */
+/* The report mentions that the clock was set back only if the step is at least this large. */
+#define SET_BACK_S   120
+/* How many earlier entries are searched for the same event. The limit bounds the CPU time. */
+#define MERGE_WINDOW 100
 #define STARTED	     "agent.start"
 #define STOPPED	     "agent.stop"
 #define LASTED_MAX_S 9999999
@@ -193,8 +195,9 @@ const struct history_kind *history_find(const char *event)
 	return NULL;
 }
 
-/* Returns the first word of the key "first", such as "route.add". So the repairs of different
- * routes share an entry, but that of a link gets its own. */
+/* Returns the first word in the value of the key "first", such as "route.add". Repairs are merged
+ * by this word, so repairs of different routes share an entry, but a repair of a link gets its
+ * own. */
 static struct value first_operation(const char *text)
 {
 	struct value v = value(text, "first");
@@ -204,8 +207,8 @@ static struct value first_operation(const char *text)
 	return v;
 }
 
-/* Returns the namespace of the pod whose policies have denied a packet. Its peer and the port do
- * not count, because a scan would then push everything else out of the history. */
+/* Returns the namespace of the pod whose policies have denied a packet. Denials are merged by this
+ * namespace, and not by peer or port, so that a port scan cannot fill the history. */
 static struct value denying_namespace(const char *text)
 {
 	const bool is_egress =
@@ -271,8 +274,8 @@ static bool parse(char *line, struct history_entry *ret)
 	return true;
 }
 
-/* Appends an entry. One with a minimum duration was written late, so it is moved back to the place
- * of its start time. */
+/* Appends an entry. If its kind has a minimum duration, the entry was written after that delay, so
+ * it is inserted by its start time instead. */
 static void add(struct history *h, const struct history_entry *e, struct arena *a)
 {
 	const bool waited = history_find(e->event)->min_duration_ms > 0;
@@ -336,8 +339,8 @@ static const char *why_started(const char *text, const char *before, bool stoppe
 	return stopped ? "" : " after it was killed or had crashed";
 }
 
-/* Adds three keys to each start: why it happened, the previous version if that differs, and a
- * number. */
+/* Adds three keys to each entry for a start of the agent: `after` is the reason, `instead` is the
+ * previous version if that differs, and `number` keeps separate starts from being merged. */
 static void explain_starts(struct history *h, struct arena *a)
 {
 	const char *before = NULL, *text, *instead;
@@ -434,8 +437,8 @@ size_t history_since(struct history *h, int64_t since_s, int64_t now_s)
 		const bool is_past = h->v[i].at_s <= now_s;
 		const bool lasts = is_past && h->v[i].at_s + h->v[i].lasted_s >= since_s;
 
-		/* All later entries are kept, too, even if a wrong clock has made them look
-		 * older. */
+		/* Once an entry is in the time range, keep all entries after it, even if a wrong
+		 * clock has made them look older. */
 		reached |= is_past && h->v[i].at_s >= since_s;
 		if (reached || lasts || h->v[i].open)
 			h->v[h->n++] = h->v[i];

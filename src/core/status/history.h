@@ -37,13 +37,18 @@
 #define HISTORY_GAP_S	   900
 
 struct history_kind {
-	const char *begin;	  /* the event in the log */
-	const char *end;	  /* the event that ends it; NULL = it has no duration */
-	const char *keys[2];	  /* events have the same subject if these keys have equal values */
-	bool is_per_namespace;	  /* and if the denying pod is in the same namespace */
+	const char *begin; /* the name of the log event that begins an entry */
+	const char *end;   /* the event that ends the entry; NULL = it has no duration */
+	/* Two events share an entry only if they have equal values for these keys. */
+	const char *keys[2];
+	/* If true, the pods whose policies denied the packets must also be in the same
+	 * namespace. */
+	bool is_per_namespace;
 	uint32_t min_duration_ms; /* an entry that ends earlier is not stored */
 	const char *(*describe)(const char *text, struct arena *a);
-	const char *words; /* without `describe`: the message, with {key} for each value */
+	/* The message template, in which {key} stands for the key's value. Used if `describe` is
+	 * NULL. */
+	const char *words;
 };
 
 /* Returns the kind that this event begins or ends; NULL = the event is not kept. */

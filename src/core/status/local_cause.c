@@ -7,9 +7,12 @@
 #include "backend/backend.h"
 #include "core/planner/questions.h"
 
-#define KUBELET_DELAY_MS 60000 /* by default it reports the runtime's state within 15 s */
-/* A full table is remembered for so long while probes are lost. Each round reports the probes of
- * the round before, so a loss is still reported after its cause has ended. */
+/* The time allowed for kubelet to report the container runtime's state. By default it needs 15
+ * s. */
+#define KUBELET_DELAY_MS 60000
+/* How long a full conntrack or neighbour table is still reported as the cause of lost probes. Each
+ * round reports the probes of the round before, so a loss is still reported after the table has
+ * room again. */
 #define SHORTAGE_MS	 45000
 
 static bool is_on_link(const struct uplink *u, const struct ip *ip)
@@ -47,7 +50,8 @@ void local_cause_record_shortage(struct planner *pl, const struct shortage *shor
 		l->shortage = *shortage;
 }
 
-/* Reports a full table. While it has room and no probe is lost, that is only a risk. */
+/* Reports a full conntrack or neighbour table. If the table still has room and no probe is lost,
+ * the severity is only a risk. */
 static struct condition *add_shortage(const struct learnt *l, struct conditions *ret)
 {
 	const struct shortage *s = &l->shortage;
@@ -163,8 +167,8 @@ static struct condition *add_duplicate(const struct learnt *l, struct conditions
 		mac_format(&l->losses.duplicate, mac));
 }
 
-/* Reports a published address that this host does not have. An address outside the uplink's network
- * may be that of a NAT gateway, so it proves nothing. */
+/* Reports that this node publishes an address that it does not have. An address outside the
+ * uplink's network is not reported, because it may belong to a NAT gateway. */
 static struct condition *add_stale_address(const struct planner *pl, struct conditions *ret)
 {
 	const struct uplink *u = &pl->learnt.uplink;

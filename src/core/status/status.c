@@ -23,8 +23,8 @@
 #include "core/status/health.h"
 #include "core/status/local_cause.h"
 
-/* A node that refuses the leases of all its peers is not ready, if it has at least so many. With a
- * single peer, nothing shows which of the two nodes is wrong. */
+/* A node that refuses the leases of all its peers is not ready, if it has at least this many peers.
+ * With a single peer, nothing shows which of the two nodes is wrong. */
 #define MIN_REFUSED_PEERS 2
 
 /* Writes why this node does not hold its lease, and any problem with the lease source. */
@@ -47,7 +47,7 @@ static void describe_no_room6(const struct learnt *l, struct text *t)
 		 l->uplink.mtu_bytes, TEXT_ESCAPED(l->uplink.name));
 }
 
-/* Writes what a phase before PHASE_RUN waits for. */
+/* Writes what the planner is waiting for, in a phase before PHASE_RUN. */
 static void describe_waiting(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
@@ -192,8 +192,8 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 	change_problem(pl, ret);
 }
 
-/* Sums up a round of probes. A dual-stack peer has a path in each family, so the message counts the
- * paths of only one family, to get a number of nodes. */
+/* Summarizes a round of probes. A dual-stack peer is probed in both IP families, so the message
+ * counts the peers of only one family, to get a number of nodes. */
 void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
 		   struct losses *ret)
 {
@@ -251,7 +251,7 @@ static void advise_lost(const struct planner *pl, const struct reach_peer *p, st
 	char to[IP_STRLEN];
 
 	if (reach_cause(p, pl->now_ms) == REACH_NIC) {
-		/* The NIC belongs to the node, so Loden leaves it alone. */
+		/* Only give advice: Loden does not change the settings of the node's NIC. */
 		condition_advise(c, "Turn off checksum offload:");
 		condition_command(c, CONDITION_FIX_OFFLOAD("%s"),
 				  TEXT_SHELL(pl->learnt.uplink.name));
@@ -322,8 +322,8 @@ static void add_peer_down(const struct ip *node, struct conditions *ret)
 	c->peer = *node;
 }
 
-/* Adds the conditions that probes have shown. Cut-off pods take precedence over silent nodes,
- * unless all nodes are silent. */
+/* Adds the conditions that probes have shown. If this node's pods are cut off, that is reported
+ * instead of lost probes to other nodes, unless no node answers at all. */
 static void add_probed(const struct planner *pl, struct conditions *ret)
 {
 	const struct losses *losses = &pl->learnt.losses;
@@ -395,8 +395,8 @@ static void fill_families(const struct planner *pl, struct status *s)
 	other->works = other->enabled && !t_other.len;
 }
 
-/* Returns a lower bound for the number of peers that lacked an object in the last dumps: the count
- * for the kind that was missing most often. */
+/* Returns a lower bound for the number of peers whose kernel objects were incomplete in the last
+ * dumps. It is the highest count for any one kind of object, such as routes. */
 static size_t count_incomplete_peers(const struct planner *pl)
 {
 	size_t n = 0;
