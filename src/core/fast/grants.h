@@ -45,24 +45,31 @@ struct grants_timeouts {
 };
 
 struct grants_flow {
-	struct fast_tuple tuple; /* of its first packet; protocol 0 = this place is free */
+	/* The tuple of the flow's first packet. Protocol 0 marks an unused element of flows[]. */
+	struct fast_tuple tuple;
 	uint64_t granted_ms, look_ms;
-	uint64_t expires_ms; /* of its entry, if no packet comes; UINT64_MAX = recently fast */
-	uint64_t first_packets, adjusted_bytes; /* counters of its slot */
+	/* When the conntrack entry expires if no packet comes; UINT64_MAX = the flow was recently
+	 * fast. */
+	uint64_t expires_ms;
+	/* The slot's packet counter at the grant, and its byte counter at the last adjustment. */
+	uint64_t first_packets, adjusted_bytes;
 	bool external, strict;
 	bool was_fast; /* a packet has used its grant */
 	bool reset;    /* its last packet before the grant ended was an RST */
 	uint16_t slot;
-	uint16_t next; /* 1 + the next flow with the same hash, or the next free one */
+	/* 1 + the index of the next flow in the hash chain, or in the free list; 0 = none. */
+	uint16_t next;
 };
 
-/* It is large, and begins as all zero. Memory that no flow needs is not touched. */
+/* The state of all grants. The struct is large and starts zeroed. Memory that no flow needs is
+ * never touched. */
 struct grants {
 	struct fast_node node;
 	bool external_on; /* node.external is set, and no firewall rule prevents it */
 	struct grants_timeouts timeouts;
-	size_t n_places, n_flows, n_granted; /* n_places: entries of flows[] ever used */
-	size_t n_slots;			     /* no slot from this number on was ever used */
+	/* n_places is the number of elements of flows[] that have ever been used. */
+	size_t n_places, n_flows, n_granted;
+	size_t n_slots; /* no slot from this number on was ever used */
 	uint16_t first_free, by_hash[FAST_FLOWS];
 	uint64_t slot_free_ms[FAST_FLOWS]; /* when each slot may be used again */
 	struct grants_flow flows[LIMIT_GRANTS_TENDED];
@@ -70,30 +77,34 @@ struct grants {
 
 /* What the caller must do, in this order. */
 struct grants_order {
-	bool remove; /* the slot from the table */
+	bool remove; /* remove the flow in `slot` from the flow table */
 	bool look;   /* query conntrack, and call grants_check() */
 	bool adjust;
-	bool put; /* the entry into the slot; if that or adjusting fails, call grants_undo() */
+	/* Write the flow into `slot`. If this or the adjustment fails, call grants_undo(). */
+	bool put;
 	struct fast_adjustment how;
 	size_t flow, slot;
-	enum fast_answer answer; /* of grants_offer() */
+	enum fast_answer answer; /* the decision of grants_offer() */
 };
 
 /* Decides whether a busy flow gets a grant. `e` is its conntrack entry, or NULL if it has none. */
 struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
 				 const struct fast_table *table, uint64_t now_ms);
 void grants_undo(struct grants *g, size_t flow, uint64_t now_ms);
-/* Takes over an entry that an earlier agent has adjusted. Call it for each entry at the start. */
+/* Takes over a conntrack entry that an earlier agent has adjusted. Call it for each entry when the
+ * agent starts. */
 void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms);
 
 /* Withdraws the flow's grant if the flow is idle or closed, or if `off` is set. It also decides
  * whether to read the flow's conntrack entry. `flow` must be less than n_places. */
 struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,
 				 bool off, uint64_t now_ms);
-/* Decides what follows from the flow's conntrack entry `e`, which is NULL if it is gone. */
+/* Decides whether the flow keeps its grant, and how to adjust its conntrack entry `e`. `e` is NULL
+ * if the entry is gone. */
 struct grants_order grants_check(struct grants *g, size_t flow, const struct fast_entry *e,
 				 uint64_t now_ms);
-/* Returns when all flows must be visited next, or UINT64_MAX if there are none. */
+/* Returns the time at which the caller must next call grants_visit() for every flow, or UINT64_MAX
+ * if there are no flows. */
 uint64_t grants_next_ms(const struct grants *g, uint64_t now_ms);
 
 /* Returns whether the flow has had a permit recently. *ret_packets counts its fast packets. */

@@ -23,7 +23,7 @@ struct levels {
 	bool shortcut, flow_cache;
 };
 
-/* Returns the level that the ConfigMap's two keys ask for together. */
+/* Returns the level that results from the ConfigMap's keys `acceleration` and `shortcut`. */
 enum fast_level levels_of_keys(enum fast_level acceleration, enum fast_level shortcut);
 /* Returns the levels to turn on. `level` must not be FAST_LEVEL_UNKNOWN. */
 struct levels levels_choose(struct levels_flags flags, enum fast_level level);

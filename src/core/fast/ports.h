@@ -5,14 +5,16 @@
  *
  * The kernel waits for an RCU grace period whenever a program is attached or detached, also when a
  * veth is deleted or the agent exits. That takes about 15 ms, so only busy veths get programs. A
- * veth is busy if its pod sends or receives enough packets in two intervals in a row. The probes of
- * kubelet and the scrapes of a metrics server fill only one. Broadcasts do not count as received,
- * because the bridge floods them to every idle pod. */
+ * veth is busy if its pod sends or receives enough packets in two intervals in a row. This excludes
+ * kubelet's probes and metrics scrapes, which affect only one interval. Broadcasts do not count as
+ * received, because the bridge floods them to every idle pod. */
 
 #include "model/fast/fast.h"
 
-#define FAST_PORTS_COUNT_MS  1000  /* between two reads of the counters */
-#define FAST_PORTS_LINGER_MS 60000 /* a veth stays busy for this long */
+/* The interval between reads of the veths' packet counters. */
+#define FAST_PORTS_COUNT_MS  1000
+/* How long a veth still counts as busy after its traffic has dropped. */
+#define FAST_PORTS_LINGER_MS 60000
 
 /* Takes a new reading of a veth's counters. */
 void fast_ports_take(struct fast_traffic *t, struct fast_packets total, uint64_t now_ms);

@@ -35,8 +35,8 @@ static bool is_spare(const struct proofs *p, const struct shortcut_table *t, siz
 				      NS(now_ms) > t->peers[i].due_ns + NS(1ull * PROOFS_VALID_MS));
 }
 
-/* Frees an entry. It keeps the probe number, so that no late answer matches the next peer's
- * probes. */
+/* Frees a peer's entry. The probe number stays, so that a late answer cannot match the probes of
+ * the next peer that gets this entry. */
 static void release(struct proofs *p, struct shortcut_table *t, size_t i)
 {
 	if (!is_used(&p->v[i]))
@@ -142,8 +142,8 @@ static uint64_t pause_ms(const struct proof *proof)
 	return proof->result == SHORTCUT_UNANSWERED ? PROOFS_SILENT_MS : PROOFS_GIVE_UP_MS;
 }
 
-/* Ends an attempt. A loss on the shortcut ends the proof at once; other bad results let it
- * expire. */
+/* Ends an attempt to prove a peer. If a probe was lost on the shortcut, the peer's earlier proof
+ * ends at once. After any other failure, that proof stays valid until it expires. */
 static void conclude(struct proofs *p, struct shortcut_table *t, size_t i, uint64_t now_ms)
 {
 	struct proof *proof = &p->v[i];

@@ -21,44 +21,49 @@
 #include "model/lease.h"
 
 #define PROOFS_ANSWER_MS  500
-#define PROOFS_RETRY_MS	  2000 /* a try costs two ICMP errors, and Linux sends one a second */
+/* The delay before a failed attempt is repeated. An attempt needs two ICMP errors from the peer,
+ * and Linux sends only one a second. */
+#define PROOFS_RETRY_MS	  2000
 #define PROOFS_RENEW_MS	  20000
 #define PROOFS_VALID_MS	  40000
-#define PROOFS_GIVE_UP_MS 120000 /* after PROOFS_TRIES with the same bad result */
+/* The delay before the next attempt, after PROOFS_TRIES attempts have failed in the same way. */
+#define PROOFS_GIVE_UP_MS 120000
 /* Replaces PROOFS_GIVE_UP_MS if the normal path fails, too, as in an outage. */
 #define PROOFS_SILENT_MS  5000
 #define PROOFS_TRIES	  3
-#define LIMIT_PROOFS_OPEN 16 /* attempts at once; their answers must fit into a socket */
+/* The maximum number of concurrent attempts. Their answers must fit into a socket's buffer. */
+#define LIMIT_PROOFS_OPEN 16
 
-/* This node's end, for one IP family. All zero = the shortcut serves no peer. */
+/* This node's end of the VXLAN tunnel in one IP family. All zero = the shortcut serves no peer. */
 struct proofs_path {
-	struct ip address; /* of the uplink */
+	struct ip address; /* the uplink's address */
 	uint32_t uplink, overlay, mtu_bytes;
-	struct mac mac; /* of the overlay */
+	struct mac mac; /* the VXLAN interface's MAC address */
 };
 
 /* The state of one peer. It has the same index as its struct shortcut_peer. */
 struct proof {
 	struct lease_half peer; /* no subnet = the entry is free */
-	uint64_t deadline_ms;	/* for the answers; 0 = no probe is under way */
-	uint16_t number;	/* of these probes */
+	uint64_t deadline_ms;	/* when the probes time out; 0 = no probe is under way */
+	uint16_t number;	/* the number that the current probes carry */
 	bool echoed, expired;	/* the echo reply and the ICMP "time exceeded" have arrived */
 	enum shortcut_result result;
 	unsigned n_results; /* how often in a row `result` was the same */
 };
 
-/* All zero at first. */
+/* A zeroed struct is a valid initial state. */
 struct proofs {
 	struct proofs_path paths[IPV__COUNT];
 	struct proof v[SHORTCUT_PEERS];
 	size_t n_open;
 };
 
-/* Sets this node's end for an IP family. If that has changed, it forgets the family's proofs. */
+/* Sets this node's end of the tunnel for an IP family. A change discards the family's proofs. */
 void proofs_set_path(struct proofs *p, struct shortcut_table *t, bool v6,
 		     const struct proofs_path *path);
 
-/* Begins to prove a busy peer. Returns the proof whose probes must be sent now, or NULL. */
+/* Begins to test the shortcut to a busy peer. Returns the proof whose probes must be sent now, or
+ * NULL. */
 const struct proof *proofs_begin(struct proofs *p, struct shortcut_table *t,
 				 const struct lease_half *peer, uint64_t now_ms);
 /* Records the answer to a probe. Returns the proof whose probes must be sent now, or NULL. `to` is
@@ -67,14 +72,14 @@ const struct proof *proofs_answered(struct proofs *p, struct shortcut_table *t, 
 				    uint16_t number, uint64_t now_ms);
 /* Ends one attempt that has timed out, and returns its proof, or NULL if there is none. */
 const struct proof *proofs_expire(struct proofs *p, struct shortcut_table *t, uint64_t now_ms);
-/* Returns when the next attempt times out, or UINT64_MAX if none is under way. */
+/* Returns the time at which the next attempt times out, or UINT64_MAX if none is under way. */
 uint64_t proofs_next_ms(const struct proofs *p);
 
 /* These return the destinations of the two probes. */
 struct ip proofs_echo_target(const struct proof *proof);
 struct ip proofs_datagram_target(const struct proof *proof);
 
-/* Fills in the peers of a status. */
+/* Fills in the status with the number of peers for each result, and an example of each. */
 void proofs_status(const struct proofs *p, const struct shortcut_table *t, uint64_t now_ms,
 		   struct shortcut_status *ret);
 
