@@ -100,7 +100,8 @@ static void merge_workloads(struct workloads *w, struct map *moves)
 	}
 }
 
-/* Returns whether it has changed this end of a key. */
+/* Replaces the workload at one end of a key with its app, if `moves` lists it. Returns whether it
+ * did. */
 static bool move_end(const struct map *moves, enum flow_end_kind kind, union flow_id *id)
 {
 	const struct workloads_move *move =

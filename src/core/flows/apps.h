@@ -7,8 +7,8 @@
 
 #include "core/flows/workloads.h"
 
-/* Returns false unless `w` is a pod of an app, or an app. The strings of *ret are those of `w`, or
- * are in `a`. */
+/* Writes the app that `w` belongs to, or `w` itself if it is an app. Returns false if there is no
+ * app. The strings of *ret are borrowed from `w`, or allocated in `a`. */
 bool apps_of(const struct workload *w, struct arena *a, struct workload *ret);
 bool apps_is_app(const struct workload *w);
 

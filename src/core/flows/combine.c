@@ -5,7 +5,8 @@
 
 #include "core/flows/apps.h"
 
-/* kubelet brings a change of the ConfigMap to the nodes within this time. */
+/* Nodes may begin or end recording this far apart without causing a gap. kubelet needs up to this
+ * long to deliver a change of the ConfigMap. */
 #define SAME_PERIOD_S 120
 
 struct combined_node {
@@ -52,7 +53,8 @@ static bool is_wanted_without_entry(const struct combine *c, const struct worklo
 	return c->keeps_context || !namespace || strcmp(namespace, w->namespace) == 0;
 }
 
-/* Adds a workload. With a filter, it may wait in `of_node` until an entry needs it. */
+/* Adds a workload that the current node has listed. With a filter, the workload may be kept only in
+ * `of_node` until a selected entry refers to it. */
 static void add_workload(struct combine *c, const struct workload *w, uint32_t last_pod_s)
 {
 	const bool has_pods = last_pod_s && last_pod_s >= c->since_s;
@@ -220,8 +222,8 @@ static struct flow_entry between_nodes(const struct combine *c, const struct flo
 	return larger_of(client[FLOW_ALLOWED], *accepted);
 }
 
-/* Returns whether this is the first of the entries that differ only in their side. Together they
- * make one record. */
+/* Returns whether this is the first of the entries whose keys differ only in `side` (client or
+ * server). Such entries are combined into one record. */
 static bool is_first_side(const struct combine *c, const struct flow_key *k)
 {
 	for (enum flow_side side = 0; side < k->side; side++) {
@@ -231,8 +233,9 @@ static bool is_first_side(const struct combine *c, const struct flow_key *k)
 	return true;
 }
 
-/* Returns whether this is the server's entry for a client pod that it could not identify. The
- * client's node has recorded the same connection, and knows its own pod better. */
+/* Returns whether the server's node recorded this entry without identifying the client pod. Such an
+ * entry is redundant: the client's node has recorded the same connection, and can identify its own
+ * pod. */
 static bool is_unnamed_copy(const struct combine *c, const struct flow_key *k)
 {
 	const bool all_record = c->n_nodes > 1 && c->result.n_recording == c->n_nodes;
@@ -269,12 +272,12 @@ static struct flow_end end_of(struct combine *c, const struct workload **copies,
 		return (struct flow_end){kind, .ip = id->ip};
 	known = map_find(&c->workloads.by_id, &id->workload);
 	return known ? (struct flow_end){kind, keep(c, copies, known)}
-		     : (struct flow_end){FLOW_END_MANY}; /* its line was damaged */
+		     : (struct flow_end){FLOW_END_MANY}; /* the workload's line was damaged */
 }
 
 /* Returns whether the source is the destination pod's own node. A node reaches its own pods from
- * the second address of its subnet, and others from the first. Through a NodePort on 127.0.0.1, it
- * reaches its own pods with that address. */
+ * the second address of its subnet, and other pods from the first. Through a NodePort on 127.0.0.1,
+ * the source is that loopback address. */
 static bool is_from_own_node(const struct flow_key *k)
 {
 	if (k->from_kind == FLOW_END_OUTSIDE)

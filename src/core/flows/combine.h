@@ -16,12 +16,14 @@ struct combined_node;
  * count towards any limit. */
 struct combine {
 	struct arena *a;
-	uint32_t since_s;		  /* Unix time; what was last seen earlier is left out */
+	/* Entries and gaps that ended before this Unix time are left out. */
+	uint32_t since_s;
 	const struct view_filter *filter; /* NULL = all records */
 	/* In addition to what the filter selects, keep what suggested policies depend on: all
 	 * workloads with pods, and the unanswered entries, which reveal a scan. */
 	bool keeps_context;
-	bool keeps_pods; /* running pods are not merged into apps, so each can be judged */
+	/* Do not merge running pods into apps, so that policies can be evaluated for each pod. */
+	bool keeps_pods;
 
 	struct workloads of_node; /* all workloads that the current node has listed */
 	struct workloads workloads;
@@ -36,9 +38,10 @@ void combine_node(struct combine *c, const char *name);
 /* Records the current node's answer that flow history is off. */
 void combine_off(struct combine *c);
 void combine_line(struct combine *c, const struct flow_line *line);
-/* Adds an entry of the current node. Returns false if it is not wanted. */
+/* Adds an entry of the current node. Returns false if `since_s` or the filter excludes it. */
 bool combine_entry(struct combine *c, const struct flow_entry *e);
-/* Returns the result in the arena, and frees all other memory. Its node ends have no names yet. */
+/* Returns the combined history, which is allocated in `a`, and frees all other memory. A source or
+ * destination that is a node has only its address, and no name yet. */
 struct flow_history combine_finish(struct combine *c);
 
 #endif

@@ -7,10 +7,13 @@
 #include "core/flows/apps.h"
 #include "core/flows/one_offs.h"
 
-#define EVICTED_SHARE 10  /* one in this many entries is evicted at once */
-#define GAP_JOIN_S    120 /* gaps with the same reason that are closer are merged */
-#define OVER_PERCENT  105 /* the last workload that fits may reach beyond 100 */
-#define LINE_BYTES    100 /* of an entry in the file, roughly */
+#define EVICTED_SHARE 10 /* one in this many entries is evicted at once */
+/* Two gaps with the same reason are merged if they are at most this far apart. */
+#define GAP_JOIN_S    120
+/* Workloads are over their limit only from this percentage on, because the last one that was
+ * admitted may take them beyond 100 %. */
+#define OVER_PERCENT  105
+#define LINE_BYTES    100 /* the approximate size of an entry's line in the file */
 #define DAY_MS	      86400000
 
 /* ---- quotas ---- */
@@ -35,7 +38,7 @@ static bool is_address(enum flow_end_kind kind)
 	return kind == FLOW_END_OUTSIDE || kind == FLOW_END_POD || kind == FLOW_END_MANY;
 }
 
-/* Returns the workload whose quota of addresses the entry counts against. Unidentified pods share
+/* Returns the workload whose FLOW_QUOTA_ADDRESSES the entry counts against. Unidentified pods share
  * one quota. */
 static struct quota_key workload_of(const struct flow_key *k)
 {
@@ -121,7 +124,8 @@ static void recount(struct ledger *l)
 	for (size_t at = MAP_END; (known = map_previous(&l->workloads.by_id, &at));)
 		known->has_entries = false;
 	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
-		/* Past Jobs must not use up the quota of kubelet, or of a metrics scraper. */
+		/* Entries to one-off workloads, such as finished Jobs, count against no quota. They
+		 * would use up that of kubelet, or of a metrics scraper. */
 		if (!goes_to_one_off(l, &e->key))
 			charge(l, e);
 		mark_workload(l, e->key.from_kind, &e->key.from);
@@ -155,8 +159,8 @@ static void remove_orphans(struct ledger *l)
 	recount(l);
 }
 
-/* Evicts one-offs while there are `n_entries` entries, or the workloads reach this percentage of
- * their limit. */
+/* Evicts one-off workloads (core/flows/one_offs.h) while there are at least `n_entries` entries, or
+ * the workloads reach this percentage of their limit. */
 static void evict_one_offs(struct ledger *l, size_t n_entries, unsigned percent)
 {
 	struct workloads *w = &l->workloads;
@@ -225,7 +229,8 @@ static void put(struct ledger *l, const struct flow_key *key, const struct flow_
 		return;
 	}
 	evict_one_offs(l, e->answered ? most_entries(l) : kept_entries(l), OVER_PERCENT);
-	/* The last places are reserved for answered connections, so a scan evicts only one-offs. */
+	/* The last tenth of the ledger is reserved for answered connections. So a port scan can
+	 * evict only one-off workloads. */
 	if (!e->answered && l->entries.n >= kept_entries(l)) {
 		ledger_add_gap(l, FLOW_GAP_EVICTED, e->first_s, e->last_s);
 		return;
@@ -370,7 +375,8 @@ static void merge_apps(struct ledger *l)
 	if (n)
 		recount(l);
 	for (size_t i = 0; i < n; i++) {
-		if (!lacks_workload(l, &merged[i].key)) /* an earlier entry may have evicted it */
+		/* Adding an earlier entry may have evicted this entry's workload. */
+		if (!lacks_workload(l, &merged[i].key))
 			ledger_add(l, &merged[i]);
 	}
 }

@@ -11,11 +11,15 @@
 
 #define LIMIT_FLOW_ENTRIES    20000
 #define LIMIT_FLOW_GAPS	      64
-#define FLOW_QUOTA_SOURCE     1000     /* entries with the same source */
-#define FLOW_QUOTA_UNANSWERED 100      /* unanswered entries with the same source */
-#define FLOW_QUOTA_ADDRESSES  200      /* entries between one workload and addresses */
-#define LEDGER_ENTRY_BYTES    110      /* with its share of the index and of the quotas */
-#define LEDGER_DAILY_BYTES    20000000 /* written on average; many nodes have SD cards */
+#define FLOW_QUOTA_SOURCE     1000 /* entries with the same source */
+#define FLOW_QUOTA_UNANSWERED 100  /* unanswered entries with the same source */
+/* The most entries between one workload and ends that are known only by their address. */
+#define FLOW_QUOTA_ADDRESSES  200
+/* The memory for one entry, including its share of the index and of the quota counters. */
+#define LEDGER_ENTRY_BYTES    110
+/* The average number of bytes that saving may write per day. Many nodes have SD cards, which wear
+ * out. */
+#define LEDGER_DAILY_BYTES    20000000
 
 /* All zero = empty. */
 struct ledger {
@@ -25,7 +29,7 @@ struct ledger {
 	size_t most_entries; /* 0 = LIMIT_FLOW_ENTRIES */
 	struct flow_gap gaps[LIMIT_FLOW_GAPS];
 	size_t n_gaps;
-	uint32_t from_s, to_s; /* the period that it covers */
+	uint32_t from_s, to_s; /* the period that the ledger covers */
 	/* The value of `to_s` when the wall clock jumped back (core/flows/timeline.h). It is 0
 	 * unless such a jump is being ignored. */
 	uint32_t doubted_s;
@@ -38,8 +42,8 @@ bool ledger_limit(struct ledger *l, size_t workload_bytes, size_t entry_bytes);
 
 void ledger_put_pod(struct ledger *l, const struct flow_pod *pod, uint32_t now_s);
 void ledger_add(struct ledger *l, const struct flow_entry *e);
-/* Marks the entry of a connection that is still open as seen now. Returns false if there is
- * none. */
+/* Sets the last-seen time of an open connection's entry to now. Returns false if there is no such
+ * entry. */
 bool ledger_refresh(struct ledger *l, const struct flow_key *key, uint32_t now_s);
 /* Gives the entry with the key `from` another key, unless it began before `since_s`. */
 void ledger_move(struct ledger *l, const struct flow_key *from, const struct flow_key *to,
@@ -51,7 +55,7 @@ void ledger_remove_gap(struct ledger *l, struct flow_gap *gap);
 /* Forgets what is older than the retention, and merges apps (core/flows/apps.h). */
 void ledger_sweep(struct ledger *l, const struct workloads_sweep *s);
 
-/* Returns the time between two saves that keeps them within LEDGER_DAILY_BYTES. */
+/* Returns the interval at which the ledger can be saved without exceeding LEDGER_DAILY_BYTES. */
 uint64_t ledger_save_interval_ms(const struct ledger *l);
 /* Calls `fn` for each line of the history. Call ledger_sweep() first. */
 void ledger_export(const struct ledger *l, flow_line_fn *fn, void *arg);

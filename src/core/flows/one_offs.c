@@ -7,7 +7,7 @@
 
 #define RUN_MAX_S 86400
 
-/* When a workload had connections; 0 = never. */
+/* The times of a workload's first and last connection; 0 = it had none. */
 struct activity {
 	uint64_t id;
 	uint32_t first_s, last_s;
@@ -15,7 +15,7 @@ struct activity {
 };
 
 struct namespace_count {
-	uint64_t hash; /* of its name */
+	uint64_t hash; /* the hash of the namespace's name */
 	uint32_t n;
 };
 
@@ -32,7 +32,8 @@ static void extend(struct activity *all, const struct workloads *w, uint64_t id,
 	of->last_s = MAX(of->last_s, e->last_s);
 }
 
-/* Marks the one-offs, and returns their `n_one_offs` activities. */
+/* Marks the one-off workloads, and returns an array of their activities, with w->n_one_offs
+ * elements. */
 static struct activity *find(struct workloads *w, const struct map *entries, struct arena *a)
 {
 	struct activity *all = arena_array(a, struct activity, w->by_id.n + 1);

@@ -8,10 +8,13 @@
 #include "core/flows/apps.h"
 #include "core/netpol/say.h"
 
-#define DENIERS_SIZE 2000 /* enough for three of the longest names in each direction */
-#define PODS_MAX     16	  /* of one workload that are judged, if their labels differ */
+/* The size of the text that names the denying policies. It fits three of the longest policy names
+ * for each direction. */
+#define DENIERS_SIZE 2000
+/* How many pods of one workload are evaluated at most. Their labels may differ. */
+#define PODS_MAX     16
 
-/* The arguments of replay_keep_ending(). */
+/* The indexes of the three sets of policies that replay_keep_ending() gets. */
 enum {
 	BEFORE,
 	UNAUDITED,
@@ -19,9 +22,9 @@ enum {
 	REVIEWS,
 };
 
-/* A workload, and the pod that stands for it. */
+/* A workload, and the pod that represents it when policies are evaluated. */
 struct stand_in {
-	uintptr_t workload; /* its address is the key */
+	uintptr_t workload; /* the map key: a pointer to the struct workload */
 	const struct netpol_item *pod;
 	struct judge_pod judged[REVIEWS];
 	const struct stand_in *next; /* another pod of the workload; see `judges_all_pods` */
@@ -137,7 +140,8 @@ static void add_other_pods(const struct replay *p, const struct workload *w, str
 {
 	const struct review *r = p->reviews[0];
 	const struct netpol_item *pod;
-	const size_t n_dashes = count_dashes(NETPOL_NAME(first->pod)); /* "web-canary" has more */
+	/* The pods of "web-canary" have more dashes in their names than those of "web". */
+	const size_t n_dashes = count_dashes(NETPOL_NAME(first->pod));
 	size_t at = 0, n = 1;
 
 	while (n < PODS_MAX && (pod = store_next(r->store, NETPOL_BIT(NETPOL_POD), &at))) {
@@ -188,7 +192,8 @@ static struct netpol_flow flow_of(const struct review *r, const struct flow_reco
 				    record->port};
 }
 
-/* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
+/* The two ends of a connection. The source has the index NETPOL_OUT, and the destination
+ * NETPOL_IN. */
 struct ends {
 	struct stand_in of[NETPOL_DIRECTION__COUNT];
 };
@@ -231,8 +236,8 @@ static bool can_judge(const struct flow_record *r)
 	return !r->many_ports && is_known(&r->from) && is_known(&r->to);
 }
 
-/* Replaces `ip` with the pod's real address. The records come from all nodes, so an address of this
- * node could blame the wrong rule. */
+/* Replaces `ip` with the pod's real address, if that is known. The records come from all nodes, so
+ * a substitute address from this node's subnet could match the wrong ipBlock rule. */
 static void use_own_address(const struct netpol_item *pod, struct ip *ip)
 {
 	if (pod && ip_is_set(&pod->ip[!ip_is_v4(ip)]))

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_REPLAY_H
 #define CORE_FLOWS_REPLAY_H
-/* Evaluates recorded connections against other policies, for `loden policy try` and the report. One
- * of its pods represents each workload. For a workload without pods, the recorded labels are used,
- * and it has no named ports. */
+/* Evaluates recorded connections against other policies, for `loden policy try` and the report.
+ * Each workload is represented by one of its pods. A workload without pods is represented by its
+ * recorded labels, and has no named ports. */
 
 #include "core/netpol/review.h"
 #include "model/flows/flow_history.h"
 
-/* Returns the pod that stands for a workload: one of the store, or else a new one in `a`. */
+/* Returns the pod that represents a workload: a pod from the store, or else a substitute allocated
+ * in `a`. */
 const struct netpol_item *replay_pod(const struct store *s, const struct workload *w,
 				     struct arena *a);
 

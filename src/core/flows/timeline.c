@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/flows/timeline.h"
 
-#define STEP_S 60 /* a smaller change of the clock is no jump */
+#define STEP_S 60 /* a change of the clock counts as a jump only above this size */
 
 static uint32_t downtime_s(const struct flow_gap *g)
 {
 	return g->reason == FLOW_GAP_NOT_RUNNING ? g->to_s - g->from_s - g->recorded_s : 0;
 }
 
-/* Returns the gap that a jump forward has left, if a step back to `now_s` undoes that jump. */
+/* Returns the gap that an earlier forward jump of the clock has caused, if the step back to `now_s`
+ * undoes that jump. Returns NULL otherwise. */
 static struct flow_gap *find_jump(struct ledger *l, uint32_t now_s)
 {
 	const uint32_t step_s = l->to_s - now_s;
@@ -20,7 +21,8 @@ static struct flow_gap *find_jump(struct ledger *l, uint32_t now_s)
 	return NULL;
 }
 
-/* Takes `step_s` off the gap, and removes it if only the time between two rounds is left. */
+/* Shortens the gap by `step_s`. Removes the gap if no more than STEP_S would remain, which is only
+ * the time between two rounds. */
 static void undo_jump(struct ledger *l, struct flow_gap *jump, uint32_t step_s)
 {
 	if (jump->to_s - jump->from_s > (uint64_t)step_s + STEP_S)

@@ -11,8 +11,8 @@
 /* Returns the time for new records. `elapsed_s` is the monotonic time since the ledger's `to_s`.
  * When it accepts a backward jump of the clock, it lowers all later times in the ledger. */
 uint32_t timeline_follow(struct ledger *l, uint32_t wall_s, uint32_t elapsed_s);
-/* Returns the time before which records have expired. In a merged gap, it assumes that the downtime
- * came last, so that no record expires early. */
+/* Returns the time before which records have expired. A merged gap includes both downtime and
+ * recorded time. Its downtime is assumed to come last, so that no record expires early. */
 uint32_t timeline_oldest_s(const struct ledger *l, uint32_t retention_s);
 
 #endif

@@ -9,32 +9,45 @@
 #include "core/want/flows.h"
 #include "model/firewall/own_traffic.h"
 
-#define SLACK_S	    2  /* times are rounded, and a list takes a while */
-#define SETTLE_S    3  /* the status of a new pod can be newer than its first connection */
-#define NAME_WAIT_S 60 /* after this time, a pod is recorded by its address */
+/* The tolerance when times are compared. They are rounded, and reading the kernel's sets takes
+ * time. */
+#define SLACK_S	    2
+/* How long a track waits before it enters the ledger. A new pod's address may appear in its status
+ * only after its first connection. */
+#define SETTLE_S    3
+/* How long a track waits for the workload of a pod. After that, the pod is recorded by its
+ * address. */
+#define NAME_WAIT_S 60
 #define SWEEP_S	    60
 #define MIN_BYTES   (1 << 20)
-#define TRACK_BYTES (sizeof(struct track) + 32) /* with its share of the index */
+#define TRACK_BYTES (sizeof(struct track) + 32) /* including its share of the index */
 
-/* It has no padding. */
+/* The key of a track. The struct has no padding, so it can be hashed as bytes. */
 struct track_key {
 	struct ip from, to;
 	uint16_t port;
 	uint8_t protocol;
-	bool is_dropped; /* the kernel's sets never see these */
+	/* Policies have dropped the packets. The kernel's sets never count such connections. */
+	bool is_dropped;
 };
 
 struct track {
 	struct track_key key;
-	uint32_t counter;	  /* of the element; it may wrap */
-	uint32_t n_new;		  /* connections that are not in the ledger yet */
-	uint32_t first_s, last_s; /* of those connections; last_s stays after a commit */
-	uint32_t denied_s;	  /* when an audit last reported it; 0 = never */
-	uint16_t from_port;	  /* of the last dropped packet */
+	/* The counter of the kernel's set element, as last read. It may wrap around. */
+	uint32_t counter;
+	uint32_t n_new; /* connections that are not in the ledger yet */
+	/* The times of the first and last of the n_new connections. last_s is kept after a
+	 * commit. */
+	uint32_t first_s, last_s;
+	uint32_t denied_s;  /* when audit mode last reported a denial; 0 = never */
+	uint16_t from_port; /* the source port of the last dropped packet */
 	bool answered;
-	bool is_listed; /* in this round, the kernel has its element */
-	bool is_open;	/* conntrack has it open, and the ledger is not updated yet */
-	bool is_unseen; /* the kernel has perhaps never counted that open connection */
+	bool is_listed; /* the kernel's set has an element for this track in this round */
+	/* Conntrack shows an open connection for this track, and the ledger does not reflect that
+	 * yet. */
+	bool is_open;
+	/* The kernel's sets may never have counted the open connection. */
+	bool is_unseen;
 };
 
 /* ---- addresses ---- */
@@ -87,7 +100,7 @@ static struct track_key track_key_of(const struct netpol_flow *f, bool is_droppe
 	};
 }
 
-/* Finds or adds a track. Returns NULL if no local pod is involved, or without room. */
+/* Finds or adds a track. Returns NULL if no local pod is involved, or if there is no room. */
 static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_dropped)
 {
 	const struct track_key key = track_key_of(f, is_dropped);
@@ -150,18 +163,22 @@ void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_
 	if (!track)
 		return;
 	if (!t->last_round_s && l->to_s)
-		n_new = wall_of(&t->round, last_s) >= l->to_s; /* the last agent counted the rest */
+		/* Count at most one connection, because the previous agent counted the earlier
+		 * ones. */
+		n_new = wall_of(&t->round, last_s) >= l->to_s;
 	else if ((uint32_t)counter > track->counter)
 		n_new -= track->counter;
 	else if (last_s <= track->last_s + SLACK_S)
-		n_new = 0; /* otherwise the old element has expired, and this is a new one */
+		/* No new connection. A later time would mean that the element has expired and been
+		 * recreated. */
+		n_new = 0;
 	add_connections(track, n_new, last_s);
 	track->counter = (uint32_t)counter;
 	track->is_listed = true;
 }
 
-/* Returns whether the element is gone before its timeout, which means that the table was
- * deleted. */
+/* Returns whether the track's set element has disappeared before its timeout. That means that the
+ * nftables table was deleted. */
 static bool has_vanished(const struct tracks *t, const struct track *track)
 {
 	return track->counter && !track->is_listed &&
@@ -206,8 +223,9 @@ void tracks_see(struct tracks *t, const struct netpol_flow *flow, bool is_open)
 	if (!is_pending(track))
 		track->first_s = t->round.now_s;
 	track->is_open = true;
-	/* Count a connection that the kernel's sets do not have only in these cases. Otherwise it
-	 * may be the stale conntrack entry of an earlier pod with this address. */
+	/* A connection that is missing from the kernel's sets counts only if the sets may be
+	 * incomplete, or if audit mode has reported it. Otherwise it may be the stale conntrack
+	 * entry of an earlier pod with this address. */
 	track->is_unseen |= !track->is_listed && (t->takes_all || track->denied_s);
 }
 
@@ -296,8 +314,8 @@ static void name_late(struct ledger *l, const struct track *track, struct flow_k
 	}
 }
 
-/* Adds the entry's connections to the ledger. If it has none, it refreshes the ledger's entry of
- * the open connection. */
+/* Adds the connections of `e` to the ledger. If there are no new ones, only refreshes the last-seen
+ * time of the ledger's entry for the open connection. */
 static void record(struct ledger *l, const struct track *track, struct flow_entry *e)
 {
 	if (track->is_open)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_TRACKS_H
 #define CORE_FLOWS_TRACKS_H
-/* A track holds recent connections by their addresses, until their answer, verdict and workloads
- * are known. They then go into the ledger. A round takes these steps:
+/* Collects recent connections before they enter the ledger. A track holds the connections with the
+ * same addresses, protocol and port, until their workloads, verdict and reply are known. A round
+ * takes these steps:
  *
  *	tracks_begin()
  *	tracks_count()		for each element of the kernel's sets (core/want/flows.h)
@@ -20,9 +21,11 @@
 struct tracks_round {
 	struct cidr subnet[IPV__COUNT], network[IPV__COUNT];
 	uint32_t now_s, wall_s;
-	uint32_t turned_on_wall_s; /* when the kernel began to count, for the first round; or 0 */
+	/* The wall-clock time at which the kernel began to count connections, or 0. Only the first
+	 * round uses it. */
+	uint32_t turned_on_wall_s;
 	uint32_t retention_s;
-	bool has_names;	 /* Pods are listed */
+	bool has_names;	 /* the agent knows the Pods, so it can map addresses to workloads */
 	bool is_bridged; /* pods of this node can talk without passing netfilter */
 };
 
@@ -31,22 +34,26 @@ struct tracks {
 	struct map all;
 	size_t most_tracks; /* 0 = LIMIT_TRACKS */
 	struct tracks_round round;
-	uint32_t last_round_s; /* 0 = none has ended */
+	uint32_t last_round_s; /* when the last round ran; 0 = no round has ended yet */
 	uint32_t swept_s;      /* when open connections were last refreshed */
-	uint64_t n_missed;     /* the kernel's counter */
-	bool has_missed;       /* in this round */
-	bool takes_all;	       /* conntrack is the only source of some connections */
+	uint64_t n_missed;     /* the kernel's count of connections that did not fit its sets */
+	bool has_missed;       /* some connections could not be recorded in this round */
+	/* The kernel's sets may be incomplete, so this round also takes new connections from
+	 * conntrack. */
+	bool takes_all;
 };
 
 void tracks_fini(struct tracks *t);
 
-/* Limits flow history to half of the memory that policies leave, but to no less than 1 MiB. The
- * other half is for the kernel's sets, and for the child process that exports. What does not fit
- * becomes a gap. Returns whether it had to forget something. If not, it takes O(1). */
+/* Limits flow history to half of `spare_bytes`, the memory that policies leave, but to no less than
+ * 1 MiB. The other half is for the kernel's sets, and for the child process that exports the
+ * history. Records that do not fit are dropped, and noted as a gap. Returns whether any were
+ * dropped. If none were, the call takes O(1). */
 bool tracks_limit(struct tracks *t, struct ledger *l, size_t spare_bytes);
 
 void tracks_begin(struct tracks *t, struct ledger *l, const struct tracks_round *round);
-/* Counts the new connections of one element. `idle_s` is the time since its last connection. */
+/* Counts the new connections of one element of the kernel's set. `idle_s` is the time since the
+ * element's last connection. */
 void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_flow *flow,
 		  uint64_t counter, uint32_t idle_s);
 /* Ends the counting, and returns whether conntrack must be read. `n_missed` is the kernel's counter

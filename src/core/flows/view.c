@@ -12,7 +12,7 @@
 
 /* ---- names ---- */
 
-/* As kubectl abbreviates them. */
+/* The kinds of objects, with the abbreviations that kubectl uses. */
 static const struct kind_name {
 	const char *kind, *shown, *abbreviation;
 } kind_names[] = {
@@ -160,15 +160,16 @@ static const struct pod_names {
 static const char *forms_of(const struct workload *w)
 {
 	if (strcmp(w->kind, "Job") == 0 && w->name[workloads_stem_length(w)])
-		return "R\nRR\nRNR\n"; /* the first word names the run */
+		return "R\nRR\nRNR\n"; /* the first word is the suffix of the Job's own name */
 	for (size_t i = 0; i < ARRAY_SIZE(pod_names); i++) {
 		if (strcmp(w->kind, pod_names[i].kind) == 0)
 			return pod_names[i].forms;
 	}
-	return "N\nR\n"; /* of an operator */
+	return "N\nR\n"; /* any other kind belongs to an operator */
 }
 
-/* Returns whether `suffix`, such as "-5d9c-x7k2p", has this form. Generated words lack vowels. */
+/* Returns whether `suffix`, such as "-5d9c-x7k2p", has this form (see pod_names). The words that
+ * Kubernetes generates have no vowels. */
 static bool has_form(const char *suffix, const char *form)
 {
 	for (; *form != '\n' && *suffix == '-'; form++) {
@@ -184,7 +185,8 @@ static bool has_form(const char *suffix, const char *form)
 	return *form == '\n' && !*suffix;
 }
 
-/* Returns whether `name` is that of a pod of this workload, and not of one with a longer name. */
+/* Returns whether `name` is the name of a pod of this workload. The pods of a workload with a
+ * longer name, such as "web-db" for "web", do not match. */
 static bool is_pod_of(const char *name, const struct workload *w)
 {
 	const size_t n = workloads_stem_length(w);
@@ -198,9 +200,9 @@ static bool is_pod_of(const char *name, const struct workload *w)
 	return false;
 }
 
-/* Returns whether the end selects the app that `w` is or belongs to. The end may give the app's
- * name, its label, or pod/LABEL-SUFFIX. The last form matches any suffix, because the history has
- * forgotten the names of the app's past pods. */
+/* Returns whether the filter `e` selects the app that `w` is or belongs to. The filter may give the
+ * app's name, the value of its app label, or pod/LABEL-SUFFIX. The last form matches any suffix,
+ * because the history does not keep the names of the app's past pods. */
 static bool has_app(const struct view_end *e, const struct workload *w)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -220,7 +222,9 @@ static bool has_app(const struct view_end *e, const struct workload *w)
 static bool has_workload(const struct view_end *e, const struct workload *w)
 {
 	const bool may_be_pod = !e->kind || strcmp(e->kind, "Pod") == 0;
-	const bool has_runs = w->name[workloads_stem_length(w)]; /* runs are named like pods */
+	/* A workload that merges several Jobs also matches their names, which have suffixes like
+	 * pod names. */
+	const bool has_runs = w->name[workloads_stem_length(w)];
 
 	if (e->namespace && strcmp(e->namespace, w->namespace) != 0)
 		return false;
@@ -286,7 +290,7 @@ bool view_may_select(const struct view_filter *f, const struct flow_record *r)
 
 struct ranked_row {
 	struct flow_row row;
-	uint32_t rank; /* among those with the same ends */
+	uint32_t rank; /* orders the rows that have the same source and destination */
 };
 
 static uint32_t rank_of(const struct flow_record *r)

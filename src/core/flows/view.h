@@ -12,7 +12,7 @@
 struct view_end {
 	enum view_by {
 		VIEW_ANY,
-		VIEW_WORKLOAD, /* by `name`, which may also be that of one of its pods */
+		VIEW_WORKLOAD, /* the workload that is called `name`, or has a pod of that name */
 		VIEW_SERVICE,  /* the workloads that `selector` selects */
 		VIEW_NODE,
 		VIEW_ADDRESSES,
@@ -20,16 +20,18 @@ struct view_end {
 
 	const char *namespace, *kind; /* NULL = any */
 	const char *name;
-	const char *selector; /* model/netpol/netpol.h; the caller looks it up */
+	/* The Service's selector, in the format of model/netpol/netpol.h. The caller looks it
+	 * up. */
+	const char *selector;
 	struct cidr addresses;
 };
 
 struct view_filter {
 	struct view_end from, to;
-	const char *namespace; /* of either end; NULL = any */
+	const char *namespace; /* the source or the destination must be in it; NULL = any */
 	uint16_t port;	       /* 0 = any */
 	uint8_t protocol;      /* 0 = any */
-	bool only_dropped;     /* including those that audit mode would drop */
+	bool only_dropped;     /* only dropped connections, and those that audit mode reported */
 };
 
 /* Parses [NAMESPACE/][KIND/]NAME, node/NAME, an address or a network. Returns false otherwise. */
@@ -37,10 +39,11 @@ bool view_parse_end(const char *text, const char *namespace, struct arena *a, st
 /* Parses "53", "53/udp" or "udp". */
 bool view_parse_port(const char *text, struct view_filter *ret);
 
-/* Returns whether an end of the filter has exactly the workload's name. */
+/* Returns whether --from or --to gives exactly the workload's name. */
 bool view_names(const struct view_filter *f, const struct workload *w);
 bool view_selects(const struct view_filter *f, const struct flow_record *r);
-/* Returns whether the filter could select the record, once its nodes have names. */
+/* Returns whether the filter could select the record. Use it while the record's nodes are known
+ * only by their addresses. */
 bool view_may_select(const struct view_filter *f, const struct flow_record *r);
 
 /* Sums the selected records into rows, sorted by their ends and port. Returns the number of

@@ -6,21 +6,27 @@
 #include "model/firewall/own_traffic.h"
 #include "model/netpol/netpol.h"
 
-#define KEEP_ENDED_S   180	    /* longer than a connection waits for its names */
-#define END_SLACK_S    2	    /* times of connections are rounded */
-#define CRON_LATE_S    (30 * 86400) /* from the schedule of a Job to its last pod */
+/* How long the address of an ended pod stays known. It is longer than a connection waits for its
+ * workloads to be identified (core/flows/tracks.c). */
+#define KEEP_ENDED_S   180
+/* The tolerance around a pod's end, because the times of connections are rounded. */
+#define END_SLACK_S    2
+/* The longest assumed time from the scheduled start of a CronJob's Job to the creation of its last
+ * pod. */
+#define CRON_LATE_S    (30 * 86400)
 #define CRON_EARLY_S   3600
 #define CRON_DIGITS_N  8
-#define RANDOM_LETTERS "bcdfghjklmnpqrstvwxz2456789" /* of generateName */
+#define RANDOM_LETTERS "bcdfghjklmnpqrstvwxz2456789" /* the characters that generateName uses */
 #define RANDOM_N       5
-#define SLOT_BYTES     32 /* of a record in a map's index and spare room */
+/* The overhead of one record in a map: its share of the index and of the spare capacity. */
+#define SLOT_BYTES     32
 #define SHRUNK_PERCENT 85
 
 struct address {
 	struct ip ip;
 	uint64_t pod, workload;
-	uint32_t created_s; /* of the Pod */
-	uint32_t ended_s;   /* 0 = it has not ended */
+	uint32_t created_s; /* when the Pod was created */
+	uint32_t ended_s;   /* when the pod ended; 0 = it has not */
 	bool unlisted;
 };
 
@@ -53,7 +59,7 @@ static bool has_label(const char *labels, const char *line)
 	return text_has_line(labels, line, strcspn(line, "\n"));
 }
 
-/* Adds the line, or its key with WORKLOAD_LABEL_VARIES, if that fits. */
+/* Appends a label's line, if it fits. With `varies`, the value is WORKLOAD_LABEL_VARIES. */
 static void add_label(struct text *t, const char *line, bool varies)
 {
 	const int n = (int)strcspn(line, varies ? " " : "\n");
@@ -100,7 +106,8 @@ static bool is_schedule(const char *suffix, uint32_t created_s)
 	       scheduled_s + CRON_LATE_S >= created_s;
 }
 
-/* Returns the kind of the object that named the pod's controller NAME-SUFFIX, or NULL. */
+/* Returns the kind of the object that owns the pod's controller, such as Deployment for a
+ * ReplicaSet, or NULL. It is inferred from `suffix`, the last part of the controller's name. */
 static const char *kind_above(const struct flow_pod *pod, const char *suffix, struct arena *a)
 {
 	if (strcmp(pod->owner_kind, "Job") == 0)
@@ -110,7 +117,7 @@ static const char *kind_above(const struct flow_pod *pod, const char *suffix, st
 	if (has_label(pod->labels, arena_printf(a, "pod-template-hash %s", suffix)))
 		return "Deployment";
 	if (has_label(pod->labels, arena_printf(a, "rollouts-pod-template-hash %s", suffix)))
-		return "Rollout"; /* of Argo */
+		return "Rollout"; /* Argo Rollouts */
 	return NULL;
 }
 
@@ -193,7 +200,8 @@ bool workloads_are_complete(const struct workloads *w)
 	return !w->is_full && !w->lacks_pods && !w->lacked_pods;
 }
 
-/* Returns whether half of the room is taken. One-offs do not count, because they can be evicted. */
+/* Returns whether the workloads or addresses have reached half of their limit. One-off workloads do
+ * not count, because they can be evicted. */
 static bool is_half_full(const struct workloads *w)
 {
 	const size_t n_staying = w->by_id.n - w->n_one_offs;
@@ -294,8 +302,8 @@ static struct workload *copy(const struct workload *w, const char *labels)
 	return ret;
 }
 
-/* Marks the labels in which `newer` differs from the known workload. If no label is common, the
- * workload was recreated, and the newer labels replace the old ones. */
+/* Sets the labels in which `newer` differs from the known workload to WORKLOAD_LABEL_VARIES. If no
+ * label is common, the workload was recreated, and the newer labels replace the old ones. */
 static void merge_labels(struct known_workload *known, const struct workload *newer)
 {
 	const char *older = known->workload->labels, *labels;
@@ -339,8 +347,8 @@ struct known_workload *workloads_put(struct workloads *w, const struct workload 
 
 /* ---- addresses ---- */
 
-/* Returns whether the pod replaces the address's holder. The status of an ended Pod still has its
- * address, which a younger pod may have by now. */
+/* Returns whether the pod becomes the owner of the address in place of `holder`. An ended Pod still
+ * has its address in its status, although a newer pod may use that address by now. */
 static bool takes_address(const struct flow_pod *pod, const struct address *holder)
 {
 	if (!holder || holder->pod == pod->id || !pod->has_ended)
@@ -377,7 +385,7 @@ void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t
 
 	if (!ip_is_set(&pod->ip[IPV4]) && !ip_is_set(&pod->ip[IPV6]))
 		return;
-	/* A list may have many pods that have ended. They must leave room for the others. */
+	/* Skip ended pods once half of the limit is reached, to leave room for running pods. */
 	if (pod->has_ended && is_half_full(w) && !has_address_of(w, pod)) {
 		w->is_full = true;
 		return;
@@ -465,7 +473,8 @@ void workloads_sweep(struct workloads *w, const struct workloads_sweep *s)
 	for (size_t at = MAP_END; (known = map_previous(&w->by_id, &at));) {
 		if (known->local_s < s->oldest_wall_s)
 			known->local_s = 0;
-		/* Without room, forget those that are kept only because they had a local pod. */
+		/* Keep a workload that has pods or entries. Keep one that once had a pod on this
+		 * node only while there is room. */
 		if (known->has_pods || known->has_entries || (known->local_s && !w->is_full))
 			continue;
 		workloads_forget(w, known);

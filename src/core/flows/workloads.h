@@ -2,7 +2,8 @@
 #ifndef CORE_FLOWS_WORKLOADS_H
 #define CORE_FLOWS_WORKLOADS_H
 /* Maps pod addresses to workloads. An address stays known for a while after its pod has ended,
- * because the pod's last connections get their names later. `now_s` is monotonic. */
+ * because the pod's last connections are attributed to a workload only later. `now_s` is
+ * monotonic. */
 
 #include "base/arena.h"
 #include "base/map.h"
@@ -13,44 +14,49 @@
 
 struct known_workload {
 	uint64_t id;
-	struct workload *workload; /* base/shared.h */
-	uint32_t local_s;	   /* wall-clock time of its last pod on this node; 0 = none */
-	bool has_entries;	   /* set it before workloads_sweep() */
+	struct workload *workload; /* reference-counted (base/shared.h) */
+	/* The wall-clock time at which the workload last had a pod on this node; 0 = never. */
+	uint32_t local_s;
+	/* The ledger has entries for the workload. The caller sets this before
+	 * workloads_sweep(). */
+	bool has_entries;
 	bool has_pods;
-	bool is_one_off; /* core/flows/one_offs.h */
-	bool keeps_name; /* core/flows/apps.h */
+	bool is_one_off; /* it has run once and is gone (core/flows/one_offs.h) */
+	bool keeps_name; /* it must not be merged into an app (core/flows/apps.h) */
 };
 
 /* All zero = empty. */
 struct workloads {
 	struct map by_id; /* struct known_workload */
 	struct map by_address;
-	size_t text_bytes; /* of all struct workload */
-	size_t most_bytes; /* 0 = only the limits above apply */
+	size_t text_bytes; /* the size of all struct workload, with their strings */
+	size_t most_bytes; /* the memory limit; 0 = only the LIMIT_* constants apply */
 	size_t n_one_offs;
-	bool is_listed;	  /* a list of all Pods has ended */
-	bool is_full;	  /* a pod was refused since the last sweep */
-	bool lacks_pods;  /* a running pod was refused since the last list began */
-	bool lacked_pods; /* the list in progress must deliver pods that were refused earlier */
+	bool is_listed;	  /* a complete list of Pods has been received */
+	bool is_full;	  /* a pod did not fit since the last sweep */
+	bool lacks_pods;  /* a running pod did not fit since the last list began */
+	bool lacked_pods; /* pods that did not fit earlier are missing until this list ends */
 };
 
 void workloads_fini(struct workloads *w);
 
 /* Returns the workload of a pod. Its strings are the pod's, or are in `a`. */
 struct workload workloads_derive(const struct flow_pod *pod, struct arena *a);
-/* Returns the length of that part of the workload's name with which its pods' names begin. */
+/* Returns the length of the prefix that the workload's name shares with the names of its pods. */
 size_t workloads_stem_length(const struct workload *w);
 /* Returns whether its kind is one that keeps starting pods, such as Deployment or CronJob. */
 bool workloads_is_lasting(const struct workload *w);
 
-/* Adds a workload, or marks the labels in which it differs. Returns NULL if there is no room. */
+/* Adds a workload. If it is already known, marks the labels that differ as varying. Returns NULL if
+ * there is no room. */
 struct known_workload *workloads_put(struct workloads *w, const struct workload *workload);
 void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t now_s);
-/* Pods that are not put between these two calls have ended. */
+/* Call these before and after a complete list of Pods. A known pod that is not passed to
+ * workloads_put_pod() in between counts as ended. */
 void workloads_begin_list(struct workloads *w);
 void workloads_end_list(struct workloads *w, uint32_t now_s);
 
-/* Returns whether every pod that was put is known. */
+/* Returns whether no pod is missing for lack of room. */
 bool workloads_are_complete(const struct workloads *w);
 /* Returns whether the workloads reach this percentage of their limit. Workloads may take three
  * quarters of the bytes, and addresses the rest. */
@@ -67,7 +73,7 @@ struct workloads_move {
 	uint64_t from, to; /* ids */
 };
 
-/* Gives addresses to other workloads. `moves` has struct workloads_move. */
+/* Reassigns pod addresses to other workloads. `moves` is a map of struct workloads_move. */
 void workloads_move_addresses(struct workloads *w, const struct map *moves);
 /* Removes a workload, but not the addresses of its pods. */
 void workloads_forget(struct workloads *w, struct known_workload *known);
@@ -76,18 +82,19 @@ void workloads_shrink(struct workloads *w);
 
 /* Returns the id of the workload that had this address at that time, or 0 if it is unknown. */
 uint64_t workloads_at(const struct workloads *w, const struct ip *ip, uint32_t at_s);
-/* Returns when the Pod with this known address was created, by the wall clock. */
+/* Returns the time at which the Pod with this address was created, by the wall clock. The address
+ * must be known. */
 uint32_t workloads_created_s(const struct workloads *w, const struct ip *ip);
 /* Returns whether the last pod with this address had ended by that time, or was ending. */
 bool workloads_is_gone(const struct workloads *w, const struct ip *ip, uint32_t at_s);
 
 struct workloads_sweep {
-	const struct cidr *subnet; /* this node's, for each family */
+	const struct cidr *subnet; /* this node's pod subnet in each IP family */
 	uint32_t now_s, wall_s;
-	uint32_t oldest_wall_s; /* that is retained */
+	uint32_t oldest_wall_s; /* the start of the retention period */
 };
 
-/* Updates `local_s`, and forgets what is no longer needed. */
+/* Updates `local_s`, and removes the addresses and workloads that are no longer needed. */
 void workloads_sweep(struct workloads *w, const struct workloads_sweep *s);
 
 #endif
