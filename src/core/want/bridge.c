@@ -9,9 +9,9 @@ static struct cidr gateway(const struct cidr *subnet)
 	return (struct cidr){.ip = ip_add(&subnet->ip, 1), .len = subnet->len};
 }
 
-/* Returns 0a:58 followed by the four bytes of the gateway, as other CNI plugins do it. The address
- * is the same after every boot, so the neighbour tables of pods stay right. Of an IPv6 address all
- * bytes are combined into four. */
+/* Returns the bridge's MAC address: 0a:58 followed by the gateway's four bytes, as in other CNI
+ * plugins. It is the same after every boot, so the neighbour tables of pods stay valid. An IPv6
+ * gateway is folded into four bytes by XOR. */
 static struct mac bridge_mac(const struct cidr *gw)
 {
 	struct mac mac = {.b = {0x0a, 0x58}};

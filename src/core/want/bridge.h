@@ -8,7 +8,7 @@
 
 #include "core/want/input.h"
 
-/* Adds a port to the summary, which begins as zero. */
+/* Adds a port to the summary `all`. Zero the summary before the first call. */
 void bridge_see_port(struct port_summary *all, const struct port *have);
 
 /* Appends the bridge and its addresses to `ret`, unsorted. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which bridge is ours, whether it yields to another link, and the MTU of its pods:
- * see struct bridge_use. */
+/* Decides which bridge the agent manages, and which MTU its pods have. Also decides whether the
+ * bridge gives up its address because another interface has the node's subnet. See struct
+ * bridge_use. */
 #include <string.h>
 
 #include "backend/backend.h"
@@ -84,7 +85,8 @@ bool bridge_choose_mtu(struct planner *pl)
 	kept = is_earlier_mtu(pl, running) ? running : 0;
 	if (!use->looked || kept == use->pods_mtu_bytes)
 		return false;
-	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read the old MTU */
+	/* Remember the old MTU, because a CNI plugin may have just read it for a new pod. */
+	if (!kept && use->pods_mtu_bytes != bytes)
 		use->last_backend_mtu_bytes = use->pods_mtu_bytes;
 	use->pods_mtu_bytes = kept;
 	l->version++;

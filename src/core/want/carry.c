@@ -4,7 +4,7 @@
 #include "core/want/fw.h"
 #include "core/want/input.h"
 
-#define PRIORITY 90 /* before kube-proxy masquerades, at 100 */
+#define PRIORITY 90 /* before kube-proxy's masquerading, which has priority 100 */
 #define COMMENT	 "routes are moving"
 
 #define PROTO_TCP 6
@@ -22,7 +22,9 @@ static bool moves(const struct op *op)
 
 bool carry_holds(struct carry *c, const struct op *op, uint64_t now_ms)
 {
-	if (!moves(op)) /* a route that waits still needs its link and its entries */
+	/* While a route change is held back, hold back deletions, too, except in nftables. The old
+	 * route is still in use, and needs its interface and its neighbour and FDB entries. */
+	if (!moves(op))
 		return carry_is_busy(c) && op->verb == OP_DEL &&
 		       !(OBJECT_BIT(op->object.kind) & OBJECT_NFT_KINDS);
 	c->state = c->state ?: CARRY_RULES;

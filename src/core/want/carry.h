@@ -3,15 +3,16 @@
 #define CORE_WANT_CARRY_H
 /* Keeps connections alive when the route to a peer moves to another link.
  *
- * The kernel binds a masqueraded connection to its link, and ends it when a packet leaves by
- * another one (nf_nat_oif_changed). That affects NodePorts, and connections from nodes to pods. So
- * the change of such a route waits, in these states:
+ * The kernel binds a masqueraded connection to its outgoing interface, and ends the connection when
+ * a packet leaves through another one (nf_nat_oif_changed). That affects NodePorts, and connections
+ * from nodes to pods. So the change of such a route is held back, and goes through these states:
  *
- *	CARRY_RULES	until two sorts of rules are in force. One gives new connections an address
- *			by SNAT, which binds them to no link. The other drops TCP packets of pods
- *			that belong to no connection, so that none gets a reset in the next step
- *	CARRY_UNBINDS	until the older connections are recreated in conntrack, without a link
- *	CARRY_READY	routes move now. Only the SNAT stays, for CARRY_MS after the last move
+ *	CARRY_RULES	Two kinds of rules are being installed. An SNAT rule replaces masquerading
+ *			for new connections, because SNAT binds them to no interface. Drop rules
+ *			discard TCP packets of pods that match no conntrack entry, so that no
+ *			connection is reset in the next state.
+ *	CARRY_UNBINDS	The older conntrack entries are being recreated without an interface.
+ *	CARRY_READY	Routes may move. Only the SNAT rule stays, for CARRY_MS after the last move.
  */
 
 #include "model/plan.h"
@@ -29,9 +30,12 @@ enum carry_state {
 
 struct carry {
 	enum carry_state state;
-	uint64_t end_ms;   /* of CARRY_READY */
-	size_t n_outside;  /* connections whose source lies outside Network, as last listed */
-	char problem[160]; /* why they could not be recreated; "" = they were */
+	uint64_t end_ms; /* when the state CARRY_READY ends */
+	/* The number of connections whose source is outside the pod network, in the last conntrack
+	 * dump. */
+	size_t n_outside;
+	/* Why the conntrack entries could not be recreated; "" = there was no error. */
+	char problem[160];
 };
 
 static inline bool carry_is_busy(const struct carry *c)
@@ -39,9 +43,10 @@ static inline bool carry_is_busy(const struct carry *c)
 	return c->state == CARRY_RULES || c->state == CARRY_UNBINDS;
 }
 
-/* Returns whether this op must wait. Call it in the order of the plan. It may set CARRY_RULES. */
+/* Returns whether this operation must be postponed. Call it for each operation in the plan's order.
+ * The first route that moves to another interface sets the state CARRY_RULES. */
 bool carry_holds(struct carry *c, const struct op *op, uint64_t now_ms);
-/* Appends the chains of one family. */
+/* Appends the SNAT and drop chains that the current state needs, for the IP family of `table`. */
 void carry_want(const struct want_input *in, const struct nft_table *table, struct arena *a,
 		struct netstate *ret);
 

@@ -7,7 +7,9 @@
 #include "core/want/own_rules.h"
 #include "model/firewall/own_traffic.h"
 
-#define PRIORITY 90 /* before SNAT (100), after which no further nat chain sees the packet */
+/* The chains run before SNAT (priority 100), because no further nat chain sees a translated
+ * packet. */
+#define PRIORITY 90
 #define TCP_SYN	 0x02
 
 struct writer {
@@ -68,8 +70,9 @@ static struct nft_match is_protocol(uint8_t protocol)
 	return nft_match_is(NFT_FIELD_PROTO, nft_value_byte(protocol));
 }
 
-/* Adds a chain that counts connections. Its first lookup is negated, because since Linux 5.7 a
- * lookup that matches also counts the packet. */
+/* Adds a chain that counts connections. Its first rule tests that the element is absent, and not
+ * that it is present: since Linux 5.7, a lookup that matches also increments the element's
+ * counter. */
 static void want_counting(struct writer *w, const char *name, bool has_port)
 {
 	struct nft_match known =
@@ -120,7 +123,8 @@ static void want_family(struct writer *w, const struct cidr *subnet)
 	begin_chain(w, "sort");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "probes");
 	RULE(w, NFT_MATCHES(tcp, syn), GOTO("with_port"));
-	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT); /* no SYN: may be from the server */
+	/* Do not count a TCP packet without SYN, because it may come from the server. */
+	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT);
 	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_UDP)), GOTO("with_port"));
 	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_SCTP)), GOTO("with_port"));
 	RULE(w, GOTO("without_port"));

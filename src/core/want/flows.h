@@ -9,9 +9,11 @@
 #include "model/netpol/netpol.h"
 #include "model/netstate.h"
 
-#define FLOWS_TIMEOUT_S	   60	/* after the last connection of an element */
-#define FLOWS_ELEMENTS_MAX 8192 /* in each set */
-#define FLOWS_NEW_PER_S	   20	/* new elements per source, after a burst (NFT_KEY_BURST_S) */
+/* A set element expires this long after its last connection. */
+#define FLOWS_TIMEOUT_S	   60
+#define FLOWS_ELEMENTS_MAX 8192 /* the capacity of each set */
+/* How many elements one source address may add per second, after a burst (NFT_KEY_BURST_S). */
+#define FLOWS_NEW_PER_S	   20
 /* The chain that counts the connections for which no element could be added. */
 #define FLOWS_CHAIN_MISSED "missed"
 

@@ -10,7 +10,8 @@
 
 /* srcnat (100) + 10: the chain runs after kube-proxy's chains, as flannel's rules do. */
 #define POSTROUTING_PRIORITY 110
-#define COMMENT_MASQ	     "flanneld masq" /* flannel's; other tools search for it */
+/* The comment of flannel's masquerade rules. Other tools search for it. */
+#define COMMENT_MASQ	     "flanneld masq"
 
 /* What the rules of one family depend on. */
 struct side {
@@ -97,8 +98,8 @@ static void add_input(const struct side *s, const struct planner_conf *conf)
 }
 
 /* Adds the accept rules to iptables' own chain FORWARD. They have a form that iptables can express,
- * with a counter, because `iptables-save | iptables-restore` would change other forms. In a chain
- * of our own they would only cost time, because other chains can still drop an accepted packet. */
+ * with a counter, because `iptables-save | iptables-restore` would change other forms. Accept rules
+ * in a chain of our own would be useless, because other chains can still drop the packet. */
 static void add_accepts(const struct side *s, const struct planner_conf *conf, bool relays)
 {
 	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
@@ -200,7 +201,8 @@ static size_t list_networks(const struct fw_chain *have, const struct netconf *n
 	return n;
 }
 
-/* Returns whether a command can change the chain. If not, adds advice about accepting `what`. */
+/* Returns whether a suggested shell command can change the chain. If not, adds advice to `c` that
+ * the administrator should allow the traffic `what`. */
 static bool can_fix(const struct fw_chain *have, const char *what, struct condition *c)
 {
 	char owner[TEXT_SHOWN_SIZE] = "";
@@ -244,7 +246,8 @@ static const char *firewall_of(const struct fw_chain *have)
 	return fix_of(have).iptables ?: "nftables";
 }
 
-/* Adds the condition for a chain that drops `packets`. `proven` is its fault if that is certain. */
+/* Adds the condition that a chain drops `packets`. The fault is `proven` if the drop is certain,
+ * and otherwise FAULT_FIREWALL_MAY_DROP. */
 static struct condition *report_chain(const struct fw_chain *have, enum fault proven,
 				      const char *packets, struct conditions *ret)
 {
@@ -328,7 +331,7 @@ bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 		passes = passes && accepts(have, &networks[i]);
 	if (n == 0 || passes || !have->drops)
 		return false;
-	/* The table is there only while firewalld reloads. Do not tell people to change it. */
+	/* This table exists only while firewalld reloads, so do not advise users to change it. */
 	if (strcmp(have->table, "firewalld_policy_drop") == 0) {
 		if (have->hook == FW_HOOK_INPUT)
 			return false;

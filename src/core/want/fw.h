@@ -12,10 +12,10 @@
  * the same as flannel's, in the same order (docs/design/flannel.md). */
 void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
-/* Adds a condition if a foreign chain that we do not write to may drop pod packets, or packets to
- * the overlay's port. Returns whether it added one. The condition names the chain, and has a
- * command that adds accept rules with our comment. Once these rules exist, no condition is
- * added. */
+/* Adds a condition if another program's chain, which Loden does not change, may drop pod packets or
+ * packets to the overlay's port. Returns whether it added one. The condition names the chain, and
+ * suggests a command that adds accept rules with our comment. Once these rules exist, no condition
+ * is added. */
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 		      struct conditions *ret);
 

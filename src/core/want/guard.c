@@ -12,8 +12,9 @@ bool guard_is_possible(const struct planner_conf *conf, const struct uplink *upl
 	return conf->vxlan_guard && ip_eq(uplink_source(uplink, v6), &uplink->public_ip[v6]);
 }
 
-/* Returns whether the node's address belongs in the set. That includes nodes with another backend,
- * because a node that changes to our backend sends packets before we see its new lease. */
+/* Returns whether the peer's address belongs in the set of allowed senders. That includes nodes
+ * with another backend, because a node that changes to our backend sends packets before we see its
+ * new lease. */
 static bool is_wanted(const struct peer *p, bool v6)
 {
 	bool changes = p->state[v6] == PEER_OTHER && p->lease.backend != BACKEND_NONE;
@@ -81,10 +82,10 @@ static void add_chain(const struct side *s, const char *name, enum fw_hook hook,
 #define ADD_CHAIN(s, which, hook, rules) \
 	add_chain(s, guard_chain_names[which], hook, rules, ARRAY_SIZE(rules))
 
-/* Adds the chains for VXLAN. Other VXLAN networks may share the port, so a rule accepts packets
- * with another VNI. That is a separate rule because IPv6 fragments can pass here one by one. If a
- * first fragment ends before the VNI, that rule does not match, and the next one drops the
- * fragment. */
+/* Adds the chains for VXLAN. Other VXLAN networks may share the port, so packets with another VNI
+ * are accepted. The accept rule is separate from the drop rule because IPv6 fragments can pass here
+ * one by one. A first fragment that ends before the VNI then misses the accept rule, and is
+ * dropped. */
 static void want_by_vni(const struct side *s)
 {
 	const struct nft_match udp = s->protocol, port = s->port, peer = s->from_peer;
@@ -94,14 +95,16 @@ static void want_by_vni(const struct side *s)
 	const char *comment = arena_printf(s->a, "loden guard %u vni %u 3",
 					   s->transport.port[s->v6], s->transport.vni);
 	const struct nft_rule input[] = {
-		{NFT_MATCHES(peer), .action = NFT_DO_ACCEPT, .comment = comment}, /* for speed */
+		/* The first rule is only an optimization: it accepts packets of known nodes
+		 * early. */
+		{NFT_MATCHES(peer), .action = NFT_DO_ACCEPT, .comment = comment},
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT, .comment = comment},
 		{NFT_MATCHES(udp, port, nft_match_not(peer)), .counter = true,
 		 .action = NFT_DO_DROP, .comment = comment},
 	};
 	const struct nft_rule leaving[] = {
 		{NFT_MATCHES(nft_match_daddr(&s->pods)),
-		 .action = NFT_DO_ACCEPT}, /* most packets */
+		 .action = NFT_DO_ACCEPT}, /* most packets match this rule */
 		{NFT_MATCHES(nft_match_saddr(&s->self)), .action = NFT_DO_ACCEPT},
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT},
 		{NFT_MATCHES(udp, port, nft_match_saddr(&s->pods)), .counter = true,
@@ -113,8 +116,8 @@ static void want_by_vni(const struct side *s)
 	ADD_CHAIN(s, GUARD_PODS, FW_HOOK_POSTROUTING, leaving);
 }
 
-/* The tag for packets from unknown senders, stored in the packet's priority. The priority survives
- * decapsulation, as the mark does. But other programs use all bits of the mark, and only transmit
+/* The tag for packets from unknown senders. It is stored in the packet's priority, which survives
+ * decapsulation. The mark survives, too, but other programs use all its bits, whereas only transmit
  * queues read the priority. */
 #define TAG 0x4c440004
 
@@ -147,11 +150,12 @@ static void want_by_port(const struct side *s)
 	want_pods(s);
 }
 
-/* Adds the chains for a protocol without ports. All tunnels of the host share that protocol, and
- * only the kernel can assign a packet to one. So packets from unknown senders get a tag, and are
- * dropped if they come out of our link. That link also gets the packets of load balancers, and of
- * tunnels without a fixed local or remote address, such as Calico's tunl0. These pass unless they
- * have a pod's address before DNAT. */
+/* Adds the chains for a protocol without ports, such as IPIP. All tunnels of the host share that
+ * protocol, and only the kernel can assign a packet to a tunnel. So packets from unknown senders
+ * get a tag, and are dropped if they come out of our tunnel interface. That interface also receives
+ * the packets of load balancers, and of tunnels without a fixed local or remote address, such as
+ * Calico's tunl0. Such packets pass unless their source or destination before DNAT is a pod
+ * address. */
 static void want_by_link(const struct side *s)
 {
 	const struct nft_rule tag[] = {

@@ -28,9 +28,9 @@ enum guard_chain {
 
 extern const char *const guard_chain_names[GUARD__COUNT];
 
-/* Returns whether this node can have a port guard. It cannot if it publishes an address that it
- * does not send from (--public-ip behind NAT). Then neither it nor its peers can recognize each
- * other's packets. */
+/* Returns whether this node can have a port guard. It cannot if it publishes another address than
+ * the one it sends from (--public-ip behind NAT). The source addresses of overlay packets then do
+ * not identify the nodes. */
 bool guard_is_possible(const struct planner_conf *conf, const struct uplink *uplink, bool v6);
 
 /* Appends the port guard's objects to `ret`, unsorted. It skips a family in which some node sends

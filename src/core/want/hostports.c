@@ -8,14 +8,18 @@
 #include "core/cni/hostports.h"
 
 struct hostports_kept {
-	struct hostport_table table; /* what is wanted */
+	struct hostport_table table; /* the table's desired contents */
 	struct hostports needless;
-	struct hostports found, still; /* elements in this dump: new ones, and needless ones */
+	/* Elements of the current dump: `found` has the new ones, and `still` has those that are
+	 * due for deletion (`needless`) but still exist. */
+	struct hostports found, still;
 	/* Notifications were lost. So the table's contents in the next dump become the wanted ones,
 	 * unless the whole table has been deleted. */
 	bool in_doubt;
-	bool relearns; /* the running dump decides the wanted contents */
-	bool saved;    /* the previous agent saved it, and its pods were not checked yet */
+	bool relearns; /* the contents in the current dump become the desired ones */
+	/* The table comes from the previous agent's saved state, and its pods have not been checked
+	 * yet. */
+	bool saved;
 };
 
 bool hostports_has(const struct object *o)
@@ -130,7 +134,7 @@ static bool is_needless(const struct hostports_kept *k, const struct hostport *p
 	return known && hostport_eq(known, p);
 }
 
-/* A dump has tables, sets, elements and chains in this order. */
+/* This relies on the order of a dump: tables, sets, elements, and then chains. */
 void hostports_learn_object(struct hostports_memory *m, const struct object *have)
 {
 	struct hostports_kept *k = keep(m, object_nft_table(have), true);
@@ -177,7 +181,8 @@ bool hostports_learn_dump(struct hostports_memory *m, unsigned kinds)
 	return new;
 }
 
-/* Returns whether the table has pods or guards. Other tables are neither repaired nor updated. */
+/* Returns whether the table has host ports of pods, or route_localnet guards. Other tables are
+ * neither repaired nor updated. */
 static bool is_used(const struct hostport_table *t)
 {
 	bool used = t->guards_all;
@@ -215,7 +220,7 @@ static void follow_pods(struct hostports_memory *m, struct hostports_kept *k,
 		if (!gone)
 			hostport_add(&rest, p, a);
 		else
-			m->localnet = false; /* until the next call */
+			m->localnet = false; /* the next call computes it again */
 		if (!link || (gone && !t->guards_all))
 			continue;
 		m->localnet |= !gone && strcmp(link->name, bridge) == 0;
@@ -244,7 +249,8 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 		follow_pods(m, k, node, &networks[before.nft.family == FW_IP6], bridge);
 		hostports_follow(&k->table, node, a);
 		out = hostport_minus(&before.elements, &k->table.elements, a);
-		if (!k->saved) /* the pods of a saved table are not proven to be gone */
+		/* Delete nothing because of a saved table: its pods are not proven to be gone. */
+		if (!k->saved)
 			k->needless = hostport_merge(&k->needless, &out, a);
 		k->saved = false;
 		changed |= out.n || before.elements.n != k->table.elements.n || before.guards_all;

@@ -29,8 +29,8 @@ struct hostports_memory {
 /* Returns whether the object belongs to a table for host ports. */
 bool hostports_has(const struct object *o);
 
-/* Records the plugin's changes, and returns whether they include new rules. If so, call
- * hostports_learn_node() before the next dump. */
+/* Records the changes that the portmap plugin has made, and returns whether they include new rules.
+ * If so, call hostports_learn_node() before the next dump. */
 bool hostports_learn_news(struct hostports_memory *m, const struct hostport_news *news);
 /* Records an object of a dump. Call it for each object for which hostports_has() is true. */
 void hostports_learn_object(struct hostports_memory *m, const struct object *have);

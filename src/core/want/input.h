@@ -15,30 +15,38 @@ struct want_input {
 	const struct planner_conf *conf;
 	/* The configuration, in which only families with an uplink and a subnet are enabled. */
 	const struct netconf *net;
-	const struct netconf *second; /* the same for the second transport; NULL = none */
+	/* Like `net`, for the previous backend during a backend change; NULL = no change is
+	 * running. */
+	const struct netconf *second;
 	const struct uplink *uplink;
-	const struct lease *own;     /* NULL = none yet: only the overlay's links are wanted */
+	/* This node's lease. While it is NULL, the overlay's interfaces are wanted, but no bridge
+	 * or routes. */
+	const struct lease *own;
 	struct ip published;	     /* the IPv4 address that other nodes send to */
 	struct ip canary;	     /* the address of this node's canary; unset = none */
-	const struct offers *offers; /* of the peers */
+	const struct offers *offers; /* what the peers publish besides their leases */
 	const struct peer *peers;    /* all leases, after leases_judge() */
 	size_t n_peers;
 	const struct hostports_memory *hostports; /* NULL = none */
 	const struct proxies *proxies;		  /* NULL = none */
 	struct netpol *netpol;			  /* NULL = none */
 	struct flows_conf flows;
-	enum netpol_mode plugin; /* netpol_for_plugin() */
-	const struct leak_guard_layout
-		*leak_guard;		/* after leak_guard_update_layout() for these peers */
-	struct mac mac[IPV__COUNT];	/* of the overlay's links */
-	struct mac bridge_mac;		/* of an existing bridge; unset = derive it */
-	bool bridge_yields[IPV__COUNT]; /* another link has our subnet: see struct bridge_use */
-	bool ports_isolated;		/* the bridge has isolated ports */
-	uint32_t pods_mtu_bytes;	/* see struct bridge_use */
+	enum netpol_mode plugin; /* the policy mode for the CNI plugin: netpol_for_plugin() */
+	/* The result of leak_guard_update_layout() for `peers`. */
+	const struct leak_guard_layout *leak_guard;
+	struct mac mac[IPV__COUNT]; /* the MAC addresses of the overlay's interfaces */
+	/* The MAC address of the existing bridge; unset = derive one from the gateway address. */
+	struct mac bridge_mac;
+	/* The bridge gets no address, because another interface has this node's subnet. */
+	bool bridge_yields[IPV__COUNT];
+	bool ports_isolated;	 /* the bridge has isolated ports */
+	uint32_t pods_mtu_bytes; /* an earlier MTU that running pods still have; 0 = none */
 	enum carry_state carry;
-	struct reach_needs needs;	  /* what probes have shown */
-	bool spread;			  /* there are many peers: give their routes scopes */
-	bool key_is_taken;		  /* another node has published our key first */
+	struct reach_needs needs; /* the MTUs and offload setting that probes call for */
+	/* Spread the routes over several route scopes, which speeds up insertion with many
+	 * peers. */
+	bool spread;
+	bool key_is_taken;		  /* another node published our WireGuard key first */
 	bool unknown_senders[IPV__COUNT]; /* some node sends from an address that is not known */
 };
 

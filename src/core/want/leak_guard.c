@@ -6,7 +6,9 @@
 #include "core/want/input.h"
 #include "core/want/names.h"
 
-#define METRIC	8192 /* lower priority than the routes of administrators and other programs */
+/* The metric of the unreachable routes. It is high, so that routes of administrators and other
+ * programs take precedence. */
+#define METRIC	8192
 #define COMMENT "never in clear"
 #define NODES	"nodes"
 
@@ -21,9 +23,9 @@ const char *const leak_guard_chain_names[LEAK_GUARD__COUNT] = {
 
 /* ---- leases ---- */
 
-/* Returns whether the leak guard covers this lease's subnet. A node that gets no route has pods,
- * too. But its subnet is covered only if it is plausible, so that a bad lease cannot cut this node
- * off. */
+/* Returns whether the leak guard covers this peer's subnet. A peer that gets no route may still
+ * have pods, so its subnet is covered, too, but only if it is plausible. Otherwise a bad lease
+ * could cut this node off. */
 static bool is_sealed(const struct want_input *in, const struct peer *p, bool v6)
 {
 	const struct cidr *subnet = &p->lease.half[v6].subnet, *own = &in->own->half[v6].subnet;
@@ -35,8 +37,9 @@ static bool is_sealed(const struct want_input *in, const struct peer *p, bool v6
 	       !cidr_contains(subnet, &in->uplink->ip[v6]);
 }
 
-/* Returns whether the lease's public address lies in Network and is exempt. A pod's address never
- * is, because a node can publish any address. */
+/* Returns whether the peer's public address lies in the pod network, and so must be exempt from the
+ * leak guard. An address in a pod subnet is never exempt, because a node can publish any
+ * address. */
 static bool is_node_in_network(const struct want_input *in, const struct peer *p, bool v6)
 {
 	const struct ip *ip = &p->lease.half[v6].public_ip;
@@ -128,8 +131,10 @@ struct side {
 	struct nft_table table;
 	const struct cidr *network, *subnet;
 	bool v6;
-	const struct nft_set *subnets[LEAK_GUARD_LENGTHS]; /* NULL = none has this length */
-	const struct nft_set *nodes;			   /* NULL = none is in Network */
+	/* The sets of pod subnets, by prefix length; NULL = no subnet has this length. */
+	const struct nft_set *subnets[LEAK_GUARD_LENGTHS];
+	/* The set of node addresses that lie in the pod network; NULL = there are none. */
+	const struct nft_set *nodes;
 	struct arena *a;
 	struct netstate *ret;
 };
@@ -220,8 +225,8 @@ static struct nft_match remote_in(const struct side *s, const struct nft_chain *
 	return m;
 }
 
-/* Accepts the packets that the leak guard must not drop. Local pods may use any link but the
- * uplink. */
+/* Accepts the packets that the leak guard must not drop. Traffic of local pods is accepted on every
+ * interface except the uplink. */
 static void add_exemptions(const struct side *s, struct nft_chain *c)
 {
 	const enum nft_field link = c->hook == FW_HOOK_PREROUTING ? NFT_FIELD_IIF : NFT_FIELD_OIF;
@@ -279,8 +284,8 @@ static void want_filters(const struct side *s)
 	add_drop(s, c, nft_match_daddr(s->network));
 }
 
-/* Masquerades packets from pods to nodes whose address lies in Network. flannel's rules do not, and
- * the other node's leak guard would drop them. */
+/* Masquerades packets from pods to nodes whose address lies in the pod network. flannel's rules do
+ * not masquerade these packets, so the other node's leak guard would drop them. */
 static void want_masquerade(const struct side *s)
 {
 	const struct planner_conf *conf = s->in->conf;

@@ -17,7 +17,8 @@
  * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
  * subnet. After a rollback they override flanneld's single route to Network.
  *
- * None of this needs the agent or the link, so it still works while they are gone. */
+ * The rules and routes depend on neither the agent nor the overlay's interface, so they still work
+ * while those are gone. */
 
 #include "core/planner/host.h"
 #include "model/netstate.h"
@@ -38,29 +39,30 @@ extern const char *const leak_guard_chain_names[LEAK_GUARD__COUNT];
 
 #define LIMIT_LEAK_GUARD_GAPS 32
 
-#define LEAK_GUARD_LENGTHS 129 /* of prefixes */
+#define LEAK_GUARD_LENGTHS 129 /* the number of possible prefix lengths, 0 to 128 */
 
-/* The input of the leak guard's rules. Any other change of a lease only changes set elements. */
+/* All that the leak guard's rules depend on. A change of a lease that leaves this struct unchanged
+ * affects only set elements. */
 struct leak_guard_layout {
 	/* Gaps are parts of Network that belong to the host's networks. The leak guard exempts
 	 * them, also for pods. */
 	struct cidr gaps[LIMIT_LEAK_GUARD_GAPS];
 	uint32_t n_gaps, n_left_out;
-	/* The prefix lengths in use; each has a set. */
+	/* The prefix lengths of the pod subnets. Each length has its own nftables set. */
 	bool lengths[IPV__COUNT][LEAK_GUARD_LENGTHS];
 	bool has_nodes[IPV__COUNT]; /* another node's address is in Network */
 };
 
-/* Updates `layout`, and returns whether it has changed. A host route into Network is a gap if it
- * leads to the network of one of the host's addresses, or if it overlaps no pod subnet. `source`,
- * the lease source's address, is a gap, too; unset = unknown. */
+/* Updates `layout`, and returns whether it has changed. A route of the host into the pod network
+ * becomes a gap if it is directly connected, or if it overlaps no pod subnet. `source` is the lease
+ * source's address, or unset if that is unknown. It becomes a gap, too. */
 bool leak_guard_update_layout(const struct want_input *in, const struct host *host,
 			      const struct ip *source, struct leak_guard_layout *layout);
 
 /* Appends the leak guard's objects to `ret`, unsorted. It appends nothing if the backend does not
  * encrypt, or during a backend change. */
 void leak_guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
-/* Returns whether the leak guard needs this wanted object to drop packets. */
+/* Returns whether this wanted object is part of the leak guard. */
 bool leak_guard_needs(const struct object *o);
 
 #endif

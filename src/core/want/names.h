@@ -6,7 +6,8 @@
 
 #include "core/planner/step.h"
 
-void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
+/* Writes the alias of our interfaces: "loden", or "loden:x" for the instance x. */
+void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]);
 /* Writes a table name: "loden[-x]", with the suffix "_peers" (port guard), "_seal" (leak guard),
  * "_policy" or "_flows" for those roles. The instance name x contains no "_". */
 void names_table(const struct planner_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);

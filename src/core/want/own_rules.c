@@ -7,7 +7,8 @@
 #include "model/firewall/own_traffic.h"
 #include "model/reach.h"
 
-#define PRIORITY (-190) /* first among the nat chains, because none runs after a translation */
+/* Our chains run first among the nat chains, because no nat chain runs after a translation. */
+#define PRIORITY (-190)
 
 #define SET_LABEL(c, a, label, ...)                                                      \
 	nft_chain_add(c, a,                                                              \
@@ -72,7 +73,8 @@ static void label_canary(struct nft_chain *c, const struct cidr *subnet, const s
 			  nft_match_saddr(&source));
 }
 
-/* Labels the probes that come from other nodes: to a pod, from a pod, or after an announcement. */
+/* Labels the probes that come from other nodes. Such a probe goes to a local pod, comes from a pod,
+ * or comes from a node that has announced its probes on OWN_TRAFFIC_ANNOUNCE_PORT. */
 static void label_remote(struct nft_chain *c, const struct want_input *in, const char *nodes,
 			 struct arena *a)
 {
@@ -94,7 +96,8 @@ static void label_remote(struct nft_chain *c, const struct want_input *in, const
 		  {{NFT_FIELD_SADDR(v6)}, NFT_TEST_COUNT, .set = nodes});
 }
 
-/* Narrows a match for the cluster's network to the last addresses of subnets as large as ours. */
+/* Narrows a match for the pod network, so that it matches only the last address of each node's
+ * subnet. All subnets are assumed to be as large as ours. */
 static struct nft_match last_of_subnets(struct nft_match network, const struct cidr *subnet)
 {
 	const struct nft_value host_bits = nft_match_daddr(subnet).other;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_OWN_RULES_H
 #define CORE_WANT_OWN_RULES_H
-/* The rules that label Loden's own connections (model/firewall/own_traffic.h). Only the first
- * packet of a connection meets them. A kernel may lack conntrack labels, so their chains are
- * optional. */
+/* The rules that label Loden's own connections (model/firewall/own_traffic.h). They see only the
+ * first packet of a connection. Their chains are optional, because a kernel may lack conntrack
+ * labels. */
 
 #include "core/want/input.h"
 

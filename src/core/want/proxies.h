@@ -13,7 +13,7 @@ struct proxies {
 		struct arena arena;
 		struct ip *v;
 		size_t n, room;
-	} wanted, seen; /* seen: in the dump that is under way */
+	} wanted, seen; /* `seen` collects the addresses during a dump of ports */
 };
 
 void proxies_fini(struct proxies *p);

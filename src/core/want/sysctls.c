@@ -23,11 +23,12 @@ static void add_link(struct netstate *ret, struct arena *a, const char *family, 
 	add(ret, a, path, value);
 }
 
-/* Turns on forwarding and loose reverse path filtering (2) for a link. Strict filtering (1) drops
- * packets whose replies would leave by another link. That happens if a node sends from its uplink's
- * address, or if two nodes briefly disagree about using the overlay. 0 would have no effect,
- * because the kernel uses the greater of this value and that of conf/all, which is often 1. If
- * filtering is off everywhere, the value is not changed (model/object/sysctl.c). */
+/* Turns on forwarding and loose reverse path filtering (rp_filter = 2) for an interface. Strict
+ * filtering (1) drops packets whose replies would leave through another interface. That happens if
+ * a node sends from its uplink's address, or if two nodes briefly disagree about using the overlay.
+ * The value 0 would have no effect: the kernel uses the maximum of this value and that of conf/all,
+ * which is often 1. If filtering is off everywhere, the value is not changed
+ * (model/object/sysctl.c). */
 static void accept_from(const char *link, struct arena *a, struct netstate *ret)
 {
 	add_link(ret, a, "ipv4", link, "forwarding", "1");
@@ -80,7 +81,8 @@ static void want6(const struct want_input *in, const char *bridge, struct arena 
 	 * handles the advertisements (model/object/sysctl.c). */
 	for (size_t i = 0; i < UPLINK_ADVERTISED_MAX && u->advertised[i][0]; i++)
 		add_link(ret, a, "ipv6", u->advertised[i], "accept_ra", "2");
-	add(ret, a, SYSCTLS_FORWARDING6, "1"); /* IPv6 has no such sysctl for one link */
+	/* IPv6 forwarding can be turned on only for all interfaces together. */
+	add(ret, a, SYSCTLS_FORWARDING6, "1");
 	want_link6(bridge, a, ret);
 }
 

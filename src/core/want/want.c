@@ -11,8 +11,8 @@
 #include "model/cni.h"
 
 /* The metric of the blackhole route. That route drops packets to unused addresses of our subnet,
- * which would otherwise go to the default gateway. It needs a metric, because the bridge's route to
- * the subnet has none, and a slot holds one route. */
+ * which would otherwise go to the default gateway. The metric must not be 0, because the bridge's
+ * route has the same destination and metric 0. */
 #define BLACKHOLE_METRIC 4096
 
 static void want_blackhole(const struct cidr *subnet, struct arena *a, struct netstate *ret)
@@ -138,6 +138,8 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 	}
 	if (in->netpol)
 		netpol_want(in->netpol, a, ret);
-	want_backend(in, a, ret); /* last: netstate_append() would copy its long arrays */
+	/* Add the backend's objects last. Their arrays are long, and a later netstate_append()
+	 * would copy them. */
+	want_backend(in, a, ret);
 	sort(ret);
 }

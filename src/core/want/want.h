@@ -5,7 +5,7 @@
 
 #include "core/want/input.h"
 
-/* Fills `ret` with sorted arrays from `a`. */
+/* Builds the whole wanted state in `ret`. Its arrays are sorted, and allocated in `a`. */
 void want_build(const struct want_input *in, struct arena *a, struct netstate *ret);
 /* Like want_build(), but builds only the objects that depend on peers, and the backend's links and
  * addresses. */
