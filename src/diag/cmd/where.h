@@ -15,9 +15,10 @@ struct hop where_is_client(const struct opts *o, const struct ip *ip, char *cons
 struct ip where_source(const struct opts *o, const struct ip *ip);
 
 /* For `kubectl loden why A B`. A name without a namespace is in `space`. Returns the exit code.
- * Both may be deploy/NAME, and A may be svc/NAME. Remarks for the user go to standard error.
- * Prints A's node ("-" = no Node has it) with words that mean the same in any namespace, and then
- * each path that ends on another node, with that node's address:
+ * Both may be deploy/NAME, and A may be svc/NAME. Remarks for the user go to standard error. The
+ * first printed word is A's node. It is "+" for an external client that may enter at any node, and
+ * "-" for any other A that no Node has. A and B follow, in a form that means the same in any
+ * namespace. Each further line is a path that ends on another node, with that node's address:
  *
  *	node-1 pod/shop/client svc/shop/cart:80
  *	node-2 192.168.0.2 10.244.1.5 10.244.2.7:8080 */
