@@ -317,7 +317,8 @@ void listings_read_event(const json_t *o, struct node_records *all)
 		node_records_add_event(all, node, e);
 }
 
-/* Returns when the agent has written the object, by the API server's clock; -1 = not known. */
+/* Returns the time at which the agent wrote the object, by the API server's clock; -1 = not
+ * known. */
 static int64_t written_s(const json_t *o)
 {
 	const json_t *managers = listings_at(o, "metadata.managedFields");

@@ -58,7 +58,8 @@ struct sync_job {
 	size_t n_repairs; /* if the plan begins a repair: the number of elements to repair */
 };
 
-/* Returns when sync_next() has a job, or UINT64_MAX if it has none. The engine must exist. */
+/* Returns the time at which sync_next() has a job, or UINT64_MAX if it has none. The engine must
+ * exist. */
 uint64_t sync_due_ms(const struct netpol *np);
 /* Returns the next job. If that is a computation, it has already done `slice` units of it. */
 struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, struct arena *a);

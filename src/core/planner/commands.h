@@ -44,7 +44,7 @@ struct commands_input {
 const struct command *commands_next(struct commands *c, const struct commands_input *in);
 /* Records the end of the running command. `problem` is NULL if it has succeeded. */
 void commands_done(struct commands *c, const char *problem, uint64_t now_ms, uint64_t random);
-/* Returns when to call commands_next() again; UINT64_MAX = no timer is needed. */
+/* Returns the time at which to call commands_next() again; UINT64_MAX = no timer is needed. */
 uint64_t commands_wake_ms(const struct commands *c);
 
 /* These return whether PRE has succeeded, and whether POST has succeeded, too. */

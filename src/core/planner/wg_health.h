@@ -37,8 +37,8 @@ struct wg_health {
 /* Updates the list of peers. Call it for each new wanted state. */
 void wg_health_follow(struct wg_health *s, struct netstate *want);
 void wg_health_link_down(struct wg_health *s, enum dev dev);
-/* Sets `need` of the wanted peer that matches `have`. Returns when to dump the peers again;
- * UINT64_MAX = at the next resync. Set n_resets to 0 before each dump. */
+/* Sets `need` of the wanted peer that matches `have`. Returns the time at which to dump the peers
+ * again; UINT64_MAX = at the next resync. Set n_resets to 0 before each dump. */
 uint64_t wg_health_see(struct wg_health *s, struct netstate *want, const struct wg_peer *have,
 		       uint64_t now_ms);
 

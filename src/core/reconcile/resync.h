@@ -48,7 +48,7 @@ void resync_later(struct resync *l, unsigned kinds, uint64_t at_ms);
 void resync_put_off(struct resync *l, unsigned kinds, uint64_t at_ms);
 /* Returns the kinds that are due, and unschedules them. It ignores the periodic resync. */
 unsigned resync_take(struct resync *l, uint64_t now_ms);
-/* Returns when the next kind or the periodic resync is due. */
+/* Returns the time at which the next kind of object or the periodic resync is due. */
 uint64_t resync_next_ms(const struct resync *l);
 /* Records a complete dump of these kinds. */
 void resync_dumped(struct resync *l, unsigned kinds, uint64_t now_ms);

@@ -31,7 +31,7 @@ void retry_init(struct retry *r);
  * bits. */
 void retry_refused(struct retry *r, const struct op *op, const struct devmap *devs, const char *why,
 		   uint64_t now_ms, uint64_t random);
-/* Returns when the object may be tried again; 0 = the kernel has not refused it. */
+/* Returns the time at which the object may be tried again; 0 = the kernel has not refused it. */
 uint64_t retry_until(const struct retry *r, const struct object *o);
 /* Records that the object still differs in the current dump. */
 void retry_still(struct retry *r, const struct object *o);

@@ -99,8 +99,8 @@ static void count_on_link(struct watch_place *p, const struct packet *packet,
 		    words, packet, true);
 }
 
-/* Returns when the last packet read from this socket passed its interface. The first call turns
- * timestamps on. */
+/* Returns the time at which the last packet read from this socket passed its interface. The first
+ * call turns timestamps on. */
 static uint64_t seen_us(int fd)
 {
 	const uint64_t now_us = clock_us();
