@@ -41,6 +41,7 @@ wire_sources = files(
 	'kube/pod.c',
 	'kube/read.c',
 	'kube/read_json.c',
+	'kube/read_node.c',
 	'kube/service.c',
 	'kube/status.c',
 	'lines_json.c',

@@ -9,6 +9,7 @@
 #include "wire/kube/fields.h"
 #include "wire/kube/lease.h"
 #include "wire/kube/read_json.h"
+#include "wire/kube/read_node.h"
 
 const char *const kube_event_names[] = {
 	[KUBE_EVENT_LISTED] = "LISTED",
@@ -355,71 +356,15 @@ static void map_entry_begin(struct kube_read *r)
 	r->raw.value_cut = false;
 }
 
-static void label_end(struct kube_read *r)
-{
-	if (strcmp(r->raw.key, "kubernetes.io/os") == 0)
-		r->node.windows = strcmp(r->raw.value, "windows") == 0;
-	else if (strcmp(r->raw.key, KUBE_NO_CANARY_LABEL) == 0)
-		r->node.has_no_canary_label = true;
-}
-
-/* Stores the number of pods. Kubernetes writes a multiple of 1,000 with a suffix, as in "1k". */
-static void allocatable_end(struct kube_read *r)
-{
-	const char *rest = r->raw.value;
-	uint32_t n;
-
-	if (strcmp(r->raw.key, "pods") != 0 || !text_take_number(&rest, UINT16_MAX, &n))
-		return;
-	if (!rest[0])
-		r->node.max_pods = n;
-	else if (strcmp(rest, "k") == 0)
-		r->node.max_pods = n * 1000;
-}
-
 static void condition_begin(struct kube_read *r)
 {
 	r->raw.condition = (struct kube_condition){0};
 	r->raw.condition_type[0] = '\0';
 }
 
-static void condition_end(struct kube_read *r)
-{
-	if (strcmp(r->raw.condition_type, "Ready") == 0) {
-		r->node.ready = strcmp(r->raw.condition.status, "True") == 0;
-		r->node.not_ready = !r->node.ready;
-		/* The API reports this only in the message, not in a field. */
-		r->node.runtime_lacks_network =
-			strstr(r->raw.condition.message, "NetworkReady=false");
-	}
-	if (strcmp(r->raw.condition_type, "DiskPressure") == 0 ||
-	    strcmp(r->raw.condition_type, "PIDPressure") == 0)
-		r->node.admits_only_critical |= strcmp(r->raw.condition.status, "True") == 0;
-	if (strcmp(r->raw.condition_type, "NetworkUnavailable") != 0)
-		return;
-	r->node.network_unavailable = r->raw.condition;
-	r->node.network_unavailable.present = true;
-}
-
 static void address_begin(struct kube_read *r)
 {
 	r->raw.address_type[0] = r->raw.address[0] = '\0';
-}
-
-static void address_end(struct kube_read *r)
-{
-	if (strcmp(r->raw.address_type, "InternalIP") == 0)
-		kube_keep_first_ip(r->node.internal_ip, r->raw.address);
-	else if (strcmp(r->raw.address_type, "ExternalIP") == 0)
-		kube_keep_first_ip(r->node.external_ip, r->raw.address);
-}
-
-static void pod_cidr_add(struct kube_read *r)
-{
-	const unsigned n = r->node.n_pod_cidrs++;
-
-	if (n < ARRAY_SIZE(r->node.pod_cidrs))
-		text_copy(r->node.pod_cidrs[n], sizeof(r->node.pod_cidrs[n]), r->raw.cidr);
 }
 
 /* ---- steps of the walk: 0 = go on, an enum kube_read_type, or -EBADMSG ---- */
@@ -526,7 +471,7 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 		if (begins)
 			map_entry_begin(r);
 		else
-			label_end(r);
+			kube_read_node_label(&r->raw, &r->node);
 		return 0;
 	case PART_ANNOTATION:
 		if (begins)
@@ -539,19 +484,19 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 		if (begins)
 			map_entry_begin(r);
 		else
-			allocatable_end(r);
+			kube_read_node_allocatable(&r->raw, &r->node);
 		return 0;
 	case PART_CONDITION:
 		if (begins)
 			condition_begin(r);
 		else
-			condition_end(r);
+			kube_read_node_condition(&r->raw, &r->node);
 		return 0;
 	case PART_ADDRESS:
 		if (begins)
 			address_begin(r);
 		else
-			address_end(r);
+			kube_read_node_address(&r->raw, &r->node);
 		return 0;
 	case PART_SERVER:
 		if (!begins)
@@ -581,7 +526,7 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 			kube_lease_take_managed(&r->node, r->raw.value);
 		return 0;
 	case PART_POD_CIDRS:
-		pod_cidr_add(r);
+		kube_read_node_pod_cidr(&r->raw, &r->node);
 		return 0;
 	case PART_SERVER_ADDRESS:
 		if (s->cut)

@@ -60,6 +60,7 @@ unit_wire = [
 	'kube/patch',
 	'kube/pod',
 	'kube/read',
+	'kube/read_node',
 	'kube/service',
 	'nft/content',
 	'nft/fields',

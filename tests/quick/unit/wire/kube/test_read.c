@@ -756,44 +756,6 @@ static void long_failures_are_cut(void **state _unused_)
 	assert_int_equal(strlen(reader.status.message), sizeof(reader.status.message) - 1);
 }
 
-/* Reads a Node with one allocatable resource and one condition. */
-static const struct kube_node *node_with(const char *resource, const char *quantity,
-					 const char *condition, const char *state)
-{
-	size_t object, status, entry, value;
-
-	body_begin();
-	object = wrap_begin("Node");
-	put_meta("a", "uid");
-	status = pb_begin(&o, 3);
-	entry = pb_begin(&o, 2);
-	pb_put_text(&o, 1, resource);
-	value = pb_begin(&o, 2);
-	pb_put_text(&o, 1, quantity);
-	pb_end(&o, value);
-	pb_end(&o, entry);
-	entry = pb_begin(&o, 4);
-	pb_put_text(&o, 1, condition);
-	pb_put_text(&o, 2, state);
-	pb_end(&o, entry);
-	pb_end(&o, status);
-	pb_end(&o, object);
-	read_whole(KUBE_READ_MODE_OBJECT, body_end());
-	return &reader.node;
-}
-
-static void a_node_says_which_pods_it_admits(void **state _unused_)
-{
-	assert_int_equal(node_with("pods", "110", "Ready", "True")->max_pods, 110);
-	assert_false(reader.node.admits_only_critical);
-	assert_int_equal(node_with("pods", "2k", "DiskPressure", "False")->max_pods, 2000);
-	assert_false(reader.node.admits_only_critical);
-	assert_int_equal(node_with("pods", "1e3", "DiskPressure", "True")->max_pods, 0);
-	assert_true(reader.node.admits_only_critical);
-	assert_int_equal(node_with("cpu", "4", "PIDPressure", "True")->max_pods, 0);
-	assert_true(reader.node.admits_only_critical);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -806,7 +768,6 @@ int main(void)
 		cmocka_unit_test(values_that_do_not_fit_are_never_used),
 		cmocka_unit_test(managed_fields_name_the_pod_cidrs),
 		cmocka_unit_test(entries_come_in_any_order),
-		cmocka_unit_test(a_node_says_which_pods_it_admits),
 		cmocka_unit_test(a_pod_says_where_it_runs),
 		cmocka_unit_test(an_api_server_says_where_it_is),
 		cmocka_unit_test(many_annotations_take_no_more_room),
