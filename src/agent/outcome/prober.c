@@ -381,6 +381,7 @@ static void seek_services(struct prober *p)
 	}
 	planner_networks(p->planner, networks);
 	service_finder_seek_suspect(&p->services[SERVICE_SUSPECT], &api->service.cluster_ip,
+				    &check_of(p, SERVICE_DNS)->service.cluster_ip,
 				    &networks[!ip_is_v4(&api->service.cluster_ip)], p->pods);
 }
 

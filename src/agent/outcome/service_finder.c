@@ -51,7 +51,8 @@ static void on_missed(void *suspects, const struct service_attempt *attempt)
 }
 
 void service_finder_seek_suspect(struct service_finder *f, const struct ip *api,
-				 const struct cidr *network, const struct node_pods *pods)
+				 const struct ip *dns, const struct cidr *network,
+				 const struct node_pods *pods)
 {
 	struct service_suspects suspects = service_suspects_begin(api, network, &f->suspect);
 
@@ -59,6 +60,7 @@ void service_finder_seek_suspect(struct service_finder *f, const struct ip *api,
 		return;
 	f->due_ms = loop_now_ms(f->loop) + SEARCH_EVERY_MS;
 	suspects.clients = pods;
+	suspects.dns = *dns;
 	kube_proxy_list_missed(!ip_is_v4(api), on_missed, &suspects);
 	f->check.has_stray_query = suspects.has_stray_query;
 	f->check.stray_service = suspects.stray_service;

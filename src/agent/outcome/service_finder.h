@@ -29,9 +29,10 @@ void service_finder_look_up(struct service_finder *f);
 /* Looks up a Service that is not known, if that is due. */
 void service_finder_seek(struct service_finder *f);
 /* Like service_finder_seek(), for SERVICE_SUSPECT. It first chooses the suspect from conntrack.
- * `api` is the ClusterIP of the Service kubernetes, and `network` the pod network of that
- * family. */
+ * `api` and `dns` are the ClusterIPs of the Service kubernetes and of cluster DNS. `network` is the
+ * pod network of their family. */
 void service_finder_seek_suspect(struct service_finder *f, const struct ip *api,
-				 const struct cidr *network, const struct node_pods *pods);
+				 const struct ip *dns, const struct cidr *network,
+				 const struct node_pods *pods);
 
 #endif

@@ -301,12 +301,18 @@ static bool may_show_service_outage(const struct service_check *c)
 	       c->last.of_node != SERVICE_REPLY_ARRIVED;
 }
 
-/* Changes the DNS outcome from ok to unknown, because a pod's query to another name server got no
- * answer. That is no fault, because any pod can send such a query. The kubectl plugin compares the
- * query's server with kubelet's settings. */
-static void add_stray_query(const struct service_check *c, struct outcome *dns)
+/* Makes the DNS outcome unknown, because a pod's query to another name server got no answer. That
+ * is no fault, because any pod can send such a query. The kubectl plugin compares the query's
+ * server with kubelet's settings. It also needs that server while a new canary loses its first
+ * probes to it. */
+static void add_stray_query(const struct service_check *c, struct status *s)
 {
-	if (dns->state != OUTCOME_OK)
+	struct outcome *dns = &s->outcomes[OUTCOME_DNS];
+	const bool has_lost_probe_there = ip_is_set(&c->stray_service) &&
+					  ip_eq(&dns->probe.to, &c->stray_service) &&
+					  !conditions_find(&s->conditions, FAULT_DNS_UNANSWERED);
+
+	if (dns->state != OUTCOME_OK && !has_lost_probe_there)
 		return;
 	observation_make_unknown(dns, "a pod queries another name server, which does not answer");
 	dns->probe = (struct outcome_probe){.to = c->stray_service, .name = ""};
@@ -325,7 +331,7 @@ void service_check_status(const struct service_check *c, struct status *s)
 			o->probe = observation_probe(&c->last);
 	}
 	if (c->has_stray_query)
-		add_stray_query(c, &s->outcomes[OUTCOME_DNS]);
+		add_stray_query(c, s);
 	if (may_show_service_outage(c))
 		observation_make_unknown(&s->outcomes[OUTCOME_SERVICES],
 					 "the API server's Service answers, but not that of DNS");

@@ -71,7 +71,7 @@ void service_suspects_add(struct service_suspects *s, const struct service_attem
 		return;
 	if (is_stray_query(s, a)) {
 		s->has_stray_query = true;
-		if (cidr_contains(&s->services, &to->ip))
+		if (cidr_contains(&s->services, &to->ip) && !ip_eq(&to->ip, &s->dns))
 			s->stray_service = to->ip;
 	}
 	if (a->protocol != IPPROTO_TCP || !cidr_contains(&s->services, &to->ip))

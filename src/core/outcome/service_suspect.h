@@ -22,8 +22,9 @@ struct service_suspects {
 	/* The lowest address of a suspect Service, and the lowest such address above `previous`. */
 	struct service_address lowest, next;
 	const struct node_pods *clients; /* this node's pods; the caller sets it */
+	struct ip dns;			 /* the ClusterIP of the DNS Service; the caller sets it */
 	bool has_stray_query;
-	/* The destination of a stray query, if that address is in the Service range. */
+	/* The destination of a stray query, if that is in the Service range and is not `dns`. */
 	struct ip stray_service;
 };
 

@@ -279,6 +279,30 @@ static void test_a_stray_query_makes_dns_unknown(void **state _unused_)
 	assert_int_equal(beside(&c, OUTCOME_DNS), OUTCOME_UNKNOWN);
 }
 
+/* Returns whether the DNS outcome presents a stray query, after the canary has lost `n` probes. */
+static bool presents_stray_query(const char *stray, int n)
+{
+	_cleanup_(status_fini) struct status s = {0};
+	struct service_check dns = found(SERVICE_DNS), suspect = found(SERVICE_SUSPECT);
+	struct observation lost =
+		by_canary("10.96.0.11", SERVICE_REPLY_NONE, SERVICE_REPLY_ARRIVED);
+
+	lost.probe.to.port = 53;
+	take(&dns, n, lost, ready());
+	suspect.has_stray_query = true;
+	suspect.stray_service = ip(stray);
+	service_check_status(&dns, &s);
+	service_check_status(&suspect, &s);
+	return s.outcomes[OUTCOME_DNS].probe.port == 0;
+}
+
+static void test_a_stray_query_stays_until_the_canary_proves_a_fault(void **state _unused_)
+{
+	assert_true(presents_stray_query("10.96.0.11", 2));
+	assert_false(presents_stray_query("10.96.0.11", 3));
+	assert_false(presents_stray_query("10.96.0.12", 2));
+}
+
 static void test_services_are_not_ok_if_only_the_api_server_answers(void **state _unused_)
 {
 	struct service_check c = found(SERVICE_DNS);
@@ -358,6 +382,7 @@ int main(void)
 		cmocka_unit_test(test_dns_stays_without_endpoints),
 		cmocka_unit_test(test_the_node_does_not_know_the_clusters_domain),
 		cmocka_unit_test(test_a_stray_query_makes_dns_unknown),
+		cmocka_unit_test(test_a_stray_query_stays_until_the_canary_proves_a_fault),
 		cmocka_unit_test(test_services_are_not_ok_if_only_the_api_server_answers),
 		cmocka_unit_test(test_a_dns_service_that_appears_is_found_soon),
 		cmocka_unit_test(test_each_dns_fault_says_what_was_seen),

@@ -81,6 +81,10 @@ static bool is_stray(const struct node_pod *pod, const struct service_attempt *a
 	service_suspects_add(&s, attempt);
 	assert_int_equal(ip_is_set(&s.stray_service),
 			 s.has_stray_query && cidr_contains(&s.services, &attempt->to.ip));
+	s.stray_service = (struct ip){0};
+	s.dns = attempt->to.ip;
+	service_suspects_add(&s, attempt);
+	assert_false(ip_is_set(&s.stray_service));
 	return s.has_stray_query;
 }
 
