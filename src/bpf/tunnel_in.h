@@ -56,13 +56,18 @@ INLINE bool has_usual_port(const uint8_t *f, bool v6)
 	       port - SHORTCUT_FLANNEL_FIRST_PORT < SHORTCUT_FLANNEL_N_PORTS;
 }
 
+INLINE bool has_permitted_ttl(const uint8_t *f, bool v6, const struct shortcut_peer *p)
+{
+	return f[AT_HOP_LIMIT] == p->first_ttl_in || f[AT_HOP_LIMIT] == p->other_ttl_in;
+}
+
 INLINE bool may_come_in(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			struct shortcut_peer *p, uint64_t now)
 {
 	const uint8_t *inner = f + OUTER_BYTES;
 	const struct shortcut_cpu *cpu;
 
-	if (!now || !holds(&p->in, now) || f[AT_HOP_LIMIT] != p->ttl_in ||
+	if (!now || !holds(&p->in, now) || !has_permitted_ttl(f, v6, p) ||
 	    !has_sound_outside(skb, f, v6))
 		return false;
 	if (has_probe_data(skb, inner, v6) && is_echo(inner, v6, ECHO_REPLY))
@@ -131,6 +136,7 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
  * counted, so a peer that only sends is probed again only after its proof has expired. */
 INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 {
+	const uint8_t ttl = token & TOKEN_TTL;
 	const uint64_t now = now_ns();
 	struct shortcut_cpu *cpu = shortcut_cpu();
 	const uint8_t *f = frame_of(skb);
@@ -145,8 +151,10 @@ INLINE void learn_in(const struct __sk_buff *skb, uint32_t token, bool v6)
 		if (skb->mark || skb->priority) {
 			p->in.until_ns = 0;
 		} else if (!holds(&p->in, now)) {
-			p->ttl_in = token & TOKEN_TTL;
+			p->first_ttl_in = p->other_ttl_in = ttl;
 			give(&p->in, table()->epoch, now);
+		} else if (ttl != p->first_ttl_in) {
+			p->other_ttl_in = ttl;
 		}
 	}
 	if (!p || now >= p->due_ns)

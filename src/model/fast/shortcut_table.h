@@ -47,7 +47,10 @@ struct shortcut_peer {
 
 	/* The programs write these. */
 	struct shortcut_passed passed;
-	uint8_t ttl_in; /* the outer TTL of the packet that has earned the incoming permit */
+	/* The outer TTLs that the incoming permit covers: that of the packet that has earned it, and
+	 * the last other one that has passed the normal path. A peer's packets may differ in it,
+	 * because of their path or a rule, and its probe replies need the permit, too. */
+	uint8_t first_ttl_in, other_ttl_in;
 	struct shortcut_permit in, out;
 	uint32_t longest_bytes; /* of packets that go out */
 	uint32_t serial;	/* counts the outgoing permits */

@@ -55,6 +55,17 @@ def outer_ttl():
 
 
 @case
+def two_outer_ttls():
+    """a peer is proven although its probe replies have another outer TTL than the packets of its pods"""
+    flow = Flow(UDP)
+    lower = 'meta mark 1 oifname eth0 ip ttl set 41'
+    with chain('a', 'forward', 'meta mark set 1'), chain('a', 'postrouting', lower, name='y'):
+        stop_agent('b')
+        start_agent('b', flags=('--shortcut',))
+        flow.short('b')
+
+
+@case
 def silent_rule():
     """a rule of iptables-legacy for the VXLAN port drops them when the permit runs out"""
     flow = Flow(UDP).short()
