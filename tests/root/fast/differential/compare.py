@@ -3,6 +3,7 @@
 import collections
 import re
 import time
+from collections.abc import Callable
 
 import counters
 from cluster import FLOW_CACHE, LEVELS, OFF, SHORTCUT
@@ -47,18 +48,18 @@ class Comparison:
             sockets.forget()
             action(sockets, *arguments)
             sockets.settle()
-        self.compare(name, self.settled_observations(), f'{action.__name__}{arguments}')
+        self.compare(name, self.settled(self.observations), f'{action.__name__}{arguments}')
         for sockets in self.sockets.values():
             sockets.end_connects()
 
-    def settled_observations(self) -> dict[str, dict]:
-        """Returns the observations as soon as the clusters agree, or else after LATE_S."""
-        seen, end = self.observations(), time.monotonic() + LATE_S
+    def settled(self, observe: Callable[[], dict[str, dict]]) -> dict[str, dict]:
+        """Returns the result of `observe` as soon as the clusters agree, or else after LATE_S."""
+        seen, end = observe(), time.monotonic() + LATE_S
         while any(seen[level] != seen[OFF] for level in SKIPS) and time.monotonic() < end:
             time.sleep(.005)
             for sockets in self.sockets.values():
                 sockets.settle()
-            seen = self.observations()
+            seen = observe()
         return seen
 
     def compare(self, step, seen, context):
@@ -71,18 +72,23 @@ class Comparison:
                 if not is_accepted(level, step, subject):
                     self.differences[level, step, subject].append([context, *lines[subject]])
 
-    def compare_totals(self):
+    def totals(self) -> dict[str, dict]:
         seen = {}
         for level, sockets in self.sockets.items():
             seen[level] = counters.errors(sockets.cluster) - self.first_errors[level]
             seen[level].update(sockets.headers)
             seen[level]['outer ids', 'they repeat'] = int(sockets.decoder.repeats_ids())
-        self.compare('total', seen, 'of all steps')
+        return seen
+
+    def compare_totals(self):
+        self.compare('total', self.settled(self.totals), 'of all steps')
+
+    def headers(self) -> dict[str, dict]:
+        return {level: dict.fromkeys(sockets.headers, 1) for level, sockets in self.sockets.items()}
 
     def compare_headers(self, step: str) -> None:
         """Compares the headers of TCP since the last call."""
-        self.compare(step, {level: dict.fromkeys(sockets.headers, 1) for level, sockets in self.sockets.items()},
-                     'its TCP headers')
+        self.compare(step, self.settled(self.headers), 'its TCP headers')
         for sockets in self.sockets.values():
             sockets.headers.clear()
 
