@@ -77,6 +77,13 @@ static struct symptom of_condition(const struct overview *o, const struct overvi
 	return s;
 }
 
+/* Returns whether the node's outcomes are current. For a node that is ok again, only the text of
+ * its past fault is old. */
+static bool has_current_status(const struct overview_node *n)
+{
+	return !n->old || n->state == OVERVIEW_EARLIER;
+}
+
 /* Returns the symptom of a node whose DNS outcome is unknown, because its pods query an address in
  * the Service range that leads nowhere. */
 static struct symptom of_stray_query(const struct overview *o)
@@ -85,7 +92,8 @@ static struct symptom of_stray_query(const struct overview *o)
 		const struct outcome *dns = &n->status.outcomes[OUTCOME_DNS];
 		struct symptom s;
 
-		if (n->old || dns->state != OUTCOME_UNKNOWN || !dns->probe.name || dns->probe.port)
+		if (!has_current_status(n) || dns->state != OUTCOME_UNKNOWN || !dns->probe.name ||
+		    dns->probe.port)
 			continue;
 		s = describe(n, OUTCOME_DNS);
 		s.fault = FAULT_CLUSTER_DNS_WRONG_ADDRESS;
@@ -105,7 +113,8 @@ static struct symptom of_lost_probe(const struct overview *o)
 		for (size_t i = 0; i < ARRAY_SIZE(inside); i++) {
 			const struct outcome *outcome = &n->status.outcomes[inside[i]];
 
-			if (outcome->state == OUTCOME_UNKNOWN && outcome->probe.port)
+			if (has_current_status(n) && outcome->state == OUTCOME_UNKNOWN &&
+			    outcome->probe.port)
 				return describe(n, inside[i]);
 		}
 	}

@@ -193,7 +193,11 @@ static struct cause_log examine_add_on(struct session *s, const struct symptom *
 	/* If the trace of a Service has run out of time, kube-proxy's log is the best clue. */
 	const bool has_no_clue = symptom->fault == FAULT_SERVICES_UNREACHABLE &&
 				 t->result == CAUSE_UNPROVEN && t->observed == FAULT_NONE;
+	const bool was_brief_loss = symptom->fault == FAULT_NONE && t->result == CAUSE_ARRIVES &&
+				    t->observed == FAULT_NONE;
 
+	if (was_brief_loss)
+		return (struct cause_log){0};
 	if (ends_at_proxy(t) || has_no_clue ||
 	    (symptom->is_proxy_down && t->result != CAUSE_PROVEN))
 		return add_on_logs_proxy(s, symptom->node);
