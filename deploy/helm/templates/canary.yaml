@@ -12,7 +12,7 @@
 {{- $hasRoom := dict "key" "loden-no-canary" "operator" "DoesNotExist" }}
 {{- $terms := ($nodes.requiredDuringSchedulingIgnoredDuringExecution).nodeSelectorTerms }}
 {{- range $term := $terms }}
-{{- if or $term.matchExpressions $term.matchFields }}
+{{- if or ($term).matchExpressions ($term).matchFields }}
 {{- $_ := set $term "matchExpressions" (append ($term.matchExpressions | default list) $hasRoom) }}
 {{- end }}
 {{- end }}
