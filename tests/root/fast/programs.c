@@ -242,6 +242,7 @@ static struct frame make_wrapped(struct flow *f)
 	frame = wrapped(f->outer, &inner);
 	memcpy(peer->addresses_be, frame.b + (peer->v6 ? 22 : 26), peer->v6 ? 32 : 8);
 	memcpy(peer->macs_in, f->in.macs, sizeof(peer->macs_in));
+	peer->first_ttl_in = peer->other_ttl_in = f->outer.hop_limit;
 	return frame;
 }
 
@@ -310,6 +311,9 @@ static void unwraps(void **state)
 
 		make_flow(&f);
 		frame = make_wrapped(&f);
+		/* Either TTL of the permit is enough. */
+		programs.table->shortcut.peers[0].first_ttl_in += i % 3 == 1;
+		programs.table->shortcut.peers[0].other_ttl_in += i % 3 == 2;
 		assert_int_equal(
 			run(PROGRAMS_ENTER_UPLINK, &frame, &(struct __sk_buff){0}, CARD_SUMS),
 			REDIRECT);
@@ -369,6 +373,11 @@ static void unwraps_only_what_is_sound(void **state)
 
 		frame = make_wrapped(&f);
 		programs.table->shortcut.peers[0].proven_until_ns = 0;
+		want_untouched(PROGRAMS_ENTER_UPLINK, frame);
+
+		frame = make_wrapped(&f);
+		programs.table->shortcut.peers[0].first_ttl_in++;
+		programs.table->shortcut.peers[0].other_ttl_in--;
 		want_untouched(PROGRAMS_ENTER_UPLINK, frame);
 
 		f.outer.tuple.from_port_be = htons(i % 2 ? 32767 : 61000);
