@@ -14,7 +14,8 @@
 
 /* syscalls: openat newfstatat getdents64 close */
 
-#define SOON_MS 100 /* the delay after a change, because more writes may follow */
+/* The delay between a change of a file and reading it, because more writes may follow. */
+#define SOON_MS 100
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -113,7 +114,8 @@ struct cni_bridge {
 	cni_bridge_fn *fn;
 	void *arg;
 	struct loop_watch *timer, *watch;
-	int fd; /* -1 = no notifications: only the timer finds changes */
+	/* The directory watch; -1 = there is none, and only the timer finds changes. */
+	int fd;
 	struct cni_bridge_found told;
 	bool has_told;
 };

@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CNI_BRIDGE_H
 #define AGENT_CNI_BRIDGE_H
-/* Finds out which bridge pods connect to. It is set in the CNI configuration, which can change
- * while the agent runs.
+/* Finds out which bridge pods connect to. The bridge is named in the CNI configuration, which can
+ * change while the agent runs.
  *
- * The container runtime uses the first file in --cni-conf-dir. The delegate of its flannel plugin
- * names the bridge. If no file there names one, --cni-conf-file is used, because it will be
- * installed there. */
+ * The container runtime uses the first file in --cni-conf-dir. In that file, the flannel plugin's
+ * delegate names the bridge. If no file in the directory names a bridge, --cni-conf-file is read,
+ * because it will be installed there. */
 
 #include "agent/options/opts.h"
 #include "model/link.h"
 #include "os/loop.h"
 
 struct cni_bridge_found {
-	char name[LINK_NAME_SIZE]; /* "" = no flannel plugin names a bridge, or `ours` is set */
-	bool used;		   /* a plugin uses our bridge: `ours`, else `name`, else cni0 */
-	bool isolates;		   /* any bridge plugin has portIsolation */
+	/* The bridge that the flannel plugin names. "" = none is named, or --bridge is given. */
+	char name[LINK_NAME_SIZE];
+	/* A plugin uses our bridge, which is the first that is set of --bridge, `name` and cni0. */
+	bool used;
+	bool isolates; /* at least one bridge plugin sets portIsolation */
 };
 
-/* Reads the configurations once. `ours` is the bridge in --bridge; "" = not given. */
+/* Reads the CNI configuration files once. `ours` is the value of --bridge; "" = not given. */
 void cni_bridge_read(const char *conf_dir, const char *conf_file, const char *ours,
 		     struct cni_bridge_found *ret);
 

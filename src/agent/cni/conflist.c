@@ -18,9 +18,9 @@
 
 /* A file with JSON. */
 struct conf {
-	uint8_t *bytes;	  /* NULL = it cannot be read */
+	uint8_t *bytes;	  /* the file's content; NULL = the file cannot be read */
 	const char *text; /* within `bytes`, after any byte-order mark */
-	json_t *root;	  /* NULL = it is not valid JSON */
+	json_t *root;	  /* NULL = the file is not valid JSON */
 };
 
 static int conf_load(const char *path, struct conf *ret, struct err *err)
@@ -45,7 +45,7 @@ static void conf_fini(struct conf *c)
 	free(c->bytes);
 }
 
-/* --- will pods start with a list? ------------------------------------------------------------- */
+/* --- whether pods can start ------------------------------------------------------------------- */
 
 static bool has_program(const char *name)
 {
@@ -60,8 +60,9 @@ static bool has_program(const char *name)
 	return false;
 }
 
-/* Reports a foreign portmap plugin on a host that has neither iptables nor nft. It skips the check
- * without systemd: the agent may then be in a container, and not see the host's programs. */
+/* Reports a foreign portmap plugin on a host that has neither iptables nor nft. The check is
+ * skipped without systemd, because the agent may then be in a container that hides the host's
+ * programs. */
 static void check_portmap(const struct cni_files *f, struct conditions *problems)
 {
 	struct condition *c;
@@ -118,8 +119,8 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 	}
 }
 
-/* Decodes the list. Returns -EINVAL if a container runtime or one of our plugins would refuse
- * it. */
+/* Decodes a conflist. Returns -EINVAL if a container runtime or one of our plugins would refuse the
+ * conflist. */
 static int try_list(struct cni_files *f, const char *file, const json_t *root, struct cni_list *ret,
 		    struct err *err)
 {
@@ -175,7 +176,7 @@ static const struct other_network *find_running_network(const char *dir, const c
 	return NULL;
 }
 
-/* Reports a file of another network that sorts before ours. */
+/* Reports the configuration file of another pod network, whose name sorts before our conflist. */
 static void report_earlier(const char *dir, const char *name, struct conditions *problems)
 {
 	const struct other_network *running = find_running_network(dir, name);
@@ -202,8 +203,8 @@ struct first {
 	bool calls_flannel;
 };
 
-/* Finds the first file. If `problems` is not NULL, it also reports the files of other networks that
- * sort before ours. */
+/* Finds the configuration file whose name sorts first. If `problems` is not NULL, also reports the
+ * files of other pod networks that sort before our conflist. */
 static void find_first(const char *dir, struct first *ret, struct conditions *problems)
 {
 	struct dirent **names = NULL;
@@ -244,8 +245,8 @@ static void job_fini(struct job *j)
 	json_decref(j->merged);
 }
 
-/* Returns whether the installed file has the desired JSON. Formatting is ignored, or else we would
- * undo each write of another program. */
+/* Returns whether the installed file has the desired JSON. Formatting is ignored, so that the agent
+ * does not undo a mere reformatting by another program. */
 static bool is_right(const struct job *j)
 {
 	return j->there.text == (const char *)j->there.bytes &&
@@ -353,7 +354,7 @@ static bool renames_network(const struct job *j)
 }
 
 /* Returns our list, merged with the entries of other programs. If the installed file is damaged,
- * their entries are taken from its last good version. */
+ * those entries are taken from the file's last good version. */
 static json_t *merge(struct job *j)
 {
 	const bool is_damaged =
@@ -398,7 +399,9 @@ static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how ho
 	if (r < 0)
 		cni_files_fail("CNI configuration", &err, j->there.bytes || first->calls_flannel,
 			       j->problems);
-	else if (is_new) /* if this fails, a plugin later removed from our list stays installed */
+	/* If the record cannot be written, a plugin that is later removed from our list stays in
+	 * the installed conflist. */
+	else if (is_new)
 		(void)file_replace(j->record_path, j->source.text, NULL);
 	return outcome;
 }

@@ -2,7 +2,7 @@
 #ifndef AGENT_CNI_CONFLIST_H
 #define AGENT_CNI_CONFLIST_H
 /* Installs --cni-conf-file as 10-flannel.conflist in --cni-conf-dir, if container runtimes and our
- * plugins would accept it.
+ * plugins would accept the file.
  *
  * Loden owns only its own entries in that file (wire/cni/merge.h), and lists them in a record
  * beside the file. If no other program has added entries, the file is a plain copy. A byte-order
@@ -19,7 +19,8 @@ enum cni_conflist_how {
 enum cni_conflist_outcome {
 	CNI_CONFLIST_UNTOUCHED, /* no other program has changed our entries */
 	CNI_CONFLIST_REPAIRED,	/* somebody had changed or removed our entries */
-	CNI_CONFLIST_LEFT,	/* as above, but not repaired, because of CNI_CONFLIST_YIELD */
+	/* Our entries were changed or removed, but CNI_CONFLIST_YIELD prevented a repair. */
+	CNI_CONFLIST_LEFT,
 };
 
 /* Installs or checks the configuration, and adds a condition to `problems` for what will not work.

@@ -18,7 +18,7 @@
 
 static const struct {
 	const char *name;
-	bool always_ours; /* it also replaces another project's plugin */
+	bool always_ours; /* our plugin replaces a foreign one even without --cni-replace */
 } plugins[CNI_FILES_PLUGINS] = {CNI_PLUGINS(ROW)};
 
 bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replace)
@@ -76,8 +76,8 @@ static bool is_named(void *name, const char *type)
 	return strcmp(name, type) == 0;
 }
 
-/* Returns whether our plugin of this name would refuse the configuration, and reports that. The
- * foreign plugin then stays. */
+/* Returns whether our plugin of this name would refuse the CNI configuration. If so, adds a
+ * condition, and the foreign plugin stays. */
 static bool is_refused(const struct cni_files *f, const char *name, struct conditions *problems)
 {
 	struct err err = {0};
@@ -123,7 +123,7 @@ static int replace(const struct cni_files *f, const char *path, enum install_fou
 		r = install_copy(path, f->program, MODE_PLUGIN, err);
 	if (r < 0 || found != INSTALL_NONE || !always_ours)
 		return r;
-	/* If this fails, `loden uninstall` leaves the plugin in place. */
+	/* If this write fails, `loden uninstall` leaves the plugin in place. */
 	if (install_backup_look(path) == INSTALL_BACKUP_UNKNOWN)
 		(void)file_replace(install_backup_path(path, backup), "", NULL);
 	return 0;
@@ -161,7 +161,8 @@ static void put_plugin(struct cni_files *f, size_t i, struct conditions *problem
 		char what[40];
 
 		text_add(&TEXT(what), "CNI plugin %s", plugins[i].name);
-		cni_files_fail(what, &err, is_file(path), problems); /* an older one works */
+		/* If an older plugin file exists, pods can still start. */
+		cni_files_fail(what, &err, is_file(path), problems);
 	}
 	f->seen[i].fine = r >= 0;
 	f->seen[i].is_invalid = !f->seen[i].ours && install_is_no_program(path);

@@ -4,10 +4,10 @@
 /* Installs the CNI plugins in --cni-bin-dir. agent/cni/conflist.h installs the CNI configuration.
  *
  * Each plugin is a complete copy of the program loden-cni, which is in the same directory as loden.
- * Our flannel plugin replaces any other flannel plugin. Distributions have plugins called bridge,
- * host-local and loopback, too: those stay, unless --cni-replace is given. Older versions of our
- * plugins are recognised by a mark (os/install.h) and replaced. A foreign file that is replaced
- * gets a backup, for agent/cni/restore.h. */
+ * Our flannel plugin replaces any other flannel plugin. A distribution's own bridge, host-local and
+ * loopback plugins stay, unless --cni-replace is given. Older versions of our plugins are
+ * recognised by a mark (os/install.h) and replaced. A foreign file that is replaced gets a backup,
+ * for agent/cni/restore.h. */
 
 #include "agent/options/opts.h"
 #include "model/health/condition.h"
@@ -29,12 +29,15 @@ struct cni_files {
 	const struct opts *opts;
 	char program[FILE_PATH_SIZE]; /* path of loden-cni */
 	/* Called for each file that was installed, and for each foreign plugin that was left alone.
-	 * `why` is what was there, as in install_found_names. */
+	 * `why` describes what was at `path` before, with a text of install_found_names. */
 	void (*fn)(const char *path, const char *why, bool was_put);
-	bool pods_run;	  /* pods exist on the bridge or with ptp; set by the caller */
-	json_t *extended; /* the last seen conflist, if it has foreign entries; owned */
+	/* The node has pods that use the bridge or the ptp plugin. The caller sets this field. */
+	bool pods_run;
+	/* The conflist as last read, if it has entries of other programs. Owned by this struct. */
+	json_t *extended;
 
-	/* The last check of each plugin. Files that have not changed since are not read again. */
+	/* The result of the last check of each plugin. Files that have not changed since are not
+	 * read again. */
 	struct {
 		struct file_id there, program;
 		bool fine, ours, is_invalid;
@@ -48,21 +51,22 @@ bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replac
 /* Initialises `f`. Returns false if the path of this program is unknown. */
 bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err);
 
-/* Installs what is missing or different, once. Adds a condition to `problems` for each file that
- * cannot be written, and for what will not work. */
+/* Installs the plugins that are missing or differ, in one pass. Adds a condition to `problems` for
+ * each file that cannot be written, and for what will not work. */
 void cni_files_put_plugins(struct cni_files *f, struct conditions *problems);
 /* Reports the foreign plugins that are not executable programs, according to the last
  * cni_files_put_plugins(). They are not replaced, because another program may still be writing
  * them. */
 void cni_files_report_invalid(const struct cni_files *f, struct conditions *problems);
-/* Installs the missing plugins and updates ours. Replaces no foreign file, not even flannel. Stops
- * at the first that cannot be written. */
+/* Installs the missing plugins, and updates Loden's own. Replaces no foreign file, not even the
+ * flannel plugin. Stops at the first plugin that cannot be written. */
 int cni_files_add_plugins(const struct cni_files *f, struct err *err);
 /* Returns whether the plugin of this type was ours after cni_files_put_plugins(). `files` is a
  * struct cni_files. */
 bool cni_files_is_ours(void *files, const char *type);
 
-/* Reports that `what` cannot be installed. */
+/* Adds a condition for a failed installation. `what` begins the condition's text. `pods_start` is
+ * true if pods can start despite the failure. */
 void cni_files_fail(const char *what, const struct err *err, bool pods_start,
 		    struct conditions *problems);
 

@@ -23,8 +23,10 @@
 #define EXIT_USAGE	2
 #define COMPLAINTS_MAX	2048
 #define OS_RELEASE_MAX	4096
-#define SOON_MS		100  /* the delay after a change, because other files may follow */
-#define AFTER_PUT_MS	1000 /* the delay after a repair, which another program may keep undoing */
+/* The delay between a change of a file and the check, because more files may change. */
+#define SOON_MS		100
+/* The delay of the next check after a repair, because another program may keep undoing repairs. */
+#define AFTER_PUT_MS	1000
 /* The agent gives up after this many repairs of the configuration in quick succession. */
 #define CONTEST_REPAIRS 5
 #define CONTEST_MS	10000
@@ -40,9 +42,10 @@ struct cni_installer {
 	const struct opts *opts;
 	struct cni_writer writer;
 	struct loop_watch *timer, *watch;
-	int fd; /* -1 = no notifications: only the timer finds changes */
+	/* The directory watch; -1 = there is none, and only the timer finds changes. */
+	int fd;
 	bool is_ready, has_news;
-	bool has_worked; /* the writer has completed a pass on the ready node */
+	bool has_worked; /* the writer has completed a pass while the node was ready */
 	uint64_t not_before_ms, contested_ms;
 	unsigned n_contested;
 	struct conditions problems;
@@ -126,7 +129,7 @@ static void pass(void *arg)
 	else
 		on_writer_ended(k);
 	count_contests(k, result.conflist, now_ms);
-	if (result.has_written) /* this may have created directories */
+	if (result.has_written) /* the writer may have created directories */
 		watch_dirs(k);
 	k->not_before_ms = now_ms + (result.has_written ? AFTER_PUT_MS : SOON_MS);
 	loop_timer_about(k->timer, now_ms + audit_ms, audit_ms / 2);
@@ -257,8 +260,8 @@ static bool is_like_debian(const char *dir_in_lib)
 }
 
 /* Installs the plugins in a directory that this node's runtime may or may not read. Debian's
- * containerd reads /usr/lib/cni, but its package does not create it. This function creates that
- * directory only on systems based on Debian. */
+ * containerd reads /usr/lib/cni, but the containerd package does not create that directory. This
+ * function creates the directory only on systems based on Debian. */
 static void add_optional(const struct cni_files *files)
 {
 	const char *dir = files->opts->cni_bin_dir;
@@ -341,7 +344,7 @@ int cni_installer_conf_main(int argc, char *argv[])
 		fprintf(stderr, "usage: %s <src> <dest>\n", argc > 0 ? argv[0] : "install-conf");
 		return EXIT_FAILURE;
 	}
-	(void)stat(argv[1], &st); /* if it fails, install_look() reports why */
+	(void)stat(argv[1], &st); /* if stat() fails, install_look() reports why */
 	r = install_look(argv[2], argv[1], st.st_mode & 07777, &err);
 	if (r >= 0 && r != INSTALL_SAME)
 		r = install_copy(argv[2], argv[1], st.st_mode & 07777, &err);

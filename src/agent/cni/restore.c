@@ -44,7 +44,8 @@ bool cni_restore_plugins(const char *dir, cni_restore_fn *fn)
 	return ok;
 }
 
-/* Removes the record first. If it outlived the backup, it would mark the restored file as ours. */
+/* Removes the record of our entries first. If the record outlived the backup, it would mark the
+ * restored conflist as ours. */
 bool cni_restore_conflist(const char *dir, cni_restore_fn *fn)
 {
 	char path[FILE_PATH_SIZE], record[FILE_PATH_SIZE];

@@ -23,12 +23,14 @@
 /* syscalls: access faccessat */
 
 struct trial {
-	const char *name; /* of the list */
+	const char *name; /* the name of the configuration list */
 	enum cni_version version;
 	cni_trial_is_ours is_ours;
 	void *arg;
 	struct arena *a;
-	const json_t *entry; /* the current list entry; flannel derives its delegate from it */
+	/* The plugin entry that is being validated. The flannel plugin derives its delegate from
+	 * this entry. */
+	const json_t *entry;
 	bool is_first;
 	bool has_link;	      /* an earlier plugin has created the pod's interface */
 	bool builtin_plugins; /* the flannel plugin's setting, while its delegate is validated */
@@ -85,7 +87,8 @@ static int try_link(struct trial *t, const json_t *conf, bool needs_ipam, struct
 	return 0;
 }
 
-/* Also checks the MTU against the kernel's limits for a veth, ETH_MIN_MTU and ETH_MAX_MTU. */
+/* Validates a plugin that creates a veth. The MTU must be within the kernel's limits for a veth,
+ * ETH_MIN_MTU and ETH_MAX_MTU. */
 static int try_veth(struct trial *t, const json_t *conf, bool needs_ipam, struct err *err)
 {
 	uint32_t mtu_bytes = 0;
@@ -130,8 +133,8 @@ static int try_macvlan(struct trial *t, const json_t *conf, struct err *err)
 	return r < 0 ? r : try_link(t, conf, false, err);
 }
 
-/* ipvlan needs "ipam" only as the first plugin, because it can use the addresses of an earlier
- * one. */
+/* Validates the ipvlan plugin. ipvlan needs "ipam" only if it is the first plugin, because it can
+ * use the addresses of an earlier plugin. */
 static int try_ipvlan(struct trial *t, const json_t *conf, struct err *err)
 {
 	struct cni_upper_conf c;
@@ -256,7 +259,7 @@ static int try_firewall(struct trial *t, const json_t *conf, struct err *err)
 
 static int try_flannel(struct trial *t, const json_t *conf, struct err *err);
 
-/* A new plugin does not compile without its function here. */
+/* Each plugin in CNI_PLUGINS needs a try_ function in this file, or the build fails. */
 #define ROW(id, symbol, name, always, since) {name, try_##symbol, since},
 
 static const struct {
@@ -288,8 +291,8 @@ static int try_plugin(struct trial *t, const json_t *conf, struct err *err)
 
 static int try_flannel(struct trial *t, const json_t *conf, struct err *err)
 {
-	/* The values do not matter, because the agent writes a correct subnet.env. The subnet is
-	 * reserved for documentation. */
+	/* Any values will do for this subnet.env, because the agent writes a correct one.
+	 * 198.51.100.0/24 is reserved for documentation. */
 	const struct flannel_env env = {.subnet = {ip_from_v4(0xc6336400), 24}, .mtu_bytes = 1450};
 	struct cni_flannel c;
 	json_t *delegate = NULL;

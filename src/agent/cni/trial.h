@@ -2,8 +2,8 @@
 #ifndef AGENT_CNI_TRIAL_H
 #define AGENT_CNI_TRIAL_H
 /* Validates a CNI configuration list without a pod. Each of our plugins parses its part with the
- * same code as for ADD. It does not check what depends on the pod, or whether an interface
- * exists. */
+ * same code as for ADD. Settings that depend on the pod are not checked, nor is the existence of
+ * interfaces. */
 
 #include "wire/gojson.h"
 

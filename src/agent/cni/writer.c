@@ -23,8 +23,8 @@ struct request {
 	uint8_t restores, how, pods_run;
 };
 
-/* A message from the child. The agent does the logging for it, so that changes of files appear in
- * the agent's history. */
+/* A message from the child. The agent logs for the child, so that changes of files appear in the
+ * agent's history. */
 struct reply {
 	enum reply_kind {
 		REPLY_INSTALLED,
@@ -37,7 +37,7 @@ struct reply {
 
 	char path[FILE_PATH_SIZE], why[CONDITION_TEXT_SIZE];
 	struct condition problem;
-	enum cni_conflist_outcome conflist; /* of REPLY_END */
+	enum cni_conflist_outcome conflist; /* only set with REPLY_END */
 };
 
 static bool send_message(int fd, const void *message, size_t n)
