@@ -33,7 +33,8 @@ struct control {
 	struct serve *socket;
 	uint64_t socket_inode;
 	struct httpd *health;
-	/* If --healthz-ip is a name: the running lookup, or NULL; and the address that it found. */
+	/* Used if --healthz-ip is a name. `lookup` is the running DNS lookup, or NULL. `health_ip`
+	 * is the address that the lookup found. */
 	struct dns_lookup *lookup;
 	struct ip health_ip;
 	struct loop_watch *retry, *watchdog;
@@ -46,7 +47,8 @@ struct control {
 	char problem[sizeof(((struct status *)0)->problem)];
 };
 
-/* Returns the name by which the kubectl plugin reaches this agent, or NULL outside of a pod. */
+/* Returns the node name by which the kubectl plugin reaches this agent, or NULL outside of a
+ * pod. */
 static const char *plugin_node(void)
 {
 	return getenv("POD_NAME") ? getenv("NODE_NAME") : NULL;
@@ -177,7 +179,8 @@ static void add_path_in(struct text *t)
 		text_add(t, "kubectl -n %s exec %s -- /", namespace, pod);
 }
 
-/* Returns the status page. It is allocated for each request, so that the agent stays small. */
+/* Returns the status page. The page is allocated for each request, so that the agent stays
+ * small. */
 static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 {
 	struct text t = {.buf = MUST(calloc(1, PAGE_MAX)), .size_bytes = PAGE_MAX};
@@ -422,7 +425,8 @@ static void open_health(struct control *f)
 		return;
 	if (!ip_parse(o->healthz_ip, &conf.ip))
 		conf.ip = f->health_ip;
-	f->health_ip = (struct ip){0}; /* a name is looked up again for each try */
+	/* Forget the address, so that a name in --healthz-ip is looked up again for each try. */
+	f->health_ip = (struct ip){0};
 	if (f->lookup_problem.text[0]) {
 		f->health_problem = f->lookup_problem;
 		f->lookup_problem.text[0] = '\0';
@@ -456,8 +460,8 @@ static void open_missing(void *arg)
 				      backoff_next_ms(&f->backoff, backoff_random(&f->random)));
 }
 
-/* Notifies systemd's watchdog. If the event loop hangs, this stops, and systemd restarts the
- * agent. */
+/* Notifies systemd's watchdog. If the event loop hangs, the notifications stop, and systemd
+ * restarts the agent. */
 static void feed_watchdog(void *arg)
 {
 	struct control *f = arg;
@@ -534,7 +538,8 @@ static void log_change(struct control *f, const struct status *s)
 		f->told_ready = true;
 	}
 	text_add(&t, "STATUS=%s", s->problem[0] ? s->problem : "ready");
-	line[strcspn(line, "\n")] = '\0'; /* a second line would be another variable */
+	/* Systemd would read a second line as another variable. */
+	line[strcspn(line, "\n")] = '\0';
 	process_notify(line);
 }
 

@@ -9,14 +9,12 @@
  * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "handshakes", "plan", "plan
  * CONFIGURATION" (net-conf.json in one line), "rotate-key", "denied", "fast", "captures",
  * "addresses", "flow-history", "name ADDRESS", "pod NAMESPACE NAME UID LINK ADDRESS…" (cni/admit.h)
- * or "alive".
- * The first line of the answer is the exit code for the client, the rest is the text to print. So
- * the client can be of another version than the agent. os/net/serve.h says how it detects a
- * truncated answer.
+ * or "alive". The first line of the answer is the exit code for the client, the rest is the text to
+ * print. So the client can be of another version than the agent. os/net/serve.h says how the client
+ * detects a truncated answer.
  *
- * The network does not need any of this. If the socket or a port is not available, the status gets
- * a note, and the agent tries again.
- */
+ * The pod network works without this module. If the socket or a port is not available, the status
+ * gets a note, and the agent tries again. */
 
 #include "agent/options/opts.h"
 #include "model/health/status.h"
@@ -28,8 +26,9 @@
 
 enum control_exit {
 	CONTROL_READY = 0,
-	CONTROL_NOT_READY = 1, /* also: `plan` would change something */
-	CONTROL_NO_AGENT = 2,  /* also: the agent cannot answer this request */
+	/* For the request "plan", this code means that the agent would change something. */
+	CONTROL_NOT_READY = 1,
+	CONTROL_NO_AGENT = 2, /* no agent runs, or it cannot answer this request */
 };
 
 struct page_flows;
@@ -39,13 +38,15 @@ struct control_conf {
 	const struct opts *opts; /* borrowed */
 	void *arg;
 	void (*status)(void *arg, struct status *ret);
-	/* Passes the status to the lease source. It may be unchanged since the last call. */
+	/* Passes the status to the lease source. The status may be unchanged since the last
+	 * call. */
 	void (*report)(void *arg, const struct status *s);
-	/* As planner_facts(). */
+	/* Writes the facts about this node, as planner_facts() does. */
 	void (*facts)(void *arg, struct text *ret);
 	/* Adds facts about the node that has this address, or about all peers if `ip` is NULL. */
 	void (*node_of)(void *arg, const struct ip *ip, struct text *facts);
-	/* Writes what the agent would change now, or with another configuration (NULL = none). */
+	/* Writes the changes that the agent would make now. If `config` is not NULL, writes the
+	 * changes for that net-conf.json. */
 	enum control_exit (*plan)(void *arg, const char *config, FILE *ret_text);
 	/* Gives the node a new key. Writes the public key, or the reason for a failure. */
 	enum control_exit (*rotate_key)(void *arg, struct text *ret);
@@ -56,11 +57,11 @@ struct control_conf {
 	void (*all_nodes)(void *arg, FILE *out);
 	/* Writes "SUBNET SECONDS" for the last handshake with each node; -1 = there was none. */
 	void (*handshakes)(void *arg, FILE *out);
-	/* As traffic_print_denied(). */
+	/* Writes the recently denied connections, as traffic_print_denied() does. */
 	void (*denied)(void *arg, FILE *out);
-	/* As flows_agent_export(). */
+	/* Writes the flow history, as flows_agent_export() does. */
 	void (*flow_history)(void *arg, FILE *out);
-	/* As fast_agent_tell(). */
+	/* Writes the ids of the eBPF programs and the fast flows, as fast_agent_tell() does. */
 	void (*fast)(void *arg, FILE *out);
 	/* Handles the start or end of a packet capture. It prints nothing. */
 	void (*captures)(void *arg, FILE *out);
@@ -85,7 +86,7 @@ void control_keep_socket(struct control *f);
 /* Logs and reports the status. Call it when the readiness or the problem may have changed. */
 void control_changed(struct control *f);
 /* Calls control_changed() if the readiness or the problem has changed. It checks at most once a
- * second. Some conditions change without a notification, and need this. */
+ * second. Polling is needed because some conditions change without a notification. */
 void control_poll(struct control *f);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CONTROL_PLAN_H
 #define AGENT_CONTROL_PLAN_H
-/* The text of `loden plan`. */
+/* Prints the output of `loden plan`. */
 
 #include <stdio.h>
 
