@@ -22,8 +22,8 @@
 struct etcd_access {
 	struct etcd_endpoints endpoints;
 	bool with_tls;
-	struct tls_conf tls;				 /* only with TLS */
-	const char *prefix;				 /* of the keys */
+	struct tls_conf tls;				 /* valid only if `with_tls` */
+	const char *prefix;				 /* the prefix of our keys in etcd */
 	const char *username, *password, *password_file; /* "" = none */
 };
 
@@ -40,7 +40,7 @@ int etcd_access_password(const struct etcd_access *a, char ret[ETCD_PASSWORD_SIZ
 			 struct err *err);
 
 /* Appends what an error message of etcd means and what to do. Returns false if it has no
- * explanation. Passing its own output back in is harmless. */
+ * explanation. `message` may be the output of an earlier call. */
 bool etcd_access_explain(const struct etcd_access *a, const char *message, struct text *ret);
 /* Returns whether the message means that the token is missing or no longer valid. The caller should
  * then log in again, and repeat the request. */

@@ -18,9 +18,10 @@ struct etcd_request {
 	struct etcd_client *client;
 	struct etcd_request_conf conf;
 	struct loop_watch *deadline;
-	uint8_t *body; /* a copy for a retry with a new token; NULL = no retry */
+	/* A copy of the request message, for a retry with a new token; NULL = no retry. */
+	uint8_t *body;
 	size_t n_body;
-	bool parked; /* waits for the new token */
+	bool parked; /* the request waits for a new token */
 	struct grpc_split split;
 	struct grpc_status status;
 	struct pb_stream message;
@@ -35,8 +36,8 @@ struct etcd_client {
 	struct dial *dial;
 	bool up; /* connected and logged in */
 	struct etcd_request *login;
-	struct etcd_auth_reply auth; /* token "" = none */
-	struct call_request *calls;  /* each a struct etcd_request */
+	struct etcd_auth_reply auth; /* the answer to the login; its token is "" if there is none */
+	struct call_request *calls;  /* the pending requests; each is a struct etcd_request */
 };
 
 /* ---- requests ---- */
@@ -88,7 +89,7 @@ static int message_fields(struct etcd_request *request, struct pb_bytes part)
 			request->conf.item(request->conf.arg, &f);
 		else if (pb_apply(request->conf.wants, &f, request->conf.reply) < 0)
 			return -EBADMSG;
-		if (!request->life.at) /* cancelled by its owner */
+		if (!request->life.at) /* the caller has cancelled the request */
 			return 0;
 	}
 	return r;
@@ -152,7 +153,8 @@ static void on_end(void *arg, const char *problem)
 		problem = err.text;
 		code = grpc_status_result(&request->status, &err);
 	}
-	/* etcd may say OK and still send too little or too much. */
+	/* Check the answer even after status OK: it may be incomplete, or have too many
+	 * messages. */
 	if (code == GRPC_OK && !grpc_split_at_end(&request->split)) {
 		code = GRPC_INTERNAL;
 		problem = "etcd's answer is not complete";
@@ -229,7 +231,7 @@ static struct etcd_request *request_new(struct etcd_client *c, const struct etcd
 		request->n_body = n_body;
 	}
 	request_send(request, body, n_body);
-	explicit_bzero(body, n_body); /* it may contain a password */
+	explicit_bzero(body, n_body); /* the body may contain a password */
 	if (!conf->watch) {
 		request->deadline = loop_timer(c->conf.loop, on_deadline, request);
 		loop_timer_at(request->deadline,
@@ -261,7 +263,7 @@ static void on_broken(void *arg, const char *problem)
 		c->conf.lost(c->conf.arg);
 }
 
-/* Leaves an endpoint that is connected but does not work. */
+/* Disconnects from an endpoint that is connected but does not work. */
 static void leave_endpoint(struct etcd_client *c, const char *why)
 {
 	char problem[sizeof(((struct err *)0)->text)] = "";
@@ -290,11 +292,11 @@ static void come_up(struct etcd_client *c)
 		request->split = (struct grpc_split){0};
 		request->status = (struct grpc_status){0};
 		request_send(request, request->body, request->n_body);
-		free(TAKE_PTR(request->body)); /* it is sent again only once */
+		free(TAKE_PTR(request->body)); /* a request is repeated only once */
 	}
 }
 
-/* Returns whether the text is a valid token. It must be usable as an HTTP header value. */
+/* Returns whether the text is a valid token. A token must be usable as an HTTP header value. */
 static bool is_token(const char *text)
 {
 	size_t n = strlen(text);

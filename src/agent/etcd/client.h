@@ -7,9 +7,9 @@
  *	connected ─▶ [log in] ─▶ up ─▶ requests … ─▶ etcd_client_confirm() ─▶ requests … ─▶ lost
  *
  * With user and password, each connection begins with Authenticate, and each request carries the
- * token. A token is valid for some minutes after its last use. If etcd says that it is no longer
- * valid, the request waits for a new token and is sent again, once. The caller does not notice.
- */
+ * token. A token is valid for some minutes after its last use. If etcd rejects the token as no
+ * longer valid, the request waits for a new token and is sent again, once. The caller does not
+ * notice. */
 
 #include "agent/etcd/access.h"
 #include "os/loop.h"
@@ -20,13 +20,14 @@
 /* The deadline for a complete answer, except for watches. It is longer than etcd's own timeout of 7
  * s without a leader, because etcd's error message is more helpful than ours. */
 #define ETCD_CLIENT_DEADLINE_S 10
-/* Key and value together are read up to this size; the rest is cut off (pb_field.cut). */
+/* The most bytes that are read of a key and its value together. The rest is cut off
+ * (pb_field.cut). */
 #define LIMIT_ETCD_KV_BYTES    16384
 
 struct etcd_client;
 struct etcd_request;
 
-/* All borrowed for the life of the client. */
+/* All pointers are borrowed for the life of the client. */
 struct etcd_client_conf {
 	struct loop *loop;
 	const struct etcd_access *access;
@@ -39,9 +40,9 @@ struct etcd_client_conf {
 	void *arg;
 };
 
-/* Never returns NULL. The event loop then opens the connection. */
+/* Creates a client, and never returns NULL. The event loop then opens the connection. */
 struct etcd_client *etcd_client_new(const struct etcd_client_conf *conf);
-/* Cancels all requests. */
+/* Cancels all requests, and frees the client. */
 void etcd_client_free(struct etcd_client *c);
 
 bool etcd_client_is_up(const struct etcd_client *c);
@@ -50,18 +51,21 @@ const char *etcd_client_name(const struct etcd_client *c);
 struct dial_unreached etcd_client_unreached(const struct etcd_client *c);
 /* Records that the current endpoint works. */
 void etcd_client_confirm(struct etcd_client *c);
-/* Leaves an endpoint that is connected but does not work, and tries the next one. Calls `lost`.
- * Among the callbacks of a request, only `done` may call this. */
+/* Disconnects from an endpoint that is connected but does not work, and tries the next one. Calls
+ * `lost`. Among the callbacks of a request, only `done` may call this. */
 void etcd_client_fail(struct etcd_client *c, const char *problem);
 
 struct etcd_request_conf {
 	const char *method;	     /* ETCD_METHOD_… */
-	const struct pb_out *body;   /* copied */
-	const struct pb_want *wants; /* fields of the reply */
-	void *reply;		     /* receives the fields; zeroed at the start of each message */
+	const struct pb_out *body;   /* the request message, which is copied */
+	const struct pb_want *wants; /* the fields to decode from the reply */
+	/* Receives the fields in `wants`. It is zeroed at the start of each message. */
+	void *reply;
 	size_t reply_size;
-	uint32_t repeated; /* number of the field that goes to `item`; 0 = none */
-	bool watch;	   /* no deadline; our side of the stream stays open */
+	/* The number of the protobuf field that is passed to `item`; 0 = none. */
+	uint32_t repeated;
+	/* The request is a watch: it has no deadline, and our side of the stream stays open. */
+	bool watch;
 	/* The method is a stream, but only its first message is read as the answer. Our side stays
 	 * open until then, because etcd's grpc-proxy cancels LeaseKeepAlive if the client closes
 	 * earlier. */

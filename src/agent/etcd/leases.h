@@ -8,12 +8,13 @@
 #include "core/choose/subnets.h"
 #include "wire/etcd/etcd.h"
 
-/* This is more than the number of usefully sized subnets in flannel's largest Network. */
+/* The most leases in the table. The limit exceeds the number of usefully sized subnets in flannel's
+ * largest Network. */
 #define LIMIT_ETCD_LEASES 65536
 
 struct etcd_key_version {
 	int64_t mod_revision;
-	int64_t lease_id; /* 0 = a reservation */
+	int64_t lease_id; /* the key's etcd lease; 0 = none, so the key is a reservation */
 };
 
 /* A zeroed struct is an empty table. */
@@ -24,7 +25,7 @@ struct etcd_leases {
 };
 
 /* Adds a lease. `key` is kv's key without the prefix that all leases share. A key that is not a
- * lease key is skipped. For `broken`, see list.h. */
+ * lease key is skipped. `broken` means that the entry is too long or is not protobuf. */
 void etcd_leases_add(struct etcd_leases *l, struct pb_bytes key, const struct etcd_kv *kv,
 		     bool broken);
 void etcd_leases_clear(struct etcd_leases *l);

@@ -4,9 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* 500 leases are 100 kB. etcd answers within 2 ms, and serves other clients between two pages. */
+/* The number of keys in one page. 500 leases are 100 kB. etcd answers within 2 ms, and serves other
+ * clients between two pages. */
 #define PAGE_KEYS 500
-/* Lease keys have about 100 bytes. Keys longer than this limit are skipped. */
+/* The size limit of a key, in bytes. Longer keys are skipped. Lease keys have about 100 bytes. */
 #define KEY_SIZE  1024
 
 struct etcd_list {
@@ -14,10 +15,10 @@ struct etcd_list {
 	struct etcd_list_conf conf;
 	struct etcd_request *request;
 	struct etcd_range_reply page;
-	struct etcd_header header; /* of the first page */
+	struct etcd_header header; /* the response header of the first page */
 	bool first_done;
-	bool moved;		/* this page had keys */
-	uint8_t next[KEY_SIZE]; /* where the next page begins */
+	bool moved;		/* the current page had keys */
+	uint8_t next[KEY_SIZE]; /* the key at which the next page begins */
 	size_t n_next;
 };
 

@@ -3,7 +3,7 @@
 #define AGENT_ETCD_LIST_H
 /* Lists all keys of a range at one revision, in pages.
  *
- * The first page fixes the revision, and the following pages request the same one. Each key is
+ * The first page fixes the revision, and the following pages request the same revision. Each key is
  * passed on as it arrives. Only the last key is kept, because the next page begins after it. */
 
 #include "agent/etcd/client.h"
@@ -12,14 +12,15 @@ struct etcd_list;
 
 /* Strings are borrowed until the list ends. */
 struct etcd_list_conf {
-	const char *from, *to; /* from ≤ key < to; NULL = `from` alone */
-	int64_t revision;      /* 0 = the newest */
+	/* The range of keys: from ≤ key < to. If `to` is NULL, only the key `from` is read. */
+	const char *from, *to;
+	int64_t revision; /* the revision to read; 0 = the newest */
 	/* Called for each key. `broken` means that the entry is longer than LIMIT_ETCD_KV_BYTES, or
 	 * is not protobuf. `kv` then has what could be read. */
 	void (*kv)(void *arg, const struct etcd_kv *kv, bool broken);
 	/* Called once, unless the list is cancelled; the list is freed then. With GRPC_OK, `header`
-	 * has the revision. GRPC_OUT_OF_RANGE = etcd compacted the revision in the meantime: start
-	 * again. */
+	 * has the revision. GRPC_OUT_OF_RANGE means that etcd has compacted the revision meanwhile,
+	 * so the caller must start a new list. */
 	void (*done)(void *arg, const struct etcd_header *header, enum grpc_code code,
 		     const char *problem);
 	void *arg;

@@ -1,25 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_ETCD_MALFORMED_H
 #define AGENT_ETCD_MALFORMED_H
-/* The leases in etcd that cannot be read, for `loden status`, until they are corrected or
- * deleted. */
+/* Remembers the leases in etcd that cannot be read, until they are corrected or deleted. `loden
+ * status` shows these leases. */
 
 #include "base/text.h"
 #include "model/health/condition.h"
 #include "wire/pb.h"
 
-#define ETCD_MALFORMED_MAX 4 /* this many are shown; the others are only counted */
+#define ETCD_MALFORMED_MAX 4 /* the most leases that are shown; further ones are only counted */
 
 /* A zeroed struct is an empty set. */
 struct etcd_malformed {
 	struct {
-		uint64_t hash;	   /* of the key */
-		char key[120];	   /* escaped; "" = too long to be shown */
-		char problem[300]; /* names the key, too */
+		uint64_t hash;	   /* hash of the lease's key */
+		char key[120];	   /* the escaped key; "" = too long to be shown */
+		char problem[300]; /* what is wrong; the text includes the key */
 	} of[ETCD_MALFORMED_MAX];
 
 	size_t n;
-	size_t n_more; /* leases that did not fit, since the last list began */
+	/* The number of leases that did not fit into `of` since the last list began. */
+	size_t n_more;
 };
 
 /* Records a malformed lease. `key` is without the prefix that all leases share. */

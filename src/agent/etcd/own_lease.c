@@ -35,7 +35,7 @@ enum own_step {
 	STEP_IDLE,
 	STEP_LISTING,
 	STEP_GRANTING,
-	STEP_WRITING, /* a new key, or one that exists */
+	STEP_WRITING, /* writing a new key, or an existing key */
 	STEP_RENEWING,
 };
 
@@ -44,8 +44,8 @@ struct own_key {
 	char key[KEY_SIZE];
 	char value[ETCD_LEASE_VALUE_SIZE];
 	struct lease lease;
-	int64_t mod_revision; /* as last seen; 0 = the key does not exist */
-	int64_t lease_id;     /* 0 = a reservation */
+	int64_t mod_revision; /* the key's revision as last seen; 0 = the key does not exist */
+	int64_t lease_id;     /* the key's etcd lease; 0 = none, so the key is a reservation */
 };
 
 struct own_lease {
@@ -56,38 +56,38 @@ struct own_lease {
 	bool have_wanted, synced;
 
 	bool held;
-	struct own_key have;		 /* if `held` */
-	struct cidr pods_use, pods_use6; /* unset until a lease is held for the first time */
-	int64_t ttl_s;			 /* as etcd granted it */
+	struct own_key have;		 /* our key; valid only if `held` */
+	struct cidr pods_use, pods_use6; /* the pods' subnets; unset before the first lease */
+	int64_t ttl_s;			 /* the TTL that etcd has granted */
 	uint64_t granted_ms, renew_ms;
 	struct etcd_rival rival;
 	bool yielded;	       /* the lease is left to another machine */
-	char unwritten[300];   /* why the key is not up to date; "" = it is */
+	char unwritten[300];   /* why our key is not up to date; "" = no problem */
 	bool listed;	       /* the list under way has our key */
 	int64_t list_revision; /* have.mod_revision when the list began; 0 = no list */
 
 	enum own_step step;
 	struct etcd_list *list;
 	struct etcd_request *request;
-	struct own_key next;	  /* what is being written */
-	char stale_key[KEY_SIZE]; /* is deleted in the same transaction; "" = none */
+	struct own_key next;	  /* the key that is being written */
+	char stale_key[KEY_SIZE]; /* an old key to delete as `next` is written; "" = none */
 	int64_t stale_revision;
-	int64_t seen_revision; /* the newest seen revision of next.key; it may be our own write */
+	int64_t seen_revision; /* next.key's newest seen revision; may be our own write */
 	uint64_t asked_ms;     /* when the grant or renewal was sent */
 	struct etcd_txn_reply txn;
 	struct etcd_lease_reply reply;
 
-	struct etcd_leases leases; /* while listing */
+	struct etcd_leases leases; /* all leases; valid during STEP_LISTING */
 
 	struct loop_watch *timer;
 	uint64_t retry_ms;   /* the earliest time of the next request */
 	bool waits_for_room; /* the deletion of any lease ends the wait for retry_ms */
 	uint64_t more_ms;    /* the earliest time of the next search for an IPv6 subnet */
-	unsigned n_races;    /* lost in a row */
+	unsigned n_races;    /* the number of races for a subnet that were lost in a row */
 	struct backoff backoff;
 	uint64_t random;
 	enum own_state reported;
-	char problem[sizeof(((struct err *)0)->text)]; /* as last reported */
+	char problem[sizeof(((struct err *)0)->text)]; /* the last reported problem */
 };
 
 static void kick(struct own_lease *o);
@@ -158,7 +158,7 @@ static void failed(struct own_lease *o, const char *what, const char *problem)
 	struct err err;
 
 	step_end(o);
-	/* The source reports a lost connection. */
+	/* Do not report a lost connection here, because etcd/source.c reports it. */
 	if (!etcd_client_is_up(o->conf.client))
 		return;
 	err_set(&err, 0, "cannot %s: %s", what, problem);
@@ -185,8 +185,8 @@ static void lose(struct own_lease *o, const char *problem)
 	}
 	o->held = o->yielded = false;
 	o->unwritten[0] = '\0';
-	/* Without a configuration, report nothing here: the source reports that, and it is the
-	 * cause. */
+	/* Without a configuration, do not report the loss. The missing configuration is the cause,
+	 * and etcd/source.c reports it. */
 	if (o->have_net)
 		report_problem(o, OWN_LOST, err.text);
 	o->retry_ms = 0;
@@ -200,7 +200,7 @@ static void schedule_renewal(struct own_lease *o)
 	uint64_t ttl_ms = (uint64_t)o->ttl_s * 1000;
 	uint64_t margin_ms = (uint64_t)o->conf.source->renew_margin_min * 60000;
 
-	/* Renew at flannel's margin, but not before a third of the TTL has passed. */
+	/* Renew within flannel's renewal margin, but not before a third of the TTL has passed. */
 	o->renew_ms = o->granted_ms + ttl_ms - MIN(margin_ms, ttl_ms / 3 * 2);
 }
 
@@ -236,7 +236,7 @@ static void renew(struct own_lease *o)
 
 /* ---- writing ---- */
 
-/* Handles a write that failed because the key had changed. It lists the leases again later. */
+/* Handles a write that failed because the key had changed. The leases are listed again later. */
 static void race_lost(struct own_lease *o)
 {
 	if (!o->held || o->next.lease_id != o->have.lease_id)
@@ -357,9 +357,9 @@ static void key_format(const struct own_lease *o, const struct lease *l, char ke
 	etcd_lease_key_format(l, &t);
 }
 
-/* Adjusts the IPv6 address and MAC in `l` to its IPv6 subnet. Without such a subnet, both are
- * cleared. With one, the values published `before` stay while this node has no IPv6 address.
- * flannel stops at a key that has an IPv6 subnet if its value has no PublicIPv6. */
+/* Clears the IPv6 address and MAC in `l` if `l` has no IPv6 subnet. If `l` has an IPv6 subnet but
+ * this node has no IPv6 address, keeps the address and MAC of `before`: flannel stops if a key has
+ * an IPv6 subnet and its value has no PublicIPv6. */
 static void complete6(struct lease *l, const struct lease *before)
 {
 	if (!cidr_is_set(&l->half[IPV6].subnet)) {
@@ -585,7 +585,7 @@ static enum stage stage_of(const struct own_lease *o)
 	return STAGE_HELD;
 }
 
-/* Decides what to do next. To be called after each change. */
+/* Starts the next action for the lease's stage. Call it after each change of `o`. */
 static void kick(struct own_lease *o)
 {
 	switch (stage_of(o)) {
@@ -661,7 +661,8 @@ static void adopt(struct own_lease *o, const struct etcd_kv *kv)
 		report_held(o);
 	}
 	if (!agent && kv->lease != o->have.lease_id) {
-		/* Renew it now: the answer says how long this etcd lease lasts. */
+		/* Renew the key's new etcd lease now, because the answer says how long that lease
+		 * lasts. */
 		o->have.lease_id = kv->lease;
 		o->renew_ms = 0;
 		if (kv->lease == 0)
@@ -697,7 +698,7 @@ void own_lease_saw_gone(struct own_lease *o, const struct etcd_kv *kv)
 	if (o->step == STEP_WRITING && key_is(o->next.key, kv->key)) {
 		o->seen_revision = kv->mod_revision;
 	} else if (o->step == STEP_WRITING && key_is(o->stale_key, kv->key)) {
-		return; /* our transaction deleted it, or else that transaction will fail */
+		return; /* our transaction deleted the key, or else will fail */
 	} else if (o->held && key_is(o->have.key, kv->key)) {
 		if (kv->mod_revision > o->have.mod_revision)
 			lose(o, "was deleted from etcd, or expired");
@@ -780,7 +781,7 @@ struct own_lease *own_lease_new(const struct own_lease_conf *conf)
 	struct own_lease *o = MUST(calloc(1, sizeof(*o)));
 
 	o->conf = *conf;
-	o->random = ~conf->source->seed | 1; /* never 0, and another sequence than the client's */
+	o->random = ~conf->source->seed | 1; /* not 0, and not the etcd client's seed */
 	o->reported = OWN_HELD;
 	o->timer = loop_timer(conf->source->loop, on_timer, o);
 	return o;

@@ -34,13 +34,14 @@
 #include "model/health/condition.h"
 #include "wire/etcd/keys.h"
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct own_lease_conf {
 	const struct source_conf *source;
 	struct etcd_client *client;
-	const char *from, *to; /* the range of all leases; their keys begin with `from` */
-	/* Receives EVENT_OWN, borrowed and without now_ms. A problem is reported once for each
-	 * change of its cause. */
+	/* The key range of all leases. Each lease key begins with `from`. */
+	const char *from, *to;
+	/* Receives EVENT_OWN. The event is borrowed, and its now_ms is not set. A problem is
+	 * reported once for each change of its cause. */
 	void (*report)(void *arg, const struct event *own);
 	void *arg;
 };
@@ -48,20 +49,20 @@ struct own_lease_conf {
 struct own_lease;
 
 struct own_lease *own_lease_new(const struct own_lease_conf *conf);
-/* To be called before the client is freed. */
+/* Frees `o`. Call it before the etcd client is freed. */
 void own_lease_free(struct own_lease *o);
 
 /* Sets the configuration, which is copied. NULL = this etcd has no configuration. A lease that is
  * already held is then kept, but no new one is written. */
 void own_lease_net(struct own_lease *o, const struct netconf *net);
-/* Sets what to publish, which is copied. May be called again. */
+/* Sets the claim that this node publishes. `c` is copied. May be called again. */
 void own_lease_publish(struct own_lease *o, const struct claim *c);
 
 /* Adds conditions for `loden status` if the lease is held but has a problem. */
 void own_lease_conditions(const struct own_lease *o, struct conditions *ret);
 
-/* Call it with true when the source's watches run and it has passed on all keys that it saw. Call
- * it with false when the connection is lost. */
+/* Sets whether the module's view of etcd is current. Pass true when the source's watches run and
+ * all keys seen so far were passed on. Pass false when the connection is lost. */
 void own_lease_synced(struct own_lease *o, bool synced);
 /* Call own_lease_saw() when a key of the range is listed or put, and own_lease_saw_gone() when one
  * is deleted. For a deletion, only key and mod_revision are set. */

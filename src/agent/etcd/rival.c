@@ -3,11 +3,12 @@
 
 #include "os/kernel/flanneld.h"
 
-/* An agent gives up the lease after this many rounds. One that found the lease in etcd starts its
- * count at 1, so that the older holder keeps the lease. */
+/* An agent gives up the lease after this many consecutive writes by another machine. An agent that
+ * found the lease in etcd starts its count at 1, so that the older holder keeps the lease. */
 #define ROUNDS_MAX	  3
 #define ROUND_MS	  5000
-#define WRITE_REPORTED_MS (24 * 3600 * 1000) /* flanneld writes its lease once a day */
+/* How long the status reports a write by another machine. flanneld writes its lease once a day. */
+#define WRITE_REPORTED_MS (24 * 3600 * 1000)
 #define FOUND_NEWS_MS	  (3600 * 1000)
 
 void etcd_rival_found(struct etcd_rival *r, bool known, uint64_t now_ms)

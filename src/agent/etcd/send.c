@@ -3,7 +3,8 @@
 
 #include "base/log.h"
 
-/* A transaction contains at most two keys, each twice, and one value. */
+/* The buffer size for a transaction, in bytes. A transaction contains at most two keys, each twice,
+ * and one value. */
 #define TXN_SIZE 3000
 
 struct etcd_request *etcd_send_txn(struct etcd_client *c, const struct etcd_txn *txn,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_ETCD_SEND_H
 #define AGENT_ETCD_SEND_H
-/* The requests by which keys are written: transactions, and the etcd leases that keys are attached
- * to.
+/* Sends the requests that write keys: transactions, and requests for the etcd leases that keys are
+ * attached to.
  *
  * etcd deletes a key when its etcd lease ends. Each function returns a request as
  * etcd_client_send() does, and fills `reply` before it calls `done` with GRPC_OK.

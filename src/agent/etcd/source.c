@@ -47,14 +47,15 @@ struct source {
 
 	struct etcd_list *list;
 	struct etcd_watch *config, *leases;
-	unsigned n_up;		  /* how many of these two watches have begun */
-	bool doubtful;		  /* this may be another etcd, or a restored one */
-	struct loop_watch *again; /* lists again from the loop, and not within a callback */
+	unsigned n_up; /* how many of the watches `config` and `leases` have begun */
+	bool doubtful; /* the server may be another etcd, or a restored one */
+	/* A timer that starts a new list from the event loop, and not within a callback. */
+	struct loop_watch *again;
 	uint64_t cluster_id;
 	uint64_t reported_store;
-	int64_t revision; /* of the last complete list; 0 = there is none */
+	int64_t revision; /* the revision of the last complete list; 0 = there is none */
 	bool list_wanted;
-	char refused[sizeof(((struct err *)0)->text)]; /* why a watch is refused; "" = none is */
+	char refused[sizeof(((struct err *)0)->text)]; /* why a watch is refused; "" = no refusal */
 	struct etcd_malformed malformed;
 
 	size_t n_listed;
@@ -63,7 +64,7 @@ struct source {
 	bool held_there; /* the last list had our lease, but no configuration */
 	bool foreign;	 /* this etcd belongs to another network, or is empty */
 
-	struct ip public_ip[IPV__COUNT]; /* as last published */
+	struct ip public_ip[IPV__COUNT]; /* this node's last published addresses */
 	/* The key range of this node's last lease; "" = unknown, or already read. */
 	char last_from[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE],
 		last_to[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE];
@@ -264,12 +265,13 @@ static bool list_ended(struct source *s)
 	return again;
 }
 
-/* Returns whether the list succeeded. If not, it has scheduled a new list or left the endpoint. */
+/* Returns whether the list succeeded. If not, the function has scheduled a new list, or
+ * disconnected from the endpoint. */
 static bool has_listed(struct source *s, enum grpc_code code, const char *problem)
 {
 	s->list = NULL;
 	if (code == GRPC_OUT_OF_RANGE)
-		loop_timer_at(s->again, 0); /* compacted in the meantime */
+		loop_timer_at(s->again, 0); /* etcd compacted the list's revision */
 	else if (code != GRPC_OK)
 		etcd_client_fail(s->client, problem);
 	return code == GRPC_OK;
@@ -339,11 +341,11 @@ static void count_restart(struct source *s, enum status_restart reason)
 		s->conf.n_restarts[reason]++;
 }
 
-/* Schedules a new list. It begins later, from the event loop, because this function may be called
- * from a list or a watch. */
+/* Schedules a new list. The list begins later, from the event loop, because this function may be
+ * called from a list or a watch. */
 static void list_again(struct source *s, enum status_restart reason, const char *why)
 {
-	if (s->list_wanted) /* the other watch has already requested it */
+	if (s->list_wanted) /* the other watch has already requested a list */
 		return;
 	log_info("etcd.list_again", "why=\"%s\"", why);
 	if (etcd_client_is_up(s->client))
@@ -403,8 +405,8 @@ static void on_lease_event(void *arg, const struct etcd_event *ev, bool broken)
 		on_lease_put(s, &ev->kv, broken);
 }
 
-/* Lists another or a restored etcd. The known configuration is dropped, because it does not apply
- * there. */
+/* Starts a new list after etcd was replaced or restored. The known configuration is dropped,
+ * because it does not apply to that etcd. */
 static void list_other_etcd(struct source *s, const char *why)
 {
 	own_lease_net(s->own, NULL);
@@ -499,8 +501,8 @@ static void report_hints(struct source *s, const struct lease *l)
 }
 
 /* Sets the key range of this node's last lease. subnet.env is preferred to our lease record,
- * because flannel writes it, too. If the lease has an IPv6 subnet, subnet.env gives only a prefix
- * of the key. */
+ * because flannel also writes subnet.env. If the lease has an IPv6 subnet, subnet.env gives only a
+ * prefix of the key. */
 static void find_last_key(struct source *s)
 {
 	const struct lease previous = {.half[IPV4].subnet = s->conf.previous};

@@ -3,7 +3,7 @@
 #define AGENT_ETCD_WATCH_H
 /* Watches the changes in a range of keys, from a revision on.
  *
- * The watch remembers the last revision that it has passed on, and continues after it after a lost
+ * The watch remembers the last revision that it has passed on, and resumes from there after a lost
  * connection. From time to time etcd says that nothing has changed up to some revision (a progress
  * notification). So the watch can be continued even if nothing changes for long and etcd compacts
  * older revisions.
@@ -18,19 +18,21 @@
 
 struct etcd_watch;
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct etcd_watch_conf {
 	struct etcd_client *client;
-	const char *from, *to; /* from ≤ key < to; NULL = `from` alone */
-	/* Called for each change. For `broken`, see etcd/list.h. The key is empty if even it could
-	 * not be read. */
+	/* The range of keys: from ≤ key < to. If `to` is NULL, only the key `from` is watched. */
+	const char *from, *to;
+	/* Called for each change. `broken` means that the entry is too long or is not protobuf. The
+	 * event's key is empty if the key could not be read. */
 	void (*event)(void *arg, const struct etcd_event *ev, bool broken);
-	/* The watch has begun. `header` may be a proxy's, and have no cluster id. */
+	/* Called when the watch has begun. If `header` comes from a proxy, it may have no cluster
+	 * id. */
 	void (*up)(void *arg, const struct etcd_header *header);
 	/* Called if etcd has compacted the revisions that the watch needs. No more events
 	 * follow. */
 	void (*compacted)(void *arg);
-	/* etcd refuses the watch. */
+	/* Called if etcd refuses the watch. */
 	void (*refused)(void *arg, const char *problem);
 	void *arg;
 };
@@ -40,7 +42,7 @@ struct etcd_watch *etcd_watch_new(const struct etcd_watch_conf *conf);
 /* `w` may be NULL. */
 void etcd_watch_free(struct etcd_watch *w);
 
-/* The client must be up. Replaces a watch that is under way. */
+/* Starts the watch. The client must be up. Replaces a watch that is under way. */
 void etcd_watch_start(struct etcd_watch *w);
 void etcd_watch_stop(struct etcd_watch *w);
 

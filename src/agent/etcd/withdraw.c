@@ -25,7 +25,7 @@ struct job {
 	struct etcd_range_reply range;
 	struct etcd_txn_reply txn;
 
-	int result; /* if done */
+	int result; /* valid once `done` is set */
 	bool done;
 	struct err problem; /* why the last try failed, if not done */
 };
@@ -48,7 +48,7 @@ static void on_deleted(void *arg, enum grpc_code code, const char *problem)
 	else if (j->txn.succeeded)
 		end(j, SOURCE_WITHDRAW_DONE);
 	else
-		look(j); /* it was changed in the meantime */
+		look(j); /* the key was changed in the meantime */
 }
 
 static void delete(struct job *j)
