@@ -4,7 +4,8 @@
 #include "os/clock.h"
 #include "os/fast/captures.h"
 
-#define PAUSE_MS       100 /* between reads of one kind of notification; lets a CNI plugin finish */
+/* The pause between two reads of one kind of notification. It gives a CNI plugin time to finish. */
+#define PAUSE_MS       100
 /* The pause between two reads of link notifications. It is short, because tcpdump starts to capture
  * about 10 ms after it turns promiscuous mode on. */
 #define LINKS_PAUSE_MS 5
@@ -12,7 +13,9 @@
 #define LOOK_BUSY_MS   5000
 #define LOOK_IDLE_MS   30000
 #define BUSY_MS	       1000
-#define CHECK_MS       500 /* between checks for captures; the shortcut stops after twice that */
+/* The interval between checks for packet captures. Without a check, the shortcut stops after twice
+ * this time. */
+#define CHECK_MS       500
 
 void changes_check_captures(struct fast_agent *f, enum fast_check how)
 {
@@ -37,8 +40,8 @@ void changes_poll_in(struct fast_agent *f, uint64_t ms)
 	loop_timer_about(f->look_timer, f->look_ms, ms == LOOK_IDLE_MS ? ms : 0);
 }
 
-/* Returns whether packets are using the fast path. For the shortcut, a recent check for captures
- * shows that, because only traffic causes frequent checks. */
+/* Returns whether packets are using the fast path. The shortcut counts as in use if captures were
+ * checked for recently, because only traffic causes frequent checks. */
 static bool is_busy(const struct fast_agent *f)
 {
 	return (f->grants && f->grants->n_granted) ||
@@ -59,8 +62,8 @@ static void on_news(void *arg, int fd _unused_)
 	loop_readable_pause(l->watch, l->news == INVENTORY_LINKS ? LINKS_PAUSE_MS : PAUSE_MS);
 }
 
-/* Opens or closes a socket for notifications. Without one, changes apply when the permits
- * expire. */
+/* Opens or closes a socket for notifications. Without the socket, a change takes effect only when
+ * the permits expire. */
 static void set_listener(struct fast_agent *f, enum inventory_news news, bool wanted)
 {
 	struct fast_listener *l = &f->listeners[news];

@@ -9,8 +9,10 @@
 #include "os/fast/captures.h"
 #include "os/kernel/legacy.h"
 
-#define SLICE	 128 /* ring buffer records in one callback; each may query conntrack */
-#define PAUSE_MS 20  /* between two slices, because pods can make any number of flows busy */
+/* The most ring buffer records that one callback handles. Each may need a conntrack query. */
+#define SLICE	 128
+/* The pause between two slices of records, because pods can make any number of flows busy. */
+#define PAUSE_MS 20
 
 #define NOT_LOADED                                                                           \
 	"the agent loads the flow cache only at its start. Restart the agents with kubectl " \
@@ -132,8 +134,8 @@ static void stop(struct fast_agent *f)
 	f->runs = false;
 }
 
-/* Attaches or detaches the next program. After the last one, it stops all work if no level is
- * on. */
+/* Attaches or detaches the next program. When no program is left to change, stops the fast path if
+ * no level is on. */
 static void on_attach_timer(void *arg)
 {
 	struct fast_agent *f = arg;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_FAST_FAST_H
 #define AGENT_FAST_FAST_H
-/* Runs the fast path with its two levels, the shortcut and the flow cache (bpf/overview.h). It is
- * not part of the desired state: it ends with this process, and the node is ready without it. All
- * functions accept NULL, which means off. */
+/* Runs the fast path with its two levels, the shortcut and the flow cache (bpf/overview.h). The
+ * fast path is not part of the desired state: it ends with this process, and the node is ready
+ * without it. All functions accept NULL, which means off. */
 
 #include <stdio.h>
 
@@ -14,10 +14,10 @@
 
 struct fast_agent;
 
-/* Loads the programs if a flag enables them, or if the ConfigMap could do so later. Otherwise
- * returns NULL. The flow cache takes memory, so it is loaded only if a flag or the ConfigMap's
- * `level` enables it now. Call it before the sandbox is entered. `packet_fd` is the agent's own
- * packet socket, or -1. */
+/* Loads the eBPF programs if a flag enables them, or if the ConfigMap could enable them later.
+ * Otherwise returns NULL. The flow cache takes memory, so it is loaded only if a flag or the
+ * ConfigMap's `level` enables it now. Call this function before the sandbox is entered. `packet_fd`
+ * is the agent's own packet socket, or -1. */
 struct fast_agent *fast_agent_new(const struct opts *o, enum fast_level level, int packet_fd);
 /* Returns whether the kernel has accepted the programs. */
 bool fast_agent_is_loaded(const struct fast_agent *f);
@@ -34,9 +34,11 @@ void fast_agent_check_captures(struct fast_agent *f);
 
 /* Adapts the fast path to the node's current network. Call it after each event; it takes O(1). */
 void fast_agent_follow(struct fast_agent *f, struct os *os);
-/* Ends all permits, because the normal path may now treat packets differently. */
+/* Ends all permits. Call it when the kernel's normal path may treat packets differently than
+ * before. */
 void fast_agent_doubt(struct fast_agent *f);
-/* Ends all permits, and reads the firewall again, because another program has changed it. */
+/* Ends all permits, and reads the firewall again. Call it when another program has changed the
+ * firewall. */
 void fast_agent_new_rules(struct fast_agent *f);
 
 void fast_agent_status(const struct fast_agent *f, struct fast_status *ret);
@@ -45,7 +47,7 @@ void fast_agent_tell(const struct fast_agent *f, FILE *out);
 
 struct fast_agent_flow {
 	struct netpol_flow flow;
-	struct ip asked; /* its destination before NAT */
+	struct ip asked; /* the flow's destination before NAT */
 	unsigned long long n_packets;
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Applies the decisions of core/fast/grants.h to the table and to conntrack. */
+/* Applies the decisions of core/fast/grants.h to the eBPF flow table and to conntrack. */
 #include <errno.h>
 #include <linux/netlink.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "os/clock.h"
 #include "os/fast/entries.h"
 
-#define SLICE	 128  /* conntrack queries in one callback */
+#define SLICE	 128  /* the most conntrack queries in one callback */
 #define ALIVE_MS 3000 /* if the agent stalls this long, flows get no more permits */
 
 /* Reads conntrack's timeouts again, because kube-proxy may set them after the agent has started. */
@@ -69,7 +69,8 @@ void fast_flows_go_on(struct fast_agent *f)
 
 /* ---- flows that are or were fast ---- */
 
-/* Visits one flow (grants_visit()), and returns whether that needed a conntrack query. */
+/* Calls grants_visit() for one flow, and carries out the result. Returns whether a conntrack query
+ * was needed. */
 static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 {
 	struct grants_order order = grants_visit(f->grants, flow, f->programs.table, off, now_ms);

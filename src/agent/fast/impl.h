@@ -17,7 +17,7 @@
 #define FAST_NOT_SET_UP "the node's network is not set up yet"
 
 struct fast_listener {
-	struct fast_agent *agent; /* NULL = it is closed */
+	struct fast_agent *agent; /* NULL = the listener is closed */
 	enum inventory_news news;
 	struct nlsock sock;
 	struct loop_watch *watch;
@@ -29,7 +29,7 @@ struct fast_attachment {
 	int fd;
 };
 
-/* For each level, a message about the first firewall rule that prevents it. */
+/* For each level, a message about the first firewall rule that prevents the use of that level. */
 struct fast_named {
 	struct err cache, shortcut;
 };
@@ -44,7 +44,7 @@ struct fast_agent {
 	uint32_t busy_packets;
 	struct levels asked; /* the levels that the flags and the ConfigMap enable */
 	struct err key_problem;
-	struct fast_node node; /* once the planner knows it */
+	struct fast_node node; /* valid if `has_node` */
 	bool has_node, runs;
 	struct loop_watch *news;
 	int packet_fd; /* borrowed */
@@ -52,25 +52,26 @@ struct fast_agent {
 	uint64_t checked_ms; /* the time of the last check for captures */
 
 	/* attach.c and changes.c */
-	struct arena arena; /* of `inventory` */
+	struct arena arena; /* holds the data of `inventory` */
 	struct inventory inventory;
 	struct links_choice choice;
 	struct fast_attachment *attached;
 	size_t n_attached, attached_room;
 	struct loop_watch *look_timer, *attach_timer, *count_timer;
 	uint64_t look_ms;    /* when the next read of the interfaces is due */
-	uint64_t counted_ms; /* when the ports' counters were read */
+	uint64_t counted_ms; /* when the packet counters of the pod interfaces were last read */
 	struct err look_problem;
 	struct fast_listener listeners[INVENTORY_NEWS__COUNT];
 
 	/* rules.c */
 	enum links_obstacle rules;
-	struct fast_named named, *shared; /* `shared` is written by the child `reader` */
+	/* The child process `reader` writes to `shared`. */
+	struct fast_named named, *shared;
 	struct child *reader;
 	struct loop_watch *rules_timer;
 	bool rules_changed;
 	unsigned n_failed;	/* consecutive failures of `reader` */
-	uint64_t read_ms;	/* the earliest time of the next read */
+	uint64_t read_ms;	/* the earliest time of the next read of the firewall */
 	uint64_t cpu_before_ms; /* child_cpu_ms() before `reader` started */
 
 	/* flows.c */
@@ -78,7 +79,7 @@ struct fast_agent {
 	struct nlsock conntrack;
 	uint8_t rx[NLSOCK_RX_BYTES];
 	struct loop_watch *visit_timer;
-	uint64_t visit_ms; /* when the next visit is due */
+	uint64_t visit_ms; /* when grants_visit() is next due */
 	size_t next_flow;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 
@@ -110,29 +111,30 @@ void rules_stop(struct fast_agent *f);
 /* attach.c: decides again what each level may do, after interfaces or rules have changed. */
 void attach_choose(struct fast_agent *f);
 /* Detaches or attaches one program. Returns false if there is nothing to do. It schedules the next
- * change on `attach_timer` after a pause, because each change blocks the agent, and every other
+ * change on `attach_timer` after a pause, because each change blocks both the agent and every other
  * program that changes interfaces. */
 bool attach_change_one(struct fast_agent *f);
-/* Reads the ports' counters, and decides which ports are busy. It is the callback of
- * `count_timer`. */
+/* Reads the packet counters of the pod interfaces, and decides which interfaces are busy. This
+ * function is the callback of `count_timer`. */
 void attach_count_packets(void *arg);
 void attach_stop(struct fast_agent *f);
 
 /* flows.c: gives and withdraws grants, and adjusts their conntrack entries. */
 void fast_flows_start(struct fast_agent *f);
-/* Handles a busy flow, or FAST_NEWS_VISIT. Call fast_flows_go_on() after a batch of them. */
+/* fast_flows_take() handles one ring buffer record: a busy flow, or FAST_NEWS_VISIT. Call
+ * fast_flows_go_on() after a batch of records. */
 void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news);
 void fast_flows_go_on(struct fast_agent *f);
-/* Turns the flow cache on or off, as `choice` says. */
+/* Turns the flow cache on or off, according to f->choice. */
 void fast_flows_choose(struct fast_agent *f, bool was_on);
 void fast_flows_status(const struct fast_agent *f, struct fast_status *ret);
 void fast_flows_stop(struct fast_agent *f);
 
-/* shortcut.c: tells the programs what the shortcut may skip, and proves peers. */
+/* shortcut.c: configures what the shortcut may skip, and probes peers (core/fast/proofs.h). */
 void shortcut_start(struct fast_agent *f);
-/* Writes into the table what the shortcut may skip. Call links_choose() first. */
+/* Writes into the eBPF programs' table what the shortcut may skip. Call links_choose() first. */
 void shortcut_choose(struct fast_agent *f, enum links_obstacle rules);
-/* Starts the probes for the proof of a busy peer, which `news` (FAST_NEWS_PEER) names. */
+/* Starts probing the busy peer that `news` (FAST_NEWS_PEER) names. See core/fast/proofs.h. */
 void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news);
 void shortcut_status(const struct fast_agent *f, struct shortcut_status *ret);
 void shortcut_stop(struct fast_agent *f);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds firewall rules that must see every packet (core/fast/links.h). The rules of 10,000 Services
- * take a second to read, so a child process does it. It runs after each change, but uses at most 2
- * % of a core. */
+ * take a second to read, so a child process reads them. The child runs after each change, but uses
+ * at most 2% of a core. */
 #include <errno.h>
 #include <linux/netlink.h>
 #include <stdlib.h>
@@ -14,7 +14,8 @@
 
 #define PAUSE_MS    200
 #define RETRY_MS    1000
-#define PAUSE_SHARE 50 /* the next read waits this multiple of the last one's CPU time */
+/* The pause after a read of the rules is this many times the read's CPU time. */
+#define PAUSE_SHARE 50
 
 static void find_addresses(struct planner *pl, struct ip ret[2][IPV__COUNT])
 {

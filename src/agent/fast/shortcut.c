@@ -8,7 +8,8 @@
 #include "base/log.h"
 #include "os/clock.h"
 
-#define PAUSE_MS 5 /* between two reads of answers, which any host can send */
+/* The pause between two reads of probe replies, because any host can send such packets. */
+#define PAUSE_MS 5
 
 static struct shortcut_table *table_of(const struct fast_agent *f)
 {
@@ -17,7 +18,7 @@ static struct shortcut_table *table_of(const struct fast_agent *f)
 
 /* ---- probes ---- */
 
-/* Sends the two probes of a proof, which may be NULL. A probe that cannot be sent counts as
+/* Sends the two probes of `proof`, which may be NULL. A probe that cannot be sent counts as
  * unanswered. */
 static void send_probes(struct fast_agent *f, const struct proof *proof)
 {
@@ -111,7 +112,7 @@ void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news)
 	}
 }
 
-/* ---- what it skips ---- */
+/* ---- what the shortcut skips ---- */
 
 static void set_family(struct fast_agent *f, bool v6)
 {
