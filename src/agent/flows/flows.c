@@ -20,16 +20,21 @@
 #include "os/nft/list.h"
 
 #define SLICE_US      1000
-#define PAUSE_SHARE   100 /* the next round waits this multiple of the last one's CPU time */
+/* The pause after a round is this many times the round's CPU time. */
+#define PAUSE_SHARE   100
 #define PAUSE_MIN_MS  4000
-#define PAUSE_MAX_MS  25000 /* conntrack forgets an answered UDP flow after 30 s */
+/* The longest pause between rounds, because conntrack forgets an answered UDP flow after 30 s. */
+#define PAUSE_MAX_MS  25000
 #define FIRST_MS      500
 #define SAVE_MS	      600000
 #define PODS_LATE_MS  60000
 #define RELIST_MIN_MS 300000
 #define RELIST_MAX_MS (6 * 3600000)
-#define ROOM_PERCENT  75 /* below this usage, Pods that did not fit are listed again */
-#define FAILURES_MIN  3	 /* failed rounds until the status shows them; a repair may be running */
+/* Pods that did not fit are listed again when the memory usage falls below this percentage. */
+#define ROOM_PERCENT  75
+/* The status reports a failure only after this many failed rounds, because a repair may be under
+ * way. */
+#define FAILURES_MIN  3
 
 struct flows_agent {
 	struct flows_agent_conf conf;
@@ -53,7 +58,9 @@ struct flows_agent {
 	struct err problem;
 
 	uint64_t began_ms;
-	uint32_t turned_on_wall_s; /* 0 = not known, or the first round has begun */
+	/* The Unix time when flow history was turned on; 0 = unknown, or the first round has
+	 * begun. */
+	uint32_t turned_on_wall_s;
 	bool has_pods;
 	char refusal[300];
 	uint64_t listed_ms, relist_wait_ms;
@@ -89,7 +96,8 @@ static void on_pod(void *arg, const struct flow_pod *pod)
 	struct flows_agent *f = arg;
 
 	ledger_put_pod(&f->ledger, pod, now_s(f));
-	flows_agent_follow(f); /* a known workload can get more labels */
+	/* Check the memory limit, because even a known workload can get more labels. */
+	flows_agent_follow(f);
 }
 
 static void on_listed(void *arg)
@@ -377,7 +385,7 @@ struct flows_agent *flows_agent_new(const struct flows_agent_conf *conf)
 	f->conf = *conf;
 	f->list = (struct list_elements){NLSOCK_CLOSED, .counted = on_element, .arg = f};
 	f->began_ms = loop_now_ms(conf->loop);
-	if (planner_phase(conf->planner) == PHASE_RUN) /* the table has just been added */
+	if (planner_phase(conf->planner) == PHASE_RUN) /* flow history was just turned on */
 		f->turned_on_wall_s = (uint32_t)time(NULL);
 	f->saved_ms = f->began_ms;
 	f->save_ms = f->began_ms + SAVE_MS;
@@ -396,7 +404,8 @@ void flows_agent_free(struct flows_agent *f)
 	if (!f)
 		return;
 	f->conf.source_ops->watch_pods(f->conf.source, NULL);
-	child_wait(f->child); /* its file is older, and must not come last */
+	/* Wait for the child, so that its older file cannot replace the one that is written now. */
+	child_wait(f->child);
 	if (f->tracks.last_round_s) {
 		tracks_flush(&f->tracks, &f->ledger);
 		if (write_out(f, &err) < 0)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_FLOWS_STORE_H
 #define AGENT_FLOWS_STORE_H
-/* The flow history in <state-dir>/flows, in the format of wire/flow_lines.h. */
+/* Saves and loads the flow history in <state-dir>/flows, in the format of wire/flow_lines.h. */
 
 #include <stdio.h>
 
