@@ -17,7 +17,7 @@
 	"run without --disable-http2-serving"
 #define WITHOUT_FILES .ca_file = "", .cert_file = "", .key_file = ""
 
-/* The kubelet's kubeconfig with kubeadm, cloud providers, k3s and RKE2. */
+/* The paths of the kubelet's kubeconfig with kubeadm, cloud providers, k3s and RKE2. */
 static const char *const kubelet_configs[] = {
 	"/etc/kubernetes/kubelet.conf",
 	"/var/lib/kubelet/kubeconfig",
@@ -100,8 +100,8 @@ static int decode_file(const char *path, struct arena *arena, struct kubeconfig 
 	return r;
 }
 
-/* Returns PEM data that is embedded in the kubeconfig. If there is any, sets *ret_file to its name
- * for messages. */
+/* Returns PEM data that is embedded in the kubeconfig. If there is such data, sets *ret_file to a
+ * name for it, for messages. */
 static struct tls_pem pem_of(struct kube_access *a, const char *path, const char *key,
 			     const struct kubeconfig_data *data, const char **ret_file)
 {
@@ -177,8 +177,8 @@ static int check_config(const struct kubeconfig *c, const char *path, struct err
 	return 0;
 }
 
-/* A server without a scheme is https if anything about TLS is set, as in client-go
- * (rest/url_utils.go). */
+/* Sets the scheme of a server URL that has none to https if anything about TLS is set, as in
+ * client-go (rest/url_utils.go). */
 static void default_scheme(const struct kubeconfig *c, struct server_url *u)
 {
 	const bool with_tls = c->insecure || c->ca_file[0] || c->ca_data.bytes || c->cert_file[0] ||
@@ -261,7 +261,8 @@ static const char *variable(const struct load *l, const char *name)
 	return proxy_environment(l->host->environment, name);
 }
 
-/* KUBERNETES_SERVICE_HOST is a name, or an address; IPv6 has no brackets there. */
+/* Builds the server's URL from KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT. The host is a
+ * name or an address. An IPv6 address has no brackets in that variable. */
 static int service_of(struct load *l, struct server_url *ret)
 {
 	const char *host = variable(l, "KUBERNETES_SERVICE_HOST");

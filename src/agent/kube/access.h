@@ -7,7 +7,7 @@
  *	--kube-api-url alone  that URL, without credentials
  *	neither               in a pod: KUBERNETES_SERVICE_HOST and _PORT, the mounted token and CA
  *
- * In a pod there are several endpoints, tried in this order. The first one may need the pod
+ * In a pod there are several endpoints, tried in this order. The first endpoint may need the pod
  * network, which the agent sets up. So the agent must be able to start without that endpoint.
  *
  *	1. the address of the service
@@ -44,7 +44,7 @@ struct kube_endpoint {
 	const char *authority; /* for HTTP: "10.96.0.1:443" */
 	const char *host;      /* without brackets */
 	struct ip ip;	       /* unset = the host is a name */
-	const char *zone;      /* the link of a link-local address; "" = none */
+	const char *zone;      /* the interface of a link-local address; "" = none */
 	uint16_t port;
 	const char *path; /* the URL's path, a prefix for each request: "", "/k8s/c-1" */
 	bool with_tls;
@@ -53,7 +53,7 @@ struct kube_endpoint {
 	const char *tls_name; /* the name that the server's certificate must have */
 };
 
-/* The credentials, besides a client certificate in the endpoints' tls. */
+/* The kind of credentials that are sent. An endpoint's `tls` may also have a client certificate. */
 enum kube_auth {
 	KUBE_AUTH_NONE,
 	KUBE_AUTH_TOKEN,
@@ -65,18 +65,20 @@ enum kube_auth {
 
 struct kube_access {
 	struct kube_endpoint endpoints[KUBE_ENDPOINTS_MAX];
-	size_t n_endpoints;	    /* > 0 */
-	size_t n_fixed;		    /* endpoints without the remembered servers, which come last */
-	const char *state_dir;	    /* where servers are remembered; NULL outside a pod */
-	struct err servers_trouble; /* the problem with the file of those servers; "" = none */
-	const char *from;	    /* for messages: the path of the kubeconfig; "" = none */
-	const char *proxy;	    /* the setting that names a proxy; "" = there is none */
+	size_t n_endpoints; /* > 0 */
+	/* The number of endpoints that are not remembered servers. Remembered servers come last. */
+	size_t n_fixed;
+	const char *state_dir; /* where servers are remembered; NULL outside a pod */
+	/* The problem with the file of remembered servers; "" = none. */
+	struct err servers_trouble;
+	const char *from;  /* for messages: the path of the kubeconfig; "" = none */
+	const char *proxy; /* the setting that names a proxy; "" = there is none */
 
 	enum kube_auth auth;
 	const char *token_file;
-	struct kubeconfig config; /* its strings are "" without a kubeconfig */
-	/* The last token that could be read, the version of the file that it came from, and the
-	 * file's current problem. */
+	struct kubeconfig config; /* the parsed kubeconfig; without one, all strings are "" */
+	/* `token` is the last token that could be read from `token_file`, and `token_id` identifies
+	 * that version of the file. `token_trouble` is the file's current problem. */
 	char *token;
 	struct file_id token_id;
 	struct err token_trouble;
@@ -84,9 +86,10 @@ struct kube_access {
 	/* Set by kube_access_start(): */
 	struct kube_exec *exec; /* NULL = no credential plugin */
 	struct loop *loop;
-	struct loop_watch *again;	/* runs the plugin before its last answer expires */
-	uint64_t exec_trouble;		/* hash of its last problem; 0 = it had none */
-	uint8_t cert_sum[SHA512_BYTES]; /* of its last client certificate */
+	/* A timer that runs the credential plugin again before the credentials expire. */
+	struct loop_watch *again;
+	uint64_t exec_trouble;		/* hash of the plugin's last problem; 0 = none */
+	uint8_t cert_sum[SHA512_BYTES]; /* hash of the plugin's last client certificate */
 	void (*changed)(void *arg);
 	void *arg;
 
@@ -94,17 +97,17 @@ struct kube_access {
 	struct arena remembered; /* holds the strings of remembered servers */
 };
 
-/* The environment and the paths to read. Tests replace the usual ones. */
+/* The environment and the paths to read. Tests pass their own values. */
 struct kube_host {
 	char *const *environment;
-	const char *account_dir;	    /* of token and ca.crt */
+	const char *account_dir;	    /* the directory with the files token and ca.crt */
 	const char *const *kubelet_configs; /* NULL-terminated */
 };
 
-/* These read the configuration, and connect to nothing. They return 0, or -errno with the flag,
- * variable or file in `err`. After a success, call kube_access_fini() once nothing borrows from
- * `ret`. Only the endpoints' TLS files and `token_file` are read again later. If the kubeconfig or
- * the environment changes, load again. */
+/* These two functions read the configuration, and connect to nothing. They return 0, or -errno with
+ * the flag, variable or file in `err`. After a success, call kube_access_fini() once nothing
+ * borrows from `ret`. Only the endpoints' TLS files and `token_file` are read again later. If the
+ * kubeconfig or the environment changes, load again. */
 int kube_access_from_opts(const struct opts *o, struct kube_access *ret, struct err *err);
 int kube_access_load(const struct opts *o, const struct kube_host *host, struct kube_access *ret,
 		     struct err *err);
@@ -117,8 +120,8 @@ void kube_access_warn(const struct kube_access *a);
 
 /* If the kubeconfig names a credential plugin (KUBE_AUTH_EXEC), runs `exec` now, and again before
  * each answer expires. Calls `changed` from the loop when the client certificate has changed,
- * because only a new connection uses it. `exec` and `loop` are borrowed until kube_access_fini().
- * Without a plugin nothing happens. */
+ * because only a new connection uses the new certificate. `exec` and `loop` are borrowed until
+ * kube_access_fini(). Without a plugin nothing happens. */
 void kube_access_start(struct kube_access *a, struct kube_exec *exec, struct loop *loop,
 		       void (*changed)(void *arg), void *arg);
 /* Returns false if the credential plugin has given no valid credentials yet, so that a connection

@@ -17,7 +17,8 @@ struct canary_label {
 	struct loop_watch *timer;
 };
 
-/* Ends a patch. The watch of the Node shows its effect, and without one it is repeated. */
+/* Handles the answer to a patch of the label. The patch is repeated unless the watch of the Node
+ * shows its effect. */
 static void on_patched(void *arg, const struct kube_answer *answer)
 {
 	struct canary_label *l = arg;

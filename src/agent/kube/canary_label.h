@@ -8,9 +8,10 @@
 
 struct canary_label;
 
-/* Returns NULL without --canary-node-label; the other functions accept that. All is borrowed. */
+/* Returns NULL without --canary-node-label; the other functions accept NULL. The arguments are
+ * borrowed. */
 struct canary_label *canary_label_new(const struct source_conf *conf, struct kube_client *client);
-/* Call it before the client is freed. */
+/* Frees `l`. Call it before the Kubernetes client is freed. */
 void canary_label_free(struct canary_label *l);
 
 void canary_label_set_node(struct canary_label *l, const struct kube_node *node);

@@ -8,7 +8,7 @@
 #include "os/net/dial.h"
 #include "wire/kube/patch.h"
 
-/* A watch may be silent: pings find a half-open connection. */
+/* A watch may be silent for long, so HTTP/2 pings detect a half-open connection. */
 #define PING_AFTER_MS	   30000
 #define PING_TIMEOUT_MS	   10000
 #define HTTP_OK_MIN	   200
@@ -22,15 +22,15 @@
 struct kube_request {
 	struct call_request life;
 	struct kube_client *client;
-	struct kube_request_conf conf; /* path and body are not kept */
+	struct kube_request_conf conf; /* a copy; conf.path and conf.body are not kept */
 	struct loop_watch *silence;
 	uint64_t heard_ms;
 	unsigned http_status;
 	uint32_t retry_after_s;
-	char location[100]; /* escaped, cut; "" = none */
+	char location[100]; /* the Location header, escaped and truncated; "" = none */
 	bool reading;
 	struct kube_read read;
-	struct arena arena; /* for `read` */
+	struct arena arena; /* memory for `read` */
 };
 
 struct kube_client {
@@ -39,7 +39,7 @@ struct kube_client {
 	struct dial *dial;
 	bool up;
 	uint64_t busy_ms;
-	struct call_request *calls; /* each a struct kube_request */
+	struct call_request *calls; /* the pending requests; each is a struct kube_request */
 };
 
 /* ---- requests ---- */
@@ -207,7 +207,7 @@ static void explain_refusal(struct kube_request *request, struct text *ret)
 	if (s->message[0])
 		text_add(ret, ": %s", s->message);
 	/* An API server does not redirect, but a portal or a proxy does. The redirect is not
-	 * followed, because its target could be anybody's. */
+	 * followed, because its target is not trusted. */
 	if (request->location[0])
 		text_add(ret,
 			 "; it redirects to \"%s\", which an API server does not do: set the API "

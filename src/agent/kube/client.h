@@ -8,11 +8,12 @@
  *
  * If a server does not answer, the connection ends and the next endpoint is tried. A request waits
  * for KUBE_CLIENT_SILENCE_S. A list of all Nodes waits as long as the API server allows. A watch
- * may be silent until its end, because bookmarks are optional; PING finds a dead connection.
+ * may be silent until its end, because bookmarks are optional; an HTTP/2 PING detects a dead
+ * connection.
  *
  * Status 429 is not a failure. The caller waits for kube_busy_wait_ms(), and sends the request
  * again over the same connection. A request also ends with that status if its object does not fit
- * into memory beside those that older requests are reading. */
+ * into memory together with the objects that older requests are reading. */
 
 #include "agent/kube/access.h"
 #include "base/backoff.h"
@@ -22,9 +23,9 @@
 #include "wire/kube/read.h"
 
 #define KUBE_CLIENT_SILENCE_S 30
-#define KUBE_LIST_SILENCE_S   65 /* kube-apiserver --request-timeout: 1 min */
-/* The server ends a watch after its timeoutSeconds. The extra 60 s detect a server that does
- * not. */
+#define KUBE_LIST_SILENCE_S   65 /* above kube-apiserver's --request-timeout of 1 min */
+/* The server ends a watch after its timeoutSeconds, which is at most KUBE_WATCH_MAX_S. The client
+ * waits 60 s longer, to detect a server that fails to end the watch. */
 #define KUBE_WATCH_MAX_S      600
 #define KUBE_WATCH_SILENCE_S  (KUBE_WATCH_MAX_S + 60)
 #define KUBE_PATH_SIZE	      1024 /* the longest path has a namespace and two names */
@@ -36,24 +37,24 @@
 struct kube_client;
 struct kube_request;
 
-/* All borrowed for the life of the client. */
+/* All pointers are borrowed for the life of the client. */
 struct kube_client_conf {
 	struct loop *loop;
 	struct kube_access *access;
-	struct status_requests *requests; /* counts requests by their answer; may be NULL */
-	const char *prefix;		  /* of annotations, from kube_prefix_parse() */
+	struct status_requests *requests; /* counts requests by status code; may be NULL */
+	const char *prefix;		  /* the annotation prefix, from kube_prefix_parse() */
 	uint64_t seed;
 	void (*up)(void *arg);
-	/* The connection is lost. All requests have already ended. */
+	/* Called when the connection is lost, after all requests have ended. */
 	void (*lost)(void *arg);
-	/* No endpoint works. `problem` names each of them with its cause. */
+	/* Called when no endpoint works. `problem` lists each endpoint with its error. */
 	void (*failed)(void *arg, const char *problem);
 	void *arg;
 };
 
-/* Creates a client, never NULL. The event loop then opens the connection. */
+/* Creates a client, and never returns NULL. The event loop then opens the connection. */
 struct kube_client *kube_client_new(const struct kube_client_conf *conf);
-/* Cancels all requests. NULL is fine. */
+/* Cancels all requests, and frees the client. `c` may be NULL. */
 void kube_client_free(struct kube_client *c);
 
 bool kube_client_is_up(const struct kube_client *c);
@@ -62,14 +63,15 @@ const char *kube_client_name(const struct kube_client *c);
 struct dial_unreached kube_client_unreached(const struct kube_client *c);
 /* Marks the current endpoint as working. */
 void kube_client_confirm(struct kube_client *c);
-/* Leaves an endpoint that is connected but does not work, and tries the next one. This calls
- * `lost`. May be called from any callback. */
+/* Disconnects from an endpoint that is connected but does not work, and tries the next one. This
+ * calls `lost`. May be called from any callback. */
 void kube_client_fail(struct kube_client *c, const char *problem);
 
-/* How a request ended. All borrowed. */
+/* How a request ended. All strings are borrowed. */
 struct kube_answer {
-	bool ok;		   /* 2xx and complete; for a watch: the server has ended it */
-	struct kube_status status; /* if not ok; code 0 = the server has not answered */
+	/* The answer is complete and has status 2xx. For a watch: the server ended it normally. */
+	bool ok;
+	struct kube_status status; /* valid unless `ok`; code 0 = no answer from the server */
 	const char *problem;	   /* one line; "" if ok */
 };
 
@@ -78,11 +80,15 @@ struct kube_request_conf {
 	const char *path;   /* copied */
 	const char *accept; /* KUBE_ACCEPT… */
 	const char *body;   /* copied; NULL = none */
-	const char *type;   /* of the body; NULL = KUBE_PATCH_TYPE */
-	const char *whole;  /* a kind for kube_read_whole(), borrowed; NULL = none */
+	const char *type;   /* the content type of `body`; NULL = KUBE_PATCH_TYPE */
+	/* The kind of object that is passed to kube_read_whole(), borrowed; NULL = none. */
+	const char *whole;
 	bool watch;
-	bool is_custom; /* a 429 may mean that the CRD is not ready, so it does not count as busy */
-	unsigned silence_s; /* the longest silence; 0 = KUBE_CLIENT_SILENCE_S */
+	/* The request is for a custom resource. Status 429 may then mean that the CRD is not ready,
+	 * so the server does not count as busy. */
+	bool is_custom;
+	/* How long the server may send nothing; 0 = KUBE_CLIENT_SILENCE_S. */
+	unsigned silence_s;
 	/* Called when the server begins an answer with status 2xx. May be NULL. */
 	void (*begun)(void *arg);
 	/* Called for each object in the answer. `err` says what is wrong with a KUBE_READ_BAD. May
@@ -98,7 +104,7 @@ struct kube_request_conf {
 
 #define KUBE_BUSY 429
 
-/* Returns whether the server has rejected the credentials, or they lack the permission. */
+/* Returns whether the server has rejected the credentials, or has denied them the permission. */
 static inline bool kube_is_denied(const struct kube_status *s)
 {
 	return s->code == 401 || s->code == 403;
@@ -132,7 +138,7 @@ uint64_t kube_client_busy_ms(const struct kube_client *c);
 
 /* Sends a request. The client must be up. Never returns NULL, and never calls `done` itself. */
 struct kube_request *kube_client_send(struct kube_client *c, const struct kube_request_conf *conf);
-/* Cancels a request. May be called from any callback. NULL is fine. */
+/* Cancels a request, which may be NULL. May be called from any callback. */
 void kube_client_cancel(struct kube_request *request);
 
 #endif

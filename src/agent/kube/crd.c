@@ -6,7 +6,9 @@
 #define FORBIDDEN   403
 #define NOT_FOUND   404
 #define MIN_WAIT_MS 1000
-#define BODY_BYTES  65536 /* a document takes about 500 bytes for each CRD of the group */
+/* The size limit of a discovery document. A document takes about 500 bytes for each CRD of the
+ * group. */
+#define BODY_BYTES  65536
 
 static void on_data(void *arg, const void *bytes, size_t n)
 {

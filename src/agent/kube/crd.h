@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_CRD_H
 #define AGENT_KUBE_CRD_H
-/* Finds out in which version the API server has ClusterNetworkPolicies. It reads the discovery
- * documents of their group and of its versions, so the answer does not depend on the agent's
- * ClusterRole. It retries after a failure. */
+/* Finds out in which API version the server serves ClusterNetworkPolicies. It reads the discovery
+ * documents of the API group and of the group's versions, so the answer does not depend on the
+ * agent's ClusterRole. It retries after a failure. */
 
 #include "agent/kube/client.h"
 #include "wire/kube/netpol_discovery.h"
@@ -12,12 +12,13 @@
 
 enum kube_crd_answer {
 	KUBE_CRD_MISSING,
-	KUBE_CRD_SERVED,	/* in a version that Loden knows */
-	KUBE_CRD_OTHER_VERSION, /* only in unknown versions, such as `other_version` */
-	KUBE_CRD_FORBIDDEN,	/* the agent may not read the discovery documents */
+	KUBE_CRD_SERVED, /* served in an API version that Loden knows */
+	/* Served only in unknown API versions. kube_crd.other_version names one of them. */
+	KUBE_CRD_OTHER_VERSION,
+	KUBE_CRD_FORBIDDEN, /* the agent may not read the discovery documents */
 };
 
-/* The caller sets the members before `other_version`. They are borrowed. */
+/* The caller sets the members before `other_version`. Those members are borrowed. */
 struct kube_crd {
 	struct loop *loop;
 	struct kube_client *client;
@@ -33,16 +34,16 @@ struct kube_crd {
 	 * group's document is requested. */
 	struct kube_netpol_discovery_versions left;
 	struct arena arena;
-	char *body; /* in `arena` */
+	char *body; /* the document that is being read, allocated from `arena` */
 	size_t n_body, room;
 };
 
 /* Starts the discovery after `ms`. */
 void kube_crd_ask(struct kube_crd *c, uint64_t ms);
-/* Starts the discovery after twice the last wait, which is at least 1 s and at most
- * `max_wait_ms`. */
+/* Starts the discovery after a wait that is twice as long as the last one. The wait is at least 1
+ * s, and at most `max_wait_ms`. */
 void kube_crd_ask_later(struct kube_crd *c);
-/* To be called before the client is freed. */
+/* Stops the discovery. Call it before the Kubernetes client is freed. */
 void kube_crd_fini(struct kube_crd *c);
 
 #endif

@@ -73,8 +73,8 @@ static int read_token(struct kube_access *a, struct err *err)
 	return 0;
 }
 
-/* Returns the token, and reads its file again if that has changed. The file's id is taken before
- * the read, so a change in between causes another read next time. */
+/* Returns the token, and reads its file again if the file has changed. The file's id is taken
+ * before the read, so a change in between causes another read next time. */
 static const char *fresh_token(struct kube_access *a)
 {
 	const struct file_id id = file_identify(a->token_file);
@@ -90,7 +90,7 @@ static const char *fresh_token(struct kube_access *a)
 /* ---- the credential plugin ---- */
 
 /* Sets the plugin's client certificate for new connections, and returns whether it has changed. The
- * strings of `c` are borrowed until the next answer, which replaces them here. */
+ * strings of `c` are borrowed until the plugin's next answer replaces them. */
 static bool use_certificate(struct kube_access *a, const struct exec_credential *c)
 {
 	const char *whose = kube_exec_name(a->exec);

@@ -9,9 +9,11 @@
 #include "core/status/announce.h"
 #include "wire/kube/patch.h"
 
-#define BODY_SIZE      4096 /* the longest problem at six characters for each byte, plus 600 */
+/* The size of an Event's JSON: six bytes for each byte of the longest problem, for escapes, plus
+ * 600 bytes. */
+#define BODY_SIZE      4096
 #define HTTP_FORBIDDEN 403
-#define HTTP_NOT_FOUND 404 /* there is no Event to end */
+#define HTTP_NOT_FOUND 404 /* means that the Event to be ended does not exist */
 
 struct kube_events {
 	struct kube_events_conf conf;

@@ -2,19 +2,19 @@
 #ifndef AGENT_KUBE_EVENTS_H
 #define AGENT_KUBE_EVENTS_H
 /* Writes what is wrong with this node as one Event of its Node, for `kubectl describe node`.
- * core/status/announce.h decides which problems, and when.
+ * core/status/announce.h decides which problems are written, and when.
  *
- * A failed write is retried. The ServiceAccount may lack the permission to write Events, as
- * flannel's role does. That is logged once. */
+ * A failed write is retried. The ServiceAccount may lack the permission to write Events, as with
+ * flannel's ClusterRole. The missing permission is logged once. */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct kube_events_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
-	const char *node; /* as in struct own_node_conf */
+	const char *node; /* our Node's name, as in struct own_node_conf */
 	/* Called after each attempt to write an Event, so that the Node's condition gets the
 	 * current problem, too. */
 	void (*written)(void *arg, bool is_refused);
@@ -24,15 +24,15 @@ struct kube_events_conf {
 struct kube_events;
 
 struct kube_events *kube_events_new(const struct kube_events_conf *conf);
-/* To be called before the client is freed. NULL is fine. */
+/* Frees `e`, which may be NULL. Call it before the Kubernetes client is freed. */
 void kube_events_free(struct kube_events *e);
 
-/* Set the agent's status, and whether our Node is read and watched. See own_node_ready() and
- * own_node_synced(). */
+/* kube_events_ready() sets the agent's status. kube_events_synced() sets whether our Node is read
+ * and watched. See own_node_ready() and own_node_synced(). */
 void kube_events_ready(struct kube_events *e, const struct status *s);
 void kube_events_synced(struct kube_events *e, bool synced);
-/* Assumes that an earlier agent has left an open Event, whose end must be written
- * (announce_adopt()). */
+/* Assumes that an earlier agent has reported a problem by an Event, so that the end of the problem
+ * must still be written (announce_adopt()). */
 void kube_events_adopt(struct kube_events *e);
 
 #endif

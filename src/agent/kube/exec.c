@@ -17,7 +17,7 @@ struct kube_exec {
 	struct plugin *plugin;
 	enum kubeconfig_version version;
 	char name[160], hint[160];
-	struct arena arena; /* of the credential */
+	struct arena arena; /* holds the strings of the credential */
 	struct exec_credential credential;
 	bool known;
 	char problem[500];

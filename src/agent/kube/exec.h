@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_EXEC_H
 #define AGENT_KUBE_EXEC_H
-/* Runs the credential plugin that a kubeconfig names under `exec`. It is run again when its last
- * answer has expired, or was refused.
+/* Runs the credential plugin that a kubeconfig names under `exec`. The plugin is run again when its
+ * last answer has expired, or was refused.
  *
  * A program is executed only if the kubeconfig names it when the agent starts. A child process runs
- * it (os/plugin.h). That child is forked before the agent enters its sandbox, which fixes the
- * command, arguments and environment. After a change of `exec`, restart the agent. */
+ * it (os/plugin.h). That child is forked before the agent enters its sandbox, so the command,
+ * arguments and environment cannot change later. After a change of `exec`, restart the agent. */
 
 #include "agent/options/opts.h"
 #include "os/loop.h"
@@ -17,10 +17,10 @@
 struct kube_exec;
 
 /* Prepares the credential plugin. Call it before the sandbox is entered. Sets *ret to NULL if the
- * kubeconfig names no plugin or cannot be read; kube_access_from_opts() reports the latter. Returns
- * 0, or -errno with the reason in `err`. */
+ * kubeconfig names no plugin or cannot be read; kube_access_from_opts() reports an unreadable
+ * kubeconfig. Returns 0, or -errno with the reason in `err`. */
 int kube_exec_new(const struct opts *o, struct kube_exec **ret, struct err *err);
-/* NULL is fine. */
+/* `e` may be NULL. */
 void kube_exec_free(struct kube_exec *e);
 
 /* Called when the plugin has ended. If `problem` is NULL, kube_exec_credential() has the answer. */
@@ -33,10 +33,11 @@ bool kube_exec_is_asked(const struct kube_exec *e);
 /* Cancels the pending call of `done`. */
 void kube_exec_forget(struct kube_exec *e);
 
-/* Returns the last answer, borrowed until the next one; NULL = there is none, or it has expired. */
+/* Returns the plugin's last credentials, borrowed until its next answer. Returns NULL if there are
+ * none, or if they have expired. */
 const struct exec_credential *kube_exec_credential(const struct kube_exec *e);
-/* Returns how long the answer is still valid; 0 = expired or missing; INT64_MAX = it never
- * expires. */
+/* Returns for how many seconds the credentials are still valid; 0 = expired or missing;
+ * INT64_MAX = they never expire. */
 int64_t kube_exec_valid_s(const struct kube_exec *e);
 /* Returns a name for messages, such as "the credential plugin aws". */
 const char *kube_exec_name(const struct kube_exec *e);

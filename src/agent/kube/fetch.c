@@ -12,9 +12,9 @@ struct kube_fetch {
 	struct kube_fetch_conf conf;
 	struct wanted *queue; /* owned */
 	size_t n, room;
-	struct kube_request *request; /* for the first Node in the queue */
+	struct kube_request *request; /* the request for the first Node in the queue */
 	struct loop_watch *timer;
-	bool waiting; /* for the timer */
+	bool waiting; /* the queue waits for the timer */
 	struct backoff backoff;
 	uint64_t random;
 };
@@ -49,7 +49,7 @@ static void on_done(void *arg, const struct kube_answer *answer)
 		wait_ms(f, kube_busy_short_wait_ms(&answer->status, &f->backoff, &f->random));
 		return;
 	}
-	if (!answer->ok && answer->status.code != 404) { /* 404: it was deleted */
+	if (!answer->ok && answer->status.code != 404) { /* 404: Node is deleted */
 		kube_client_fail(f->conf.client, answer->problem);
 		return;
 	}
@@ -131,7 +131,7 @@ struct kube_fetch *kube_fetch_new(const struct kube_fetch_conf *conf)
 	struct kube_fetch *f = MUST(calloc(1, sizeof(*f)));
 
 	f->conf = *conf;
-	f->random = conf->seed | 1; /* never 0 */
+	f->random = conf->seed | 1; /* the generator's state must not be 0 */
 	f->timer = loop_timer(conf->loop, on_timer, f);
 	return f;
 }

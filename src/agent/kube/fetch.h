@@ -5,13 +5,12 @@
  *
  * All agents of a cluster need a new Node at the same time, and the API server counts all agents as
  * one client (API priority and fairness). So the first request waits for a random time, which the
- * caller limits. Each request names a version, which the server can answer from its cache. After a
- * 429 the queue waits, and then continues.
- */
+ * caller limits. Each request names a resourceVersion, so that the server can answer from its
+ * cache. After a 429 the queue waits, and then continues. */
 
 #include "agent/kube/client.h"
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct kube_fetch_conf {
 	struct loop *loop;
 	struct kube_client *client;
@@ -26,13 +25,13 @@ struct kube_fetch_conf {
 
 struct kube_fetch;
 
-/* Never NULL. */
+/* Never returns NULL. */
 struct kube_fetch *kube_fetch_new(const struct kube_fetch_conf *conf);
-/* To be called before the client is freed. NULL is fine. */
+/* Frees `f`, which may be NULL. Call it before the Kubernetes client is freed. */
 void kube_fetch_free(struct kube_fetch *f);
 
-/* Queues a Node, unless it is already in the queue. The answer is not older than `version`. The
- * client must be up. */
+/* Queues a Node, unless it is already in the queue. The fetched Node is not older than the
+ * resourceVersion `version`. The client must be up. */
 void kube_fetch_add(struct kube_fetch *f, const char *name, const char *version,
 		    uint64_t spread_ms);
 size_t kube_fetch_n(const struct kube_fetch *f);

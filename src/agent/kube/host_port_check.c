@@ -14,7 +14,8 @@
 #define LIMIT_PORTS ((size_t)LIMIT_NODE_PODS * NODE_POD_HOST_PORTS * IPV__COUNT)
 #define RULES_BYTES (LIMIT_PORTS * sizeof(struct host_port_rule))
 #define PAUSE_MS    500
-#define PAUSE_SHARE 500 /* the next check waits this multiple of the last one's CPU time */
+/* The pause after a check is this many times the check's CPU time. */
+#define PAUSE_SHARE 500
 
 struct host_port_check {
 	struct loop *loop;
@@ -41,8 +42,8 @@ static void load(struct host_port_check *c)
 	free(bytes);
 }
 
-/* Writes the file if it has changed. Errors are ignored: the next agent then only misses which
- * ports had rules. */
+/* Saves which host ports have had rules, if that has changed. Errors are ignored, because the next
+ * agent then only lacks this list. */
 static void save(const struct host_port_check *c, struct arena *a)
 {
 	const struct host_ports *ports = &c->pods->host_ports;
@@ -71,7 +72,7 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 		ret->portmap_to = fw_verdict_dnat_target(&a->verdict);
 }
 
-/* Runs in the child. */
+/* Evaluates the NAT rules for the host ports. Runs in the child process. */
 static int evaluate(void *arg, struct err *err)
 {
 	const struct host_port_check *c = arg;

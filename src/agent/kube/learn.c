@@ -10,12 +10,14 @@ struct kube_learn {
 	struct kube_client *client;
 	struct loop *loop;
 	const char *state_dir;
-	bool asked; /* on this connection */
+	bool asked; /* the query was already sent on this connection */
 	struct kube_request *request;
 	struct child *writer;
-	struct kube_server advertised[KUBE_SERVERS_MAX]; /* by this answer */
+	/* The servers that the current answer advertises. */
+	struct kube_server advertised[KUBE_SERVERS_MAX];
 	size_t n_advertised;
-	struct kube_server servers[KUBE_SERVERS_MAX]; /* to be written, the latest first */
+	/* The servers to write to the file, the newest first. */
+	struct kube_server servers[KUBE_SERVERS_MAX];
 	size_t n;
 };
 

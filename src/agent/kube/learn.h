@@ -7,8 +7,8 @@
  * The endpoints of default/kubernetes have these addresses, but flannel's role may not read them.
  * `GET /api` may be read by everybody who can log in (ClusterRole system:discovery). Its
  * serverAddressByClientCIDRs is the address that the server advertises. If there are several
- * servers behind one service, each names only itself. So a new address is put in front of the known
- * ones, and the oldest is dropped.
+ * servers behind one service, each server names only itself. So a new address is put in front of
+ * the known ones, and the oldest is dropped.
  *
  * The query is sent once for each connection. A failure is harmless, and is logged only for
  * debugging. */
@@ -20,7 +20,7 @@ struct kube_learn;
 /* The arguments are borrowed. Never returns NULL. */
 struct kube_learn *kube_learn_new(struct kube_client *client, struct loop *loop,
 				  const char *state_dir);
-/* To be called before the client is freed. NULL is fine. */
+/* Frees `l`, which may be NULL. Call it before the Kubernetes client is freed. */
 void kube_learn_free(struct kube_learn *l);
 
 /* Sends the query, unless it was already sent on this connection. Call it when the client is up and

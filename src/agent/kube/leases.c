@@ -17,13 +17,14 @@
 
 /* Up to this many Nodes are fetched one by one, even if they are most of the cluster. */
 #define FETCHES_MIN	 16
-/* The request rate of all agents of a cluster together, when they fetch a Node that has joined. */
+/* How many requests per ms all agents of a cluster send together, when they fetch a Node that has
+ * joined. */
 #define FETCHES_PER_MS	 10
 #define LIMIT_KUBE_NODES 65536
 
 struct asked {
 	uint64_t id;
-	bool has_changed; /* since kube_leases_ask_ready() first named the Node */
+	bool has_changed; /* the Node has changed since kube_leases_ask_ready() first named it */
 	bool needs_fetch;
 	char version[KUBE_VERSION_SIZE]; /* the oldest resourceVersion that a fetch may return */
 };
@@ -34,15 +35,16 @@ struct kube_leases {
 	struct kube_nodes nodes;
 
 	bool watching;	 /* a watch continues the list */
-	bool listing;	 /* until the end of the list is reported */
+	bool listing;	 /* a list has begun, and its end is not reported yet */
 	bool list_ended; /* the list is read; only queued fetches are missing */
 	bool listed_once;
 
 	struct kube_fetch *fetch;
 
-	struct lease self;		 /* our own lease; node 0 = not known yet */
-	struct ip relay;		 /* Backend.Relay; unset = none */
-	struct asked asked[REACH_PEERS]; /* see kube_leases_ask_ready(); id 0 = none */
+	struct lease self; /* our own lease; node 0 = not known yet */
+	struct ip relay;   /* Backend.Relay; unset = none */
+	/* The Nodes whose readiness kube_leases_ask_ready() has requested; id 0 = unused. */
+	struct asked asked[REACH_PEERS];
 
 	struct kube_remarks wrong; /* Nodes that cannot be read, at least in part */
 	struct kube_remarks twins; /* Nodes with our address, VTEP MAC or subnet */
@@ -146,7 +148,8 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l)
 
 		found = k->id != l->node && (k->told || k->told6) && is_alike;
 	}
-	if (found) /* only a list shows that Node's name */
+	/* Another Node shares our address, MAC or subnet. Only a list shows that Node's name. */
+	if (found)
 		kube_watch_relist(t->watch, KUBE_WATCH_META, 0);
 }
 
@@ -263,9 +266,9 @@ static void prefer_derived(struct kube_known *k, const struct kube_node *n)
 	k->derived = true;
 }
 
-/* Updates the Node's derived IPv6 subnet, which unlike a podCIDR can change or be withdrawn. In
- * that case the whole Node is fetched: its IPv6 podCIDR is no longer known, so its metadata could
- * not be checked against it. */
+/* Updates the Node's derived IPv6 subnet, which unlike a podCIDR can change or be withdrawn. After
+ * such a change, the whole Node is fetched, because its IPv6 podCIDR is no longer known and is
+ * needed to check its metadata. */
 static void take_derived(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	const struct cidr derived = kube_lease_derived(&n->anns);
@@ -291,7 +294,8 @@ static void relist_on_overlap(struct kube_leases *t, const struct kube_known *k)
 }
 
 /* Uses the copy of the podCIDRs in the Node's metadata. If the copy contradicts what is known, the
- * whole Node is fetched instead. A kubelet may write its Node's metadata, so they prove nothing. */
+ * whole Node is fetched instead. A kubelet may write its Node's metadata, so the copy proves
+ * nothing. */
 static void take_metadata_cidrs(struct kube_leases *t, struct kube_known *k,
 				const struct kube_node *n)
 {
@@ -316,7 +320,8 @@ static void take_metadata_cidrs(struct kube_leases *t, struct kube_known *k,
 	}
 }
 
-/* Takes the podCIDRs of a whole Node. Returns 0, or -1 if it has none that can be used. */
+/* Stores the podCIDRs of a whole Node in `k`. Returns 0, or -1 if the Node has no usable
+ * podCIDR. */
 static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
 	struct kube_known sure = {0};
@@ -336,8 +341,8 @@ static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
 	return 0;
 }
 
-/* Fetches the Nodes whose readiness is needed. It waits for an empty queue, because a request that
- * is under way may miss the latest change. */
+/* Fetches the Nodes whose readiness is needed. The fetches wait for an empty queue, because a
+ * request that is under way may miss the latest change. */
 static void fetch_asked(struct kube_leases *t)
 {
 	if (!t->watching || t->listing || kube_fetch_n(t->fetch) ||
@@ -376,7 +381,7 @@ static void take_readiness(struct kube_leases *t, uint64_t id, const struct kube
 		fetch_asked(t);
 		return;
 	}
-	if (a->needs_fetch) /* a newer version follows */
+	if (a->needs_fetch) /* a newer version of the Node will be fetched */
 		return;
 	if (n->not_ready)
 		ev.ready.readiness = REACH_NOT_READY;
@@ -457,7 +462,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	int r;
 
 	if (!manager || strcmp(manager, "true") != 0) {
-		forget(t, id); /* neither flannel nor Loden runs there */
+		forget(t, id); /* neither flannel nor Loden runs on this Node */
 		if (strcmp(n->name, t->conf.node) != 0)
 			kube_agentless_put(&t->agentless, id, n->windows ? NULL : n->name);
 		return;
@@ -470,9 +475,11 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	if (!k)
 		return;
 	take_new_pods(t, k, n);
-	if (n->metadata_only && !k->whole) /* a restored Node begins with stale managedFields */
+	/* A Node that was restored from a backup begins with stale managedFields. */
+	if (n->metadata_only && !k->whole)
 		anns = hash_text(anns, n->managed_cidrs);
-	/* Nearly all changes are heartbeats of kubelets. */
+	/* Skip a change that leaves the annotations as they were. Nearly all changes are heartbeats
+	 * of kubelets. */
 	if (n->metadata_only && !t->listing && k->anns == anns)
 		return;
 	k->anns = 0;

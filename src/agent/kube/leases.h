@@ -4,24 +4,25 @@
 /* Lists and watches all Nodes, and reports each as a lease when it arrives.
  *
  * A Node has 13 kB, its metadata 1.4 kB, and each kubelet writes its Node every few minutes. So
- * only metadata are watched. They do not contain the podCIDRs. But podCIDRs never change, and are
- * remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). An agent
- * lists whole Nodes if it knows none yet. A Node that has joined is fetched, unless its metadata
- * contain a copy of its podCIDRs (kube_lease_metadata_cidrs()).
+ * only metadata are watched. Metadata do not contain the podCIDRs. But podCIDRs never change, and
+ * are remembered by the Node's UID (kube/nodes.h), also over restarts (in the saved state). An
+ * agent lists whole Nodes if it knows no podCIDRs yet. A Node that has joined is fetched, unless
+ * its metadata contain a copy of its podCIDRs (kube_lease_metadata_cidrs()).
  *
- * The end of a list is reported when the podCIDRs of all its Nodes are known. If it were reported
- * earlier, core would delete routes that are still needed. */
+ * The end of a list is reported when the podCIDRs of all its Nodes are known. If the end were
+ * reported earlier, core would delete routes that are still needed. */
 
 #include "agent/kube/watch.h"
 #include "agent/reported.h"
 #include "model/health/condition.h"
 
-/* All borrowed. */
+/* All pointers are borrowed. */
 struct kube_leases_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
 	const char *node; /* our Node's name */
-	/* For EVENT_LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME, _LEASE_GONE and _NODE_READY. */
+	/* Sends EVENT_LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME, _LEASE_GONE and
+	 * _NODE_READY. */
 	struct reported *reported;
 	/* Called for a Node whose lease cannot be read. `problem` is one line. */
 	void (*bad)(void *arg, const char *problem);
@@ -34,10 +35,11 @@ struct kube_leases_conf {
 struct kube_leases;
 
 struct kube_leases *kube_leases_new(const struct kube_leases_conf *conf);
-/* To be called before the client is freed. NULL is fine. */
+/* Frees `t`, which may be NULL. Call it before the Kubernetes client is freed. */
 void kube_leases_free(struct kube_leases *t);
 
-/* Call these when the client is up and our own Node is known, and when the connection is lost. */
+/* Call kube_leases_up() when the client is up and our own Node is known. Call kube_leases_lost()
+ * when the connection is lost. */
 void kube_leases_up(struct kube_leases *t);
 void kube_leases_lost(struct kube_leases *t);
 void kube_leases_relist(struct kube_leases *t);
@@ -47,16 +49,16 @@ void kube_leases_net(struct kube_leases *t, const struct netconf *net);
 /* Sets our own lease, as our Node has it. kube_leases_conditions() reports other Nodes with the
  * same address, VTEP MAC or podCIDR. */
 void kube_leases_self(struct kube_leases *t, const struct lease *l);
-/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show it, so each Node is
- * fetched now, if its name is known, and at each change. A Node is reported as Ready only after it
- * has changed, because its condition may be stale. Its kubelet changes it every five minutes, or
- * else the node controller reports that the updates have stopped. */
+/* Reports the readiness of these Nodes (agent/source.h). Metadata do not show readiness, so each
+ * Node is fetched now, if its name is known, and again at each change. A Node's Ready condition may
+ * be stale, so the Node is reported as Ready only after it has changed. Its kubelet updates the
+ * Node every five minutes, or else the node controller reports that the updates have stopped. */
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 /* Returns the number of Nodes, with or without an agent; 0 until the first list has ended. */
 size_t kube_leases_cluster_size(const struct kube_leases *t);
 /* Returns the version of Loden on a Node; "" = unknown. */
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
-/* See kube_names_ask(). */
+/* Returns a Node's name, as kube_names_ask() does; "" = not known yet. */
 const char *kube_leases_name(struct kube_leases *t, uint64_t id);
 /* Appends lines for `loden status`: what is wrong with Nodes. */
 void kube_leases_conditions(const struct kube_leases *t, struct conditions *ret);

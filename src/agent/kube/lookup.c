@@ -8,7 +8,8 @@
 
 #define ENTRIES_MAX	    64
 #define REFRESH_MS	    30000
-#define EXPIRE_MS	    60000 /* another pod may have the address by then */
+/* How long an answer is cached. Later, another pod may have the address. */
+#define EXPIRE_MS	    60000
 /* Requests are limited by a token bucket, with costs in ms. A request without spec.nodeName costs
  * more: the API server has an index for that field, and otherwise scans all Pods. */
 #define BURST_MS	    12000
@@ -22,8 +23,8 @@ struct entry {
 	struct ip ip;
 	uint64_t asked_ms;
 	bool pending;
-	/* A second try lists all Pods of the node, because status.podIP has only one address of a
-	 * dual-stack pod. */
+	/* True for the second try, which lists all Pods of the node, because status.podIP has only
+	 * one address of a dual-stack pod. */
 	bool whole_node;
 	char node[KUBE_NAME_SIZE];
 	char name[NETPOL_NAMESPACE_SIZE + NETPOL_NAME_SIZE];
@@ -32,7 +33,7 @@ struct entry {
 struct kube_lookup {
 	struct loop *loop;
 	struct kube_client *client;
-	uint64_t full_ms; /* when the bucket is full again */
+	uint64_t full_ms; /* when the token bucket is full again */
 	struct kube_request *request;
 	struct entry *asking;
 	unsigned n_found;

@@ -8,14 +8,14 @@
 
 struct kube_lookup;
 
-/* All borrowed. Never NULL. */
+/* The arguments are borrowed. Never returns NULL. */
 struct kube_lookup *kube_lookup_new(struct loop *loop, struct kube_client *client);
-/* To be called before the client is freed. */
+/* Frees `l`. Call it before the Kubernetes client is freed. */
 void kube_lookup_free(struct kube_lookup *l);
 
-/* Returns the pod with this address as "shop/web", borrowed until the next call; "" = unknown; NULL
- * = the lookup is under way. `node` is the Node whose podCIDR has the address; "" = its name is not
- * known. */
+/* Returns the name of the pod with this address, such as "shop/web", borrowed until the next call.
+ * Returns "" if the pod is unknown, and NULL while the lookup is under way. `node` names the Node
+ * whose podCIDR has the address; "" = unknown. */
 const char *kube_lookup_pod(struct kube_lookup *l, const struct ip *ip, const char *node,
 			    size_t n_nodes);
 

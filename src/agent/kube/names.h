@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_NAMES_H
 #define AGENT_KUBE_NAMES_H
-/* Caches the names of some Nodes, for messages. The names of thousands would take too much memory.
- * So the cache starts with the first Nodes, and replaces them by those that kube_names_ask()
- * requests. A requested name is learned at the next change of its Node, which a kubelet makes every
- * five minutes.
+/* Caches the names of some Nodes, for messages. The names of thousands of Nodes would take too much
+ * memory. So the cache starts with the first Nodes, and replaces them by those that
+ * kube_names_ask() requests. A requested name is learned at the next change of its Node. A kubelet
+ * updates its Node every five minutes.
  *
  * A zeroed struct is an empty cache. */
 
@@ -15,9 +15,10 @@
 
 struct kube_names {
 	struct kube_name {
-		uint64_t id;	/* kube_uid_id(); 0 = free */
-		uint64_t asked; /* n_asked at the last request; 0 = never requested */
-		char *name;	/* owned; NULL = not known yet */
+		uint64_t id; /* kube_uid_id(); 0 = free */
+		/* The value of `n_asked` when this name was last requested; 0 = never requested. */
+		uint64_t asked;
+		char *name; /* owned; NULL = not known yet */
 	} of[KUBE_NAMES_MAX];
 
 	uint64_t n_asked;

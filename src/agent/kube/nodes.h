@@ -11,32 +11,36 @@
 #include "model/lease.h"
 #include "model/reach.h"
 
-#define KUBE_VERSIONS 16 /* different Loden versions in a cluster; more count as unknown */
+#define KUBE_VERSIONS 16 /* the most Loden versions in a cluster; further ones count as unknown */
 
 struct kube_known {
-	uint64_t id;		     /* kube_uid_id(), never 0 */
-	uint64_t anns;		     /* kube_anns_hash() of what was reported last; 0 = nothing */
-	struct cidr subnet, subnet6; /* both unset = not known yet */
+	uint64_t id; /* kube_uid_id(), never 0 */
+	/* The kube_anns_hash() of the last reported annotations; 0 = none were reported. */
+	uint64_t anns;
+	struct cidr subnet, subnet6; /* the Node's pod subnets; both unset = not known yet */
 	bool whole : 1;		     /* both subnets come from the whole Node; one may be unset */
 	bool from_metadata : 1;	     /* both subnets come from the Node's metadata */
 	bool derived : 1;	     /* `subnet6` is from kube_lease_derived(), not a podCIDR */
-	bool refetch : 1;	  /* the derived subnet is gone, and the IPv6 podCIDR is unknown */
-	bool told : 1, told6 : 1; /* `subnet`, `subnet6` was reported as part of a lease */
-	bool listed : 1;	  /* by the list that is being read */
-	uint8_t version;	  /* kube_nodes_version() */
+	/* The Node must be fetched: its derived subnet is gone, and its IPv6 podCIDR is unknown. */
+	bool refetch : 1;
+	/* Whether `subnet` (told) and `subnet6` (told6) were reported as part of a lease. */
+	bool told : 1, told6 : 1;
+	bool listed : 1;	  /* the list that is being read contains this Node */
+	uint8_t version;	  /* the Node's Loden version, from kube_nodes_version() */
 	uint32_t ip_sum, mac_sum; /* hashes of the last reported address and MAC; 0 = none */
 };
 
 static_assert(sizeof(struct kube_known) == 64, "a cluster has thousands");
 
 struct kube_nodes {
-	struct map known;				  /* struct kube_known */
-	char versions[KUBE_VERSIONS][REACH_VERSION_SIZE]; /* the first is "" */
+	struct map known; /* a map of struct kube_known */
+	/* The Loden versions that were seen. versions[0] is "", for an unknown version. */
+	char versions[KUBE_VERSIONS][REACH_VERSION_SIZE];
 };
 
 void kube_nodes_fini(struct kube_nodes *t);
 
-/* Returns the Node with this id, or NULL. Borrowed until the next add or remove. */
+/* Returns the Node with this id, or NULL. The result is valid until a Node is added or removed. */
 struct kube_known *kube_nodes_find(const struct kube_nodes *t, uint64_t id);
 /* Returns another Node whose podCIDRs overlap those of `k`, or NULL. With `listed`, it considers
  * only the Nodes that the current list has had so far. */
@@ -46,7 +50,8 @@ struct kube_known *kube_nodes_sharing(const struct kube_nodes *t, const struct k
 struct kube_known *kube_nodes_add(struct kube_nodes *t, uint64_t id);
 /* Does nothing if the Node is not known. */
 void kube_nodes_remove(struct kube_nodes *t, uint64_t id);
-/* Returns the index of a version in `versions`, and adds a new one; 0 if there are too many. */
+/* Returns the index of a version in `versions`, and adds the version if it is new. Returns 0 if the
+ * array is full. */
 uint8_t kube_nodes_version(struct kube_nodes *t, const char *version);
 /* Marks all Nodes as not listed. Call it when a list begins. */
 void kube_nodes_unlist(struct kube_nodes *t);

@@ -15,7 +15,8 @@
 #include "wire/kube/patch.h"
 
 #define DOWN_REASON	 "NetworkNotReady"
-#define QUIET_REASON	 "LodenIsUp" /* the message names no problems */
+/* The condition's reason while its message leaves out the node's problems. */
+#define QUIET_REASON	 "LodenIsUp"
 /* How long `loden status` mentions a failed patch that the lease does not depend on. */
 #define FAILURE_SHOWN_MS 600000
 
@@ -32,28 +33,33 @@ struct own_node {
 
 	struct rival rival;
 	bool held;
-	struct lease lease; /* as last reported */
-	char problem[500];  /* as last reported; "" = none */
+	struct lease lease; /* our lease, as last reported */
+	char problem[500];  /* the last reported problem; "" = none */
 
 	bool ready_known, ready;
 	uint64_t unready_ms; /* when the node became unready */
-	/* What is wrong, also if the node is ready; "" = nothing. */
+	/* The node's current problem, which a ready node can also have; "" = none. */
 	char wrong[sizeof(((struct kube_condition *)0)->message)];
-	char told[sizeof(((struct kube_condition *)0)->message)]; /* as last written */
-	bool tell; /* the condition's message should be `wrong` */
+	/* The problem that was last written into the condition's message. */
+	char told[sizeof(((struct kube_condition *)0)->message)];
+	bool tell; /* the field `wrong` should be written into the condition's message */
 	bool lacks_events;
 	size_t n_nodes;
 
-	const char *new_pods; /* to be written, borrowed; NULL = nothing */
-	bool tells_new_pods;  /* the last request contains the current `new_pods` */
+	/* The value to write into the annotation KUBE_NEW_PODS, borrowed; NULL = nothing to
+	 * write. */
+	const char *new_pods;
+	bool tells_new_pods; /* the last request contains the current `new_pods` */
 
 	struct kube_request *request;
 	char patched[KUBE_VERSION_SIZE]; /* version of the Node when `request` was sent */
 	uint64_t what;			 /* hash of what `request` writes */
-	uint64_t taken; /* hash of the last successful patch; 0 = the Node has been correct since */
+	/* The hash of the last successful patch. It is reset to 0 once the Node is seen to be
+	 * correct. */
+	uint64_t taken;
 	struct loop_watch *timer;
 	bool lease_differs;		   /* the Node lacks annotations that peers need */
-	char failure[CONDITION_TEXT_SIZE]; /* of the last patch; "" = it succeeded */
+	char failure[CONDITION_TEXT_SIZE]; /* why the last patch failed; "" = it succeeded */
 	uint64_t failed_ms;
 	uint64_t retry_ms; /* the earliest time of the next request */
 	struct backoff backoff;
@@ -104,7 +110,7 @@ static void on_patched_node(void *arg, enum kube_read_type type, const struct ku
 	if (type != KUBE_READ_ITEM)
 		return;
 	/* Lists and watches come from the server's cache, but the answer to a patch comes from
-	 * etcd. So an older version here means that etcd is behind the cache. */
+	 * etcd. So an older version in that answer means that etcd is behind the cache. */
 	if (kube_version_is_older(r->node.resource_version, o->patched)) {
 		log_warn("kube.beneath",
 			 "why=\"the API server shows newer Nodes than its etcd has: if etcd was "
@@ -151,8 +157,8 @@ static void on_patched(void *arg, const struct kube_answer *answer)
 	}
 }
 
-/* Sends a patch, or backs off if the same one has just succeeded without effect. `what` is a hash
- * of its content. */
+/* Sends a patch, or backs off if the same patch has just succeeded without effect. `what` is a hash
+ * of the patch's content. */
 static void patch(struct own_node *o, uint64_t what, const char *body)
 {
 	char path[KUBE_NAME_SIZE + 40];
@@ -181,8 +187,8 @@ static void patch(struct own_node *o, uint64_t what, const char *body)
 }
 
 /* Returns whether to keep the published derived subnet, although the planner does not use it yet.
- * The saved state may lack it, as after a crash or a rollback. The planner then gets it back with
- * the list of leases, and peers must keep their routes meanwhile. */
+ * The saved state may lack the subnet, as after a crash or a rollback. The planner then gets the
+ * subnet back with the list of leases, and peers must keep their routes meanwhile. */
 static bool keeps_derived(const struct own_node *o, const struct lease *l)
 {
 	const struct cidr published = kube_lease_derived(&o->node.anns);
@@ -288,7 +294,8 @@ static bool condition_is_right(const struct own_node *o, bool unavailable)
 		return false;
 	if (!unavailable && is_quiet(o))
 		return !ours;
-	if (strcmp(c->reason, QUIET_REASON) == 0) /* keep it until there is a problem to report */
+	/* Keep QUIET_REASON until there is a problem to report. */
+	if (strcmp(c->reason, QUIET_REASON) == 0)
 		return !o->tell || !o->wrong[0];
 	return ours ? message_is_right(o) : !unavailable;
 }
@@ -368,8 +375,8 @@ static void choose_ipv6(const struct own_node *o, struct lease *l)
 	}
 }
 
-/* Builds our lease from the Node's podCIDRs. If none can be used, it reports that and returns
- * false. */
+/* Builds our lease from the Node's podCIDRs. If no podCIDR is usable, reports the problem and
+ * returns false. */
 static bool choose(struct own_node *o, struct lease *ret)
 {
 	char words[sizeof(o->problem)] = "";
@@ -412,8 +419,9 @@ static void work(struct own_node *o)
 	char words[sizeof(o->problem)] = "";
 	struct lease l;
 
-	/* Check the client, too: when the connection is lost, requests fail before
-	 * own_node_synced() is called. That may change the status, which calls this function. */
+	/* `synced` may still be true without a connection, so check the client. When the connection
+	 * is lost, requests fail before own_node_synced() is called. Such a failure may change the
+	 * agent's status, and own_node_ready() then calls this function. */
 	if (!kube_client_is_up(o->conf.client))
 		return;
 	if (!o->synced || o->request || now_ms(o) < o->retry_ms)
@@ -514,8 +522,8 @@ void own_node_saw(struct own_node *o, const struct kube_node *n)
 	work(o);
 }
 
-/* Reports an unused podCIDR of the secondary family. The primary family needs no such note: without
- * it the node is not ready, and the status gives the reason. */
+/* Reports an unused podCIDR of the IP family that is not the leading one. The leading family needs
+ * no such note: without its podCIDR the node is not ready, and the status gives the reason. */
 static void note_unserved(const struct own_node *o, struct conditions *ret)
 {
 	const bool v6 = !netconf_leads6(&o->net);
@@ -616,7 +624,7 @@ struct own_node *own_node_new(const struct own_node_conf *conf)
 	struct own_node *o = MUST(calloc(1, sizeof(*o)));
 
 	o->conf = *conf;
-	o->random = conf->source->seed | 1; /* never 0 */
+	o->random = conf->source->seed | 1; /* the generator's state must not be 0 */
 	o->timer = loop_timer(conf->source->loop, on_timer, o);
 	return o;
 }

@@ -21,8 +21,8 @@ struct kube_own_pods {
 	char selector[KUBE_NAME_SIZE + 100];
 };
 
-/* Reads both kinds of notifications together, so that the creation of a network namespace is never
- * recorded after the creation of its veth. */
+/* Reads the notifications about new network namespaces and about their veths together. So the
+ * creation of a namespace is never recorded after the creation of its veth. */
 static void on_netns(void *arg, int fd _unused_)
 {
 	struct kube_own_pods *p = arg;

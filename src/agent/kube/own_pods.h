@@ -11,11 +11,11 @@ struct kube_own_pods;
 /* Returns NULL if the agent needs no Pods; the other functions accept NULL. The arguments are
  * borrowed. */
 struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client);
-/* To be called before the client is freed. */
+/* Frees `p`. Call it before the Kubernetes client is freed. */
 void kube_own_pods_free(struct kube_own_pods *p);
 
 void kube_own_pods_up(struct kube_own_pods *p, const char *node);
-/* Takes this Node's current state. */
+/* Records our Node's current state. */
 void kube_own_pods_set_node(struct kube_own_pods *p, const struct kube_node *node);
 void kube_own_pods_lost(struct kube_own_pods *p);
 

@@ -14,7 +14,7 @@
 struct kube_pods {
 	struct source_pods calls;
 	struct kube_watch *watch;
-	struct arena arena; /* for one object */
+	struct arena arena; /* memory for decoding one Pod */
 };
 
 static void on_begin(void *arg)

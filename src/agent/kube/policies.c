@@ -20,41 +20,42 @@
 
 #define STALE_MS 10000
 
-/* The least delay before a list confirms a resumed watch. If that watch has expired, it gets status
- * 410 within this time, and lists by itself. */
+/* The least delay before a list confirms a resumed watch. A watch that has expired gets status 410
+ * within this time, and then starts its own list. */
 #define CONFIRM_MIN_MS	  1000
 #define CONFIRM_SPREAD_MS 4000
 
 #define APART_SELECTOR_SIZE (NETPOL_APART_MAX * (NETPOL_NAMESPACE_SIZE + 25))
 
 #define CRD_VERSIONS	     2
-#define CRD_AGAIN_MS	     1000 /* a CRD that was deleted is often created again at once */
+/* The wait before looking for a deleted CRD, because it is often created again at once. */
+#define CRD_AGAIN_MS	     1000
 #define CRD_POLL_MS_PER_NODE 60
 
 struct one {
 	struct kube_policies *p;
 	struct one *next;
 	enum netpol_kind kind;
-	char namespace[NETPOL_NAMESPACE_SIZE]; /* "" = all */
+	char namespace[NETPOL_NAMESPACE_SIZE]; /* "" = all namespaces */
 	struct kube_watch *watch;	       /* NULL = not started yet */
 	struct kube_watch_resource resource;
 	char path[NETPOL_NAMESPACE_SIZE + 60], selector[KUBE_NAME_SIZE + 150 + APART_SELECTOR_SIZE];
-	bool has_begun; /* its first list has begun */
-	bool is_listed; /* its first list has ended */
+	bool has_begun; /* the watch's first list has begun */
+	bool is_listed; /* the watch's first list has ended */
 	bool was_lost;	/* the connection was lost, and the watch has not been resumed yet */
 	bool is_side;
-	struct netpol_apart apart; /* the namespaces that its selector leaves out */
+	struct netpol_apart apart; /* the namespaces that the watch's selector leaves out */
 	bool refused, forbidden;
 	char refusal[400];
 	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
-	bool dropped;  /* like `outdated`, but follow() frees this whole struct */
+	bool dropped;  /* `watch` reports nothing more, and follow() frees this struct */
 
 	/* Only for ClusterNetworkPolicies: */
 	struct kube_crd crd;
 	bool is_old;	      /* the older version of the API is tried */
-	unsigned n_not_found; /* API versions in a row that got status 404 */
+	unsigned n_not_found; /* the number of consecutive answers with status 404 */
 	bool had_crd;
-	bool lacks_crd; /* then there is no watch */
+	bool lacks_crd; /* the CRD is not served, so no watch runs */
 };
 
 struct kube_policies {
@@ -62,12 +63,13 @@ struct kube_policies {
 	struct kube_client *client;
 	const char *node;
 	struct one *watches;
-	struct netpol_watches wanted; /* its `namespaces` are no longer valid */
+	/* What to watch. The pointer `wanted.namespaces` is stale, and must not be used. */
+	struct netpol_watches wanted;
 	char newest[NETPOL_KIND__COUNT][KUBE_VERSION_SIZE];
 	uint64_t n_started; /* gives each watch its own seed */
 	bool up, enforced;
 	struct loop_watch *follow;
-	struct arena arena; /* for one object */
+	struct arena arena; /* memory for decoding one object */
 };
 
 static bool is_all_pods(const struct one *one)
@@ -107,8 +109,8 @@ static void report(struct one *one, struct netpol_news news)
 		p->conf->fn(p->conf->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 }
 
-/* Drops the watches of the namespaces that this cluster-wide list covers. Such a watch could be
- * ahead of the list, and the list would then undo its events. */
+/* Drops the watches of the namespaces that this cluster-wide list covers. A namespace's watch could
+ * be ahead of the list, and the list would then undo the watch's events. */
 static void take_over_namespaces(struct one *all)
 {
 	for (size_t i = all->apart.n; i-- > 0;) {
@@ -150,7 +152,8 @@ static void on_listed(void *arg)
 	if (wanted_apart(one)->n)
 		loop_timer_at(one->p->follow, 0);
 	report(one, (struct netpol_news){NETPOL_NEWS_END});
-	/* The end of a list clears all refusals of this kind in the planner, so repeat them. */
+	/* The end of a list clears all refusals of this kind in the planner, so report the refusals
+	 * of the other watches again. */
 	for (struct one *other = one->p->watches; other; other = other->next) {
 		if (other->kind == one->kind && other->refused)
 			report_refusal(other);
@@ -300,7 +303,7 @@ static void on_not_found(struct one *one)
 		one->lacks_crd = true;
 		if (one->n_not_found == CRD_VERSIONS)
 			kube_crd_ask(crd_of(one), 0);
-		else /* the documents still list a known version */
+		else /* the discovery documents still list a known version */
 			kube_crd_ask_later(crd_of(one));
 	}
 	if (one->had_crd)
@@ -326,9 +329,11 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	else
 		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
-	if (one->resource.is_custom && one->forbidden) /* a missing CRD can cause 403, too */
+	/* A missing CRD can also cause status 403. */
+	if (one->resource.is_custom && one->forbidden)
 		kube_crd_ask(crd_of(one), 0);
-	else if (one->is_side) /* only log it: other namespaces' pods must not wait */
+	/* Only log the refusal of a side watch, because pods of other namespaces must not wait. */
+	else if (one->is_side)
 		log_refusal(one);
 	else
 		warn_of_refusal(one);
@@ -394,11 +399,12 @@ static uint64_t spread_ms(const struct one *one)
 
 static uint64_t jitter_ms(const struct one *one)
 {
-	/* No jitter if a pod waits, or for this node's Pods. The server lists those from an index,
-	 * and each new pod needs them. */
+	/* Use no jitter if a pod is waiting, or for this node's own Pods. The server lists a node's
+	 * Pods from an index, and each new pod needs that list. */
 	if (one->p->wanted.pod_waits || one->kind == NETPOL_OWN_POD)
 		return 0;
-	if (one->kind == NETPOL_CLUSTER_POLICY) /* they are few, and listed after each watch */
+	/* ClusterNetworkPolicies are few, and are listed again after each watch. */
+	if (one->kind == NETPOL_CLUSTER_POLICY)
 		return 0;
 	return spread_ms(one);
 }
@@ -409,7 +415,8 @@ static uint64_t jitter_ms(const struct one *one)
 static void confirm_by_list(struct one *one)
 {
 	const uint64_t random = hash_bytes(one->p->conf->seed, &one->kind, sizeof(one->kind));
-	/* Subtract the jitter, because the watch adds it. It is either the whole spread or 0. */
+	/* Subtract the jitter, because the watch adds it again. The jitter is either the whole
+	 * spread or 0. */
 	const uint64_t window_ms = CONFIRM_SPREAD_MS + spread_ms(one) - jitter_ms(one);
 
 	one->was_lost = false;
@@ -445,8 +452,8 @@ static struct one *add(struct kube_policies *p, enum netpol_kind kind, const cha
 	return *at;
 }
 
-/* Moves evicted namespaces to side watches, and lists again if one is no longer evicted. The first
- * list has all namespaces, because the tables are made from it. */
+/* Moves evicted namespaces to side watches, and lists again if a namespace is no longer evicted.
+ * The first list has all namespaces, because the nftables tables are built from that list. */
 static void follow_apart(struct one *all)
 {
 	const struct netpol_apart *wanted = wanted_apart(all);
@@ -540,7 +547,7 @@ static bool is_same(const struct netpol_watches *a, const struct netpol_watches 
 
 void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 {
-	unsigned relist = 0; /* a bit for each kind */
+	unsigned relist = 0; /* the kinds of objects to list again, as bits */
 
 	if (is_same(w, &p->wanted))
 		return;
@@ -553,7 +560,8 @@ void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 		const bool is_requested = w->n_relists[one->kind] > p->wanted.n_relists[one->kind];
 
 		if (one->watch && is_requested && one->is_side)
-			one->outdated = true; /* a running list may have lost items to the quota */
+			/* A list that is under way may have lost objects because of the quota. */
+			one->outdated = true;
 		else if (one->watch && (is_requested || (relist & NETPOL_BIT(one->kind))))
 			kube_watch_refresh(one->watch, 0);
 	}
@@ -576,7 +584,7 @@ void kube_policies_set_enforced(struct kube_policies *p, bool enforced)
 	p->enforced = enforced;
 	for (struct one *one = p->watches; one; one = one->next) {
 		one->resource.urgent = enforced;
-		if (one->refused) /* it may be in a long backoff */
+		if (one->refused) /* a refused watch may be in a long backoff */
 			one->outdated = true;
 	}
 	loop_timer_at(p->follow, 0);
@@ -602,7 +610,7 @@ void kube_policies_lost(struct kube_policies *p)
 void kube_policies_restart(struct kube_policies *p)
 {
 	for (struct one *one = p->watches; one; one = one->next) {
-		if (one->watch) /* stop it, or it could raise `newest` again */
+		if (one->watch) /* stop the watch, or it could raise `newest` again */
 			kube_watch_lost(one->watch);
 		one->outdated = true;
 	}

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_POLICIES_H
 #define AGENT_KUBE_POLICIES_H
-/* Lists and watches what NetworkPolicies need, and reports it by EVENT_NETPOL. A refusal of one of
- * these lists affects neither the connection nor the leases.
+/* Lists and watches the objects that NetworkPolicies need, and reports them by EVENT_NETPOL. A
+ * refusal of one of these lists affects neither the connection nor the leases.
  *
  * Pods of other nodes have a watch for each namespace, or one for the cluster. Watches of single
  * namespaces run only until the cluster-wide list begins.
@@ -21,7 +21,7 @@ struct kube_policies;
 /* The arguments are borrowed. `node` is read only when the client is up. Never returns NULL. */
 struct kube_policies *kube_policies_new(const struct source_conf *conf, struct kube_client *client,
 					const char *node);
-/* To be called before the client is freed. NULL is fine. */
+/* Frees `p`, which may be NULL. Call it before the Kubernetes client is freed. */
 void kube_policies_free(struct kube_policies *p);
 
 /* Watches these objects from now on, and no others. May be called while an event is reported. */

@@ -87,7 +87,7 @@ static bool read_key(struct settings *s, const char *key, decode_fn *decode)
 	if (r == 0)
 		return true;
 	/* A missing key means the default only if net-conf.json exists. kubelet removes the whole
-	 * volume if it cannot update it, which is reported elsewhere. */
+	 * volume if an update fails. That failure is reported elsewhere. */
 	if (r == -ENOENT)
 		return access(config, F_OK) == 0;
 	if (!s->invalid.text[0])

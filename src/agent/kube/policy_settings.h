@@ -5,8 +5,8 @@
  * net-conf.json.
  *
  * A typo must not turn enforcement off, even after a reboot. So the last valid value of each key is
- * saved in the state directory, in the key's own format. It is used while the key is invalid. An
- * absent key is valid, and means the default. */
+ * saved in the state directory, in the key's own format. The saved value is used while the key is
+ * invalid. An absent key is valid, and means the default. */
 
 #include "agent/source.h"
 
@@ -15,13 +15,13 @@
 #define KUBE_SAVED_ROUTERS_NAME	  "policy-routers"
 #define KUBE_SAVED_RETENTION_NAME "flow-history"
 
-/* Reports the settings by NETPOL_NEWS_MODE and EVENT_FLOW_HISTORY; --network-policy overrides its
- * key. Returns the mode. */
+/* Reports the settings by NETPOL_NEWS_MODE and EVENT_FLOW_HISTORY, and returns the policy mode.
+ * --network-policy overrides the mode in the ConfigMap. */
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
 
 /* Returns the level that the keys `acceleration` and `shortcut` select; *ret_problem names an
- * invalid key. These keys do not affect security, so they are not saved. After a typo, the last
- * level of this run applies. */
+ * invalid key. These keys do not affect security, so they are not saved. While a key is invalid,
+ * the last valid level since the agent's start applies. */
 enum fast_level kube_policy_settings_level(const struct opts *o, struct err *ret_problem);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_REMARKS_H
 #define AGENT_KUBE_REMARKS_H
-/* What is wrong with Nodes, for `loden status`: one line for each of the first few Nodes, and
- * whether there are more. The size does not depend on the number of Nodes. A zeroed struct is
+/* Records what is wrong with Nodes, for `loden status`: one line for each of the first few Nodes,
+ * and whether there are more. The size does not depend on the number of Nodes. A zeroed struct is
  * empty. */
 
 #include "base/err.h"
@@ -14,7 +14,8 @@
 struct kube_remarks {
 	struct {
 		uint64_t node; /* kube_uid_id(); 0 = free */
-		bool listed;   /* put again since kube_remarks_unlist() */
+		/* This remark was set again since kube_remarks_unlist(). */
+		bool listed;
 		char text[sizeof(((struct err *)0)->text)];
 	} of[KUBE_REMARKS_MAX];
 
@@ -25,9 +26,11 @@ struct kube_remarks {
 void kube_remarks_put(struct kube_remarks *r, uint64_t node, const char *text);
 /* Marks all remarks as not listed. Call it when a list of all Nodes begins. */
 void kube_remarks_unlist(struct kube_remarks *r);
-/* Removes the remarks that were not put again. Call it when the list has ended. */
+/* Removes the remarks that were not set again since kube_remarks_unlist(). Call it when the list
+ * has ended. */
 void kube_remarks_sweep(struct kube_remarks *r);
-/* Adds a condition for each remark, and one with the text `more` if some did not fit. */
+/* Adds a condition for each remark. If some remarks did not fit, also adds a condition with the
+ * text `more`. */
 void kube_remarks_report(const struct kube_remarks *r, enum fault id, const char *more,
 			 struct conditions *ret);
 

@@ -14,17 +14,20 @@
 #include "wire/status/status_summary.h"
 
 #define RENEW_MS       (STATUS_REPORT_RENEW_S * 1000)
-#define CHECK_MS       (RENEW_MS / 3) /* for changes that cause no event */
-#define PAUSE_MS       3000	      /* before each write; at random up to twice as long */
-#define FORBIDDEN_MS   150000	      /* replaces PAUSE_MS after status 403 */
-#define BUSY_MS	       15000 /* no write for this long after a 429: other requests go first */
+/* The interval of the check for status changes that cause no event. */
+#define CHECK_MS       (RENEW_MS / 3)
+/* The pause before each write. A random part makes it up to twice as long. */
+#define PAUSE_MS       3000
+#define FORBIDDEN_MS   150000 /* replaces PAUSE_MS after status 403 */
+/* Nothing is written for this long after status 429, so that other requests go first. */
+#define BUSY_MS	       15000
 #define HTTP_FORBIDDEN 403
 
 struct kube_report {
 	const struct source_conf *conf;
 	struct kube_client *client;
 	char namespace[NETPOL_NAMESPACE_SIZE];
-	char node[KUBE_NAME_SIZE]; /* "" = nothing is written */
+	char node[KUBE_NAME_SIZE]; /* our Node's name; "" = no report is written */
 	char uid[sizeof(((struct kube_node *)0)->uid)];
 	struct kube_request *request;
 	struct loop_watch *timer;
@@ -173,7 +176,7 @@ struct kube_report *kube_report_new(const struct source_conf *conf, struct kube_
 
 	r->conf = conf;
 	r->client = client;
-	r->random = conf->seed | 1; /* never 0 */
+	r->random = conf->seed | 1; /* the generator's state must not be 0 */
 	r->timer = loop_timer(conf->loop, on_timer, r);
 	read_namespace(r);
 	return r;

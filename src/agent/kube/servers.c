@@ -9,8 +9,8 @@
 #include "os/file.h"
 #include "wire/server_url.h"
 
-#define LINE_SIZE  64	/* "[" IPv6 "]:65535\n" */
-#define FILE_BYTES 4096 /* people add comments */
+#define LINE_SIZE  64	/* room for the longest line: "[IPV6-ADDRESS]:65535\n" */
+#define FILE_BYTES 4096 /* the file's size limit, with room for comments */
 #define HTTPS_PORT 443
 
 bool kube_server_parse(const char *text, struct kube_server *ret)

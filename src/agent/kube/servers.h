@@ -8,15 +8,14 @@
  * server even if the service network does not work. The server must still prove that it belongs to
  * this cluster.
  *
- * People may edit the file: https://IP:PORT is understood, too, and lines that begin with #, blanks
- * and line ends of any kind are ignored.
- */
+ * People may edit the file. The form https://IP:PORT is also accepted. Blanks, line ends of any
+ * kind, and lines that begin with # are ignored. */
 
 #include "base/err.h"
 #include "model/ip.h"
 
 #define KUBE_SERVERS_NAME "api-servers"
-#define KUBE_SERVERS_MAX  8 /* more than clusters have */
+#define KUBE_SERVERS_MAX  8 /* the most remembered servers; clusters have fewer */
 
 struct kube_server {
 	struct ip ip;

@@ -6,7 +6,9 @@
 #include "wire/kube/service.h"
 
 #define REUSED_MS_PER_NODE  20
-#define ROUTINE_MS_PER_NODE 1000 /* all agents together make one such lookup a second */
+/* How long the answer of a routine lookup is reused, for each node. All agents together then make
+ * one such lookup a second. */
+#define ROUTINE_MS_PER_NODE 1000
 
 static void add_services_path(const struct service_query *query, struct text *path)
 {
@@ -18,7 +20,8 @@ static void add_services_path(const struct service_query *query, struct text *pa
 			       "?fieldSelector=metadata.name%%3Dkubernetes");
 		break;
 	case SERVICE_DNS:
-		/* kubeadm, k3s, RKE2 and Kubespray agree on the label, but not on the name. */
+		/* Find the DNS Service by its label. kubeadm, k3s, RKE2 and Kubespray use the same
+		 * label, but different names. */
 		text_add(path, "/api/v1/namespaces/" SERVICE_DNS_NAMESPACE "/services"
 			       "?labelSelector=" SERVICE_DNS_LABEL "%%3D" SERVICE_DNS_APP);
 		break;

@@ -6,7 +6,7 @@
 #include "agent/kube/client.h"
 #include "agent/source.h"
 
-/* The caller sets the first members. */
+/* The caller sets the members before "Private". */
 struct kube_service_lookup {
 	struct kube_client *client;
 	source_service_fn *fn;

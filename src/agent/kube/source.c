@@ -31,20 +31,20 @@
 #include "wire/kube/lease.h"
 #include "wire/netconf.h"
 
-/* How long `loden status` mentions an answer 429. */
+/* How long `loden status` mentions an answer with status 429. */
 #define BUSY_SHOWN_MS 60000
 
 struct source {
 	struct source_conf conf;
 	struct kube_access access;
 	char prefix[KUBE_PREFIX_SIZE];
-	char node[KUBE_NAME_SIZE];	   /* "" = not yet read from our Pod */
+	char node[KUBE_NAME_SIZE];	   /* our Node's name; "" = not yet read from our Pod */
 	char pod[2 * KUBE_NAME_SIZE + 30]; /* path of our Pod, if NODE_NAME is not set */
-	struct kube_request *asking;	   /* the request for that Pod */
+	struct kube_request *asking;	   /* the request that reads our Pod */
 	struct loop_watch *ask_again;
 	struct backoff ask_backoff;
 	uint64_t random;
-	uint64_t hinted; /* the Node that hints.published is from; 0 = none */
+	uint64_t hinted; /* the id of the Node that hints.published is from; 0 = none */
 	struct kube_client *client;
 	struct kube_watch *own_watch;
 	struct kube_leases *leases;
@@ -63,7 +63,7 @@ struct source {
 
 	bool own_seen; /* the list under way has our Node */
 	uint64_t reported_store;
-	struct ip public_ip[IPV__COUNT]; /* as last published */
+	struct ip public_ip[IPV__COUNT]; /* this node's last published addresses */
 
 	struct flag_keys flag_keys;
 	struct filewatch net_watch;
@@ -150,7 +150,7 @@ static void kube_watch_pods(struct source *s, const struct source_pods *calls)
 		kube_pods_up(s->pods, kube_leases_cluster_size(s->leases));
 }
 
-/* Restarts the watches, because all resource versions are no longer valid. */
+/* Restarts the watches, because the known resource versions are no longer valid. */
 static void restart_watches(struct source *s)
 {
 	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
@@ -249,8 +249,9 @@ static struct ip node_ip(struct source *s, const struct kube_node *n, enum kube_
 	return *was;
 }
 
-/* Returns the address that an earlier run has published. Returns an unset address if the operator's
- * annotation has set it, because such an address applies only while the annotation exists. */
+/* Returns the address that an earlier run has published. Returns an unset address if the published
+ * address came from the operator's annotation, because such an address applies only while the
+ * annotation exists. */
 static struct ip published_ip(const struct kube_anns *anns, bool v6)
 {
 	const enum kube_ann said[] = {
@@ -302,7 +303,8 @@ static void on_own_node(void *arg, const struct kube_node *n)
 	struct lease own;
 
 	s->own_seen = true;
-	/* Two clusters never have a Node with the same UID, so it identifies the cluster. */
+	/* Two clusters never have a Node with the same UID, so our Node's UID identifies the
+	 * cluster. */
 	if (s->reported_store != id) {
 		if (s->reported_store)
 			restart_watches(s);
@@ -362,7 +364,7 @@ static void on_own_watching(void *arg)
 /* ---- connection and lifecycle ---- */
 
 /* Lists everything again after etcd was restored from a backup. Writes to our Node since the backup
- * are lost too, so it is read again, whatever its version. */
+ * are also lost, so our Node is read again, whatever its version. */
 static void on_back(void *arg)
 {
 	struct source *s = arg;
@@ -616,7 +618,7 @@ static int kube_open(const struct source_conf *conf, struct source **ret, struct
 	int r;
 
 	s->conf = *conf;
-	s->random = conf->seed | 1; /* never 0 */
+	s->random = conf->seed | 1; /* the generator's state must not be 0 */
 	s->reported = (struct reported){.conf = &s->conf, .kind = "Kubernetes API"};
 	if (conf->given)
 		memcpy(s->reported.hints.given, conf->given, sizeof(s->reported.hints.given));
@@ -659,7 +661,8 @@ static void kube_ready(struct source *s, const struct status *status)
 {
 	const size_t n_nodes = kube_leases_cluster_size(s->leases);
 
-	/* In a small cluster, the condition shows a problem's end. */
+	/* Only a large cluster needs an Event for the end of an earlier agent's problem. In a small
+	 * cluster, the Node's condition shows that the problem has ended. */
 	if (n_nodes > OWN_NODE_SMALL_CLUSTER)
 		kube_events_adopt(s->events);
 	own_node_cluster_size(s->own, n_nodes);

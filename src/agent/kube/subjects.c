@@ -3,7 +3,9 @@
 
 #include "wire/kube/netpol.h"
 
-#define SOME_VALID_MS 60000 /* then the old answer serves until the next, so no pod waits */
+/* How long the answer that a policy selects pods is valid. An expired answer is used until the next
+ * one arrives, so that no pod waits. */
+#define SOME_VALID_MS 60000
 #define NONE_VALID_MS 2000
 #define PATIENCE_MS   1000
 #define POLL_MS	      10
@@ -57,8 +59,8 @@ static bool has_expired(const struct kube_subject *e, uint64_t now_ms)
 	return !e->asked_ms || (!e->request && now_ms >= e->asked_ms + valid_ms);
 }
 
-/* Returns the entry with this key. A new entry replaces the oldest; NULL = the oldest is still in
- * use. */
+/* Returns the entry with this key. If there is none, a new entry replaces the oldest. Returns NULL
+ * if the oldest entry is still in use. */
 static struct kube_subject *find(struct kube_subjects *s, uint64_t key, uint64_t now_ms)
 {
 	struct kube_subject *oldest = s->v;

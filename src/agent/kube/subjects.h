@@ -7,23 +7,24 @@
 #include "agent/kube/client.h"
 #include "model/netpol/netpol.h"
 
-#define KUBE_SUBJECTS_MAX 16 /* further policies are assumed to select pods */
+/* The most policies that are tracked. Further policies are assumed to select pods. */
+#define KUBE_SUBJECTS_MAX 16
 
-/* All zero = nothing is known. */
+/* A cache of the server's answers. A zeroed struct is an empty cache. */
 struct kube_subjects {
 	struct kube_subject {
 		uint64_t key; /* a hash of the namespace and the selector */
 		uint64_t asked_ms;
 		struct kube_request *request;
-		bool has_pods; /* by the last answer */
-		bool has_item; /* in the answer under way */
+		bool has_pods; /* the last answer contained a pod */
+		bool has_item; /* the answer that is being read contains a pod */
 	} v[KUBE_SUBJECTS_MAX];
 };
 
-/* To be called before the client is freed. */
+/* Cancels the requests. Call it before the Kubernetes client is freed. */
 void kube_subjects_fini(struct kube_subjects *s);
-/* Returns 0 if the subject may select a pod, which is also assumed if the server fails or is slow.
- * Otherwise no selected pod is known so far, and it returns the time at which to call again. */
+/* Returns 0 if the policy's selector `subject` may select a pod. That is also assumed if the server
+ * fails or is slow. If no selected pod is known so far, returns the time at which to call again. */
 uint64_t kube_subjects_ask(struct kube_subjects *s, struct kube_client *client,
 			   const struct netpol_subject *subject, uint64_t now_ms);
 

@@ -26,7 +26,8 @@ typedef void done_fn(void *arg, const struct kube_answer *answer);
 struct kube_successor {
 	struct kube_successor_conf conf;
 	const char *pod, *namespace;
-	char daemonset[KUBE_NAME_SIZE]; /* "" = not known, or this pod has none */
+	/* The name of this pod's DaemonSet; "" = not known, or the pod has none. */
+	char daemonset[KUBE_NAME_SIZE];
 	enum daemonset_state state;
 	bool pod_ends;
 	struct kube_request *request;
@@ -119,7 +120,8 @@ static void wait_ms(struct kube_successor *s, uint64_t ms)
 	loop_timer_at(s->timer, loop_now_ms(s->conf.source->loop) + ms);
 }
 
-/* Reads the pod again later if its DaemonSet is deleted, because another one may adopt it. */
+/* Reads the pod again later if its DaemonSet is deleted, because another DaemonSet may adopt the
+ * pod. */
 static void expect_adoption(struct kube_successor *s)
 {
 	if (s->state == DAEMONSET_DELETED && !s->fn)
@@ -159,7 +161,8 @@ static void on_listed(void *arg)
 	expect_adoption(s);
 }
 
-/* Keeps the last state, because all requests are refused after an uninstall. */
+/* Ignores a refusal and keeps the DaemonSet's last state, because all requests are refused after an
+ * uninstall. */
 static void on_refused(void *arg _unused_, const struct kube_status *status _unused_,
 		       const char *problem _unused_)
 {

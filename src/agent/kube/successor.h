@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_SUCCESSOR_H
 #define AGENT_KUBE_SUCCESSOR_H
-/* Finds out whether another agent follows this one when it stops. Two things prove that none does:
+/* Finds out whether another agent will run on this node after this agent has stopped. Two cases
+ * prove that no agent will:
  *
  *	rollback	The template of this pod's DaemonSet has lost the label of agents. flannel
  *			and Loden 0.2.0 do not have it.
@@ -16,26 +17,27 @@
 #include "agent/kube/watch.h"
 #include "agent/source.h"
 
-/* All borrowed for the life of the object. */
+/* All pointers are borrowed for the life of the struct kube_successor. */
 struct kube_successor_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
 	const char *node;		     /* our Node's name; set before kube_successor_up() */
-	const struct kube_watch *node_watch; /* of that Node */
+	const struct kube_watch *node_watch; /* the watch of our Node */
 };
 
 struct kube_successor;
 
-/* Returns NULL if the agent does not know its pod. The other functions accept that. */
+/* Returns NULL if the agent does not know its pod. The other functions accept NULL. */
 struct kube_successor *kube_successor_new(const struct kube_successor_conf *conf);
 void kube_successor_free(struct kube_successor *s);
 
-/* Call these when the client is up, which may be repeated, and when the connection is lost. */
+/* Call kube_successor_up() when the client is up; the call may be repeated. Call
+ * kube_successor_lost() when the connection is lost. */
 void kube_successor_up(struct kube_successor *s);
 void kube_successor_lost(struct kube_successor *s);
 
-/* Finds out what follows this agent. Returns false if that is not possible. Otherwise the loop
- * calls `fn` once. */
+/* Finds out what will run on this node after this agent. Returns false if that is not possible.
+ * Otherwise the loop calls `fn` once. */
 bool kube_successor_ask(struct kube_successor *s, source_successor_fn *fn, void *arg);
 
 #endif

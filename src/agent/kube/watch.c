@@ -9,14 +9,16 @@
 
 #define ACCEPT_LIST KUBE_ACCEPT ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 
-/* As in client-go's reflector: a random time, so that not all watches end at once. */
+/* A watch lasts a random time, so that not all watches end at once. client-go's reflector does the
+ * same. */
 #define WATCH_MIN_S	300
 #define WATCH_SPREAD_S	(KUBE_WATCH_MAX_S - WATCH_MIN_S)
 /* Repeated lists are spread over time, because what makes one agent list again often affects all
  * agents. */
 #define LIST_SPREAD_MS	5000
 #define AGENT_SPREAD_MS 100
-#define SPREAD_MAX_MS	60000 /* the longest spread; a new node is unreachable meanwhile */
+/* The longest time over which lists are spread. A new node is unreachable until the list. */
+#define SPREAD_MAX_MS	60000
 /* If a watch ends within SHORT_MS and without progress, the next one waits SHORT_WAIT_MS. Progress
  * matters because the server also ends a watch whose reader lags behind a burst of events. */
 #define SHORT_MS	1000
@@ -25,11 +27,12 @@
 #define REFUSED_MAX_MS	600000
 #define URGENT_MAX_MS	20000
 /* A list that fails after SLOW_LIST_MS is retried with a long backoff. The server ends a list after
- * 60 s. It is overloaded then, and a quick retry would keep it so. */
+ * 60 s. A slow list means that the server is overloaded, and a quick retry would prolong the
+ * overload. */
 #define SLOW_LIST_MS	45000
 #define SLOW_MAX_MS	300000
 /* Status 429 counts as a refusal after this time. The server answers 429 while it fills the cache
- * of a resource, and permanently if it cannot fill it. */
+ * of a resource, and permanently if it cannot fill that cache. */
 #define CACHE_START_MS	10000
 /* After the server has ended a watch, the state becomes KUBE_WATCH_STALLED if the next watch has
  * not begun within this time. */
@@ -40,7 +43,7 @@
 
 enum state {
 	STATE_IDLE,    /* no connection */
-	STATE_WAITING, /* until the timer fires */
+	STATE_WAITING, /* waiting for the timer */
 	STATE_LISTING,
 	STATE_WATCHING,
 };
@@ -57,13 +60,17 @@ struct kube_watch {
 	struct loop_watch *refresh_timer; /* NULL until the first refresh */
 	bool refresh_wanted;
 	bool list_wanted, list_full;
-	bool of_etcd;			 /* the next list is read from etcd: the cache lags */
-	bool spread;			 /* the next list begins at a random time */
-	char version[KUBE_VERSION_SIZE]; /* the last that was passed on; "" = none yet */
-	char listed[KUBE_VERSION_SIZE];	 /* of the list under way; "" = it has not ended */
+	bool of_etcd; /* the next list is read from etcd: the cache lags */
+	bool spread;  /* the next list begins at a random time */
+	/* The last resourceVersion that was passed on; "" = none yet. */
+	char version[KUBE_VERSION_SIZE];
+	/* The resourceVersion of the current list; "" = the list has not ended. */
+	char listed[KUBE_VERSION_SIZE];
 	uint64_t began_ms;
 	struct backoff busy;
-	uint64_t busy_since_ms;		 /* start of the 429s; 0 = the last answer was no 429 */
+	/* When the current series of answers with status 429 began; 0 = the last answer had another
+	 * status. */
+	uint64_t busy_since_ms;
 	uint64_t refused_ms;		 /* the last wait after a refusal */
 	uint64_t slow_ms, slow_until_ms; /* the backoff after a slow list has failed */
 	uint64_t due_ms;		 /* the end of STATE_WAITING, without jitter */
@@ -275,7 +282,7 @@ static void on_item(void *arg, enum kube_read_type type, const struct kube_read 
 		refused_within(w, &r->status);
 		break;
 	case KUBE_READ_SERVER:
-		break; /* only GET /api has these */
+		break; /* only the answer to GET /api has such items */
 	case KUBE_READ_BAD:
 		if (w->conf.bad)
 			w->conf.bad(w->conf.arg, &r->node, err->text);
@@ -320,7 +327,9 @@ static void list_end(struct kube_watch *w)
 	w->list_wanted = w->list_full = w->of_etcd = false;
 	w->slow_ms = 0;
 	w->reported = KUBE_WATCH_CURRENT;
-	if (w->conf.resource && back) /* lower `newest`, or each list would wait for it */
+	/* After etcd was restored, lower `newest`. Otherwise each list would wait for that
+	 * version. */
+	if (w->conf.resource && back)
 		memcpy(w->conf.resource->newest, w->listed, sizeof(w->listed));
 	else if (w->conf.resource)
 		raise_version(w->conf.resource->newest, w->listed);
@@ -329,7 +338,7 @@ static void list_end(struct kube_watch *w)
 		w->conf.n_restarts[STATUS_RESTART_BACK]++;
 	if (back && w->conf.back)
 		w->conf.back(w->conf.arg);
-	if (w->state == STATE_LISTING) /* a callback may have changed it */
+	if (w->state == STATE_LISTING) /* a callback may have changed the state */
 		watch(w);
 }
 
@@ -339,7 +348,7 @@ static void on_done(void *arg, const struct kube_answer *answer)
 	bool brief = !w->has_advanced && loop_now_ms(w->conf.loop) - w->began_ms < SHORT_MS;
 
 	w->request = NULL;
-	if (!kube_client_is_up(w->conf.client)) /* kube_watch_lost() follows */
+	if (!kube_client_is_up(w->conf.client)) /* kube_watch_lost() will be called */
 		return;
 	w->list_wanted |= is_custom(w);
 	if (!answer->ok)
@@ -553,7 +562,7 @@ struct kube_watch *kube_watch_new(const struct kube_watch_conf *conf, enum kube_
 	struct kube_watch *w = MUST(calloc(1, sizeof(*w)));
 
 	w->conf = *conf;
-	w->random = conf->seed | 1; /* never 0 */
+	w->random = conf->seed | 1; /* the generator's state must not be 0 */
 	w->list_wanted = true;
 	w->list_full = first == KUBE_WATCH_FULL;
 	w->timer = loop_timer(conf->loop, on_timer, w);
