@@ -13,21 +13,24 @@
 #include "os/file.h"
 #include "os/kernel/flows.h"
 
-/* The next read of the counters waits this multiple of the last one's CPU time. */
+/* The pause after a read of the counters is this many times the read's CPU time. */
 #define COUNT_SHARE	 200
 #define COUNT_MS	 1000
 #define RETRY_MS	 30000
 #define DENIED_MAX	 128
-#define LOG_AGAIN_MS	 60000 /* until the same connection is logged again */
-#define LOG_BURST	 20    /* lines in LOG_BURST_MS */
+#define LOG_AGAIN_MS	 60000 /* the wait before the same connection is logged again */
+#define LOG_BURST	 20    /* the most log lines within LOG_BURST_MS */
 #define LOG_BURST_MS	 10000
-#define LOG_MULTICAST_MS 3600000 /* mDNS never stops, and the history is on disk */
+/* Denied multicast is logged rarely, because mDNS never stops, and each line is written to the
+ * history on disk. */
+#define LOG_MULTICAST_MS 3600000
 #define REVIEW_MS	 500
 #define REVIEW_SLICE_MS	 10
 #define WITHHOLD_MS	 60000 /* the longest time that packets are withheld */
 #define LOOKUP_MS	 1000  /* the longest that a line waits for the name of its peer */
 #define LOOKUP_POLL_MS	 10
-#define JUDGE_US_PER_S	 50000 /* of CPU time; further packets are only counted */
+/* The CPU time per second for judging packets. Further packets are only counted. */
+#define JUDGE_US_PER_S	 50000
 #define CHECKPOINT_SIZE	 128
 #define ALL_PORTS	 UINT32_MAX
 
@@ -35,11 +38,12 @@ struct denied {
 	struct netpol_flow flow;
 	uint32_t ifindex; /* as in struct netpol_packet; ALL_PORTS for copies of multicast */
 	uint64_t seen_ms, logged_ms;
-	uint16_t from_port; /* of its last packet */
+	uint16_t from_port; /* the source port of the connection's last packet */
 	bool to_pod;
-	bool audited; /* it passes, but a ClusterNetworkPolicy would deny it */
-	/* Only in audit mode, where packets can be withheld: they are counted and logged only after
-	 * review() has judged the connection again. */
+	/* The connection is allowed, but an audited ClusterNetworkPolicy would deny it. */
+	bool audited;
+	/* The following fields are used only in audit mode, where packets can be withheld. Withheld
+	 * packets are counted and logged only after review() has judged the connection again. */
 	uint64_t withheld_ms; /* when the withholding began; 0 = nothing is withheld */
 	uint32_t n_withheld[NETPOL_DROP__COUNT];
 	bool established; /* found by a recheck of existing connections, and not yet logged */
@@ -53,12 +57,12 @@ struct netpol_log {
 
 	struct nlsock log;
 	struct loop_watch *log_watch;
-	uint64_t listen_ms; /* the earliest time of the next attempt to listen */
+	uint64_t listen_ms; /* the earliest time of the next attempt to listen to the drop log */
 	struct denied *denied;
 	uint64_t judge_s, judge_us; /* the current second, and the CPU time used in it */
 	uint64_t burst_ms;
 	unsigned n_in_burst;
-	struct denied unnamed[LOG_BURST]; /* lines that wait for a lookup */
+	struct denied unnamed[LOG_BURST]; /* log lines that wait for the name of their peer */
 	size_t n_unnamed;
 	struct loop_watch *lookup;
 	struct loop_watch *count;
@@ -72,12 +76,14 @@ struct netpol_log {
 	const char *run_dir;
 	bool has_checkpoint;
 	uint64_t saved_counters[NETPOL_DIRECTION__COUNT][FW__COUNT];
-	uint64_t n_restored[NETPOL_DIRECTION__COUNT]; /* to be added when the mode is known */
+	/* The counts from the checkpoint, which are added once the policy mode is known. */
+	uint64_t n_restored[NETPOL_DIRECTION__COUNT];
 
 	struct err problem;
 };
 
-/* Ends the withholding of a connection's packets. With `counts`, they are added to the drops. */
+/* Ends the withholding of a connection's packets. If `counts` is true, the packets are added to the
+ * count of drops. */
 static void release(struct netpol_log *n, struct denied *d, bool counts)
 {
 	for (size_t why = 0; counts && why < NETPOL_DROP__COUNT; why++)
@@ -86,7 +92,7 @@ static void release(struct netpol_log *n, struct denied *d, bool counts)
 	d->withheld_ms = 0;
 }
 
-/* Returns the entry of a denied connection. A new one replaces the least recently seen. */
+/* Returns the entry of a denied connection. A new entry replaces the least recently seen entry. */
 static struct denied *remember(struct netpol_log *n, const struct netpol_flow *flow,
 			       uint32_t ifindex)
 {
@@ -212,8 +218,8 @@ static void log_bridge(struct netpol_log *n, const struct local_pods *own,
 
 /* ---- the checkpoint of an audit ---- */
 
-/* Returns the count for the checkpoint. It includes withheld packets, because the next agent cannot
- * judge them. */
+/* Returns the count for the checkpoint. The count includes withheld packets, because the next agent
+ * cannot judge them. */
 static uint64_t count_to_save(const struct netpol_log *n, size_t why)
 {
 	uint64_t n_in_doubt = 0;
@@ -349,8 +355,8 @@ static void review(void *arg)
 
 /* ---- input ---- */
 
-/* Logs a packet that the kernel has denied, or withholds it in an audit if its peer may be a new
- * pod. Returns whether it counts at once. */
+/* Logs a packet that the kernel has denied. In audit mode, withholds the packet instead if its peer
+ * may be a new pod. Returns whether the packet is counted at once. */
 static bool take_packet(struct netpol_log *n, const struct local_pods *own,
 			const struct netpol_packet *p)
 {
@@ -422,7 +428,8 @@ void netpol_log_established(struct netpol_log *n, const struct netpol_packet *fi
 {
 	struct denied *d;
 
-	if (n->log_watch) /* read the log first: the kernel may just have counted it */
+	/* Read the drop log first, because the kernel may just have counted this connection. */
+	if (n->log_watch)
 		flows_hear(&n->log, on_denied, n);
 	if (!counted_is_new(&n->counted, first))
 		return;

@@ -9,7 +9,8 @@
 #include "base/log.h"
 #include "core/netpol/netpol.h"
 
-#define ANNOUNCE_MS 5 /* a delay, so that a waiting CNI plugin gets its answer first */
+/* The delay before new pods are announced, so that a waiting CNI plugin gets its answer first. */
+#define ANNOUNCE_MS 5
 
 struct netpol_agent {
 	struct loop *loop;

@@ -11,7 +11,8 @@
 #include "core/netpol/review.h"
 #include "model/health/condition.h"
 
-#define NETPOL_AUDIT_NAME "audit-count" /* agent/netpol/log.h */
+/* The file with the checkpoint of the counts in audit mode (agent/netpol/log.h). */
+#define NETPOL_AUDIT_NAME "audit-count"
 
 struct netpol_agent;
 
@@ -23,11 +24,13 @@ struct netpol_agent_calls {
 	review_node_fn *node;
 	netpol_announce_fn *announce;
 	void *arg;
-	struct fast_agent *fast; /* its permits are ended when connections are ended */
-	const char *(*pod)(void *arg, const struct ip *ip); /* see kube_lookup_pod() */
-	/* Is called for each packet of the drop log, before its rate limit. */
+	/* The fast path, whose permits are ended whenever a recheck ends connections. */
+	struct fast_agent *fast;
+	/* Returns the name of the remote pod with this address, as kube_lookup_pod() does. */
+	const char *(*pod)(void *arg, const struct ip *ip);
+	/* Called for each packet of the drop log, before the log's rate limit applies. */
 	void (*denied)(void *arg, const struct netpol_packet *packet, bool enforced);
-	/* See kube_subjects_ask(). */
+	/* Checks whether a policy selects any pod, as kube_subjects_ask() does. */
 	uint64_t (*subjects)(void *arg, const struct netpol_subject *subject);
 };
 
@@ -40,7 +43,7 @@ void netpol_agent_free(struct netpol_agent *n);
 /* Schedules the rechecks, announcements and saves that are due. Call it after each event; O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
 /* Deletes the old connections of an admitted pod's addresses (core/netpol/reused.h). Returns false
- * while that is under way; call it again before the pod starts. */
+ * while the deletion is under way. Then call this function again before the pod starts. */
 bool netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
 /* Passes the saved state to the planner, as netpol_saved_load() does. */
 void netpol_agent_load(struct netpol_agent *n, bool is_first_start);

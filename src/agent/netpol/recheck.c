@@ -10,16 +10,23 @@
 #include "os/kernel/flows.h"
 
 #define SLICE_US     200
-#define PAUSE_SHARE  50 /* the next recheck waits this multiple of the last one's CPU time */
+/* The pause after a recheck is this many times the recheck's CPU time. */
+#define PAUSE_SHARE  50
 #define PAUSE_MIN_MS 250
 #define PAUSE_MAX_MS 30000
-#define ANSWER_MS    10	  /* a delay, so that a waiting CNI plugin gets its answer first */
+/* The delay before a recheck, so that a waiting CNI plugin gets its answer first. */
+#define ANSWER_MS    10
 #define BEHIND_MS    1000 /* the longest wait for kernel_is_current() */
 #define POLL_MS	     5
-#define AUDIT_MS     10000 /* conntrack keeps most closed connections for 30 s or more */
+/* The interval of rechecks while ClusterNetworkPolicies are audited. conntrack keeps most closed
+ * connections for 30 s or more. */
+#define AUDIT_MS     10000
 
-#define FORGET_SLICE_US 10000 /* longer than SLICE_US, because a pod waits for these slices */
-#define FORGET_MS	6000  /* more than the plugin waits (cni/admit.h) */
+/* The length of one slice of deleting old connections. It exceeds SLICE_US, because a pod waits for
+ * the deletion. */
+#define FORGET_SLICE_US 10000
+/* How long a pod's entry in `reusers` is kept. The CNI plugin gives up earlier (cni/admit.h). */
+#define FORGET_MS	6000
 #define FORGET_PODS	32
 
 /* A new pod at a reused address. */
@@ -94,8 +101,9 @@ static void audit_tiers(struct netpol_recheck *n, const struct local_pods *own,
 				   &judged.flow);
 }
 
-/* Judges one connection, and sets or clears its mark NETPOL_ENDED. Deleting it would not end it,
- * because the server's next packet would create it again. Returns 0 or -errno. */
+/* Judges one connection, and sets or clears its mark NETPOL_ENDED. Deleting the conntrack entry
+ * would not end the connection, because the server's next packet would create the entry again.
+ * Returns 0 or -errno. */
 static int judge(struct netpol_recheck *n, const struct local_pods *own,
 		 const struct flows_connection *c)
 {
@@ -176,8 +184,9 @@ static void recheck(void *arg)
 		n->requested = false;
 		netpol_log_begin_recheck(n->log);
 	}
-	/* Request another recheck if the kernel lags behind. This one may judge by a change that is
-	 * undone before it reaches the kernel, and that would cause no recheck. */
+	/* Request another recheck if the kernel lags behind. The current recheck may judge by a
+	 * change that is undone before it reaches the kernel. Undoing such a change would cause no
+	 * recheck. */
 	n->requested |= !is_current;
 	if (is_current)
 		n->due_ms = now_ms;
@@ -243,7 +252,7 @@ static struct reuser *find_reuser(struct netpol_recheck *n, const struct netpol_
 		n->reusers = MUST(calloc(FORGET_PODS, sizeof(*n->reusers)));
 	for (struct reuser *p = n->reusers; p < n->reusers + FORGET_PODS; p++) {
 		if (loop_now_ms(n->loop) - p->since_ms > FORGET_MS)
-			p->state = UNUSED; /* its plugin has given up */
+			p->state = UNUSED; /* the pod's CNI plugin has stopped waiting */
 		if (p->state == UNUSED)
 			unused = p;
 		else if (p->id == pod->id && memcmp(p->ip, pod->ip, sizeof(p->ip)) == 0)
@@ -252,7 +261,8 @@ static struct reuser *find_reuser(struct netpol_recheck *n, const struct netpol_
 	return unused;
 }
 
-/* If deleting fails, the pod starts anyway, and a recheck judges the remaining connections. */
+/* If the old connections cannot be deleted, the pod starts anyway, and a recheck judges the
+ * remaining connections. */
 bool netpol_recheck_forget(struct netpol_recheck *n, const struct netpol_item *pod)
 {
 	const uint64_t now_ms = loop_now_ms(n->loop);

@@ -2,16 +2,16 @@
 #ifndef AGENT_NETPOL_RECHECK_H
 #define AGENT_NETPOL_RECHECK_H
 /* Judges all tracked connections again after pods or policies have changed. It ends those that are
- * now denied, by setting NETPOL_ENDED in their conntrack mark. An audit only reports them.
+ * now denied, by setting NETPOL_ENDED in their conntrack mark. In audit mode, denied connections
+ * are only reported.
  *
  * A recheck reads conntrack in slices of 0.2 ms between other events, with fixed memory. A change
- * during a recheck does not restart it, but requests another. The next recheck waits 50 times the
- * CPU time of the last one, between 0.25 and 30 s. While ClusterNetworkPolicies are audited, a
- * recheck is also requested every 10 s.
+ * during a recheck does not restart the recheck, but requests another one. The next recheck waits
+ * 50 times the CPU time of the last one, between 0.25 and 30 s. While ClusterNetworkPolicies are
+ * audited, a recheck is also requested every 10 s.
  *
  * This module also deletes the old connections of a reused address (core/netpol/reused.h), in
- * slices. The CNI plugin waits for that, as it does for the rules.
- */
+ * slices. The CNI plugin waits for this deletion, as it waits for the policy rules. */
 
 #include "agent/fast/fast.h"
 #include "agent/netpol/log.h"

@@ -16,8 +16,9 @@
 #define RETRY_MS      5000
 #define INCOMPLETE_MS 10000 /* how long an outdated file stays while no state can be saved */
 #define SAVE_MS	      1000
-#define SAVE_ITEMS    5	   /* a save waits one more ms for each SAVE_ITEMS items */
-#define SAVE_BYTES    8192 /* of one write */
+/* A save is delayed by 1 ms for each SAVE_ITEMS objects. */
+#define SAVE_ITEMS    5
+#define SAVE_BYTES    8192 /* the buffer size of one write */
 
 enum job {
 	JOB_WRITE_ALL,
@@ -32,11 +33,13 @@ struct netpol_saved {
 	struct loop_watch *timer;
 	bool armed;
 	struct child *child;
-	enum job job; /* the last one */
+	enum job job; /* the last job that was started */
 	/* The versions that the files contain, or are about to get; 0 = none. */
 	uint64_t version, relevant_version;
 	bool is_marked;
-	uint64_t delete_ms; /* when the marked file is deleted; UINT64_MAX = it is gone */
+	/* When the file that is marked as outdated will be deleted; UINT64_MAX = already
+	 * deleted. */
+	uint64_t delete_ms;
 	struct err problem;
 };
 
@@ -44,7 +47,7 @@ struct netpol_saved {
 
 struct saving {
 	struct file_new file;
-	struct arena arena; /* for one item */
+	struct arena arena; /* memory for encoding one item */
 	uint8_t bytes[SAVE_BYTES];
 	size_t n;
 };
@@ -109,7 +112,8 @@ static int replace_or_delete(const struct netpol_saved *s, bool only_pods, struc
 	return r;
 }
 
-/* Runs in the child, or in the agent when it ends. */
+/* Writes or deletes the saved files, as s->job says. Runs in the child process, or in the agent
+ * when it exits. */
 static int do_job(void *arg, struct err *err)
 {
 	const struct netpol_saved *s = arg;
@@ -235,8 +239,8 @@ static void log_unused(const char *path, const char *why)
 	log_warn("policy.saved_unused", "file=%s why=\"%s\"", TEXT_VALUE(path), why);
 }
 
-/* Reads a saved file, and returns the kinds of objects in it. The file is mapped, because with the
- * labels of each replica it can be larger than the agent's memory. */
+/* Reads a saved file, and returns the kinds of objects in it. The file is mapped, because it has
+ * the labels of each replica, and so can be larger than the agent's memory. */
 static unsigned read_file(const char *path, struct loading *l)
 {
 	struct err err = {"it is damaged, or of a later version"};
@@ -253,7 +257,7 @@ static unsigned read_file(const char *path, struct loading *l)
 	return kinds;
 }
 
-/* Returns whether an empty file can be created beside `path`. A full disk allows that. */
+/* Returns whether an empty file can be created beside `path`. That succeeds even on a full disk. */
 static bool is_writable(const char *path)
 {
 	struct file_new file;
@@ -285,7 +289,8 @@ void netpol_saved_load(struct netpol_saved *s, bool is_first_start, source_event
 	doubt = find_doubt(s, is_first_start);
 	if (doubt)
 		log_unused(s->path, doubt);
-	if (doubt || s->np->mode == NETPOL_OFF) { /* with policies off, it would become outdated */
+	/* With policies off, the file would become outdated. */
+	if (doubt || s->np->mode == NETPOL_OFF) {
 		if (file_remove(s->path, NULL) < 0)
 			mark(s);
 		s->delete_ms = 0;

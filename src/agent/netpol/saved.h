@@ -17,9 +17,9 @@
 #include "core/netpol/netpol.h"
 
 #define NETPOL_SAVED_NAME    "policies"
-/* This file in the run directory has the local pods, in the same format. A pod that matters to no
- * rule causes no write to the disk, but an agent that restarts without the API server must know
- * it. */
+/* This file in the run directory has the local pods, in the format of NETPOL_SAVED_NAME. A pod that
+ * matters to no rule causes no write to the disk, but an agent that restarts without the API server
+ * must know that pod. */
 #define NETPOL_PODS_NAME     "pods"
 #define NETPOL_OUTDATED_NAME "policies-outdated"
 
@@ -31,8 +31,8 @@ struct netpol_saved *netpol_saved_new(struct loop *loop, const struct opts *o,
 /* Saves unsaved changes, and frees the module. */
 void netpol_saved_free(struct netpol_saved *s);
 
-/* Passes the saved state to `fn`, if there is one that is not outdated. `is_first_start` is true if
- * no agent has run since the boot. */
+/* Passes the saved state to `fn`, unless it is missing or outdated. `is_first_start` is true if no
+ * agent has run since the boot. */
 void netpol_saved_load(struct netpol_saved *s, bool is_first_start, source_event_fn *fn, void *arg);
 /* Marks the file as outdated and schedules a save, if needed. Call it after each event; O(1). */
 void netpol_saved_follow(struct netpol_saved *s);

@@ -8,7 +8,7 @@
 #include "core/reconcile/converge.h"
 #include "os/clock.h"
 
-#define TURN_MS	  10 /* the longest that a turn blocks the event loop */
+#define TURN_MS	  10 /* the longest that netpol_sync_run() blocks the event loop */
 #define TRIM_JOBS 256
 
 static void on_element(void *set, const uint8_t *bytes)
@@ -62,8 +62,8 @@ void netpol_sync_run(void *agent)
 			after = (struct event){.type = EVENT_NOTICE,
 					       .notice.kinds = OBJECT_NFT_KINDS};
 		arena_reset(&a->arena);
-		/* Release freed memory now and then, because the kernel may soon need it for the
-		 * elements. */
+		/* Release freed memory now and then, because the kernel may soon need it for
+		 * nftables set elements. */
 		if (np->sync.n_jobs % TRIM_JOBS == TRIM_JOBS - 1)
 			malloc_trim(0);
 	} while (job.type != SYNC_IDLE && clock_ms() < end_ms);
@@ -71,8 +71,8 @@ void netpol_sync_run(void *agent)
 	reconcile_feed(a, after);
 }
 
-/* Sets the timer for the next job, but only if its time has changed. Setting it again would cancel
- * it when it is about to fire, and a steady stream of events would starve it. */
+/* Sets the timer for the next job, but only if the due time has changed. Setting the timer again
+ * would cancel a firing that is imminent, so a steady stream of events would starve the job. */
 void netpol_sync_follow(struct agent *a)
 {
 	const uint64_t due_ms = MAX(sync_due_ms(planner_netpol(a->planner)), (uint64_t)1);

@@ -11,9 +11,12 @@
 #include "os/kernel/flows.h"
 
 #define DENIED_S      600 /* how long a denied connection is shown */
-#define PICTURE_SHARE 20  /* the next picture waits this multiple of the last one's CPU time */
+/* The pause after collecting the flows for the status page is this many times the CPU time that it
+ * took. */
+#define PICTURE_SHARE 20
 #define PICTURE_FLOWS 2000
-#define PICTURE_MS    50 /* the time limit; the event loop is blocked meanwhile */
+/* The time limit for collecting the status page's flows, which blocks the event loop. */
+#define PICTURE_MS    50
 
 static bool is_same(const struct review_flow *a, const struct review_flow *b)
 {
@@ -102,7 +105,7 @@ void traffic_place(const struct traffic_packets *p, const struct review *r, cons
 			matched[i] = true;
 	}
 	if (is_local(r->subnet, &f->flow.to) || ip_eq(&f->snat, &f->flow.from))
-		f->snat = (struct ip){0}; /* this node judges before SNAT */
+		f->snat = (struct ip){0}; /* this node applies policies before SNAT */
 }
 
 /* ---- connections ---- */
@@ -110,7 +113,9 @@ void traffic_place(const struct traffic_packets *p, const struct review *r, cons
 struct reading {
 	struct traffic *t;
 	struct index by_flow;
-	uint8_t n_extra[2][UINT8_MAX + 1]; /* by verdict, and the last byte of the local address */
+	/* The number of flows kept beyond the limit, by verdict and by the last byte of the local
+	 * address. */
+	uint8_t n_extra[2][UINT8_MAX + 1];
 };
 
 /* Adds a flow, or merges it into an equal one. Returns false if there is no room. Beyond the limit,

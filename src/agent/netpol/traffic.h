@@ -10,7 +10,8 @@
 #include "wire/status/page.h"
 
 #define LIMIT_TRAFFIC_PACKETS 256
-#define TRAFFIC_POD_SHARE     16 /* extra flows beyond the limit, for each pod and verdict */
+/* How many flows are kept beyond `limit` in struct traffic, for each pod and verdict. */
+#define TRAFFIC_POD_SHARE     16
 
 /* Single packets, from the drop log or a capture. */
 struct traffic_packets {
@@ -22,10 +23,12 @@ void traffic_add_packet(struct traffic_packets *p, const struct review_flow *pac
 /* Prints a line for each denied connection, for the socket: "FROM TO PROTOCOL PORT SECONDS". Drops
  * at a bridge port begin with "bridge from POD " or "bridge to POD ". POD is the pod's address. */
 void traffic_print_denied(const struct netpol_agent *agent, FILE *out);
-/* Adds the packets of such lines, and closes the file, which may be NULL. */
+/* Reads the lines that traffic_print_denied() has written to `denied`, and adds a packet for each
+ * line. Closes `denied`, which may be NULL. */
 void traffic_add_denied(struct traffic_packets *p, FILE *denied);
 /* Fills in the flow's `via` from the packets, and clears `snat` if it does not matter. `asked` is
- * the destination before DNAT. Unless `matched` is NULL, it marks the flow's packets there. */
+ * the destination before DNAT. Unless `matched` is NULL, the flow's packets are marked in
+ * `matched`. */
 void traffic_place(const struct traffic_packets *p, const struct review *r, const struct ip *asked,
 		   struct review_flow *f, bool *matched);
 
@@ -34,17 +37,18 @@ struct traffic {
 	const struct traffic_packets *packets;
 	bool (*wanted)(void *arg, const struct review_flow *f);
 	void *arg;
-	size_t limit;	      /* of flows */
+	size_t limit;	      /* the most flows to collect, apart from TRAFFIC_POD_SHARE */
 	uint64_t deadline_ms; /* 0 = none */
-	bool enforced;	      /* the mode is on */
+	bool enforced;	      /* the policy mode is `on` */
 	/* Returns whether to leave out a closed connection. May be NULL. */
 	bool (*is_past)(void *arg, const struct review_flow *f);
-	bool (*is_ptp)(void *arg, const struct ip *pod); /* ptp pods share no multicast */
-	FILE *fast;					 /* lines of fast_agent_tell(), or NULL */
+	/* Returns whether the pod uses the ptp plugin. Such pods share no multicast traffic. */
+	bool (*is_ptp)(void *arg, const struct ip *pod);
+	FILE *fast; /* lines of fast_agent_tell(), or NULL */
 
-	struct review_flow *v; /* in the review's arena */
+	struct review_flow *v; /* the collected flows, allocated from the review's arena */
 	size_t n, room;
-	size_t n_left_out; /* connections and packets */
+	size_t n_left_out; /* the number of connections and packets that did not fit */
 };
 
 /* Reads conntrack, and collects the wanted flows and packets in t->v. Returns 0 or -errno. */
