@@ -20,7 +20,9 @@
 /* syscalls: getrandom */
 
 #define DEFAULT_RUN_DIR "/run/loden"
-#define INSTANCE_MAX	12	   /* "loden-" and this must fit into names of tables and aliases */
+/* The longest instance name. With the prefix "loden-", it must fit into table names and interface
+ * aliases. */
+#define INSTANCE_MAX	12
 #define BETWEEN		", \t\r\n" /* the separators of networks in a list */
 #define LETTERS		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
@@ -90,7 +92,8 @@ static int no_masq(const struct opts *o, struct planner_conf *c, struct err *err
 	return r;
 }
 
-/* Returns whether `s` is a host name. It must have a letter: 10.0.0 is a wrong address. */
+/* Returns whether `s` is a host name. A name must have a letter, so that a mistyped address such as
+ * 10.0.0 is refused. */
 static bool is_host_name(const char *s)
 {
 	return strpbrk(s, LETTERS) && !s[strspn(s, LETTERS "0123456789.-_")];
@@ -190,7 +193,7 @@ int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *e
 	/* Remember cni0 as well, because Loden before 0.1.0 always created that bridge. */
 	if (strcmp(bridge, CONF_BRIDGE) != 0)
 		text_copy(c.spare_name, sizeof(c.spare_name), CONF_BRIDGE);
-	/* agent/control/control.c looks the name up. */
+	/* --healthz-ip may be a name, which agent/control/control.c resolves. */
 	if (!ip_parse(o->healthz_ip, &ip) && !is_host_name(o->healthz_ip))
 		return err_set(err, -EINVAL, "--healthz-ip: neither an IP address nor a name: %s",
 			       TEXT_VALUE(o->healthz_ip));

@@ -7,7 +7,7 @@
 #include "core/planner/step.h"
 #include "wire/envfile.h"
 
-#define CONF_BRIDGE "cni0" /* also the default of the bridge plugin */
+#define CONF_BRIDGE "cni0" /* the default of Loden, and of the bridge plugin */
 
 /* Fills `ret` from the options. Returns 0, or -EINVAL with the name of the wrong option. Without
  * --instance, the instance is "" for the default run directory, and else a hash of the directory's
@@ -25,14 +25,16 @@ int conf_decode_network(const struct opts *o, const char *json, size_t n, struct
 const char *conf_psk_file(void);
 
 /* Calls conf_decode_network(). If the backend has a PSK, the file in $WIREGUARD_PSK_FILE overrides
- * it. A file without a valid key is an error, because a node without the PSK would be cut off. */
+ * that PSK. A file without a valid key is an error, because a node without the PSK would be cut
+ * off. */
 int conf_load_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
 		      struct text *complaints);
 
 /* Reads subnet.env as an earlier run of Loden or flanneld left it. */
 void conf_previous(const struct opts *o, struct envfile_previous *ret);
 
-/* The text of /etc/machine-id; "" = there is none, as in many containers. Returns `buf`. */
+/* conf_machine_id() reads /etc/machine-id into `buf`, and returns `buf`. The text is "" if the file
+ * is missing, as in many containers. */
 #define CONF_MACHINE_ID_SIZE 40
 const char *conf_machine_id(char buf[CONF_MACHINE_ID_SIZE]);
 

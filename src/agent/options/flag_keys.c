@@ -10,7 +10,7 @@
 
 /* syscalls: access faccessat */
 
-#define VALUE_SIZE 4096 /* longer keys are not compared */
+#define VALUE_SIZE 4096 /* keys with longer values are not compared */
 
 /* Returns the file name at the end of --net-config-path. */
 static const char *net_conf_key(const struct opts *o)
@@ -47,8 +47,8 @@ static void compare(struct flag_keys *k, const struct opts *o, size_t row)
 
 void flag_keys_read(struct flag_keys *k, const struct opts *o)
 {
-	/* Keep the last result if the volume is gone. kubelet removes the whole volume if it cannot
-	 * update it. */
+	/* Keep the last result if the ConfigMap's volume is gone. kubelet removes the whole volume
+	 * if an update fails. */
 	if (access(o->net_config_path, F_OK) != 0)
 		return;
 	k->pending = k->ignored = 0;

@@ -3,7 +3,7 @@
 #define AGENT_OPTIONS_FLAG_KEYS_H
 /* Finds the ConfigMap's FLANNELD_ keys that are not in effect.
  *
- * A container gets these keys as variables, but only when it starts. They are also files beside
+ * A container gets these keys as variables, but only when it starts. The keys are also files beside
  * net-conf.json, which kubelet updates. Keys that an argument overrides are left out. */
 
 #include "agent/options/opts.h"
@@ -12,14 +12,15 @@
 /* Bit i stands for row i of opts_table. The struct starts zeroed. */
 struct flag_keys {
 	uint64_t passed;  /* the variable once matched the key, so the container gets the key */
-	uint64_t pending; /* a passed key has changed since the start */
+	uint64_t pending; /* the container gets the key, and the key has changed since the start */
 	uint64_t ignored; /* the key has never matched the variable */
 };
 
 /* Compares the files with the environment. Call it at the start, and after each change. */
 void flag_keys_read(struct flag_keys *k, const struct opts *o);
 
-/* Adds conditions that name the keys. They leave out the values, which may be passwords. */
+/* Adds conditions that name the keys. The conditions leave out the values, which may be
+ * passwords. */
 void flag_keys_conditions(const struct flag_keys *k, struct conditions *ret);
 
 #endif

@@ -5,14 +5,15 @@
  * (core/choose/uplink.h), and compiles the regular expressions.
  *
  * flannel uses RE2 for --iface-regex. PCRE2 accepts the same expressions, but some of them can take
- * exponential time. So its steps are limited. An expression that exceeds the limit does not match,
- * and is logged. */
+ * exponential time. So the number of matching steps is limited. An expression that exceeds the
+ * limit does not match, and is logged. */
 
 #include "agent/options/opts.h"
 #include "core/choose/uplink.h"
 
 struct iface_flags {
-	struct uplink_flags uplink; /* for IPv4, until the configuration is known */
+	/* The parsed flags. They assume IPv4 until the network configuration is known. */
+	struct uplink_flags uplink;
 	const char *const *regexes;
 	void *codes[OPTS_LIST_MAX]; /* pcre2_code */
 	void *limits;		    /* pcre2_match_context */

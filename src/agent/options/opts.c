@@ -519,7 +519,7 @@ static int set_named(struct opts *o, const struct opts_row *row, const char *wha
 
 	if (!*text) {
 		o->emptied |= bit;
-		if (row->type == OPTS_LIST) /* earlier values stay */
+		if (row->type == OPTS_LIST) /* a list keeps its earlier values */
 			return 0;
 		o->given &= ~bit;
 		set_default(o, row);
@@ -559,7 +559,8 @@ int opts_parse(int argc, char *const argv[], struct opts *ret, struct err *err)
 		int r;
 
 		if (name[0] != '-' || name[1] == '\0')
-			break; /* not a flag: as in Go, it and all after it are ignored */
+			/* As in Go, the first word that is not a flag ends the parsing. */
+			break;
 		name += name[1] == '-' ? 2 : 1;
 		if (!*name)
 			break; /* "--" */

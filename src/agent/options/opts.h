@@ -3,8 +3,8 @@
 #define AGENT_OPTIONS_OPTS_H
 /* Parses the agent's flags and their FLANNELD_ variables: those of flannel, and our own.
  *
- * The table in opts.c is the only list of them. The parser, the variables, --help, the man page and
- * loden.conf.example are made from it.
+ * The table in opts.c is the only list of the flags. The parser, the variables, --help, the man
+ * page and loden.conf.example are made from that table.
  *
  * The syntax is that of Go's flag package, because unit files and manifests written for flanneld
  * must work: one or two dashes, "-x=v" or "-x v", booleans as "-x" or "-x=true". Parsing stops at
@@ -65,12 +65,13 @@ struct opts {
 
 	/* Lines for `loden status`: flags and variables that have no effect. */
 	char notes[1000];
-	/* Bit i is set if a flag or a variable gives row i of the table its value. */
+	/* Bit i is set if a flag or a variable has set the option in row i of opts_table. */
 	uint64_t given;
-	/* Bit i is set if the flag of row i has an empty value. As in flannel, its variable is then
-	 * ignored. */
+	/* Bit i is set if the flag in row i of opts_table has an empty value. As in flannel, its
+	 * variable is then ignored. */
 	uint64_t emptied;
-	/* Bit i is set if opts_env() has skipped the variable of row i because of a flag. */
+	/* Bit i is set if opts_env() has skipped the variable for row i of opts_table because of a
+	 * flag. */
 	uint64_t by_flag;
 	/* argv[n_read] is the first word that was not read. */
 	int n_read;
@@ -86,7 +87,7 @@ enum opts_type {
 
 enum opts_effect {
 	OPTS_WORKS,
-	OPTS_NO_EFFECT, /* accepted, because flannel has it */
+	OPTS_NO_EFFECT, /* the flag is accepted only because flannel has it */
 	OPTS_EFFECT__COUNT,
 };
 
@@ -95,17 +96,17 @@ struct opts_row {
 	const char *name;
 	enum opts_type type;
 	enum opts_effect effect;
-	uint16_t offset;      /* in struct opts */
+	uint16_t offset;      /* the offset of the option's member in struct opts */
 	bool secret;	      /* the value is never printed */
 	bool ours;	      /* flannel does not have this flag */
-	bool follows;	      /* another flag decides its default, and `help` says so */
-	int64_t min, max;     /* OPTS_INT: bounds, inclusive */
+	bool follows;	      /* the default depends on another flag, as `help` explains */
+	int64_t min, max;     /* the inclusive bounds of an OPTS_INT */
 	const char *fallback; /* the default as text; NULL = empty, 0 or false */
 	const char *arg;      /* the value's name in --help; NULL for booleans */
-	const char *help;     /* sentences, the last one without full stop */
+	const char *help;     /* the help text; its last sentence has no full stop */
 };
 
-#define OPTS_ROWS_MAX 64 /* bits of struct opts.given */
+#define OPTS_ROWS_MAX 64 /* the number of bits in struct opts.given */
 extern const struct opts_row opts_table[];
 extern const size_t opts_table_n;
 
@@ -151,7 +152,8 @@ bool opts_bool(const char *text, bool *ret);
 /* Writes the name of a row's variable: FLANNELD_ETCD_PREFIX for "etcd-prefix". */
 void opts_env_name(const struct opts_row *row, char ret_name[OPTS_ENV_NAME_SIZE]);
 
-/* Adds " --name=value" for every option that is set, in quotes if needed. Secrets are ***. */
+/* Adds " --name=value" for every option that is set, in quotes if needed. Secrets are shown as
+ * ***. */
 void opts_format(const struct opts *o, struct text *t);
 
 #endif

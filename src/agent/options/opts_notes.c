@@ -22,7 +22,7 @@ static void add_argument(const char *word, bool *secret, struct text *ret)
 	const char *value;
 	const struct opts_row *row = flag_of(word, &value);
 
-	if (!row && word[0] == '-') /* misspelt */
+	if (!row && word[0] == '-') /* a misspelt flag */
 		row = opts_names_meant(word + strspn(word, "-"),
 				       strcspn(word + strspn(word, "-"), "="));
 	text_add(ret, " ");
