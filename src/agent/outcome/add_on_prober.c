@@ -6,7 +6,8 @@
 #include "os/file.h"
 
 #define ANSWER_MS 4000
-#define FIRST_MS  6000 /* the first round follows the first lookup of the DNS Service */
+/* The delay of the first round, so that it comes after the first lookup of the DNS Service. */
+#define FIRST_MS  6000
 
 static void on_send(void *arg)
 {

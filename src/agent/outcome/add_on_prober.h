@@ -10,7 +10,8 @@
 struct add_on_prober {
 	struct add_ons add_ons;
 	/* Private. */
-	struct prober *prober; /* borrowed, for its loop, planner, Pods and files */
+	/* Borrowed. It provides the event loop, the planner, the Pods and the files. */
+	struct prober *prober;
 	struct loop_watch *send, *collect;
 	uint64_t sent_ms;
 	struct kube_proxy_check proxy;

@@ -35,8 +35,10 @@ struct canary {
 	struct canary_keys keys;
 	struct ip node;
 	int fd;
-	uint64_t asked_ms;			  /* 0 = the agent has not asked yet */
-	uint32_t settings[CANARY_SETTING__COUNT]; /* the first that the agent has sent */
+	/* The time of the agent's last request; 0 = none yet. */
+	uint64_t asked_ms;
+	/* The first value that the agent has sent for each setting. */
+	uint32_t settings[CANARY_SETTING__COUNT];
 	bool is_outdated;
 };
 
@@ -51,8 +53,8 @@ static uint64_t now_ms(void)
 /* ---- the sandbox ---- */
 
 /* Ends the pod's pause process, so that kubelet makes a new sandbox. The kernel then ends this
- * process, too, so the function returns only after a failure. It fails if pause runs as root, as
- * with CRI-O, runs outside the container's AppArmor profile, or ignores the signal. */
+ * process, too, so the function returns only after a failure. Ending pause fails if pause runs as
+ * root (as with CRI-O), runs outside the container's AppArmor profile, or ignores the signal. */
 static void end_pause(void)
 {
 	/* Only a container's first process has no parent. */
@@ -70,7 +72,8 @@ static int request_eviction(struct err *err)
 	char *text = arena_array(&a, char, EVICTION_BYTES + 1);
 	uint32_t random = 1;
 
-	/* Use random text, so that a compressing file system cannot shrink it below the limit. */
+	/* Use random text, so that a compressing file system cannot shrink the file below the
+	 * volume's limit. */
 	for (size_t i = 0; i < EVICTION_BYTES; i++) {
 		random = random * 1103515245 + 12345;
 		text[i] = (char)('0' + (random >> 26));
@@ -78,8 +81,8 @@ static int request_eviction(struct err *err)
 	return file_replace(EVICTION_FILE, text, err);
 }
 
-/* Makes kubelet replace the sandbox, for a new address, MTU and resolv.conf. It is tried only
- * once. */
+/* Makes kubelet replace the sandbox, for a new address, MTU and resolv.conf. The renewal is tried
+ * only once. */
 static void renew_sandbox(struct canary *c, const char *reason)
 {
 	struct err err = {0};
@@ -116,7 +119,7 @@ static const char *take_settings(struct canary *c, const struct canary_message *
 /* Returns one of the search domains outside the cluster, in rotation; NULL = there is none. */
 static const char *choose_search_domain(struct resolv_conf *conf, unsigned turn)
 {
-	const char *domains[32]; /* kubelet's limit */
+	const char *domains[32]; /* kubelet allows at most 32 search domains */
 	size_t n = 0;
 	char *rest = conf->search;
 
@@ -234,7 +237,9 @@ int canary_main(int argc, char *argv[])
 		return 1;
 	}
 	for (;;) {
-		proc_unmap_program(); /* the kernel maps much more code than is used */
+		/* Save memory: the kernel maps much more of the program's code than the canary
+		 * uses. */
+		proc_unmap_program();
 		if (poll(&(struct pollfd){c.fd, POLLIN}, 1, SILENCE_MS) > 0)
 			answer(&c);
 		else if (c.asked_ms && now_ms() >= c.asked_ms + SILENCE_MS)

@@ -37,8 +37,8 @@ bool canary_client_ask(struct canary_client *c, const struct node_pod *canary,
 	return c->fd >= 0;
 }
 
-/* Returns whether the canary has probed what was requested. It may choose only what comes from its
- * resolv.conf. */
+/* Returns whether the canary has probed what was requested. The canary may choose only the values
+ * that come from its resolv.conf. */
 static bool has_followed(const struct round *asked, const struct round *got)
 {
 	static const enum round_probe_id connections[] = {ROUND_API, ROUND_OUTSIDE_ADDRESS};

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_OUTCOME_CANARY_CLIENT_H
 #define AGENT_OUTCOME_CANARY_CLIENT_H
-/* Requests a round from this node's canary, and checks its reply (model/health/canary.h). */
+/* Requests a round of probes from this node's canary, and checks its reply
+ * (model/health/canary.h). */
 
 #include "model/node_pod.h"
 
 struct canary_client {
-	int fd; /* readable when a reply may have come; negative = no request is under way */
+	/* The socket, which becomes readable when a reply may have arrived. It is negative while no
+	 * request is under way. */
+	int fd;
 	/* Private. */
 	struct canary_message request;
 	struct ip ip;

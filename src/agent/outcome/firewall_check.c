@@ -11,7 +11,8 @@
 #include "os/nft/fw_eval.h"
 #include "os/probe/kube_proxy.h"
 
-#define PAUSE_SHARE 500 /* the next check waits this multiple of the last one's CPU time */
+/* The pause after a check is this many times the check's CPU time. */
+#define PAUSE_SHARE 500
 
 /* ---- one packet ---- */
 
@@ -61,7 +62,8 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 	const bool counts =
 		s->chains == CHAINS_ALL || a->before_dnat == (s->chains == CHAINS_BEFORE_DNAT);
 
-	/* Loden's tables enforce NetworkPolicies, which drop on purpose. */
+	/* Ignore Loden's own tables, because they enforce NetworkPolicies, and so drop on
+	 * purpose. */
 	if (!counts || text_begins(a->table, "loden"))
 		return;
 	if (a->verdict.result != FW_DROPS)
@@ -70,8 +72,8 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 		describe_drop(a, s->drop);
 }
 
-/* Returns whether these chains pass the packet. If they drop it, describes the rule in `drop`,
- * unless that is already set. */
+/* Returns whether these chains pass the packet. If a rule drops the packet, describes the rule in
+ * `drop`, unless `drop` is already set. */
 static bool passes(struct fw_eval *firewall, struct fw_packet packet, enum chains chains,
 		   struct firewall_drop *drop)
 {

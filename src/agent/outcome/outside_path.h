@@ -7,7 +7,7 @@
 #include "core/planner/questions.h"
 
 /* Returns the route to the internet for a packet of the pod at `from`. If `from` is unset, or the
- * node has no route to it, returns the route of the node's own packets. */
+ * node has no route to that address, returns the route of the node's own packets. */
 struct outside_route outside_path_route(const struct planner *planner, const struct ip *from,
 					bool v6);
 /* Returns the node's first name server of this family that is on another host, outside the pod

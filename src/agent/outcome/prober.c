@@ -9,14 +9,16 @@
 #include "os/probe/kube_proxy.h"
 #include "os/proc.h"
 
-/* Waits for a lookup, or for the rule that labels the canary's probes. */
+/* A short delay of the next round, to wait for a Service lookup or for the rule that labels the
+ * canary's probes. */
 #define SOON_MS	       1500
 #define CANARY_MS      (ROUND_TIMEOUT_MS + 500)
 #define KUBELET_PORT   10250
 /* The least time between two renewals of the canary's sandbox. kubelet delays the restart of a
- * container that has run for less than this. */
+ * container that has run for less than this time. */
 #define RENEW_EVERY_MS 600000
-#define RENEWAL_MS     60000 /* until the new sandbox should answer */
+/* The time within which the canary's new sandbox should answer. */
+#define RENEWAL_MS     60000
 
 static struct service_check *check_of(struct prober *p, enum service_id id)
 {
@@ -231,7 +233,7 @@ static void on_canary_reply(void *arg, int fd _unused_)
 	end_canary_step(p, canary_client_read(&p->canary, &reply) ? &reply : NULL);
 }
 
-/* Returns a number that changes when kubelet restarts; 0 = it does not run. */
+/* Returns a number that changes when kubelet restarts; 0 = kubelet does not run. */
 static uint32_t find_kubelet(void)
 {
 	struct proc_net_socket kubelet;
@@ -252,10 +254,10 @@ static void add_settings(const struct prober *p, struct canary_message *ret)
 	ret->settings[CANARY_NETWORK] = (uint32_t)hash;
 }
 
-/* Returns whether the canary must get a new sandbox although no setting has changed. That is so if
- * its address is from another network, or if kubelet's resolvConf may have been corrected since its
- * start. It is also so if a change waits for the node's last pod to end: a drain leaves the canary,
- * so the node is empty only between two sandboxes. */
+/* Returns whether the canary must get a new sandbox although no setting has changed. There are
+ * three cases. The canary's address is from another network. Or kubelet's resolvConf may have been
+ * corrected since the canary started. Or a change waits for the node's last pod to end: a drain
+ * does not evict the canary, so the node is empty only between two of its sandboxes. */
 static bool must_renew(const struct prober *p)
 {
 	if (planner_waits_for_last_pod(p->planner))
@@ -267,7 +269,8 @@ static bool must_renew(const struct prober *p)
 }
 
 /* Returns whether kubelet has restarted since the last request, or since the agent's start. The
- * agent checks this because a canary cannot detect a restart from its first request. */
+ * agent must detect the restart, because a canary cannot detect it from the first request that it
+ * receives. */
 static bool take_kubelet(struct prober *p, uint32_t kubelet)
 {
 	const bool has_restarted = kubelet && p->kubelet && kubelet != p->kubelet;
@@ -336,7 +339,7 @@ static void evaluate_firewall(struct prober *p)
 
 /* ---- the start of a round ---- */
 
-/* Gives a query the address of the pods' gateway, so that it is routed like a pod's. */
+/* Sets a DNS query's source to the pods' gateway, so that it is routed like a pod's query. */
 static void send_from_gateway(const struct prober *p, struct round_probe *query)
 {
 	if (ip_is_set(&query->to.ip) && cidr_is_set(own_subnet(p, &query->to.ip)))
@@ -449,7 +452,8 @@ static void on_timer(void *arg)
 		begin_round(p);
 		break;
 	case PROBER_AWAITS_CANARY:
-		on_canary_reply(p, p->canary.fd); /* a reply may wait, if the agent was suspended */
+		/* A reply may be unread if the agent was suspended. */
+		on_canary_reply(p, p->canary.fd);
 		break;
 	case PROBER_AWAITS_NODE:
 		end_node_step(p);

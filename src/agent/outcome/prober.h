@@ -20,7 +20,7 @@
 #include "core/outcome/outside_names.h"
 #include "os/probe/socket_round.h"
 
-/* The caller sets the first members, which are borrowed. */
+/* The caller sets the first members, from `loop` to `arg`. They are borrowed. */
 struct prober {
 	struct loop *loop;
 	struct planner *planner;
@@ -52,13 +52,14 @@ struct prober {
 	struct socket_round sockets;
 	struct canary_client canary;
 	struct firewall_check firewall;
-	struct ip canary_ip; /* as the planner knows it */
+	struct ip canary_ip; /* the canary's address, as last reported to the planner */
 	uint32_t kubelet;    /* identifies the last kubelet that was seen; 0 = none */
 	uint64_t renewed_ms; /* when the canary was last told to renew its sandbox; 0 = never */
-	/* Since when the canary's resolv.conf is suspected to cause a fault; 0 = it is not. */
+	/* The time since which the canary's resolv.conf is suspected of causing a fault; 0 = no
+	 * suspicion. */
 	uint64_t suspected_ms;
-	/* Until this time, rounds follow quickly, to reach the new canary after kubelet's
-	 * restart. */
+	/* Until this time, probe rounds run at short intervals, to reach the canary's new sandbox
+	 * soon after kubelet has restarted. */
 	uint64_t renewal_until_ms;
 };
 

@@ -4,7 +4,8 @@
 #include "core/outcome/service_suspect.h"
 #include "os/probe/kube_proxy.h"
 
-/* Due in each regular round, but not in a retry. */
+/* The interval between searches for an unknown Service. A search is due in each regular round, but
+ * not in a retry. */
 #define SEARCH_EVERY_MS (OBSERVATION_EVERY_MS - 5000)
 
 static void on_found(void *arg, const struct probed_service *service)

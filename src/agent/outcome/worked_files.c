@@ -37,7 +37,7 @@ void worked_files_update(struct worked_files *w, enum worked_id id, bool works)
 	w->worked.has[id] = works || exists(w->worked.run_dir, id);
 	set(w->worked.run_dir, id, w->worked.has[id]);
 	/* Keep no copy for kube-proxy: after a reboot, another service proxy may have replaced
-	 * it. */
+	 * kube-proxy. */
 	if (id != WORKED_KUBE_PROXY)
 		set(w->state_dir, id, w->worked.has[id]);
 }

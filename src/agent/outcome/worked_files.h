@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_OUTCOME_WORKED_FILES_H
 #define AGENT_OUTCOME_WORKED_FILES_H
-/* Keeps `struct worked` in files, so that neither a restart nor a reboot hides an outage. The file
- * in the run directory is authoritative, and users delete it after an intended change. A copy in
- * the state directory mirrors it, and restores it after a reboot. */
+/* Records in files which outcomes have ever worked (struct worked), so that neither a restart nor a
+ * reboot hides an outage. The file in the run directory is authoritative, and users delete it after
+ * an intended change. The state directory has a copy, from which the file is restored after a
+ * reboot. */
 
 #include "model/health/worked.h"
 
