@@ -3,7 +3,7 @@
 #define AGENT_REACH_EARLIER_LOSS_H
 /* Keeps a restart of the agent from hiding an outage. A new agent needs several rounds of probes to
  * prove a loss again. So an empty file in the run directory exists while packets to other nodes get
- * lost, and an agent that finds it reports a fault until its own probes have a result. */
+ * lost. An agent that finds the file reports a fault until its own probes have a result. */
 
 #include "model/health/status.h"
 
@@ -11,8 +11,9 @@
 
 struct earlier_loss {
 	const char *run_dir; /* borrowed */
-	bool inherited;	     /* from the previous agent, and neither confirmed nor refuted */
-	bool marked;	     /* the file exists */
+	/* The previous agent saw a loss, which this agent has neither confirmed nor refuted. */
+	bool inherited;
+	bool marked; /* the file EARLIER_LOSS_NAME exists */
 };
 
 struct earlier_loss earlier_loss_load(const char *run_dir);

@@ -7,7 +7,8 @@
 #include "os/kernel/kernel.h"
 #include "os/nft/fw_eval.h"
 
-#define READ_MAX 1024 /* the most packets read at once, because others can send some */
+/* The most packets that are read at once. Others can also send packets to this socket. */
+#define READ_MAX 1024
 
 static void look(struct forward_probe_agent *a)
 {
@@ -22,7 +23,8 @@ static void avoid(void *family, const struct ip *ip)
 	forward_probe_avoid(family, ip);
 }
 
-/* Returns whether the firewall drops the last probe, but not all addresses that pods can have. */
+/* Returns whether the firewall drops the last probe, but does not drop packets of every address
+ * that pods can have. */
 static bool firewall_selects_pods(const struct forward_probe_agent *a,
 				  const struct forward_probe_family *f)
 {
@@ -116,8 +118,8 @@ static bool can_send(struct forward_probe_agent *a)
 	return false;
 }
 
-/* Abandons a test whose route has moved to another interface, as during a change of backend. The
- * probes are not watched there. */
+/* Abandons a test whose route has moved to another interface, as during a change of backend. Probes
+ * are not captured on the new interface. */
 static void follow_routes(struct forward_probe_agent *a)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {

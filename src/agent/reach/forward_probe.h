@@ -2,7 +2,7 @@
 #ifndef AGENT_REACH_FORWARD_PROBE_H
 #define AGENT_REACH_FORWARD_PROBE_H
 /* Sends probes along the forwarding path of pod traffic (core/reach/forward_probe.h), and reports
- * the results to the planner. Its timer fires only while probes get lost. */
+ * the results to the planner. The module's timer fires only while probes get lost. */
 
 #include "agent/reach/reach.h"
 #include "core/reach/forward_probe.h"
@@ -17,7 +17,7 @@ struct forward_probe_agent {
 	/* Private. */
 	struct loop_watch *timer;
 	struct forward_probe path;
-	struct ip peer[IPV__COUNT]; /* of this round */
+	struct ip peer[IPV__COUNT]; /* the peer address that this round probes */
 	struct reach_pods told;
 };
 

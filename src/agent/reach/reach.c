@@ -12,7 +12,8 @@
 #include "os/probe/udp_probe.h"
 #include "os/table_use.h"
 
-#define LISTEN_PAUSE_MS 200 /* bounds the wake-ups that echoes cause while a peer is silent */
+/* The pause between two reads of echoes. It limits the wake-ups while a peer is silent. */
+#define LISTEN_PAUSE_MS 200
 
 struct reach_agent {
 	struct loop *loop;
@@ -31,9 +32,9 @@ struct reach_agent {
 	struct loop_watch *timer, *echoes[IPV__COUNT];
 	uint64_t sent_us;
 	uint64_t peers_version;	  /* planner_peers_version() when the peers were chosen */
-	uint32_t uplink;	  /* its index */
+	uint32_t uplink;	  /* the uplink's ifindex */
 	unsigned n_hurried;	  /* the number of remaining rounds that come early */
-	uint64_t n_arp_overflows; /* at the last round */
+	uint64_t n_arp_overflows; /* the count of ARP table overflows at the last round */
 	bool changes_backend;	  /* the backend is changing, so each echo is read at once */
 	bool ends_early;	  /* this round ends early, because a silent peer is back */
 };
@@ -227,7 +228,8 @@ static void on_echoes(void *arg, int fd)
 	ping_read(&p->ping, on_packet, p);
 }
 
-/* Reads echoes as they arrive, if that is needed. Otherwise they wait for the end of the round. */
+/* Reads echoes as they arrive while the backend changes or a peer is silent. Otherwise echoes are
+ * read at the end of the round. */
 static void watch_echoes(struct reach_agent *p)
 {
 	const bool is_needed = p->changes_backend || reach_has_silent_peer(&p->reach);
@@ -297,7 +299,9 @@ struct reach_agent *reach_agent_new(struct loop *loop, const struct reach_agent_
 	return p;
 }
 
-#define HURRIED_ROUNDS 5 /* the peer may change its path a little later than this node */
+/* The number of early rounds after a path has changed. A peer may change its path a little later
+ * than this node. */
+#define HURRIED_ROUNDS 5
 
 void reach_agent_hurry(struct reach_agent *p)
 {

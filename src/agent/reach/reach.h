@@ -29,15 +29,16 @@ struct reach_agent_sockets {
 struct reach_agent *reach_agent_new(struct loop *loop, const struct reach_agent_sockets *sockets,
 				    struct planner *planner, reach_agent_fn *fn,
 				    reach_agent_name_fn *name, void *arg);
-/* These are used during a change of backend. reach_agent_ask() sends echo requests.
+/* These two functions are used during a change of backend. reach_agent_ask() sends echo requests.
  * reach_agent_listen() sets whether each echo is read as soon as it arrives. `p` may be NULL. */
 void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n);
 void reach_agent_listen(struct reach_agent *p, bool on);
-/* NULL is fine. */
+/* `p` may be NULL. */
 void reach_agent_free(struct reach_agent *p);
-/* Copies what was measured, and returns the number of peers; 0 if `p` is NULL. */
+/* Copies the probe results of each peer, and returns the number of peers. Returns 0 if `p` is
+ * NULL. */
 size_t reach_agent_peers(const struct reach_agent *p, struct reach_peer ret[REACH_PEERS]);
-/* Makes the next rounds come early. Call it when paths have changed. */
+/* Starts the next probe rounds earlier than usual. Call it when paths have changed. */
 void reach_agent_hurry(struct reach_agent *p);
 
 #endif
