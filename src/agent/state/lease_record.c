@@ -10,7 +10,7 @@
 #include "wire/etcd/lease.h"
 
 #define LINES_MAX    16
-#define BOOT_ID_SIZE 37 /* a UUID without the newline */
+#define BOOT_ID_SIZE 37 /* a UUID and a NUL byte, without the file's newline */
 
 /* Returns the kernel's boot id; "" = unknown. */
 static const char *boot_id(char buf[BOOT_ID_SIZE])
@@ -69,7 +69,8 @@ void lease_record_save(const struct opts *o, const struct lease *l, int64_t etcd
 			 t.cut ? "the flags for etcd are too long" : err.text);
 }
 
-/* NAME='it'\''s' becomes NAME=it's. A value without quotes stays as it is. */
+/* Removes shell quotes from a line: NAME='it'\''s' becomes NAME=it's. A value without quotes stays
+ * as it is. */
 static void unquote(char *line)
 {
 	char *to = strchr(line, '='), *last = line + strlen(line) - 1;
@@ -125,7 +126,7 @@ int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err)
 	}
 	ret->key = value_of(lines, "LEASE=");
 	ret->etcd_id = etcd_id_of(lines);
-	/* Check that the key is a lease key. It will be deleted in etcd, and anybody may have
+	/* Check that the key is a lease key. The key will be deleted in etcd, and anybody may have
 	 * edited this file. */
 	if (r == FILE_LONGER || opts_env(lines, o, &bad) > 0 ||
 	    !ip_parse(value_of(lines, "PUBLIC_IP="), &ret->public_ip) ||

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_LEASE_RECORD_H
 #define AGENT_STATE_LEASE_RECORD_H
-/* Records which lease this node holds in etcd, and how to reach that etcd. The agent writes it to
- * <state-dir>/lease.env, so that `loden uninstall --lease` needs no flags, even after a reboot.
+/* Records which lease this node holds in etcd, and how to reach that etcd. The agent writes this
+ * record to <state-dir>/lease.env, so that `loden uninstall --lease` needs no flags, even after a
+ * reboot.
  *
  *	FLANNELD_ETCD_ENDPOINTS='http://10.0.0.1:2379'	the agent's flags
  *	FLANNELD_ETCD_PREFIX='/coreos.com/network'
@@ -25,10 +26,11 @@
 void lease_record_save(const struct opts *o, const struct lease *l, int64_t etcd_id);
 
 struct lease_record {
-	char text[4096]; /* lease_record_load() may point `o` into this text */
+	/* The file's content. lease_record_load() may make options point into this buffer. */
+	char text[4096];
 	const char *key; /* "10.244.7.0-24" */
 	struct ip public_ip;
-	int64_t etcd_id; /* 0 = none, or from another boot */
+	int64_t etcd_id; /* the etcd lease's id; 0 = none, or from another boot */
 };
 
 /* Reads the record in o->state_dir, and uses it for the options in `o` that no flag or variable has

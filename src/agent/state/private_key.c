@@ -15,7 +15,7 @@
 
 /* syscalls: getrandom uname */
 
-#define MODE	     0400 /* as in flannel */
+#define MODE	     0400 /* the key file's mode, as in flannel */
 #define COPY_SIZE    400
 #define HOST_SIZE    256
 #define DEFAULT_PATH PRIVATE_KEY_DIR "/" PRIVATE_KEY_NAME
@@ -66,8 +66,9 @@ static const char *node_name(char buf[HOST_SIZE])
 	return getenv("NODE_NAME") ?: buf;
 }
 
-/* Formats the copy: the key, and then the machine id and the node's name. The id alone is not
- * enough, because clones often share it, and a container may have none. */
+/* Formats the key's copy for the state directory: the key, and then the machine id and the node's
+ * name. The id alone is not enough, because cloned machines often share the id, and a container may
+ * have none. */
 static void copy_text(const struct wg_key *key, char ret[COPY_SIZE])
 {
 	char machine[CONF_MACHINE_ID_SIZE], host[HOST_SIZE] = "", shown[WG_KEY_STRLEN];
@@ -76,7 +77,8 @@ static void copy_text(const struct wg_key *key, char ret[COPY_SIZE])
 		 wg_key_format(key, shown), conf_machine_id(machine), node_name(host));
 }
 
-/* Reads the copy, whichever machine wrote it. Returns false if there is none with a key. */
+/* Reads the key's copy in the state directory, whichever machine wrote it. Returns false if that
+ * file is missing or has no key. */
 static bool read_any_copy(const struct opts *o, char ret_text[COPY_SIZE], struct wg_key *ret)
 {
 	char path[FILE_PATH_SIZE];
@@ -169,7 +171,8 @@ void private_key_load(struct private_key *k, const struct opts *o, const char *l
 		complain(k, "this node uses another key than that of the key file", &err);
 }
 
-/* Writes flannel's file before the copy, so that after a crash the next agent uses the new key. */
+/* Writes flannel's key file before the copy in the state directory, so that after a crash the next
+ * agent uses the new key. */
 int private_key_rotate(struct private_key *k, const struct opts *o, struct err *err)
 {
 	const struct wg_key key = new_key();

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_STATE_PRIVATE_KEY_H
 #define AGENT_STATE_PRIVATE_KEY_H
-/* Loads and saves the node's WireGuard private key. Only os/kernel/wireguard.c gets it; core knows
- * the public key.
+/* Loads and saves the node's WireGuard private key. Only os/kernel/wireguard.c gets the private
+ * key. Core knows only the public key.
  *
  * The key comes from the first of these sources that has one:
  *
@@ -13,7 +13,7 @@
  *	4. a new one
  *
  * The key in flannel's file is rotated if the copy shows that it was used under another Node name.
- * Other nodes would still assign it to that Node. */
+ * Other nodes would still assign the key to that Node. */
 
 #include "agent/options/opts.h"
 #include "model/offer.h"
@@ -26,7 +26,7 @@ struct private_key {
 	char problem[300]; /* the last problem with a key file; "" = none */
 };
 
-/* The path of flannel's file. */
+/* Returns the path of flannel's key file. */
 const char *private_key_path(void);
 /* Loads the key unless it is loaded, and writes the missing files. `link` is the WireGuard link. */
 void private_key_load(struct private_key *k, const struct opts *o, const char *link);

@@ -16,9 +16,11 @@
 
 /* syscalls: openat close fstat newfstatat pread64 pwrite64 ftruncate rename unlink clock_gettime */
 
-#define SLOTS	 64 /* entries that can still change; each namespace with drops has one */
+/* The most entries that can still be updated. Each namespace with denied connections needs one
+ * entry. */
+#define SLOTS	 64
 #define AT_ONCE	 3  /* an entry is written this many times before RECORDER_PAUSE_MS applies */
-#define AT_BYTES 10 /* the timestamp at the start of a line */
+#define AT_BYTES 10 /* the length of the timestamp at the start of a line */
 
 enum place {
 	PLACE_NONE, /* not written yet */
@@ -27,7 +29,7 @@ enum place {
 };
 
 struct slot {
-	const struct history_kind *kind; /* NULL = free */
+	const struct history_kind *kind; /* NULL = the slot is free */
 	struct history_entry entry;
 	char text[HISTORY_TEXT_SIZE];
 	uint64_t begun_ms, last_ms, written_ms;
@@ -48,7 +50,7 @@ static struct recorder {
 static void rotate(struct recorder *r)
 {
 	if (rename(r->path, r->old_path) < 0)
-		unlink(r->path); /* it must not grow for ever */
+		unlink(r->path); /* the history file must not grow without limit */
 	for (size_t i = 0; i < SLOTS; i++) {
 		struct slot *s = &r->slots[i];
 
@@ -272,7 +274,7 @@ void recorder_open(const char *state_dir)
 	file_in_dir(state_dir, RECORDER_OLD_NAME, r->old_path);
 	if (file_read(r->path, first, sizeof(first), NULL) >= 0 && first[0] &&
 	    strcmp(first, HISTORY_FIRST_LINE) != 0)
-		rotate(r); /* from another version, or damaged */
+		rotate(r); /* the file is from another version, or damaged */
 	file_read("/proc/sys/kernel/random/boot_id", boot, sizeof(boot), NULL);
 	snprintf(text, sizeof(text), "version=%s boot=%.8s", LODEN_VERSION, boot);
 	record(r, "agent.start", text);

@@ -19,8 +19,8 @@
 #include "wire/netconf.h"
 #include "wire/peers_file.h"
 
-/* The delay between a change and its write, ± 20 %. A crash loses what is newer; a cluster that
- * changes all the time makes the agent write this often. */
+/* The delay between a change and its write, ± 20 %. A crash loses the changes of this period. In a
+ * cluster that changes all the time, the agent writes at this interval. */
 #define WRITE_MS   10000
 #define CONFIG_MS  200 /* replaces WRITE_MS after a change of the configuration */
 #define RETRY_MS   30000
@@ -39,7 +39,8 @@ struct saved {
 	struct loop_watch *timer;
 	struct child *child;
 	bool armed;
-	bool has_config; /* the source has reported a configuration, so the next is a change */
+	/* The source has reported a configuration, so the next EVENT_CONFIG is a change. */
+	bool has_config;
 	loop_fire_fn *hurried; /* called once the current state is written; NULL = none */
 	void *hurried_arg;
 	uint64_t hurried_version, hurried_ms;
@@ -72,7 +73,8 @@ static const char *source_of(const struct opts *o, char buf[SOURCE_MAX])
 	return buf;
 }
 
-/* Splits the text of source_of() for etcd into its prefix and its endpoints, which it returns. */
+/* Splits the text that source_of() makes for etcd. Returns the endpoints, and stores the prefix in
+ * *ret_prefix. */
 static struct pb_bytes split(struct pb_bytes source, struct pb_bytes *ret_prefix)
 {
 	size_t first = 0, last = source.n;
@@ -134,7 +136,8 @@ static bool same_prefix(struct pb_bytes a, struct pb_bytes b)
 
 enum origin {
 	ORIGIN_SAME,
-	/* No endpoint in common: another etcd, or the same one with other members. */
+	/* The sources have no endpoint in common. They may be different etcd clusters, or the same
+	 * cluster with other members. */
 	ORIGIN_UNKNOWN,
 	ORIGIN_OTHER, /* another prefix in etcd, or another Node */
 };
@@ -182,7 +185,7 @@ static int check(const struct opts *o, const struct peers_file *f, struct err *e
 	conf_previous(o, &now);
 	if (cidr_is_set(&now.subnet) && !cidr_eq(&now.subnet, was))
 		return other_subnet(o, was, &now.subnet, err);
-	/* If one of the two has no IPv6 subnet, the IPv4 subnet is still right. */
+	/* If subnet.env or the saved state has no IPv6 subnet, the IPv4 subnet is still right. */
 	if (cidr_is_set(&now.subnet6) && cidr_is_set(was6) && !cidr_eq(&now.subnet6, was6))
 		return other_subnet(o, was6, &now.subnet6, err);
 	return 0;
@@ -207,8 +210,8 @@ static size_t take_leases(struct peers_file *f, struct saved_state *ret)
 	return n;
 }
 
-/* Returns the saved MTU of the pods, or 0 if subnet.env has none: a reboot ends the pods, and
- * deletes that file. */
+/* Returns the saved MTU of the pods. Returns 0 if subnet.env has no MTU, because a reboot both
+ * deletes subnet.env and ends the pods. */
 static uint32_t pods_mtu(const struct opts *o, const struct peers_file *f)
 {
 	struct envfile_previous now;
@@ -262,7 +265,7 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 }
 
 /* Withdraws the subnet file if the saved state belongs to another network or Node. The same agent
- * wrote both, and pods must not get addresses from that subnet. */
+ * wrote both files, and pods must not get addresses from that subnet. */
 static void withdraw_subnet(const struct opts *o, const struct peers_file *f)
 {
 	char source[SOURCE_MAX];
@@ -492,8 +495,9 @@ void saved_free(struct saved *s)
 
 	if (!s)
 		return;
-	/* Waits for a child that is still writing, so that its older file cannot replace the one
-	 * below. Its result is not read, so the file is written in any case. */
+	/* Wait for a child that is still writing, so that its older file cannot replace the file
+	 * that is written below. The child's result is not read, so the state is then written
+	 * again. */
 	was_writing = s->child;
 	child_wait(s->child);
 	version = planner_snapshot_version(s->planner);
@@ -508,7 +512,7 @@ void saved_event(struct saved *s, const struct event *ev)
 	if (ev->type == EVENT_STORE)
 		s->store_id = ev->store.id;
 	/* Save a changed configuration early, because after a power cut the first pods start with
-	 * the saved one. */
+	 * the saved configuration. */
 	if (ev->type == EVENT_CONFIG && s->has_config && !s->hurried)
 		wake_in(s, CONFIG_MS);
 	s->has_config |= ev->type == EVENT_CONFIG;

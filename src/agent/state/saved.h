@@ -6,7 +6,8 @@
  *
  * The file is <state-dir>/peers (wire/peers_file.h). If it cannot be written there, it is
  * <run-dir>/peers, which does not survive a reboot; the log and `loden status` say so. A child
- * process writes it some seconds after a change (os/child.h), and the agent itself when it ends.
+ * process writes the file some seconds after a change (os/child.h). The agent also writes the file
+ * when it exits.
  *
  * A saved state is used only if it was written on this machine (/etc/machine-id), and for the same
  * source: the same NODE_NAME, or the same --etcd-endpoints and --etcd-prefix. It must also agree
@@ -27,15 +28,15 @@ struct saved_state {
 	struct event event; /* EVENT_SAVED; borrows from this struct */
 	struct netconf conf, second;
 	struct lease own;
-	struct arena arena; /* owns the next two */
+	struct arena arena; /* holds `leases` and `offers` */
 	struct lease *leases;
 	const struct offer **offers;
 	struct ip given[IPV__COUNT]; /* see struct uplink_hints */
 	char when[32];
 };
 
-/* Reads the saved state. After true, free `ret` with saved_state_free(). Returns false if there is
- * no usable state; the log says why. */
+/* Reads the saved state. After a success, free `ret` with saved_state_free(). Returns false if
+ * there is no usable state; the log says why. */
 bool saved_load(const struct opts *o, struct saved_state *ret);
 void saved_state_free(struct saved_state *f);
 
@@ -46,8 +47,8 @@ struct saved *saved_new(struct loop *loop, const struct opts *o, struct planner 
 /* Writes unsaved changes, waits for the disk, and frees `s`, which may be NULL. */
 void saved_free(struct saved *s);
 
-/* Call it for each event of the lease source. It records the store's id, and schedules an early
- * write after a change of the configuration. */
+/* Records the id of the cluster (EVENT_STORE), and schedules an early write after a change of the
+ * configuration. Call it for each event of the lease source. */
 void saved_event(struct saved *s, const struct event *ev);
 /* Schedules a write if the planner's state has changed. O(1). */
 void saved_look(struct saved *s);

@@ -4,12 +4,11 @@
 /* Removes the subnet file (subnet.env) of an earlier run if it is wrong, before core writes a new
  * one.
  *
- * The CNI plugin takes pods' addresses from this file at any time. While the source does not
- * answer, that is right: the node keeps its subnet. As soon as the file is known to belong to
- * another network, or to another subnet than the node's, it is removed. A pod that starts then
- * fails, and the runtime tries again; otherwise the pod would get an address that no other node
- * reaches.
- */
+ * The CNI plugin takes pods' addresses from this file at any time. While the lease source does not
+ * answer, the file stays valid, because the node keeps its subnet. As soon as the file is known to
+ * belong to another network, or to another subnet than the node's, it is removed. A pod that starts
+ * then fails, and the runtime tries again; otherwise the pod would get an address that no other
+ * node reaches. */
 
 #include "agent/options/opts.h"
 #include "model/lease.h"
