@@ -89,7 +89,7 @@ static void on_timer(void *arg)
 
 static void on_kernel(void *arg, int fd)
 {
-	/* After a failure, everything is checked. */
+	/* If reading the notifications fails, all kinds of objects and the uplink are checked. */
 	struct os_notice n = {.kinds = OBJECT_ALL, .uplink = true};
 	struct agent *a = arg;
 	int r = kernel_watch_read(a->os, fd, &n);
@@ -198,7 +198,7 @@ static int start(struct agent *a, struct err *err)
 	struct saved_state found = {0};
 	int r;
 
-	a->hostports_hash = ports.n ? 2 : 0; /* no real hash is 2 */
+	a->hostports_hash = ports.n ? 2 : 0; /* 2 is never the hash of a real file */
 	if (ports.n)
 		reconcile_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
 	if (a->opts->kube_subnet_mgr)
@@ -222,7 +222,8 @@ static int agent_open(struct agent *a, struct err *err)
 	r = process_lock(&a->process, a->opts->run_dir, err);
 	if (r > 0)
 		return r;
-	if (r < 0) /* pods need the network, also if the directory cannot be written */
+	/* Only warn: pods need the network even if the run directory cannot be written. */
+	if (r < 0)
 		log_warn("agent.no_lock", "why=\"%s\"", err->text);
 	else
 		process_last_exit_log(&a->process);
@@ -271,9 +272,11 @@ static int agent_open(struct agent *a, struct err *err)
 	a->control = control_new(&control);
 	a->dirs = dirs_new(a->loop, a->opts, on_dirs, a);
 	a->cni = cni_installer_new(a->loop, a->opts, a->control, a->planner);
-	confine_writes(a->opts); /* after the installer has started its child */
+	/* Give up write access only now, so that the CNI installer's child process keeps it. */
+	confine_writes(a->opts);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
-	probe_veth_detach(&a->probe_veth); /* a killed agent may have left it attached */
+	/* A killed agent may have left the probe veth attached to the bridge. */
+	probe_veth_detach(&a->probe_veth);
 	a->reach = reach_agent_new(
 		a->loop, &(struct reach_agent_sockets){&a->ping, &a->probe_veth, a->arp_fd},
 		a->planner, on_measured, answers_node_at, a);
@@ -314,7 +317,8 @@ static void agent_close(struct agent *a)
 		loop_watch_free(a->kernel[i]);
 	loop_watch_free(a->signals);
 	loop_watch_free(a->timer);
-	fast_agent_free(a->fast); /* late, because it takes long with many pods */
+	/* Stop the fast path late, because detaching takes long with many pods. */
+	fast_agent_free(a->fast);
 	kernel_close(a->os);
 	planner_free(a->planner);
 	arena_fini(&a->arena);
@@ -323,8 +327,8 @@ static void agent_close(struct agent *a)
 	iface_flags_fini(&a->iface_flags);
 }
 
-/* Removes what a killed `loden why` has left behind. It runs in a child process, so that its code
- * adds nothing to the agent's resident memory. */
+/* Removes what a killed `loden why` has left behind. The cleanup runs in a child process, so that
+ * its code adds nothing to the agent's resident memory. */
 static void sweep_why(void)
 {
 	const pid_t pid = fork();
@@ -408,7 +412,8 @@ int agent_run(const struct opts *o, struct err *err)
 	open_ping(&a); /* before the sandbox drops CAP_NET_RAW */
 	a.fast = fast_agent_new(o, first_level(o), a.probe_veth.fd);
 	confine_agent(o, fast_agent_is_loaded(a.fast));
-	proc_unmap_cold_pages(); /* loading the eBPF programs has mapped rarely used pages */
+	/* Unmap the rarely used pages that loading the eBPF programs has mapped. */
+	proc_unmap_cold_pages();
 	arena_init(&a.arena, 0);
 	a.loop = loop_new();
 	a.timer = loop_timer(a.loop, on_timer, &a);

@@ -17,13 +17,13 @@
 #include "agent/options/opts.h"
 
 enum agent_result {
-	AGENT_STOPPED = 0,    /* by a signal */
-	AGENT_LOCKED = 1,     /* another agent uses the run directory: `err` names it */
+	AGENT_STOPPED = 0,    /* a signal stopped the agent */
+	AGENT_LOCKED = 1,     /* the run directory is in use: `err` has the other agent's pid */
 	AGENT_BAD_OPTION = 2, /* `err` names the option */
 };
 
-/* Runs until a signal stops it, and leaves the kernel's state as it is. Returns enum agent_result,
- * or -errno if the agent cannot run on this host. */
+/* Runs the agent until a signal arrives, and leaves the kernel's state as it is. Returns enum
+ * agent_result, or -errno if the agent cannot run on this host. */
 int agent_run(const struct opts *o, struct err *err);
 
 #endif

@@ -153,8 +153,8 @@ static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 	plan_print_lines("change", "", lines, out);
 }
 
-/* Formats all conditions except the primary ones. Those are meaningless for a preview, which has
- * set nothing up. */
+/* Formats all conditions except the primary ones. Primary conditions are meaningless for a preview,
+ * which has set nothing up. */
 static void format_conditions(const struct planner *pl, uint64_t now_ms, struct text *t)
 {
 	_cleanup_(status_fini) struct status s = {0};
@@ -438,7 +438,8 @@ static void name_pod(void *arg, char *end, size_t size)
 
 static const struct page_flows *give_flows(void *arg)
 {
-	static struct traffic_picture picture; /* it takes no memory until it is used */
+	/* Static, so that the picture takes no memory until it is used. */
+	static struct traffic_picture picture;
 	const struct agent *a = arg;
 
 	picture.node = answers_node_at;

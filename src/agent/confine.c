@@ -16,7 +16,7 @@
 
 /* syscalls: readlink readlinkat getcwd faccessat2 */
 
-#define PRIVILEGED_PORTS 1024 /* ports below this one need a capability, ip(7) */
+#define PRIVILEGED_PORTS 1024 /* binding a lower port needs a capability, ip(7) */
 
 const struct sandbox_call confine_calls[] = {
 #include "agent/calls.h"

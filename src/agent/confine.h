@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CONFINE_H
 #define AGENT_CONFINE_H
-/* Restricts what the agent's process may do (os/sandbox.h): capabilities and write access by its
- * options, system calls by its sources.
+/* Restricts what the agent's process may do (os/sandbox.h). The options decide its capabilities and
+ * write access. The source files decide its system calls.
  *
  * Each file of src/os and src/agent that makes system calls lists them in a comment:
  *	syscalls: openat read close

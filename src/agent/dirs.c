@@ -8,7 +8,8 @@
 #include "os/dirwatch.h"
 #include "os/file.h"
 
-#define SOON_MS	 100 /* the delay of a check; rm removes a directory after its files */
+/* The delay between a change and the check, because rm removes a directory only after its files. */
+#define SOON_MS	 100
 #define DIRS_MAX 5
 
 struct dirs {
@@ -17,7 +18,8 @@ struct dirs {
 	dirs_fn *fn;
 	void *arg;
 	struct loop_watch *timer, *watch;
-	int fd; /* -1 = no notifications: only the timer finds changes */
+	/* The directory watch; -1 = there is none, and only the timer finds changes. */
+	int fd;
 	bool has_news;
 	char subnet_dir[FILE_PATH_SIZE];
 	const char *paths[DIRS_MAX];
@@ -66,7 +68,8 @@ struct dirs *dirs_new(struct loop *loop, const struct opts *o, dirs_fn *fn, void
 	*d = (struct dirs){loop, (uint64_t)o->audit_interval_s * 1000, fn, arg};
 	text_add(&TEXT(d->subnet_dir), "%.*s", (int)(slash - o->subnet_file), o->subnet_file);
 	if (o->install_cni) {
-		/* First, because its removal must be recorded for the next agent. */
+		/* Add the CNI configuration directory first, because its removal must be recorded
+		 * for the next agent. */
 		add(d, o->cni_conf_dir);
 		add(d, o->cni_bin_dir);
 	}

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_DIRS_H
 #define AGENT_DIRS_H
-/* Watches the directories that the agent writes to, which are mounts in its pod. If one is removed
- * on the node, its mount stays unusable, and only a new container gets a working one. */
+/* Watches the directories that the agent writes to, which are mounts in its pod. If such a
+ * directory is removed on the node, its mount stays unusable. Only a new container gets a working
+ * mount. */
 
 #include "agent/options/opts.h"
 #include "os/loop.h"

@@ -141,7 +141,8 @@ static void log_run(const struct extension *e, const char *output, size_t n, con
 	text_add_escaped(&TEXT(shown), output, n);
 	if (!problem)
 		log_info("command.ran", "%s output=\"%s\"", what, shown);
-	else if ((c->n_failures & (c->n_failures + 1)) == 0) /* the 1st, 2nd, 4th, 8th … */
+	/* Log the 1st, 2nd, 4th, 8th … failure. */
+	else if ((c->n_failures & (c->n_failures + 1)) == 0)
 		log_warn("command.failed", "%s times=%u why=\"%s\"", what, c->n_failures + 1,
 			 problem);
 }

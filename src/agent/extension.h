@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_EXTENSION_H
 #define AGENT_EXTENSION_H
-/* Runs the commands of the configuration when the planner says so (core/planner/commands.h).
+/* Runs the commands of the configuration when the planner requests them (core/planner/commands.h).
  *
- * The agent's sandbox forbids it to start programs. So with --allow-extension, the agent first
- * forks a child process that starts them, the keeper (os/plugin.h). With etcd, the configuration is
- * not yet known at that time. So the keeper receives the commands later, and only once, from the
- * first configuration. It exits if that configuration has another backend. After that, the agent
- * can only choose a command, addresses for its variables, and its standard input.
- */
+ * The sandbox forbids the agent to start programs. So with --allow-extension, the agent first forks
+ * a child process that starts them, the keeper (os/plugin.h). With etcd, the configuration is not
+ * yet known at that time. So the keeper receives the commands later, and only once, from the first
+ * configuration. The keeper exits if that configuration has another backend. After that, the agent
+ * can only choose a command, addresses for its variables, and its standard input. */
 
 #include "agent/options/opts.h"
 #include "core/planner/event.h"
@@ -23,7 +22,8 @@ int extension_new(const struct opts *o, struct extension **ret, struct err *err)
 /* Frees `e`, which may be NULL, and kills the running command. */
 void extension_free(struct extension *e);
 /* Sends the commands to the keeper, and returns `e`. Call it once, with the first configuration
- * that is used. If that backend has no commands, it frees `e` and returns NULL. */
+ * that is used. If the configuration's backend has no commands, the function frees `e` and returns
+ * NULL. */
 struct extension *extension_fix(struct extension *e, const struct netconf *net);
 
 typedef void extension_done_fn(void *arg, const struct event *ev);

@@ -4,10 +4,11 @@
 #include "agent/journal.h"
 #include "base/log.h"
 
-#define SUCCESSOR_MS  2000 /* the manifest's grace period is 5 s */
+/* The longest wait to learn what runs after this agent. The manifest's grace period is 5 s. */
+#define SUCCESSOR_MS  2000
 #define REJECT_METRIC 8193 /* higher than the metrics of flannel and of the leak guard */
 
-/* Our tables with one role. */
+/* Loden's nftables tables that have the role `role`, and the operations that remove them. */
 struct found {
 	enum nft_role role;
 	struct nft_table tables[FW__COUNT];
@@ -131,8 +132,8 @@ static void on_route(void *arg, const struct object *o)
 /* Replaces WireGuard's IPv6 routes by an unreachable route. The old routes would keep flannel's
  * vxlan backend from adding its own: the kernel refuses an IPv6 onlink route whose gateway is
  * routed through another interface. An unreachable route has no such effect, and keeps the traffic
- * off the default route. It covers the whole pod network, because a longer prefix would take
- * precedence over the route of flannel's wireguard backend. */
+ * off the default route. The unreachable route covers the whole pod network, because a longer
+ * prefix would take precedence over the route of flannel's wireguard backend. */
 static int withdraw_routes6(const struct handover *h, struct err *err)
 {
 	struct routes routes = {.arena = h->arena};

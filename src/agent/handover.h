@@ -4,8 +4,8 @@
 /* When the agent stops, removes the tables that would drop packets once no agent maintains them.
  *
  * Policy rules, the WireGuard leak guard and the port guard normally outlive the agent, so that
- * they also protect the node during a restart. flannel does not maintain them. They are removed if
- * the lease source proves a rollback or an uninstall (agent/kube/successor.h). With
+ * they also protect the node during a restart. flannel does not maintain them. These tables are
+ * removed if the lease source proves a rollback or an uninstall (agent/kube/successor.h). With
  * --vxlan-guard-stays=false the port guard is always removed.
  *
  * Interfaces and routes stay: pod traffic flows, and remains encrypted, until flannel takes over. A
@@ -25,9 +25,9 @@ struct handover {
 	struct cni_installer *cni;
 	const struct source_ops *source_ops;
 	struct source *source;
-	struct cidr network6; /* the IPv6 pod network; unset = leave its routes alone */
+	struct cidr network6; /* the IPv6 pod network; unset = no IPv6 route is changed */
 	bool guard_stays;
-	enum successor successor; /* the result */
+	enum successor successor; /* set by handover_run(): what runs after this agent */
 };
 
 /* Performs the handover, and logs failures. May run the loop for up to two seconds. */

@@ -40,7 +40,7 @@ struct agent {
 	struct sysctl sysctls[SYSCTLS_MAX]; /* borrowed by `os` */
 	const struct source_ops *source_ops;
 	struct source *source;	     /* NULL = not open */
-	struct kube_exec *kube_exec; /* a credential plugin; NULL = none */
+	struct kube_exec *kube_exec; /* the kubeconfig's credential plugin; NULL = none */
 	struct extension *extension; /* NULL = no commands are run */
 	bool backend_known;	     /* the source has reported the backend for this run */
 	struct planner *planner;
@@ -53,9 +53,10 @@ struct agent {
 	struct fast_agent *fast;   /* NULL = eBPF acceleration is not possible */
 	struct flows_agent *flows; /* NULL while flow history is off */
 	struct cni_bridge *cni_bridge;
-	bool no_port_isolation;	   /* for os_names */
+	/* The CNI configuration is known not to request port isolation. */
+	bool no_port_isolation;
 	struct cni_installer *cni; /* NULL without --install-cni */
-	struct ping ping;	   /* until `reach` takes it */
+	struct ping ping;	   /* open until `reach` takes ownership of the sockets */
 	char no_ping[200];	   /* why `ping` is closed */
 	struct probe_veth probe_veth;
 	int arp_fd;
@@ -67,12 +68,12 @@ struct agent {
 	struct earlier_loss earlier_loss;
 	struct private_key key;
 	struct journal journal;
-	uint64_t hostports_hash; /* of the file with the saved host ports */
+	uint64_t hostports_hash; /* hash of the file with the saved host ports */
 	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];
-	struct arena arena; /* for one event */
+	struct arena arena; /* memory for handling one event */
 
 	/* The work that the planner's updates have requested, and that is not done yet. */
-	unsigned todo; /* UPDATE_* */
+	unsigned todo; /* UPDATE_* flags */
 	unsigned dump_kinds;
 	const struct command *command;
 	uint64_t wake_ms;
@@ -85,9 +86,10 @@ struct agent {
 void reconcile_feed(struct agent *a, struct event ev);
 /* Applies a plan, and returns the number of failed ops. The failures are in a->arena. */
 size_t reconcile_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
-/* netpol/sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
+/* netpol/sync.c: updates the nftables set elements of NetworkPolicies, for one turn of the event
+ * loop. */
 void netpol_sync_run(void *agent);
-/* Schedules netpol_sync_run(), if it has work to do. */
+/* Schedules netpol_sync_run(), if there is work to do. */
 void netpol_sync_follow(struct agent *a);
 /* Sets in `os` which link has which role, and how our objects are marked. Call it before each
  * request to the kernel. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_JOURNAL_H
 #define AGENT_JOURNAL_H
-/* Logs plans. A plan can have thousands of ops and comes in slices, so the log gets one line for
- * each repair, with the process that caused it, one line for each finished plan, and the first
- * failures of each slice. Single ops are logged only with --v=1. */
+/* Logs plans. A plan can have thousands of operations, and comes in slices. So the log gets only
+ * one line for each finished plan, the first failures of each slice, and one line for each repair,
+ * which names the process that caused the repair. Single ops are logged only with --v=1. */
 
 #include "model/health/status.h"
 #include "model/plan.h"
@@ -13,9 +13,9 @@ struct journal {
 	size_t n_restored, n_removed; /* numbers of restored and removed host ports */
 	uint16_t removed_port;	      /* the first removed host port */
 	bool verbose;
-	size_t n_ops;	       /* of the current plan; 0 = there is none */
-	size_t n_repairs;      /* how many of them are repairs */
-	char first[OP_STRLEN]; /* the first op */
+	size_t n_ops;	       /* the number of operations in the current plan; 0 = no plan */
+	size_t n_repairs;      /* how many operations of the current plan are repairs */
+	char first[OP_STRLEN]; /* the first operation of the current plan, as text */
 };
 
 /* Logs a repair. Call it when the plan that contains the repair begins. */

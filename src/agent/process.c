@@ -27,12 +27,12 @@
 #define LAST_EXIT_MAX 1024
 #define LOCK_FLAGS    (O_RDWR | O_CREAT | O_CLOEXEC)
 #define LOCK_MODE     0644
-#define LOCK_TRIES    50 /* in one second */
+#define LOCK_TRIES    50 /* attempts to take the lock, spread over one second */
 #define CONF_IN_USE   "cni_conf_in_use=true"
 #define NO_RECORD     "killed, crashed or power lost"
 
-/* Tries to take the lock for a second. A killed agent keeps it until the kernel has removed the
- * process. */
+/* Tries to take the lock for a second. A killed agent keeps the lock until the kernel has removed
+ * the process. */
 static int lock_soon(int fd)
 {
 	const struct timespec pause = {.tv_nsec = 1000000000 / LOCK_TRIES};
@@ -192,7 +192,8 @@ uint64_t process_rss_peak_kib(void)
 	return peak && sscanf(peak, " VmHWM: %llu", &peak_kib) == 1 ? peak_kib : 0;
 }
 
-/* Appends the name of a process. It is escaped, because every process can choose its own. */
+/* Appends the name of a process. The name is escaped, because every process can choose its own
+ * name. */
 static void add_comm(struct text *t, uint32_t pid)
 {
 	char path[32], comm[32];
@@ -294,7 +295,8 @@ static uint64_t number_of(const char *name)
 
 uint64_t process_watchdog_ms(void)
 {
-	/* With another WATCHDOG_PID the variables are meant for our parent. */
+	/* If WATCHDOG_PID names another process, the watchdog variables are meant for our
+	 * parent. */
 	if (getenv("WATCHDOG_PID") && number_of("WATCHDOG_PID") != (uint64_t)getpid())
 		return 0;
 	return number_of("WATCHDOG_USEC") / 1000 / 2;

@@ -19,33 +19,37 @@ struct process {
 	bool has_lock;
 	int signal_fd;
 	uint64_t started_ms;
-	char last_exit[40];    /* why the previous agent ended: "SIGTERM"; "" = there was none */
-	bool has_predecessor;  /* an agent has run since the boot */
-	bool conf_was_removed; /* the previous agent exited with `is_conf_in_use` */
-	char holder[24];       /* if another agent holds the lock: its pid, or "unknown" */
+	char last_exit[40];   /* why the previous agent ended: "SIGTERM"; "" = there was none */
+	bool has_predecessor; /* another agent has run since the boot */
+	/* The previous agent exited because the CNI configuration directory was removed while in
+	 * use (process_remounting()). */
+	bool conf_was_removed;
+	char holder[24]; /* if another agent holds the lock: its pid, or "unknown" */
 };
 
 #define PROCESS_INIT {.lock_fd = -1, .signal_fd = -1}
 
 /* Makes the run directory and takes its lock. Waits up to a second, because an agent that was just
  * killed may still have the lock. Returns 0, -errno, or 1 if another agent has the lock; `err` then
- * has its pid. */
+ * has that agent's pid. */
 int process_lock(struct process *p, const char *run_dir, struct err *err);
 
-/* Takes the lock again if its file was removed or replaced. Returns whether this agent has it. */
+/* Takes the lock again if its file was removed or replaced. Returns whether this agent holds the
+ * lock. */
 bool process_keep_lock(struct process *p);
 
 /* Makes the state directory. Returns 0, or 1 if it is not writable, which is not fatal. */
 int process_state_dir(const char *state_dir, struct err *err);
 
-/* Finds out how the previous agent ended, logs it and removes the record. Needs the lock. */
+/* Logs how the previous agent ended, and removes the file last-exit. The caller must hold the
+ * lock. */
 void process_last_exit_log(struct process *p);
 
 /* Makes p->signal_fd readable when SIGTERM, SIGINT or SIGHUP arrives. */
 int process_signals(struct process *p, struct err *err);
 
-/* Call it when signal_fd is readable. Logs which process sent the signal, uptime and peak memory,
- * and writes last-exit. The next such signal kills the agent at once. */
+/* Logs which process sent the signal, and the agent's uptime and peak memory. Writes the file
+ * last-exit. Call it when signal_fd is readable. The next stop signal kills the agent at once. */
 void process_stopping(struct process *p);
 /* Logs and records that the agent exits to get a new mount of this directory. `is_conf_in_use` is
  * true if this is the CNI configuration directory, and the container runtime had a working pod

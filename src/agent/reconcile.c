@@ -21,8 +21,8 @@
 /* ---- the kernel ---- */
 
 /* For the preview of a backend change, gives the existing links the role of the second transport.
- * They stay beside the new links at first. Without a role, they would be mistaken for the new
- * links, because they carry our mark. */
+ * The existing links stay beside the new links at first. Without a role, the existing links would
+ * be mistaken for the new links, because they carry our mark. */
 static void name_present_links(const struct agent *a, const struct netconf *next,
 			       struct os_names *names)
 {
@@ -302,10 +302,13 @@ void reconcile_feed(struct agent *a, struct event ev)
 	}
 	if (a->probe_veth.ifindex && !planner_pods_bridge(a->planner, IPV4) &&
 	    !planner_pods_bridge(a->planner, IPV6))
-		probe_veth_detach(&a->probe_veth); /* else this last port sets the bridge's MTU */
+		/* Detach the probe veth. As the bridge's last port, it would set the bridge's
+		 * MTU. */
+		probe_veth_detach(&a->probe_veth);
 	arena_reset(&a->arena);
 	if (dumped)
-		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */
+		/* Return freed memory to the kernel. free() returns only the end of the heap. */
+		malloc_trim(TRIM_PAD_BYTES);
 	loop_timer_at(a->timer, a->wake_ms);
 	recorder_write(false);
 	saved_look(a->saved);

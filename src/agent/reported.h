@@ -17,11 +17,13 @@
 /* To initialize it, set `conf` and `kind`, and zero the rest. */
 struct reported {
 	const struct source_conf *conf; /* borrowed */
-	const char *kind;		/* "etcd"; used as the name while it is down */
-	bool by_ipv4; /* its leases need IPv4, so an IPv6-only network is refused */
+	const char *kind;		/* "etcd"; the name while the source is down */
+	/* The source's leases need IPv4, so an IPv6-only network is refused. */
+	bool by_ipv4;
 	bool up;
 	char name[REPORTED_NAME_SIZE];
-	char problem[REPORTED_PROBLEM_SIZE]; /* "" = up, or nothing reported yet */
+	/* Why the source is down. "" = it is up, or has reported nothing yet. */
+	char problem[REPORTED_PROBLEM_SIZE];
 	struct dial_unreached unreached;
 
 	struct uplink_hints hints;
@@ -29,7 +31,9 @@ struct reported {
 	struct netconf net;
 	char complaints[REPORTED_COMPLAINTS_SIZE]; /* about the configuration */
 
-	size_t n_malformed; /* the owner sets it to 0 at the start of each list */
+	/* The number of malformed entries. The source resets the count at the start of each
+	 * list. */
+	size_t n_malformed;
 	uint64_t malformed_ms;
 	unsigned n_malformed_logged;
 };
@@ -45,9 +49,10 @@ void reported_send_source(struct reported *r);
 /* Sends the hints if they have changed. The receiver may call back into the source. */
 void reported_hints(struct reported *r, const struct uplink_hints *hints);
 
-/* Decodes a configuration, and sends it if it has changed. If it is invalid, sends the problem
- * instead, with `where` as a prefix. `trouble` is the reason why it could not be read; NULL = it is
- * in `json`. Returns the configuration, borrowed until the next call; NULL = it is invalid. */
+/* Decodes the configuration in `json`, and sends it if it has changed. For an invalid
+ * configuration, sends the problem instead, prefixed by `where`. If `trouble` is not NULL, it says
+ * why the configuration could not be read. Returns the configuration, borrowed until the next call,
+ * or NULL if it is invalid. */
 const struct netconf *reported_config(struct reported *r, const char *json, size_t n,
 				      const char *trouble, const char *where);
 void reported_config_problem(struct reported *r, const char *problem);

@@ -15,14 +15,16 @@
 #define CLEAN_PEERS  16 /* a check ends after this many unaffected peers in a row */
 #define SAMPLE_PORTS 4
 #define NEWS_MS	     (10 * 60 * 1000) /* how long the status reports deleted entries */
-#define RETRY_MS     (60 * 60 * 1000) /* after an error, as on a kernel without ctnetlink */
+/* The wait after an error, such as on a kernel without ctnetlink. */
+#define RETRY_MS     (60 * 60 * 1000)
 
 struct tunnel_entries {
 	struct loop *loop;
 	const struct planner *planner;
 	struct loop_watch *timer;
 	uint64_t interval_ms, due_ms;
-	size_t n_checks, next_peer, n_peers_left; /* a peer is a desired FDB entry */
+	/* Each desired FDB entry counts as one peer. */
+	size_t n_checks, next_peer, n_peers_left;
 	uint64_t n_deleted, deleted_ms;
 };
 
@@ -34,8 +36,8 @@ static bool is_altered(const struct nl_ct *ct)
 	return ct->mark || has_dnat || !ip_eq(&ct->from, &ct->leaves_from);
 }
 
-/* Deletes the altered conntrack entries with one source port, in both directions. Returns their
- * number, or -errno. */
+/* Deletes the conntrack entries for one source port that have NAT or a mark, in both directions.
+ * Returns their number, or -errno. */
 static int clear_port(struct nlsock *s, const struct link_vxlan *link, const struct ip *peer,
 		      size_t port_index)
 {
@@ -59,8 +61,8 @@ static int clear_port(struct nlsock *s, const struct link_vxlan *link, const str
 	return n;
 }
 
-/* Checks a few source ports of a peer, and all ports if one is affected. Returns the number of
- * deleted entries, or -errno. */
+/* Checks a few source ports of a peer. If an entry has NAT or a mark, checks all ports. Returns the
+ * number of deleted entries, or -errno. */
 static int clear_peer(const struct tunnel_entries *t, struct nlsock *s, const struct fdb *peer)
 {
 	const struct link_vxlan *link = planner_vxlan(t->planner, peer->dev);
@@ -78,8 +80,8 @@ static int clear_peer(const struct tunnel_entries *t, struct nlsock *s, const st
 	return n;
 }
 
-/* Checks the next peers, and stops after the first one with altered entries. Returns the number of
- * deleted entries, or -errno. */
+/* Checks the next peers, and stops after the first peer whose entries have NAT or a mark. Returns
+ * the number of deleted entries, or -errno. */
 static int clear_next_peers(struct tunnel_entries *t, struct nlsock *s)
 {
 	const struct netstate *want = planner_want(t->planner);

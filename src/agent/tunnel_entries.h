@@ -7,8 +7,8 @@
  * So the result of the host's rules for one packet would apply to other flows, and never expire. No
  * reply uses such an entry, so deleting it loses nothing: the next packet passes the rules again.
  *
- * A check looks up a few entries of a few peers, by their tuples. If one of them has NAT or a mark,
- * it looks up all entries of that peer. */
+ * A check looks up a few entries of a few peers, by their tuples. If one of these entries has NAT
+ * or a mark, the check looks up all entries of that peer. */
 
 #include "core/planner/step.h"
 #include "os/loop.h"
