@@ -20,8 +20,9 @@ static bool is_remote_peer(const struct elements *e, const struct nft_element *e
 		!cidr_contains(&own->subnet[!ip_is_v4(&peer.ip)], &peer.ip));
 }
 
-/* Adds the first field of each record to the backlog's keys: an address, an interface name or the
- * number of a port set. Equal ones are usually adjacent, and are then skipped without a lookup. */
+/* Adds the first field of each record to the backlog's keys. That field is an address, an interface
+ * name or the number of a port set. Records with the same field are usually adjacent, and are then
+ * skipped without a lookup. */
 static void add_keys(struct backlog *b, const struct elements *e, const struct nft_set *set,
 		     const struct map *records, const struct local_pods *own)
 {
@@ -64,7 +65,8 @@ void backlog_take(struct backlog *b, const struct elements *e, const struct loca
 {
 	const struct elements_set *s;
 
-	map_fini(&b->keys); /* the namespaces stay, because their changes were deferred */
+	/* Keep b->namespaces, because the changes of these namespaces are still deferred. */
+	map_fini(&b->keys);
 	b->exists = true;
 	for (size_t at = MAP_END; (s = map_previous(&e->sets, &at));) {
 		add_keys(b, e, s->set, &s->missing, own);

@@ -10,17 +10,22 @@
 /* All zero = no backlog. */
 struct backlog {
 	bool exists;
-	struct map keys; /* addresses, interface names and port sets, as struct nft_value */
-	/* The namespaces of the pods that have changed themselves, and not only their peers. */
+	/* Identifies the waiting ops by address, interface name or port set number. Each key is a
+	 * struct nft_value. */
+	struct map keys;
+	/* The namespaces of the backlog's pods that have changed. A pod of which only the peers
+	 * have changed does not count. */
 	struct map namespaces;
 };
 
-/* Records all remaining ops as the backlog. `own` is the snapshot that they implement. */
+/* Records all ops that the kernel still needs as the backlog. `own` is the snapshot of local pods
+ * from which these ops were computed. */
 void backlog_take(struct backlog *b, const struct elements *e, const struct local_pods *own);
 void backlog_fini(struct backlog *b);
 
 bool backlog_has_namespace(const struct backlog *b, const struct local_pod *p);
-/* Returns whether the backlog has ops for the pod's address or interface, even an earlier pod's. */
+/* Returns whether the backlog has ops for the pod's address or interface name. The ops may be for
+ * an earlier pod with the same address or name. */
 bool backlog_has_pod(const struct backlog *b, const struct local_pod *p);
 bool backlog_has_portset(const struct backlog *b, uint32_t number);
 

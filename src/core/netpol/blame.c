@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/blame.h"
 
-#define SAMPLE_LINKS 100000 /* the most links that count_classes() reads, to limit its time */
+/* Limits the time of count_classes(): it reads about this many links between a class and a
+ * matcher. */
+#define SAMPLE_LINKS 100000
 
 struct tenant {
 	struct store_key key;
-	uint64_t hash; /* of the namespace's matchers in the current class */
+	/* A hash of the namespace's matchers in the class that count_classes() is reading. */
+	uint64_t hash;
 	uint64_t n_classes, cost;
 	const struct netpol_item *worst;
 	uint64_t worst_cost;
@@ -30,7 +33,8 @@ static struct tenant *tenant_of(struct ranking *r, const char *namespace)
 	return MAP_GET(&r->tenants, struct tenant, &key);
 }
 
-/* Counts, for each namespace, the classes that its own matchers would produce. */
+/* Counts, for each namespace, the classes that would exist if there were only the matchers of that
+ * namespace. */
 static void count_classes(struct ranking *r, const struct classes *classes)
 {
 	struct map seen = {0};
@@ -55,7 +59,8 @@ static void count_classes(struct ranking *r, const struct classes *classes)
 	map_fini(&seen);
 }
 
-/* Estimates the matcher's share of the members of its classes, from a sample of the classes. */
+/* Estimates how many class members a matcher is responsible for. The members of a class are divided
+ * among its matchers. Only a sample of the classes is read. */
 static uint64_t count_members(const struct matcher *m)
 {
 	const struct classes_link *link = m->classes;
@@ -141,7 +146,8 @@ const struct netpol_item *blame_policy(const struct local_pods *own, const struc
 	for (size_t i = 0; i < r.tenants.n; i++) {
 		struct tenant *t = map_at(&r.tenants, i);
 
-		/* Each class has cells at every pod with ClusterNetworkPolicy rules. */
+		/* Each class needs cells for every local pod that has ClusterNetworkPolicy
+		 * rules. */
 		t->cost += t->n_classes * n_tiered;
 		if (t->worst && t->cost > worst.cost)
 			worst = *t;

@@ -11,12 +11,13 @@
 
 /* The resource that exceeds the budget. */
 enum blame_resource {
-	BLAME_MEMBERS, /* also prefixes and matchers */
-	BLAME_CELLS,   /* also classes */
+	BLAME_MEMBERS, /* members of classes, prefixes and matchers */
+	BLAME_CELLS,   /* cells and classes */
 	BLAME_MATCHING,
 };
 
-/* Returns the costliest policy of the costliest namespace, or NULL if no pod has a policy left. */
+/* Returns the policy that uses the most of `resource`, within the namespace that uses the most.
+ * Returns NULL if no pod has a policy left to suspend. */
 const struct netpol_item *blame_policy(const struct local_pods *own, const struct matchers *ms,
 				       const struct classes *classes, enum blame_resource resource);
 

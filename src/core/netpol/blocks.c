@@ -70,8 +70,9 @@ unsigned blocks_common_bits(const struct ip *a, const struct ip *b)
 	return 8 * i + (unsigned)__builtin_clz((unsigned)(a->b[i] ^ b->b[i]) << 24) - offset;
 }
 
-/* The count begins with the prefixes of the whole block. Each exception removes the prefixes that
- * it covers. It also splits those that contain it, unless the previous exception has split them. */
+/* The count starts with the prefixes of the whole block. Each exception removes the prefixes that
+ * it covers. An exception also splits the prefixes that contain it, unless the previous exception
+ * has already split them. */
 size_t blocks_count(const struct netpol_peer *block)
 {
 	const unsigned top = round_up(block->block.len);
@@ -106,8 +107,9 @@ size_t blocks_port_piece(unsigned first, unsigned last)
 	return i;
 }
 
-/* Counts the pieces of the ports from `first` up to, but not including, `end`. Each piece that fits
- * into the range replaces several of the next smaller size. */
+/* Returns how many pieces cover the ports from `first` up to, but not including, `end`. The count
+ * starts with single ports. Each larger piece that fits into the range replaces several pieces of
+ * the next smaller size. */
 static size_t count_range(unsigned first, unsigned end)
 {
 	size_t n = end - first;

@@ -2,28 +2,34 @@
 #ifndef CORE_NETPOL_BLOCKS_H
 #define CORE_NETPOL_BLOCKS_H
 /* Splits an ipBlock, minus its exceptions, into prefixes, and a port range into aligned pieces. The
- * kernel finds both with a mask and a hash lookup, which costs the same for any number of them. */
+ * kernel finds a prefix or a piece with a mask and a hash lookup, so the cost does not grow with
+ * their number. */
 
 #include "model/netpol/netpol.h"
 
-#define BLOCKS_STEP 4 /* the length of a prefix is a multiple of this, and not 0 */
+/* The length of each prefix is a multiple of this many bits, and is never 0. */
+#define BLOCKS_STEP 4
 
 /* A position in the prefixes of a block. All zero = at the start. */
 struct blocks_cursor {
 	bool begun, ended;
 	struct cidr prefix;
-	size_t except; /* the exceptions before this index end before `prefix` */
+	/* An index into the block's exceptions. All earlier exceptions end before `prefix`
+	 * begins. */
+	size_t except;
 };
 
 /* Stores the block's next prefix, in address order, in `ret`. Returns false at the end. */
 bool blocks_next(const struct netpol_peer *block, struct blocks_cursor *c, struct cidr *ret);
-/* Returns the number of prefixes, in time that depends only on the number of exceptions. */
+/* Returns how many prefixes the block is split into. The run time depends only on the number of the
+ * block's exceptions. */
 size_t blocks_count(const struct netpol_peer *block);
-/* Returns the length of the longest prefix that contains both addresses, which have one family. */
+/* Returns the length of the longest prefix that contains both addresses. They must be of the same
+ * IP family. */
 unsigned blocks_common_bits(const struct ip *a, const struct ip *b);
 
 #define BLOCKS_PORT_SIZES 3
-extern const uint16_t blocks_port_sizes[BLOCKS_PORT_SIZES]; /* 1, 32, 1024 */
+extern const uint16_t blocks_port_sizes[BLOCKS_PORT_SIZES]; /* ports per piece: 1, 32, 1024 */
 
 /* Returns the index in blocks_port_sizes of the largest piece that begins at `first` and fits into
  * the range. A range has at most 186 pieces. */

@@ -2,9 +2,10 @@
 /* Divides the agent's memory limit among the store, the engine and flow history. */
 #include "core/netpol/netpol.h"
 
-#define AGENT_BYTES	(14 << 20)  /* what the cgroup uses with 5,000 nodes and no policies */
-#define UNLIMITED_BYTES (256 << 20) /* assumed if the agent has no memory limit */
-/* The store may exceed the budget by this, until the engine has made room. */
+/* The memory that the agent's cgroup uses with 5,000 nodes and no policies. */
+#define AGENT_BYTES	(14 << 20)
+#define UNLIMITED_BYTES (256 << 20) /* the limit to assume if the agent has none */
+/* The store may exceed the memory budget by this many bytes, until the engine has freed memory. */
 #define OVERDRAFT_BYTES (2 << 20)
 
 static size_t minus(size_t bytes, size_t less_bytes)
@@ -32,9 +33,9 @@ size_t netpol_used_bytes(const struct netpol *np)
 	       (e ? engine_bytes(e) + elements_size(&e->elements).wanted_bytes : 0);
 }
 
-/* Returns the peak memory of the elements until an update can remove them. The wanted elements may
- * still be added to the kernel, and moving them between maps takes an extra eighth of their
- * size. */
+/* Returns the most memory that the set elements may take before an update can remove them. All
+ * wanted elements may still be added to the kernel, and moving them between maps takes an extra
+ * eighth of their size. */
 static size_t elements_peak_bytes(const struct elements *e)
 {
 	const struct elements_size size = elements_size(e);
@@ -42,7 +43,8 @@ static size_t elements_peak_bytes(const struct elements *e)
 	return MAX(size.used_bytes, MAX(size.wanted_bytes, size.applied_bytes) / 8 * 7);
 }
 
-/* Returns the memory that an update can free, but an eviction cannot. */
+/* Returns the memory that only an update of the engine can free. Evicting items from the store does
+ * not free it. */
 static size_t engine_holds_bytes(const struct netpol *np)
 {
 	const struct engine *e = np->engine;

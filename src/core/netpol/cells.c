@@ -10,17 +10,18 @@ struct writer {
 	struct work *work;
 	bool v6;
 	const struct netpol_rule *rule;
-	const struct classes_class *class; /* NULL = CLASSES_ANY */
+	const struct classes_class *class; /* the class whose cells are written; NULL = all peers */
 	bool wanted;
 };
 
 /* ---- one cell ---- */
 
-/* The width of a cell selects its set. It is an index of blocks_port_sizes, or one of these. */
+/* The width of a cell says how many ports it covers, and selects its nftables set. A width is an
+ * index into blocks_port_sizes, or one of these values. */
 enum {
 	WIDTH_PROTOCOL = BLOCKS_PORT_SIZES,
 	WIDTH_ALL,
-	WIDTH_OTHERS, /* protocols without ports; only ClusterNetworkPolicies need it */
+	WIDTH_OTHERS, /* protocols without ports; only for ClusterNetworkPolicies */
 };
 
 static const struct nft_set *set_of(const struct writer *w, enum netpol_direction d, size_t width)
@@ -34,12 +35,14 @@ static const struct nft_set *set_of(const struct writer *w, enum netpol_directio
 	return width == WIDTH_PROTOCOL ? &t->protocols[d] : &t->all[d];
 }
 
-/* Builds the key of a cell. Sets of wider cells use only the first values. */
+/* Builds the key of a cell. The sets for whole protocols or for all traffic use only the first
+ * fields of the key. */
 #define KEY(w, class, protocol, port)                                                  \
 	ELEMENTS_VALUES(nft_value_ip(&(w)->pod->ip[(w)->v6]), nft_value_number(class), \
 			nft_value_byte(protocol), nft_value_port((uint16_t)(port)))
 
-/* Returns whether a cell for all peers, of this width or a wider one, already covers the ports. */
+/* Returns whether the pod already has a cell that allows these ports to all peers. That cell may
+ * have this width or a larger one. */
 static bool is_allowed_to_all(const struct writer *w, size_t width, uint8_t protocol, unsigned port)
 {
 	for (; width <= WIDTH_ALL; width++) {
@@ -59,7 +62,8 @@ static void want_cell(const struct writer *w, const struct nft_set *set, uint8_t
 			    KEY(w, w->class ? w->class->number : CLASSES_ANY, protocol, port));
 }
 
-/* Adds or removes one cell. It adds none for a class if all peers may use these ports anyway. */
+/* Adds or removes one cell. A cell for a class is not added if all peers may use its ports
+ * anyway. */
 static void write_cell(const struct writer *w, size_t width, uint8_t protocol, unsigned port)
 {
 	const bool may_be_needless =
@@ -122,8 +126,8 @@ static bool write_ports(const struct writer *w)
 	return true;
 }
 
-/* Makes `class` the writer's current class, and sets whether its cells are to be added or removed.
- * Returns false if they stay as they are. */
+/* Makes `class` the writer's current class, and sets w->wanted to whether the class needs cells.
+ * Returns false if its cells need no change. */
 static bool take_class(struct writer *w, const struct classes_class *class)
 {
 	const bool had = w->job != CELLS_ADD && class->had_members[w->v6];
@@ -159,8 +163,8 @@ static bool write_matcher(struct writer *w, const struct matcher *m)
 	return true;
 }
 
-/* Writes the current rule's cells for single classes. A rule for all peers needs such cells only
- * for its named egress ports, whose numbers depend on the peer. */
+/* Writes the current rule's cells for single classes. A rule that matches all peers needs such
+ * cells only for its named egress ports, because their numbers depend on the peer. */
 static bool write_for_classes(struct writer *w)
 {
 	const bool for_all = w->rule->any_peer[w->v6];
@@ -189,12 +193,14 @@ static bool write_for_all(struct writer *w)
 
 /* ---- a direction with tiers ---- */
 
-/* The flattened rules of one direction, for one class or for all peers. */
+/* The ports that a pod's rules allow in one direction, to one class or to all peers. */
 struct flat {
 	enum netpol_direction d;
 	const struct portset *allowed;
-	const struct portset *for_all; /* allowed to all peers already; NULL = nothing */
-	uint32_t shared; /* the number of the port set to write; 0 = write the pod's cells */
+	const struct portset *for_all; /* ports already allowed to all peers; NULL = none */
+	/* The number of the shared port set whose pieces are written. 0 = write the pod's own
+	 * cells. */
+	uint32_t shared;
 };
 
 static void want_shared(const struct writer *w, uint32_t number, size_t width, uint8_t protocol,
@@ -219,7 +225,8 @@ static void want_piece(const struct writer *w, const struct flat *f, size_t widt
 		want_cell(w, set_of(w, f->d, width), protocol, port);
 }
 
-/* Writes the widest cells that cover the allowed ports within one piece of a protocol's ports. */
+/* Writes the widest cells that cover the allowed ports within one port range. The range begins at
+ * `first`, and `width` gives its size. */
 static void write_piece(const struct writer *w, const struct flat *f, size_t width,
 			uint8_t protocol, unsigned first)
 {
@@ -276,7 +283,8 @@ static bool write_shared(const struct writer *w, const struct flat *f)
 	return true;
 }
 
-/* Writes the allowed ports as one cell for all ports, as a shared port set, or as single cells. */
+/* Writes the elements for the allowed ports: one cell if all ports are allowed, else a shared port
+ * set if possible, else ordinary cells. */
 static void write_flat(const struct writer *w, const struct flat *f)
 {
 	if (!portset_exceeds(f->allowed, PORTSET_ALL, f->for_all))
@@ -287,8 +295,8 @@ static void write_flat(const struct writer *w, const struct flat *f)
 		write_pieces(w, f);
 }
 
-/* Returns the next class, and with CELLS_FOLLOW the next changed one. After the last, it returns
- * NULL and resets the cursor. */
+/* Returns the next class whose cells to write. With CELLS_FOLLOW, only changed classes are
+ * returned. After the last class, it returns NULL and resets the cursor. */
 static const struct classes_class *next_class(const struct writer *w)
 {
 	struct cells *at = w->at;
@@ -363,8 +371,9 @@ static bool write_rules(struct writer *w, bool (*write)(struct writer *))
 #define WANT(w, set, ...) \
 	elements_want((w)->at->elements, (w)->job == CELLS_ADD, set, ELEMENTS_VALUES(__VA_ARGS__))
 
-/* Writes, for each direction, the element that isolates the pod, or else a cell that allows
- * everything. That cell is needed while a formerly isolated pod is still in the set `selected`. */
+/* Writes one element for each direction: the element that isolates the pod, or else a cell that
+ * allows everything. The cell keeps traffic flowing while a formerly isolated pod is still in the
+ * kernel's set `selected`. */
 static void write_isolation(const struct writer *w, bool v6)
 {
 	const struct tables_ip *t = &w->at->elements->tables.ip[v6];
@@ -427,7 +436,8 @@ static bool write_pod(struct cells *c, const struct local_pod *p, enum cells_job
 {
 	struct writer w = {c, p, job, work};
 
-	/* In each family the cells for all peers come first, because they make others needless. */
+	/* In each IP family, write the cells for all peers first, because they can make cells for
+	 * single classes unnecessary. */
 	for (; c->pass < 2 * IPV__COUNT; c->pass++) {
 		const bool for_all = c->pass % 2 == 0;
 

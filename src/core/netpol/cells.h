@@ -21,7 +21,7 @@
 
 enum cells_job {
 	CELLS_REMOVE, /* remove all elements that the pod had before this update */
-	CELLS_ADD,    /* add all elements that it needs */
+	CELLS_ADD,    /* add all elements that the pod needs */
 	CELLS_FOLLOW, /* add or remove only the cells of new or emptied classes */
 };
 
@@ -30,7 +30,7 @@ struct cells_portset {
 		uint32_t number, v6;
 	} key;
 
-	uint64_t hash; /* of its ports */
+	uint64_t hash; /* a hash of the ports in the set */
 	size_t n_users;
 };
 
@@ -38,20 +38,21 @@ struct cells {
 	struct elements *elements;
 	const struct matchers *matchers;
 	const struct classes *classes;
-	bool has_bridge, has_ptp;      /* whether these tables exist */
+	bool has_bridge, has_ptp;      /* whether the bridge table and the ptp table exist */
 	const struct backlog *backlog; /* the backlog that this update overtakes; may be NULL */
 
 	struct map portsets; /* the shared port sets that are in use */
 
-	/* The cursor of cells_write(), from the outer loop to the inner; zero between pods. */
-	unsigned pass;	  /* for each IP family: first all peers, then single classes */
+	/* The fields from here to `port` are the position of cells_write(), from its outer loop to
+	 * its inner loop. They are zero between two pods. */
+	unsigned pass;	  /* per IP family: a pass for all peers, then one for classes */
 	bool has_for_all; /* a cell for all peers was written */
 	struct local_pods_cursor rule;
 	size_t slot;			 /* index in the rule's matchers */
 	const struct classes_link *link; /* position in the matcher's classes */
 	size_t port;			 /* index in the rule's ports */
-	/* The cursor for the directions with ClusterNetworkPolicy rules: */
-	unsigned tiered_pass; /* the IP family and the direction */
+	/* The position of cells_write() in the directions that have ClusterNetworkPolicy rules. */
+	unsigned tiered_pass; /* selects the current IP family and direction */
 	struct tiers_rules *rules;
 	const struct classes_class *class; /* the last class that was written */
 	size_t place;			   /* the position of the next class */
@@ -59,8 +60,9 @@ struct cells {
 
 /* Resets the cursor, and forgets the port sets. The wanted elements do not change. */
 void cells_reset(struct cells *c);
-/* Adds or removes the wanted elements of one local pod, as `job` says. No list of a pod's cells is
- * kept: they are derived from its rules and the classes each time. Sliced (core/netpol/work.h). */
+/* Adds or removes the wanted elements of one local pod, depending on `job`. A pod's cells are not
+ * stored in a list, but derived from its rules and the classes each time. Returns false if the
+ * slice is used up, and must then be called again (core/netpol/work.h). */
 bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work);
 
 #endif

@@ -139,7 +139,8 @@ struct classes_class *classes_get(struct classes *c, struct matchers_passes *pas
 	return class;
 }
 
-/* Adds the class to the changed ones, and moves it to the front of its matchers' lists. */
+/* Adds the class to the list of changed classes. Also moves it to the front of the class list of
+ * each of its matchers. */
 static void mark_changed(struct classes *c, struct classes_class *class)
 {
 	if (class->changed)

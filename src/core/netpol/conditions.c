@@ -6,7 +6,8 @@
 #define NAMED_MAX  3 /* the most objects that are named for each kind of problem */
 #define LAG_MAX_MS 10000
 
-/* Returns the severity of a policy problem. In an audit it is only a risk: nothing is dropped. */
+/* Returns the severity of a policy problem. In audit mode the problem is only a risk, because no
+ * packet is dropped. */
 static enum severity severity_of_mode(const struct netpol *np)
 {
 	return np->mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
@@ -18,7 +19,7 @@ static enum severity severity_of_tiers(const struct netpol *np)
 }
 
 static const struct limit_text {
-	const char *what; /* the text after the number */
+	const char *what; /* the unit, which follows the number in the message */
 	unsigned most;
 	const char *fix;
 } limit_texts[NETPOL_LIMIT__COUNT] = {
@@ -99,7 +100,7 @@ static void add_pod(struct netpol *np, const struct judge_pod *pod)
 		add_limit(c, pod->over, severity_of_mode(np));
 }
 
-/* Adds a condition for pods that are over a limit, naming one pod for each namespace. */
+/* Adds conditions for pods that exceed a limit. Only one pod is named for each namespace. */
 static void check_pods(struct netpol *np, const struct local_pods *own)
 {
 	_cleanup_(map_fini) struct map named = {0};
@@ -108,7 +109,8 @@ static void check_pods(struct netpol *np, const struct local_pods *own)
 		const struct judge_pod *pod = &own->v[i].pod;
 		struct store_key key;
 
-		if (!pod->over || pod->over == NETPOL_NO_NAMESPACE) /* its Namespace arrives soon */
+		/* The Namespace object will arrive soon. */
+		if (!pod->over || pod->over == NETPOL_NO_NAMESPACE)
 			continue;
 		key = store_key(pod->item->profile->namespace);
 		if (!map_find(&named, &key))

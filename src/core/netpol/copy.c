@@ -7,7 +7,7 @@
 #include "base/shared.h"
 #include "core/netpol/blocks.h"
 
-#define SELECTOR_BYTES 8 /* counted for every selector, even an empty one */
+#define SELECTOR_BYTES 8 /* bytes that each selector counts in addition to its text */
 
 /* ---- measuring ---- */
 
@@ -106,8 +106,8 @@ const struct netpol_peer *copy_peers(const struct netpol_rule *r)
 	return put_peers(&at, r);
 }
 
-/* Adds a peer to the rule's blocks_hash or selectors_hash, which identify its matchers. The added
- * constants keep different fields with the same bytes apart. */
+/* Adds a peer to the rule's blocks_hash or selectors_hash, which identify the rule's matchers. The
+ * constants 1, 2 and 3 give different hashes to different fields with the same bytes. */
 static void hash_peer(struct netpol_rule *r, const struct netpol_peer *p, const char *namespace)
 {
 	if (p->is_block) {

@@ -5,11 +5,11 @@
 
 #include "model/netpol/netpol.h"
 
-/* Returns the size in bytes that a copy would have, and stores what counts against limits in
- * `ret`. */
+/* Returns the size in bytes that a copy of the policy would have. Stores in `ret` the policy's
+ * sizes that have a limit, such as its number of prefixes. */
 size_t copy_measure(const struct netpol_policy *p, struct netpol_size *ret);
-/* Returns a copy of a policy for the store. The copy also has the derived fields, which
- * model/netpol/netpol.h marks "in a store". */
+/* Returns a copy of a policy for the store. It fills in the copy's derived fields, which are marked
+ * "in a store" in model/netpol/netpol.h. */
 const struct netpol_policy *copy_policy(const struct netpol_policy *p, const char *namespace);
 /* Returns a copy of a rule's peers. */
 const struct netpol_peer *copy_peers(const struct netpol_rule *r);

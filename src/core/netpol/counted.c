@@ -3,8 +3,8 @@
 
 #include "base/hash.h"
 
-/* Returns the hash of a connection. It ignores the source port of a ping: conntrack has the ping's
- * id there, but the log does not. */
+/* Returns the hash of a connection. The source port of a ping is ignored, because conntrack reports
+ * the ping's id as that port, but the kernel's log does not. */
 static uint64_t hash_of(const struct netpol_packet *p)
 {
 	uint64_t h = hash_bytes(HASH_SEED, &p->flow.protocol, sizeof(p->flow.protocol));

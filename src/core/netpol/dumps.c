@@ -2,7 +2,8 @@
 /* Reads the policy tables, their counters and the pod interfaces from the planner's dumps. */
 #include "core/netpol/netpol.h"
 
-#define CONTAINERS (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* hold elements */
+/* The kinds of kernel objects that contain set elements. */
+#define CONTAINERS (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET))
 
 bool netpol_has(const struct object *o)
 {

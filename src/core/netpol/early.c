@@ -32,7 +32,8 @@ bool early_hear(struct early *e, const struct store *s, const char *node, struct
 	if (node)
 		told->id = netpol_remote_id(told->id, node);
 	pod = store_find(s, told->id);
-	/* A Pod from the saved state has addresses, but no status until the Pods are listed. */
+	/* A Pod from the saved state has addresses, but its `status` is not set until the Pods are
+	 * listed. So keep an entry for another status until then. */
 	if ((pod && (!told->status || pod->status == told->status)) || !store_has_policies(s))
 		return is_news(pod, told);
 	if (!e->kept)
@@ -106,9 +107,9 @@ static bool may_apply(const struct early *e, const struct store *s,
 	return false;
 }
 
-/* Returns whether a policy needs the pod's address. A policy needs it if it selects the pod as a
- * peer. Every policy needs it if the pod's address has changed. If the search takes too long, the
- * result is true. */
+/* Returns whether any policy needs the pod's address to be announced. A policy needs the address if
+ * it selects the pod as a peer, and every policy needs an address that has changed. If the search
+ * takes too long, the result is true. */
 static bool is_needed(const struct early *e, const struct store *s, const struct netpol_item *pod,
 		      struct work *work)
 {
@@ -118,7 +119,8 @@ static bool is_needed(const struct early *e, const struct store *s, const struct
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY) | tiers, &at));) {
-		/* With `denies_pods`, other nodes deny a pod until they have its address. */
+		/* If a ClusterNetworkPolicy has `denies_pods`, other nodes deny any pod until they
+		 * know its address. */
 		const bool needs_any = has_moved || policy->policy->cluster.denies_pods;
 
 		work->done += work_of_text(policy->policy->spec_bytes);
@@ -131,9 +133,9 @@ static bool is_needed(const struct early *e, const struct store *s, const struct
 }
 
 /* Returns whether the pod's address must be announced because the Pod's status lags behind its
- * interface. Of two sandboxes, only the newer one counts, and it is first in the snapshot. A new
- * sandbox may have the address in the status, but still needs an entry if another address was
- * announced before. */
+ * interface. If a Pod has two sandboxes, only the newer one counts, which comes first in the
+ * snapshot. Even a sandbox that has the address in the status needs an announcement if another
+ * address was announced before. */
 static bool lags(const struct local_pods *own, const struct local_pod *p)
 {
 	const struct netpol_item *pod = p->pod.item;
@@ -159,7 +161,8 @@ static bool has_lost_address(const struct local_pods *own, const struct local_po
 	       local_pods_at(own, &ip[!ip_is_set(&ip[IPV4])]);
 }
 
-/* Returns the pod's entry in an annotation. Its id is 0 if there is none. */
+/* Returns the entry for this pod in the annotation `text`. If there is none, the result has the id
+ * 0. */
 static struct netpol_item find_entry(const char *text, uint64_t id)
 {
 	struct netpol_item entry;
@@ -210,8 +213,9 @@ bool early_write(struct early *e, const struct local_pods *own)
 		netpol_early_add(&entry, &t);
 		n++;
 	}
-	/* An obsolete entry that names a status (with '/') must be removed, because the Pod may get
-	 * that status again. */
+	/* Write the annotation if it has a new entry. Also write it to remove an obsolete entry
+	 * that names a status, because the Pod may get that status again. Such an entry contains a
+	 * '/'. */
 	if (!is_new && (!strchr(e->text, '/') || strcmp(e->text, text) == 0))
 		return false;
 	if (!e->text)

@@ -14,7 +14,7 @@
  *   - a rule selects it, and a new pod has taken the address that its status names. This entry has
  *     no addresses. It is needed because other nodes may not watch the new pod's namespace.
  *
- * Each write reaches all agents, so a policy that selects no pod causes none.
+ * Each write of the annotation reaches all agents, so a policy that selects no pod causes no write.
  *
  * An entry counts only for a Pod that is bound to that Node, and only while the Pod has the status
  * that the entry corrects. So the usual entry, for a status without addresses, needs no write to
@@ -23,14 +23,16 @@
 
 #include "core/netpol/local_pods.h"
 
-#define EARLY_MAX  24  /* the most entries in the annotation; the newest pods come first */
-#define EARLY_KEPT 512 /* the most entries that wait for their Pod; the oldest is replaced */
+#define EARLY_MAX  24 /* the most entries in the annotation; the newest pods come first */
+/* The most entries that are kept until their Pod arrives. A further entry replaces the oldest. */
+#define EARLY_KEPT 512
 
-/* All zero = none. */
+/* The state of address announcements. A zeroed struct is valid and empty. */
 struct early {
 	struct arena arena;
 	bool stale; /* the annotation may be out of date: call early_write() */
-	char *text; /* the annotation (model/netpol/netpol.h); NULL = not built yet */
+	/* The text of the Node annotation (model/netpol/netpol.h). NULL = not built yet. */
+	char *text;
 	struct netpol_item *kept;
 	size_t n_kept; /* the number of entries ever put into `kept` */
 	/* Returns whether a pod may exist that matches `subject`. The owner of this struct sets the
@@ -42,10 +44,12 @@ struct early {
 /* Builds the annotation in `text`, and returns whether it must be written to the Node. The first
  * call returns true, because an earlier agent may have left an annotation there. */
 bool early_write(struct early *e, const struct local_pods *own);
-/* Processes an entry of another node's annotation, and returns whether it applies now. It converts
- * the entry's id with netpol_remote_id(), so the entry can match only a Pod of that node. */
+/* Processes the entry `told` of another node's annotation. Returns whether the entry changes the
+ * addresses of a stored Pod now. The entry's id is converted with netpol_remote_id(), so it can
+ * match only a Pod of that node. */
 bool early_hear(struct early *e, const struct store *s, const char *node, struct netpol_item *told);
-/* Returns whether a kept entry applies to the item that was just stored, and puts it in `ret`. */
+/* Checks for an annotation entry that arrived before the Pod with this id was stored. Returns
+ * whether such an entry applies now, and stores the entry in `ret`. */
 bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret);
 
 #endif

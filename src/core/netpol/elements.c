@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-/* An element needs its record twice, plus this overhead: its slot in our index, its header, slab
- * padding and bucket in the kernel, and the spare room of growing maps. */
+/* The memory that an element needs in addition to two copies of its record. It covers the slot in
+ * our index, the kernel's header, slab padding and bucket, and the spare room of growing maps. */
 #define OVERHEAD_BYTES 110
 #define LISTS_MAX      4
 
@@ -56,7 +56,8 @@ static void remove_key(struct map *from, const uint8_t *key)
 		map_remove(from, record);
 }
 
-/* Removes the record if the map has it with the same value. Returns whether it did. */
+/* Removes the record from the map if both its key and its value match. Returns whether it was
+ * removed. */
 static bool take(struct map *from, const uint8_t *record)
 {
 	uint8_t *found = map_find(from, record);
@@ -67,7 +68,8 @@ static bool take(struct map *from, const uint8_t *record)
 	return true;
 }
 
-/* Moves all records of `from` into `to`. It copies only those of the smaller map. */
+/* Moves all records of `from` into `to`. To save time, only the records of the smaller map are
+ * copied. */
 static void merge(const struct elements_set *s, struct map *to, struct map *from)
 {
 	struct map smaller = from->n < to->n ? *from : *to;
@@ -126,8 +128,8 @@ static void append(const struct elements_change *c, struct map *to, const uint8_
 	memcpy(map_add_hashed(to, c->hash, s->key_bytes, s->record_bytes), record, s->record_bytes);
 }
 
-/* Moves an element between `present`, `missing` and `stale`. One that is wanted again while the
- * kernel still has it becomes present, and needs no op. */
+/* Applies a queued change by moving its element between `present`, `missing` and `stale`. An
+ * element that is wanted again while the kernel still has it becomes present, and needs no op. */
 static void make_change(struct elements *e, const struct elements_change *c)
 {
 	struct elements_set *s = c->set;
@@ -269,10 +271,11 @@ struct planning {
 	struct op *ops;
 	size_t n, room;
 	bool only_urgent;
-	const uint8_t *records[ELEMENTS_SLICE_OPS]; /* the result of pick() */
+	const uint8_t *records[ELEMENTS_SLICE_OPS]; /* the records that pick() has collected */
 };
 
-/* Collects as many records of the map as the plan has room for, and returns their number. */
+/* Collects as many records of `from` in p->records as the plan has room for, and returns their
+ * number. */
 static size_t pick(struct planning *p, const struct elements_set *s, const struct map *from)
 {
 	const struct map *keys = p->only_urgent ? &s->urgent : from;

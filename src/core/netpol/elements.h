@@ -12,21 +12,28 @@
 #include "core/netpol/tables.h"
 #include "model/plan.h"
 
-#define ELEMENTS_SLICE_OPS 256 /* about one transaction */
-#define ELEMENTS_BATCH	   16  /* about as many cache misses as a core can have at once */
+#define ELEMENTS_SLICE_OPS 256 /* the most ops in one plan, about one transaction */
+/* The most changes that are queued. A CPU core can wait for about this many cache misses at
+ * once. */
+#define ELEMENTS_BATCH	   16
 
 /* The elements of one set. Each record is a key, followed by the value if the set is a map. An
  * element that has the wrong value in the kernel is both missing and stale. */
 struct elements_set {
 	const struct nft_set *set;
 	size_t key_bytes, record_bytes;
-	struct map present, missing; /* wanted: already in the kernel, and not yet */
-	struct map stale;	     /* in the kernel, but not wanted */
-	struct map urgent;	     /* the keys whose ops overtake a backlog */
-	bool unlisted;		     /* the set must be listed */
-	unsigned n_lists;	     /* how often it has been listed in a row */
-	bool doubted;		     /* notifications were lost, and it has not been listed since */
-	bool refused;		     /* its ops wait until it is listed again */
+	/* The wanted elements that the kernel has, and the wanted elements that it lacks. */
+	struct map present, missing;
+	struct map stale;  /* elements that the kernel has, but that are not wanted */
+	struct map urgent; /* the keys of elements whose ops run before those of a backlog */
+	bool unlisted;	   /* the set's elements must be read from the kernel */
+	unsigned n_lists;  /* how often the set has been listed in a row */
+	/* The set must be listed eventually, because notifications were lost since its last
+	 * list. */
+	bool doubted;
+	/* The kernel has refused a request for this set. The set's ops wait until it is listed
+	 * again. */
+	bool refused;
 	uint64_t listed_ms;
 };
 
@@ -45,8 +52,11 @@ struct elements {
 	struct map sets; /* in the order of tables_filled_sets() */
 	size_t n_wanted;
 	uint64_t n_changes; /* counts the changes of the wanted elements */
-	size_t urgent_left; /* how many more keys may become urgent; 0 = none is urgent */
-	bool has_rest; /* a Deny or Pass is or was in use, so deleting a member may allow more */
+	/* How many more elements may become urgent (elements_overtake()). 0 = no element is
+	 * urgent. */
+	size_t urgent_left;
+	/* A Deny or Pass rule is or was in use, so deleting a member may allow more traffic. */
+	bool has_rest;
 	struct elements_change batch[ELEMENTS_BATCH];
 	size_t n_batched;
 };
@@ -59,17 +69,20 @@ void elements_fini(struct elements *e);
 
 /* Returns the elements of `set`, which must be one of e->tables. */
 struct elements_set *elements_set(const struct elements *e, const struct nft_set *set);
-/* Returns the record of a wanted element, or NULL. `values` has the key and then a map's value. */
+/* Returns the record of a wanted element, or NULL. `values` holds the element's key, followed by
+ * its value if the set is a map. */
 const uint8_t *elements_find(const struct elements *e, const struct nft_set *set,
 			     const struct nft_value *values);
 /* Prefetches the memory that finding or changing the element will read. */
 void elements_prefetch(const struct elements *e, const struct nft_set *set,
 		       const struct nft_value *values);
-/* Marks an element as wanted or not wanted. A wanted one replaces any other with the same key. */
+/* Marks an element as wanted or not wanted. A wanted element replaces any other element with the
+ * same key. */
 void elements_want(struct elements *e, bool wanted, const struct nft_set *set,
 		   const struct nft_value *values);
-/* Works like elements_want(), but may take effect only with elements_flush(). In a large set nearly
- * every change is a cache miss, and the misses of a batch overlap. */
+/* Queues a change like that of elements_want(). It takes effect with elements_flush() at the
+ * latest. Batches are faster: in a large set nearly every change is a cache miss, and the CPU waits
+ * for the misses of a batch in parallel. */
 void elements_want_later(struct elements *e, bool wanted, const struct nft_set *set,
 			 const struct nft_value *values);
 void elements_flush(struct elements *e);
@@ -78,12 +91,15 @@ void elements_want_none(struct elements *e);
 
 #define ELEMENTS_VALUES(...) ((const struct nft_value[]){__VA_ARGS__})
 
-/* The memory of the elements in the agent and in the kernel, which charges the agent's cgroup. */
+/* The memory that the elements use in the agent and in the kernel. The kernel charges its share to
+ * the agent's cgroup. */
 struct elements_size {
 	size_t wanted_bytes, stale_bytes;
-	size_t applied_bytes; /* of the elements that the kernel has */
-	size_t member_bytes;  /* of the wanted elements in the maps from addresses to classes */
-	size_t used_bytes;    /* in use now; missing elements take no kernel memory yet */
+	size_t applied_bytes; /* memory of the elements that the kernel has */
+	/* Memory of the wanted elements in the maps from addresses to classes. */
+	size_t member_bytes;
+	/* Memory in use now. Elements that the kernel still lacks take no kernel memory. */
+	size_t used_bytes;
 	size_t n_ops;
 };
 
@@ -93,14 +109,14 @@ struct elements_size elements_size(const struct elements *e);
 
 /* Marks the sets that must be listed again. `doubt` is the reason, and decides which sets. */
 void elements_doubt(struct elements *e, enum nft_doubt doubt, uint64_t now_ms);
-/* Returns the next set that must be listed, or NULL, and clears the record of its elements in the
- * kernel. Pass each listed element to elements_see(), and change nothing else until the list
+/* Returns the next set that must be listed, or NULL, and forgets which of the set's elements the
+ * kernel has. Pass each listed element to elements_see(), and change nothing else until the list
  * ends. */
 struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms);
 void elements_see(struct elements_set *s, const uint8_t *record);
 
-/* Makes the elements that change from now on urgent, so that plans contain only their ops. That
- * ends after `most` changed elements, or with a call in which `most` is 0. */
+/* Marks all elements that change from now on as urgent, so that plans contain only their ops. This
+ * mode ends after `most` elements have changed, or with a call in which `most` is 0. */
 void elements_overtake(struct elements *e, size_t most);
 /* Returns the next ops: first all additions, and then the deletions. If old and new elements
  * together would exceed `most_bytes`, old elements that allow something are deleted first. */

@@ -5,8 +5,9 @@
 
 #include "core/netpol/blame.h"
 
-#define PREFIX_BYTES  200      /* for a prefix's element and its index entry */
-#define REBUILDS_WORK 12000000 /* after this much work, similar policies are suspended together */
+#define PREFIX_BYTES  200 /* the memory of one prefix: its element and its index entry */
+/* After this many units of work in one update, policies of similar size are suspended together. */
+#define REBUILDS_WORK 12000000
 
 struct suspension {
 	uint64_t id;
@@ -49,7 +50,7 @@ void engine_free(struct engine *e)
 	shared_unref(e);
 }
 
-/* Returns the snapshot that is current after the update. */
+/* Returns the snapshot of local pods that will be current after this update. */
 static struct local_pods *target(struct engine *e)
 {
 	return e->has_next ? &e->next : &e->own;
@@ -62,7 +63,8 @@ size_t engine_bytes(const struct engine *e)
 	       (e->own.n_bindings + e->next.n_bindings) * sizeof(void *);
 }
 
-/* Begins a phase. Its work is counted from zero, and it gets the rest of the slice. */
+/* Begins a phase of the update. The phase's work is counted from zero, and the phase may use the
+ * rest of the current slice. */
 static void enter(struct engine *e, enum engine_phase phase)
 {
 	e->phase = phase;
@@ -160,7 +162,8 @@ static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)
 	return same && strcmp(a->item->profile->ports, b->item->profile->ports) == 0;
 }
 
-/* Returns whether the pod has an interface or address that has no elements for its policies yet. */
+/* Returns whether the pod has an interface or an address for which the elements of its policies
+ * have not been written yet. */
 static bool is_starting(const struct local_pod *p, const struct local_pod *before)
 {
 	const bool has_address = ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]);
@@ -177,8 +180,9 @@ static bool waits_for_backlog(const struct backlog *b, const struct local_pod *p
 	       (backlog_has_namespace(b, p) || (is_starting(p, before) && backlog_has_pod(b, p)));
 }
 
-/* Returns whether the pod's policies have changed, and the old or the new ones need at least
- * `in.large` elements. The new cells are not known yet, so the policies' size is the estimate. */
+/* Returns whether the pod's policies have changed, and the old or the new policies need at least
+ * `in.large` elements. The new elements are not computed yet, so their number is estimated from the
+ * size of the policies. */
 static bool is_large_change(const struct engine *e, const struct local_pod *p,
 			    const struct local_pod *before)
 {
@@ -194,7 +198,7 @@ static bool is_large_change(const struct engine *e, const struct local_pod *p,
 	return MAX(n, before->n_cells) >= (int64_t)e->in.large;
 }
 
-/* Finds the policies of a pod in the new snapshot, and decides whether the pod is unchanged. It
+/* Finds the policies of a pod in the new snapshot, and decides whether the pod is unchanged. A pod
  * keeps its previous policies while it waits for a backlog, a list of Pods or a later update. */
 static bool select_policies(struct engine *e, struct local_pod *p)
 {
@@ -209,7 +213,7 @@ static bool select_policies(struct engine *e, struct local_pod *p)
 
 		e->work.done += work_of_text(u->selector_bytes + u->policy_bytes / 16);
 		e->work.done += p->tiers ? p->tiers->n : 0;
-		members_todo_add(&e->members.todo, p->ip); /* its labels may have changed */
+		members_todo_add(&e->members.todo, p->ip); /* the pod's labels may have changed */
 		apply_suspensions(e, &p->pod);
 		p->deferred =
 			!scope_require(e->scope, e->next.store, p, &e->work) && !e->in.has_all_pods;
@@ -256,8 +260,9 @@ static bool remove_cells(struct engine *e, struct local_pod *p)
 	return stays(e, p) || cells_write(&e->cells, p, CELLS_REMOVE, &e->work);
 }
 
-/* Releases or acquires the matchers of a changed pod's rules, depending on the phase. A pod without
- * an address acquires them, too, so that its peers are already classified when it starts. */
+/* Releases or acquires the matchers of a changed pod's rules, depending on the phase. Matchers are
+ * acquired even for a pod without an address, so that its peers are already classified when it
+ * starts. */
 static bool count_rules(struct engine *e, struct local_pod *p)
 {
 	const struct netpol_rule *r;
@@ -299,8 +304,8 @@ static bool classify(struct engine *e)
 	return done;
 }
 
-/* Writes all elements of a changed pod. For any other pod, it writes only the cells of changed
- * classes. */
+/* Writes all elements of a changed pod. For an unchanged pod, only the cells of changed classes are
+ * written. */
 static bool add_cells(struct engine *e, struct local_pod *p)
 {
 	const size_t n_before = e->elements.n_wanted;
@@ -344,8 +349,8 @@ static bool has_too_many_prefixes(const struct engine *e)
 	return e->matchers.n_prefixes * PREFIX_BYTES > e->in.budget_bytes;
 }
 
-/* Returns the limit that the update exceeds, if any. The old elements stay in the kernel until the
- * update is applied, so they count, too. */
+/* Returns the memory or CPU limit that the update exceeds, if any. The old elements count as well,
+ * because they stay in the kernel until the update is applied. */
 static enum netpol_limit check_budget(const struct engine *e)
 {
 	const struct elements_size size = elements_size(&e->elements);
@@ -389,8 +394,8 @@ static bool is_similar(const struct netpol_item *other, const struct netpol_item
 	       2 * other->policy->spec_bytes >= policy->policy->spec_bytes;
 }
 
-/* Suspends the costliest policy, and after many rebuilds also similar ones of its namespace.
- * Returns false if no policy is left to suspend. */
+/* Suspends the costliest policy. After many rebuilds, it also suspends policies of similar size in
+ * the same namespace. Returns false if no policy is left to suspend. */
 static bool suspend_largest(struct engine *e, enum netpol_limit over)
 {
 	const struct local_pods *own = target(e);
@@ -409,7 +414,8 @@ static bool suspend_largest(struct engine *e, enum netpol_limit over)
 			suspend(e, pod->culprit, over);
 			apply_suspensions(e, pod);
 		}
-		e->total_work += 20 * (1 + (uint64_t)pod->n_policies); /* for the ranking */
+		/* The work of blame_policy(). */
+		e->total_work += 20 * (1 + (uint64_t)pod->n_policies);
 	}
 	return true;
 }
@@ -430,7 +436,7 @@ static void begin_rebuild(struct engine *e)
 	enter(e, ENGINE_USE_RULES);
 }
 
-/* Returns the number of elements that the phase which is about to run would remove one by one. */
+/* Returns the number of elements that the next phase would remove one by one. */
 static int64_t count_leaving(const struct engine *e)
 {
 	int64_t n = 0;
@@ -442,8 +448,8 @@ static int64_t count_leaving(const struct engine *e)
 	return n;
 }
 
-/* Returns whether a rebuild costs less than continuing the update. It drops all elements at once,
- * but must write the remaining ones again, and examine all peers. */
+/* Returns whether a rebuild costs less than continuing the update. A rebuild drops all elements at
+ * once, but must write the remaining elements again, and classify all peers. */
 static bool is_rebuild_cheaper(struct engine *e, uint64_t slice)
 {
 	const int64_t n_leaving = count_leaving(e);

@@ -44,7 +44,8 @@
 #include "core/netpol/scope.h"
 #include "core/netpol/tiers.h"
 
-#define LIMIT_ENGINE_WORK 30000000 /* units of work in one phase; a few seconds */
+/* The most units of work (core/netpol/work.h) in one phase. They take a few seconds. */
+#define LIMIT_ENGINE_WORK 30000000
 
 enum engine_phase {
 	ENGINE_IDLE,
@@ -60,22 +61,29 @@ enum engine_phase {
 
 struct engine_input {
 	const struct local_pods_input *own; /* NULL = local pods and policies have not changed */
-	bool reselect;			    /* namespaces, the scope or suspensions have changed */
-	bool has_all_pods; /* the saved state is used, so no pod waits for a list */
-	/* The update handles only pods whose interface has changed. The next one must reselect. */
+	/* Select the policies of all pods again, because Namespaces, the watched scope or
+	 * suspensions have changed. */
+	bool reselect;
+	/* The remote Pods come from the saved state, so no local pod waits for a list of Pods. */
+	bool has_all_pods;
+	/* The update handles only pods whose interface has changed. The next update must set
+	 * `reselect`. */
 	bool only_new_pods;
-	/* The backlog's pods keep their policies, and a later update must reselect. May be NULL. */
+	/* The backlog that this update overtakes, or NULL. Its pods keep their old policies, so a
+	 * later update must set `reselect`. */
 	const struct backlog *backlog;
-	/* Pods with at least this many elements keep their policies. If any did, another update
-	 * must follow. 0 = there is no such limit. */
+	/* Pods with at least this many elements keep their old policies in this update. Another
+	 * update must then follow for them. 0 = no such limit. */
 	size_t large;
 	size_t budget_bytes;
-	bool has_reserve; /* the caller can free memory, so no policy is suspended yet */
+	/* The caller can still free memory, so exceeding the budget does not suspend a policy
+	 * yet. */
+	bool has_reserve;
 };
 
 struct engine {
-	struct scope *scope;   /* borrowed */
-	struct local_pods own; /* the snapshot of the last commit */
+	struct scope *scope;   /* the watched namespaces; not owned by the engine */
+	struct local_pods own; /* the local pods at the last engine_commit() */
 	bool has_own;
 	struct members_todo todo; /* the peers that the next update must classify */
 	struct matchers matchers;
@@ -83,21 +91,22 @@ struct engine {
 	struct classes classes;
 	struct elements elements;
 	struct map suspended; /* policies that exceed the budget */
-	size_t n_deferred;    /* pods that wait for a list */
+	size_t n_deferred;    /* the number of local pods that wait for a list of Pods */
 	uint64_t n_relevant;  /* counts updates that have changed a class or an isolated pod */
 
-	/* The update that is under way: */
+	/* The remaining fields are the state of the running update. */
 	enum engine_phase phase;
 	struct engine_input in;
-	struct local_pods next; /* the new snapshot, if `has_next` */
+	struct local_pods next; /* the new snapshot; valid only if `has_next` is set */
 	bool has_next, is_rebuild;
-	bool has_left_large; /* it has postponed a pod because of `in.large` */
-	size_t pod;	     /* `pod` and `rule` are the cursor of the phase */
+	bool has_left_large; /* the update has postponed a pod because of `in.large` */
+	/* `pod` and `rule` are the position at which the current phase continues. */
+	size_t pod;
 	struct local_pods_cursor rule;
 	struct members members;
 	struct cells cells;
 	struct work work;
-	uint64_t total_work; /* of the update's earlier phases and rebuilds */
+	uint64_t total_work; /* units of work in the update's earlier phases and rebuilds */
 };
 
 /* Creates an engine, and never returns NULL. engine_free() accepts NULL. */
@@ -115,7 +124,8 @@ bool engine_compute(struct engine *e, uint64_t slice);
 /* Ends the update, and makes its snapshot the current one. */
 void engine_commit(struct engine *e);
 
-/* Ends all suspensions, so that the policies are tried again. The next update must reselect. */
+/* Ends all suspensions, so that the policies are tried again. The next update must set
+ * engine_input.reselect. */
 void engine_resume_policies(struct engine *e);
 /* Returns the memory that the engine uses, without the elements. */
 size_t engine_bytes(const struct engine *e);

@@ -56,7 +56,8 @@ static size_t weight(const struct netpol_item *item)
 	return (size_t)item->policy->size.prefixes + item->policy->size.port_pieces;
 }
 
-/* Sets pod->over if its enforced policies exceed a size limit, and pod->culprit to the largest. */
+/* Sets pod->over if the pod's enforced policies exceed a size limit, and pod->culprit to the
+ * largest of these policies. */
 static void check_limits(struct judge_pod *pod)
 {
 	uint64_t prefixes = 0, pieces = 0;
@@ -98,8 +99,8 @@ enum judge_match judge_match_labels(const char *selector, const char *labels)
 	return netpol_selects(selector, labels) ? JUDGE_MATCHES : JUDGE_MISSES;
 }
 
-/* Tests whether a ClusterNetworkPolicy selects the pod. If the pod's labels are not known, it may
- * match even an empty selector, because its named ports are not known either. */
+/* Tests whether a ClusterNetworkPolicy selects the pod. A pod with unknown labels gets
+ * JUDGE_MAY_MATCH even for an empty selector, because its named ports are unknown as well. */
 static enum judge_match match_subject(const struct netpol_policy *p, const struct netpol_item *pod,
 				      const char *namespace_labels)
 {
@@ -174,7 +175,7 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 		if (strcmp(all->v[i]->profile->namespace, item->profile->namespace) != 0)
 			break;
 		if (p->pods[0] && store_is_flawed(item))
-			pod.over = NETPOL_OVER_LABELS; /* the policy may select it */
+			pod.over = NETPOL_OVER_LABELS; /* the policy may select the pod */
 		else if (!netpol_selects(p->pods, item->profile->labels))
 			continue;
 		add_policy(&pod, all->v[i], &room, a);
@@ -198,8 +199,9 @@ static uint64_t half_of(const struct ip *ip, size_t i)
 	return be64toh(half_be);
 }
 
-/* Returns whether the prefix contains the address. cidr_contains() would take ::/0 for an unset
- * prefix, and is too slow: a recheck calls this for each block and connection. */
+/* Returns whether the prefix contains the address. cidr_contains() is not used, because it treats
+ * ::/0 as an unset prefix. It is also too slow: a recheck needs this test for each pair of an
+ * ipBlock and a connection. */
 static bool is_within(const struct cidr *c, const struct ip *ip)
 {
 	const uint64_t high = half_of(&c->ip, 0) ^ half_of(ip, 0),
@@ -262,7 +264,8 @@ bool judge_port(const struct netpol_port *p, const struct netpol_profile *target
 	return p->protocol && (!p->name || ret->first);
 }
 
-/* Tests a connection against a NetworkPolicy rule. The verdict tells which part did not match. */
+/* Tests a connection against one NetworkPolicy rule. A denying verdict shows whether the peer, the
+ * port or both did not match. */
 static enum judge_verdict judge_rule(const struct netpol_rule *r, const char *namespace,
 				     const struct judge_peer *peer,
 				     const struct netpol_profile *target,
@@ -285,14 +288,15 @@ static enum judge_verdict judge_rule(const struct netpol_rule *r, const char *na
 
 /* How far a pod is from matching a rule's selectors. It is used only to explain a denial. */
 struct gap {
-	/* The rule's closest peer; NULL = it selects no pods, or the other end is not a pod. */
+	/* The entry of the rule's `from` or `to` that comes closest to matching. NULL = the rule
+	 * selects no pods, or the other end is not a pod. */
 	const struct netpol_peer *peer;
-	unsigned n_missed; /* selector terms that fail; a wrong namespace counts as one */
+	unsigned n_missed; /* the number of failing selector terms, plus 1 for a wrong namespace */
 	bool alike;	   /* the pod has at least one label that the selectors require */
 };
 
-/* Counts the failing terms of a selector in `g`. A matching term sets `alike` only if no earlier
- * selector has failed. */
+/* Adds the number of the selector's failing terms to g->n_missed. A matching term sets g->alike,
+ * but only if no term of an earlier selector has failed. */
 static void add_terms(const char *selector, const char *labels, struct gap *g)
 {
 	const bool counts = !g->n_missed;
@@ -303,8 +307,8 @@ static void add_terms(const char *selector, const char *labels, struct gap *g)
 	}
 }
 
-/* Finds the rule's peer that the pod comes closest to matching. A matching namespace does not set
- * `alike` if the pod's labels do not match. */
+/* Finds the entry of the rule's `from` or `to` that the peer comes closest to matching. Matching
+ * namespace labels set `alike` only if the pod's own labels match. */
 static struct gap gap_to(const struct netpol_rule *r, const char *namespace,
 			 const struct judge_peer *peer)
 {
@@ -352,7 +356,8 @@ static unsigned distance(enum judge_verdict v, const struct netpol_rule *r, cons
 	return (g->alike ? 1 : r->n_ports ? 3 : 5) * step + within;
 }
 
-/* Returns the protocol for which the rule has the connection's port number, or 0. */
+/* Returns the protocol for which the rule allows the connection's port number, or 0 if there is
+ * none. */
 static uint8_t other_protocol(const struct netpol_rule *r, const struct netpol_profile *target,
 			      const struct netpol_flow *flow)
 {
@@ -366,7 +371,7 @@ static uint8_t other_protocol(const struct netpol_rule *r, const struct netpol_p
 	return 0;
 }
 
-/* Returns whether the rule has blocks, but only of the other IP family. */
+/* Returns whether the rule has ipBlocks, but none in the IP family of `ip`. */
 static bool is_other_family(const struct netpol_rule *r, const struct ip *ip)
 {
 	bool has[IPV__COUNT] = {false};
@@ -416,7 +421,7 @@ static struct judge_reason judge_namespace(const struct judge_pod *pod, enum net
 
 /* ---- tiers ---- */
 
-/* A connection at one of its ends. */
+/* The input for judging a connection at one of its ends. */
 struct question {
 	const struct judge_pod *pod;
 	enum netpol_direction d;

@@ -1,28 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_JUDGE_H
 #define CORE_NETPOL_JUDGE_H
-/* Evaluates policies directly: it gives the verdict on one connection, with the reason. The log,
- * the recheck and the commands use it. The engine uses the same tests for selectors and ports,
- * judge_matches() and judge_port(), and tests/quick/model checks that both agree. */
+/* Evaluates policies directly, and returns the verdict on one connection with its reason. The log,
+ * the recheck of connections and the commands use this module. The engine shares judge_matches()
+ * and judge_port() with it, and tests/quick/model checks that the engine reaches the same
+ * verdicts. */
 
 #include "core/netpol/store.h"
 
-/* A pod, with the policies that select it. It points into the store. */
+/* A pod, with the policies that select it. The pointers refer to items of the store. */
 struct judge_pod {
-	const struct netpol_item *item;	     /* NULL = its Pod is unknown: it is isolated */
-	const struct netpol_item **policies; /* ClusterNetworkPolicies last, in their order */
+	/* NULL = the Pod object is unknown, so the pod is isolated. */
+	const struct netpol_item *item;
+	/* NetworkPolicies first, then ClusterNetworkPolicies in the order of evaluation. */
+	const struct netpol_item **policies;
 	size_t n_policies;
-	bool isolated[NETPOL_DIRECTION__COUNT]; /* by a NetworkPolicy, or by a Deny */
+	/* A NetworkPolicy or a Deny rule isolates the pod in this direction. */
+	bool isolated[NETPOL_DIRECTION__COUNT];
 	/* A rule allows all peers and ports, and no Deny precedes it. */
 	bool has_empty_rule[NETPOL_DIRECTION__COUNT];
-	/* The exceeded limit, if any. The policies then isolate the pod, but allow nothing. */
+	/* The limit that the pod or its policies exceed, if any. The policies then isolate the pod,
+	 * but allow nothing. */
 	enum netpol_limit over;
-	/* The policy that is over the limit; NULL = the Pod itself is. */
+	/* The policy that exceeds the limit. NULL = the Pod object itself exceeds the limit. */
 	const struct netpol_item *culprit;
-	bool by_namespace[NETPOL_DIRECTION__COUNT]; /* a NetworkPolicy isolates it */
-	/* It is isolated, and has ClusterNetworkPolicy rules that must be evaluated. */
+	bool by_namespace[NETPOL_DIRECTION__COUNT]; /* a NetworkPolicy isolates the pod */
+	/* The pod is isolated in this direction, and has ClusterNetworkPolicy rules to evaluate. */
 	bool tiered[NETPOL_DIRECTION__COUNT];
-	bool audits; /* ClusterNetworkPolicies select it, but are not enforced */
+	bool audits; /* ClusterNetworkPolicies select the pod, but are only audited */
 };
 
 /* Returns whether this policy of the pod is enforced, and not only audited. */
@@ -42,9 +47,9 @@ static inline bool judge_allows_all(const struct judge_pod *pod, enum netpol_dir
 
 /* The policies from which judge_pod() selects. */
 struct judge_policies {
-	const struct netpol_item **v; /* by namespace and name */
+	const struct netpol_item **v; /* NetworkPolicies, sorted by namespace and name */
 	size_t n;
-	const struct netpol_item **cluster; /* in their order */
+	const struct netpol_item **cluster; /* ClusterNetworkPolicies, in evaluation order */
 	size_t n_cluster;
 	const struct store *store; /* for the labels of namespaces */
 };
@@ -59,9 +64,11 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 struct judge_peer {
 	struct ip ip;
 	const struct netpol_profile *profile; /* NULL = the peer is not a pod */
-	const char *namespace_labels;	      /* NULL = unknown: only an empty selector matches */
-	const struct netpol_profile *node;    /* NULL = `ip` is not the address of a Node */
-	/* The address is in the pod network, and its labels are unknown. It may be any pod. */
+	/* NULL = the labels are unknown, so only an empty namespaceSelector matches. */
+	const char *namespace_labels;
+	const struct netpol_profile *node; /* NULL = `ip` is not the address of a Node */
+	/* The address is in the pod network, but the labels of its pod are unknown. So the peer may
+	 * be any pod. */
 	bool unknown;
 };
 
@@ -70,44 +77,51 @@ struct judge_peer judge_peer(const struct store *s, const struct ip *ip,
 			     const struct netpol_item *pod);
 
 /* Returns whether one entry of a rule's `from` or `to` matches the peer. `namespace` is the
- * policy's. A new kind of peer is added here (core/netpol/overview.h). */
+ * namespace of the rule's policy. To add a kind of peer, extend this function
+ * (core/netpol/overview.h). */
 bool judge_matches(const struct netpol_peer *p, const char *namespace,
 		   const struct judge_peer *peer);
-/* Stores a rule's port in `ret`, and resolves its name at the connection's destination, `target`.
- * Returns false if the port is invalid, or if the destination has no port of that name. */
+/* Copies the rule's port `p` to `ret`. A named port is resolved at `target`, the connection's
+ * destination. Returns false if the port is invalid, or if `target` has no port of that name. */
 bool judge_port(const struct netpol_port *p, const struct netpol_profile *target,
 		struct netpol_port *ret);
 
 struct judge_reason {
 	enum judge_verdict {
-		JUDGE_OPEN, /* no NetworkPolicy isolates the pod, and no rule of a tier decides */
-		JUDGE_AUDITED, /* it passes, but `rule` of `policy` would deny it */
-		JUDGE_ALLOWED, /* by `rule` of `policy` */
-		/* All others deny. */
+		/* Allowed: no NetworkPolicy isolates the pod, and no ClusterNetworkPolicy rule
+		 * decides. */
+		JUDGE_OPEN,
+		JUDGE_AUDITED, /* allowed, but the audited `rule` of `policy` would deny it */
+		JUDGE_ALLOWED, /* allowed by `rule` of `policy` */
+		/* All of the following verdicts deny the connection. */
 		JUDGE_OTHER_PORT, /* `rule` allows the peer, but on other ports */
 		JUDGE_OTHER_PEER, /* `rule` allows the port, but to other peers */
-		JUDGE_NO_RULE, /* no rule allows the peer or the port; `rule` may be the closest */
+		/* No rule allows the peer or the port. If `policy` is set, `rule` is the closest
+		 * match. */
+		JUDGE_NO_RULE,
 		JUDGE_UNKNOWN_POD,
 		JUDGE_TOO_LARGE,
 		JUDGE_NO_NAMESPACE,
-		JUDGE_DENIED, /* by `rule` of `policy`, which is a ClusterNetworkPolicy */
+		JUDGE_DENIED, /* denied by `rule` of the ClusterNetworkPolicy `policy` */
 	} verdict;
 
 	const struct netpol_item *policy;
-	size_t rule;			/* from 0 */
+	size_t rule;			/* the index of the rule in `policy`, counted from 0 */
 	const struct netpol_peer *near; /* the peer of `rule` that comes closest to matching */
-	/* Hints for explaining a denial: */
-	uint8_t other_protocol; /* `rule` has the port number for this protocol; 0 = none */
-	bool other_family;	/* `rule` has blocks, but none of the peer's family */
+	/* The next four fields are hints for explaining a denial. */
+	uint8_t other_protocol; /* `rule` has the port for this other protocol; 0 = none */
+	bool other_family;	/* `rule` has ipBlocks, but none of the peer's IP family */
 	bool no_rules;		/* the pod has no rules in this direction */
-	bool unknown_peer;	/* `rule` denies it only because the peer may be any pod */
-	/* The policy whose Pass in the tier Admin has matched; NULL = none. */
+	/* `rule` denies the connection only because the peer may be any pod. */
+	bool unknown_peer;
+	/* The ClusterNetworkPolicy of the tier Admin whose Pass rule has matched; NULL = none. */
 	const struct netpol_item *passed_by;
 	size_t pass_rule;
 };
 
-/* JUDGE_MAY_MATCH means that the result depends on something unknown, such as missing labels. Such
- * a rule is applied only if that allows less traffic. */
+/* The result of matching a rule. JUDGE_MAY_MATCH means that the result depends on something
+ * unknown, such as missing labels. The rule is then applied only if applying it allows less
+ * traffic. */
 enum judge_match {
 	JUDGE_MISSES,
 	JUDGE_MAY_MATCH,

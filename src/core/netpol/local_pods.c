@@ -3,14 +3,17 @@
 
 #include <string.h>
 
-#define FEW_BINDINGS 1000 /* a namespace may always have this many; they need little memory */
+/* A namespace may always have this many pairs of a pod and a policy, because they need little
+ * memory. */
+#define FEW_BINDINGS 1000
 
-/* The snapshot's own record of a namespace. The store changes between the slices of an update, but
- * these values limit the snapshot's memory, and must stay constant. */
+/* The snapshot's own record of a namespace. Its values limit the snapshot's memory, so they must
+ * stay constant although the store changes between the slices of an update. */
 struct namespace_entry {
 	struct store_key key;
 	size_t n_pods;
-	/* All pods of the namespace share this list, even if the store has a newer one by now. */
+	/* The namespace's policies. All its pods share this list, even if the store has a newer
+	 * list by now. */
 	struct store_policies *policies;
 };
 
@@ -71,7 +74,8 @@ const struct netpol_item *local_pods_item_at(const struct local_pods *own, const
 	return item && item->kind == NETPOL_POD ? item : NULL;
 }
 
-/* Adds a pod to the snapshot. It gets those of its addresses that no other pod has yet. */
+/* Adds a pod to the snapshot. The pod gets only those addresses in `ip` that no other pod has
+ * yet. */
 static struct local_pod *add(struct local_pods *own, uint64_t id, const struct netpol_item *item,
 			     const struct ip ip[IPV__COUNT])
 {
@@ -107,7 +111,8 @@ struct local_pod *local_pods_find(const struct local_pods *own, uint64_t id, uin
 	return found;
 }
 
-/* Gives the entry its interface, and links it to the other entries of the same sandbox. */
+/* Stores the interface `port` in the entry `p`, and links `p` to the other entries of the same
+ * sandbox. */
 static void attach(struct local_pods *own, struct local_pod *p, const struct port *port)
 {
 	for (struct local_pod *newer = own->v; port->netns && newer < p; newer++) {
@@ -136,7 +141,8 @@ void local_pods_list(struct local_pods *own, const struct local_pods_input *in)
 	own->v = arena_array(&own->arena, struct local_pod,
 			     in->n_ports + in->store->n_of[NETPOL_OWN_POD]);
 
-	/* The newest interface comes first, because it may have taken an old one's address. */
+	/* Add the newest interface first, because it may have taken over the address of an older
+	 * interface. */
 	for (size_t i = in->n_ports; i-- > 0;) {
 		const struct port *port = &in->ports[i];
 

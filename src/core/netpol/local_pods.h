@@ -16,26 +16,30 @@
 struct local_pod {
 	uint64_t id;
 	struct judge_pod pod;
-	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
-	uint32_t ifindex;	  /* of the node's end of its veth; 0 = none */
-	uint32_t netns;		  /* as in struct port */
+	struct ip ip[IPV__COUNT]; /* unset = the pod has no address of this family (yet) */
+	uint32_t ifindex;	  /* the index of the host end of the pod's veth; 0 = none */
+	uint32_t netns;		  /* identifies the pod's network namespace, like port.netns */
 	char port_name[LINK_NAME_SIZE];
-	bool ptp;			 /* its veth is not a port of the bridge */
-	bool routes;			 /* it may use addresses other than its own */
-	struct store_policies *policies; /* of its namespace; `pod` points into them */
-	struct store_policies *tiers;	 /* the same for ClusterNetworkPolicies */
-	/* A sandbox with several interfaces has an entry for each, and they form a ring. */
-	struct local_pod *sibling; /* NULL = it has only one */
+	bool ptp;    /* the pod's veth is not a port of the bridge */
+	bool routes; /* the pod is a router, and may use addresses other than its own */
+	/* The NetworkPolicies of the pod's namespace. The field `pod` points into this list. */
+	struct store_policies *policies;
+	/* All ClusterNetworkPolicies. The field `pod` points into this list. */
+	struct store_policies *tiers;
+	/* A sandbox with several interfaces has one struct local_pod for each interface. These
+	 * entries form a ring. */
+	struct local_pod *sibling; /* the next entry; NULL = the sandbox has one interface */
 	bool secondary;		   /* this is not the sandbox's oldest interface */
-	/* For core/netpol/engine.h: */
-	bool deferred;	/* it keeps its old policies until a Pod list or a backlog ends */
-	bool unchanged; /* it has the same elements before and after the update */
-	/* The approximate number of its cells. A shared port set counts for the pod that adds or
-	 * removes the set. */
+	/* The remaining fields are used by the engine (core/netpol/engine.h). */
+	bool deferred;	/* the pod keeps its old policies until a Pod list or backlog ends */
+	bool unchanged; /* the pod has the same elements before and after the update */
+	/* The approximate number of the pod's cells. The elements of a shared port set count for
+	 * the pod that adds or removes the set. */
 	int32_t n_cells;
 };
 
-/* Returns the next interface of p's sandbox, or NULL after the last. `at` begins as `p`. */
+/* Returns the interface after `at` in the sandbox of `p`, or NULL after the last. In the first
+ * call, pass `p` as `at`. */
 static inline const struct local_pod *local_pods_next_link(const struct local_pod *p,
 							   const struct local_pod *at)
 {
@@ -48,10 +52,11 @@ struct local_pods_input {
 	const struct port *ports;
 	size_t n_ports;
 	struct cidr subnet[IPV__COUNT];
-	const char *routers; /* as in struct netpol_news */
+	const char *routers; /* the namespaces in which pods may be routers, one per line */
 	bool all_links;
-	/* A binding is a pair of a pod and a policy that selects it. Beyond this number, the pods
-	 * of namespaces with many bindings are over the limit. 0 = no limit. */
+	/* The limit on bindings, which are pairs of a pod and a policy that selects it. Beyond it,
+	 * the pods of namespaces with many bindings are isolated without allow rules. 0 = no
+	 * limit. */
 	size_t most_bindings;
 };
 
@@ -62,7 +67,7 @@ struct local_pods {
 	struct local_pod *v;
 	size_t n;
 	struct index by_address, by_id;
-	struct map namespaces;	      /* of these pods */
+	struct map namespaces;	      /* the namespaces of the pods in `v` */
 	struct store_policies *tiers; /* the ClusterNetworkPolicies; all pods share this list */
 	bool all_links;		      /* the pod of each bridge port is known */
 	size_t n_bindings, most_bindings;
@@ -71,15 +76,17 @@ struct local_pods {
 /* Takes a snapshot, which stays valid while the stores change. Only remote pods, Namespaces and
  * Nodes are still looked up in the store. Call local_pods_select() for each pod afterwards. */
 void local_pods_list(struct local_pods *own, const struct local_pods_input *in);
-/* Finds the policies that select the pod. Returns true if it could reuse those of `like`, the pod's
- * entry in the previous snapshot, which may be NULL. */
+/* Finds the policies that select the pod. `like` is the pod's entry in the previous snapshot, or
+ * NULL. Returns true if the policies of `like` could be reused. */
 bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct local_pod *like);
-/* Gives the pod the policies of `from`, which may be in another snapshot. NULL gives it none. */
+/* Gives `p` the policies of `from`, which may be in another snapshot. If `from` is NULL, `p` gets
+ * no policies. */
 void local_pods_copy_policies(struct local_pods *own, struct local_pod *p,
 			      const struct local_pod *from);
 void local_pods_fini(struct local_pods *own);
 
-/* Returns the Pod's entry with this interface, else any of its entries, else NULL. */
+/* Returns the entry with this Pod id and interface. If there is none, returns any entry with this
+ * id, or else NULL. */
 struct local_pod *local_pods_find(const struct local_pods *own, uint64_t id, uint32_t ifindex);
 
 /* A position in the rules of a pod. All zero = at the first rule.
@@ -91,8 +98,8 @@ struct local_pods_cursor {
 	enum netpol_direction direction;
 };
 
-/* Returns the rule at the cursor, skipping those for which judge_uses() is false. After the last,
- * it returns NULL and resets the cursor. A pod over a limit has no rules. */
+/* Returns the rule at the cursor, and skips rules for which judge_uses() is false. After the last
+ * rule, it returns NULL and resets the cursor. A pod that exceeds a limit has no rules. */
 const struct netpol_rule *local_pods_rule(const struct local_pod *p, struct local_pods_cursor *at);
 
 static inline bool local_pods_is_isolated(const struct local_pod *p)
@@ -108,9 +115,10 @@ const struct netpol_item *local_pods_item_at(const struct local_pods *own, const
 /* What this node does with a connection. */
 struct local_pods_verdict {
 	bool denied;
-	enum netpol_direction direction; /* in which it is denied */
-	const struct local_pod *pod;	 /* whose policies deny it */
-	struct judge_reason reason; /* with JUDGE_AUDITED, `denied` is false and the rest is set */
+	enum netpol_direction direction; /* the direction in which the connection is denied */
+	const struct local_pod *pod;	 /* the pod whose policies deny the connection */
+	/* If the verdict is JUDGE_AUDITED, `denied` is false, but `direction` and `pod` are set. */
+	struct judge_reason reason;
 };
 
 /* Judges a connection by the egress rules of a local source, and then by the ingress rules of a

@@ -5,15 +5,18 @@
 
 #include "core/netpol/copy.h"
 
-#define FEW_CHANGED 32 /* candidates; with more, the index is faster than trying each one */
-#define AHEAD	    8  /* prefixes to prefetch, so that their cache misses overlap */
+/* If more candidates than this have changed, using the index is faster than testing each of
+ * them. */
+#define FEW_CHANGED 32
+#define AHEAD	    8 /* how many prefixes are prefetched, so that their cache misses overlap */
 
 struct hash_entry {
 	uint64_t hash;
 	struct matcher *matcher;
 };
 
-/* An entry of the index: the candidates for peers with one label, or inside one prefix. */
+/* An entry of the index. It lists the matchers' candidates that a peer may pass if it has one
+ * label, or lies inside one prefix. */
 struct bucket {
 	union {
 		uint64_t label;
@@ -26,7 +29,7 @@ struct bucket {
 	};
 
 	union {
-		struct matchers_candidate *one; /* if n is 1 */
+		struct matchers_candidate *one; /* used instead of `many` if `n` is 1 */
 		struct matchers_candidate **many;
 	};
 };
@@ -78,7 +81,7 @@ static void buckets_fini(struct map *buckets)
 
 /* ---- creating and freeing matchers ---- */
 
-/* Returns the memory of a matcher, including its entries in buckets. */
+/* Returns the memory of a matcher, including its entries in the index. */
 static size_t bytes_of(const struct matcher *m)
 {
 	return shared_bytes(m) + shared_bytes(m->peers) + sizeof(void *) * m->n_prefixes;
@@ -145,8 +148,8 @@ static bool needs_prefixes(const struct matcher *m, const struct netpol_peer *p)
 	return m->is_blocks && p->is_block && !m->any_peer[!ip_is_v4(&p->block.ip)];
 }
 
-/* Creates the matcher for a slot of a rule. It copies the rule's peers, because a reference would
- * keep all of a deleted policy in memory. */
+/* Creates the matcher for a slot of a rule. The rule's peers are copied, because a reference to
+ * them would keep a whole deleted policy in memory. */
 static struct matcher *create(struct matchers *ms, const struct netpol_rule *r, size_t slot,
 			      const char *namespace)
 {
@@ -241,7 +244,8 @@ void matchers_end_update(struct matchers *ms)
 
 /* ---- the index ---- */
 
-/* Returns the peer that a candidate stands for, or NULL if it stands for a named port. */
+/* Returns the entry of a rule's `from` or `to` that the candidate stands for. Returns NULL if the
+ * candidate stands for a named port. */
 static const struct netpol_peer *peer_of(const struct matchers_candidate *c)
 {
 	return c->matcher->peers ? &c->matcher->peers[c - c->matcher->candidates] : NULL;
@@ -276,7 +280,8 @@ static uint64_t label_of(const struct matchers_candidate *c)
 	return namespace;
 }
 
-/* Adds the candidate to the bucket, or removes it if its matcher is already in the index. */
+/* Adds the candidate to the bucket. If the candidate's matcher is already in the index, removes the
+ * candidate instead. */
 static void toggle(struct bucket *b, struct matchers_candidate *c, struct work *work)
 {
 	work->done += 2 + (c->matcher->indexed ? b->n / 128 : 0);
@@ -325,7 +330,8 @@ static bool index_block(struct matchers *ms, struct matchers_candidate *c, struc
 	return true;
 }
 
-/* Adds all candidates of a matcher to the index, or removes them if it is already there. */
+/* Adds all candidates of a matcher to the index. If the matcher is already in the index, removes
+ * them instead. */
 static bool index_matcher(struct matchers *ms, struct matcher *m, struct work *work)
 {
 	for (; ms->candidate < m->n_candidates; ms->candidate++) {
@@ -384,8 +390,8 @@ static struct trial begin_trial(const struct store *s, const struct netpol_item 
 	return (struct trial){s, work, item->profile, {.profile = item->profile}};
 }
 
-/* Returns whether the pod or Node passes a candidate. For a named port, it also stores the
- * number. */
+/* Returns whether the pod or Node passes a candidate's test. For a named port, the port number is
+ * stored in `ret_port`. */
 static bool passes(struct trial *t, const struct matchers_candidate *c, uint16_t *ret_port)
 {
 	const struct netpol_profile *profile = t->profile;
@@ -398,7 +404,8 @@ static bool passes(struct trial *t, const struct matchers_candidate *c, uint16_t
 	*ret_port = p ? 0 : netpol_resolve(profile->ports, c->matcher->port);
 	if (!p || !p->pods)
 		return *ret_port;
-	/* The namespace is looked up only on demand, because that takes a SHA-512. */
+	/* Look up the namespace's labels only if the selector needs them, because the lookup
+	 * computes a SHA-512 hash. */
 	if (p->namespaces && p->namespaces[0] && !t->peer.namespace_labels)
 		t->peer.namespace_labels = store_namespace(t->store, profile->namespace);
 	return judge_matches(p, c->matcher->namespace, &t->peer);
@@ -450,14 +457,14 @@ bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
 
 /* ---- prefixes ---- */
 
-/* Returns a mask of the prefix lengths up to `len`, with one bit for each BLOCKS_STEP. */
+/* Returns a mask of the prefix lengths up to `len`. Bit n stands for the length n * BLOCKS_STEP. */
 static uint64_t lengths_up_to(unsigned len)
 {
 	return (2ull << len / BLOCKS_STEP) - 1;
 }
 
-/* Begins a search for the prefixes that contain `inner`. Returns those of `lengths` that the
- * previous search has not ruled out. */
+/* Begins a search for the prefixes that contain `inner`. Returns the mask `lengths` without the
+ * prefix lengths that the previous search has ruled out. */
 static uint64_t begin_search(struct matchers *ms, const struct cidr *inner, uint64_t lengths)
 {
 	struct matchers_trail *t = &ms->trail;
@@ -468,8 +475,8 @@ static uint64_t begin_search(struct matchers *ms, const struct cidr *inner, uint
 	return lengths & lengths_up_to(inner->len) & ~t->absent;
 }
 
-/* Returns the next bucket whose prefix contains the searched address, or NULL. It removes the
- * lengths that it has tried from `lengths`. */
+/* Returns the next bucket whose prefix contains the address of begin_search(), or NULL. Each prefix
+ * length that was tried is removed from the mask `lengths`. */
 static const struct bucket *next_around(struct matchers *ms, uint64_t *lengths)
 {
 	const struct bucket *b = NULL;

@@ -10,7 +10,8 @@
 #include "core/netpol/judge.h"
 #include "core/netpol/work.h"
 
-/* A rule has one slot for each matcher that it can use: these two, and one for each egress port. */
+/* A rule has one slot for each matcher that it can use: one for its selectors, one for its
+ * ipBlocks, and from MATCHERS_PORTS on one for each egress port. */
 enum {
 	MATCHERS_SELECTORS,
 	MATCHERS_BLOCKS,
@@ -19,23 +20,28 @@ enum {
 
 struct matcher {
 	uint64_t hash;
-	size_t n_users;	  /* the rules that use it, counted once for each pod */
-	size_t n_denials; /* how many of these rules are a Deny or a Pass */
+	size_t n_users;	  /* the rules that use the matcher, counted once for each pod */
+	size_t n_denials; /* how many of `n_users` are Deny or Pass rules */
 	bool is_blocks;
-	bool any_peer[IPV__COUNT]; /* the rule matches all peers, so it needs no prefixes */
+	/* The rule matches all peers of this family, so the matcher needs no prefixes for it. */
+	bool any_peer[IPV__COUNT];
 	bool indexed;
-	bool touched; /* it is in one of the update's lists in struct matchers */
+	/* The matcher is in the list `touched`, `changed` or `changed_blocks` of struct
+	 * matchers. */
+	bool touched;
 	struct matcher *next_touched;
-	const char *namespace; /* of the first rule that used it */
-	const char *port;      /* the name of the port; "" = it tests `peers` instead */
+	const char *namespace; /* the namespace of the first rule that used the matcher */
+	const char *port;      /* the named port to test; "" = the matcher tests `peers` */
 	const struct netpol_peer *peers;
 	size_t n_prefixes;
-	uint64_t work;		      /* spent on this matcher, for core/netpol/blame.h */
-	struct classes_link *classes; /* the classes that pass it (core/netpol/classes.h) */
+	uint64_t work; /* units of work spent on this matcher, for core/netpol/blame.h */
+	/* The list of the classes that pass the matcher (core/netpol/classes.h). */
+	struct classes_link *classes;
 	size_t n_classes;
 	size_t n_candidates;
 
-	/* The entries that the index points to: one for each peer, or one for the port. */
+	/* The entries that the index of matchers points to. There is one for each of `peers`, or a
+	 * single one for a named port. */
 	struct matchers_candidate {
 		struct matcher *matcher;
 	} candidates[];
@@ -44,7 +50,9 @@ struct matcher {
 /* A matcher that a peer passes. */
 struct matchers_pass {
 	struct matcher *matcher;
-	uint16_t port; /* the peer's number for the named port; else 0 */
+	/* The number to which the named port resolves at the peer. 0 = the matcher tests no
+	 * port. */
+	uint16_t port;
 };
 
 struct matchers_passes {
@@ -53,29 +61,37 @@ struct matchers_passes {
 	size_t n, room;
 };
 
-/* Caches the last search for enclosing prefixes, because the next one is usually close by. */
+/* Caches the last search for the prefixes that contain an address, because the next search is
+ * usually for a nearby address. */
 struct matchers_trail {
 	struct ip ip;
-	uint64_t absent; /* prefix lengths at which `ip` has no bucket; a bit per BLOCKS_STEP */
+	/* The prefix lengths at which the index has no prefix that contains `ip`. Bit n stands for
+	 * the length n * BLOCKS_STEP. */
+	uint64_t absent;
 };
 
-/* All zero = none. */
+/* All matchers of this node. A zeroed struct has no matchers. */
 struct matchers {
 	struct map by_hash;
-	struct map by_label, by_prefix; /* the index: buckets of candidates */
-	uint64_t lengths[IPV__COUNT];	/* the prefix lengths in use; a bit per BLOCKS_STEP */
+	/* The index, which maps a label or a prefix to the matchers that a peer with it may
+	 * pass. */
+	struct map by_label, by_prefix;
+	/* The prefix lengths in use. Bit n stands for the length n * BLOCKS_STEP. */
+	uint64_t lengths[IPV__COUNT];
 	size_t bytes;
-	uint64_t n_prefixes;   /* includes the prefixes that are not indexed yet */
-	uint64_t denials_hash; /* of the matchers that a Deny or a Pass uses; 0 = there are none */
-	size_t n_pod_denials;  /* Deny and Pass rules that need Pods */
+	uint64_t n_prefixes; /* the prefixes of all matchers, even those not yet indexed */
+	/* A hash of all matchers that Deny or Pass rules use. 0 = there are no such matchers. */
+	uint64_t denials_hash;
+	size_t n_pod_denials; /* the number of Deny and Pass rules that depend on Pods */
 
-	/* The state of the running update: */
+	/* The remaining fields are the state of the running update. */
 	struct matcher *touched; /* matchers that got their first user, or lost their last */
-	struct matcher *changed; /* selectors and ports that were added or removed */
+	struct matcher *changed; /* added or removed matchers for selectors or named ports */
 	struct matcher *changed_blocks;
-	size_t n_changed; /* candidates in `changed` */
+	size_t n_changed; /* the number of candidates of the matchers in `changed` */
 	uint64_t changed_lengths;
-	size_t candidate; /* `candidate` and `block` are the cursor of matchers_index() */
+	/* `candidate` and `block` are the position at which matchers_index() continues. */
+	size_t candidate;
 	struct blocks_cursor block;
 	struct matchers_trail trail;
 };
@@ -83,26 +99,29 @@ struct matchers {
 void matchers_fini(struct matchers *ms);
 size_t matchers_bytes(const struct matchers *ms);
 
-/* Returns the number of slots of a rule. */
+/* Returns how many matchers a rule can use. Each has a slot, and the slots count from 0. */
 size_t matchers_slots(const struct netpol_rule *r, enum netpol_direction d);
-/* These return the hash and the matcher of a slot, or 0 and NULL if the slot is empty. */
+/* matchers_hash() returns the hash of the matcher in a rule's slot, and matchers_find() returns the
+ * matcher. For an empty slot they return 0 and NULL. */
 uint64_t matchers_hash(const struct netpol_rule *r, size_t slot);
 struct matcher *matchers_find(const struct matchers *ms, const struct netpol_rule *r, size_t slot);
 
 /* An update calls the functions from here to matchers_end_update() in this order.
  *
- * The first two release and acquire the matchers of one rule of one pod. */
+ * matchers_drop_rule() releases the matchers of one rule of one pod, and matchers_use_rule()
+ * acquires them. */
 void matchers_drop_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d);
 void matchers_use_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d,
 		       const char *namespace);
 /* Returns the number of prefixes that matchers_index() is about to remove. */
 size_t matchers_unused_prefixes(const struct matchers *ms);
-/* Adds newly used matchers to the index, and removes unused ones. Sliced (core/netpol/work.h). */
+/* Adds newly used matchers to the index, and removes unused ones. Returns false if the slice is
+ * used up, and must then be called again (core/netpol/work.h). */
 bool matchers_index(struct matchers *ms, struct work *work);
 /* Returns whether the pod may pass a matcher that this update has added or removed. */
 bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
 			 const struct netpol_item *pod, struct work *work);
-/* Returns whether this update has added or removed a shorter prefix that contains this one. */
+/* Returns whether this update has added or removed a shorter prefix that contains `prefix`. */
 bool matchers_affect_prefix(struct matchers *ms, const struct cidr *prefix);
 /* Iterates, like map_previous(), over the prefixes that this update has added or removed. */
 bool matchers_changed_prefix(struct matchers *ms, size_t *at, struct cidr *ret);
@@ -112,12 +131,12 @@ const struct cidr *matchers_prefetch_prefix(const struct matchers *ms, size_t at
 /* Forgets what this update has changed, and frees the matchers that nothing needs. */
 void matchers_end_update(struct matchers *ms);
 
-/* Frees the matcher if no rule and no class needs it. */
+/* Frees the matcher if no rule and no class needs it any more. */
 void matchers_collect(struct matchers *ms, struct matcher *m);
 
 void matchers_add_pass(struct matchers_passes *to, struct matchers_pass pass);
-/* These two append the matchers that a pod or a prefix passes to `ret`, some more than once. `pod`
- * may also be a Node. */
+/* These two functions append to `ret` the matchers that a pod or a prefix passes. A matcher may be
+ * appended more than once. `pod` may also be a Node. */
 void matchers_try_pod(const struct matchers *ms, const struct store *s,
 		      const struct netpol_item *pod, struct work *work,
 		      struct matchers_passes *ret);

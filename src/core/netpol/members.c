@@ -3,13 +3,15 @@
 
 #include <string.h>
 
-#define TODO_MAX    8192 /* addresses; with more, all peers are examined */
+#define TODO_MAX    8192 /* if more addresses than this change, all peers are classified again */
 #define CACHE_BYTES (256 << 10)
 
 struct profile {
 	uint32_t serial;
-	bool asked, affected;		    /* matchers_affect_pod() was called; its result */
-	const struct matchers_pass *passes; /* NULL = not tried yet */
+	/* Whether matchers_affect_pod() was called for this profile, and its result. */
+	bool asked, affected;
+	/* The matchers that the profile passes; NULL = not computed yet. */
+	const struct matchers_pass *passes;
 	size_t n_passes;
 };
 
@@ -73,7 +75,7 @@ bool members_has_pod(const struct elements *e, const struct netpol_item *pod)
 }
 
 /* Returns the cache entry for the profile of a remote pod. Local pods are not cached, because the
- * profile of a deleted one belongs to another store. */
+ * profile of a deleted local pod belongs to another store. */
 static struct profile *profile_of(struct members *m, const struct netpol_item *pod)
 {
 	if (m->profiles.n * sizeof(struct profile) + m->profiles_arena.used_bytes > CACHE_BYTES)
@@ -117,7 +119,7 @@ static struct classes_class *classify(struct members *m, const struct cidr *pref
 	return classes_get(m->classes, &m->passes);
 }
 
-/* Classifies an address or a prefix. If its class has changed, it updates the wanted element. */
+/* Classifies an address or a prefix, and updates its wanted element if its class has changed. */
 static void examine(struct members *m, struct cidr prefix, struct work *work)
 {
 	const struct nft_set *map = map_of(m->elements, &prefix);
@@ -146,8 +148,9 @@ static void examine_pod(struct members *m, const struct ip ip[IPV__COUNT], struc
 
 /* ---- the steps: each call handles one more peer, and returns false if none is left ---- */
 
-/* Examines the next existing member if it lies inside an added or removed prefix. With `todo.all`,
- * it also examines each member that is a single address, because its pod may have been deleted. */
+/* Visits the next existing member, and classifies it again if it lies inside an added or removed
+ * prefix. With `todo.all`, each member that is a single address is classified again as well,
+ * because its pod may have been deleted. */
 static bool next_element(struct members *m, struct work *work)
 {
 	const bool is_missing = m->map % 2 == 0;

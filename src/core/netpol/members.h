@@ -11,7 +11,8 @@
 #include "core/netpol/elements.h"
 #include "core/netpol/local_pods.h"
 
-/* The addresses whose pod has changed, and which must be classified again. All zero = none. */
+/* The addresses that must be classified again because their pod has changed. A zeroed struct is
+ * empty. */
 struct members_todo {
 	struct map addresses;
 	bool all; /* all pods must be classified again */
@@ -27,15 +28,18 @@ struct members {
 	const struct local_pods *own;
 	struct members_todo todo;
 
-	size_t step, at; /* the cursor, together with `map`; `at` begins as MAP_END */
+	/* `step`, `at` and `map` are the position at which members_update() continues. `at` begins
+	 * as MAP_END. */
+	size_t step, at;
 	size_t map;
 	struct map profiles; /* caches the matchers that each profile passes */
 	struct arena profiles_arena;
 	struct matchers_passes passes;
 };
 
-/* Classifies the addresses in `todo`, and the peers that added or removed matchers affect. It
- * changes their wanted elements. Sliced (core/netpol/work.h). */
+/* Classifies the addresses in `todo`, and the peers that added or removed matchers affect, and
+ * updates their wanted elements. Returns false if the slice is used up, and must then be called
+ * again (core/netpol/work.h). */
 bool members_update(struct members *m, struct work *work);
 void members_fini(struct members *m);
 

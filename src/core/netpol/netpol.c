@@ -101,8 +101,8 @@ unsigned netpol_missing(const struct netpol *np)
 	       (lacks_pods ? REMOTE_PODS : 0);
 }
 
-/* A refused list of ClusterNetworkPolicies does not count as stale. A pod that would wait for the
- * list may be the webhook of their CRD. */
+/* A refused list of ClusterNetworkPolicies does not count as stale. Otherwise new pods would wait
+ * for that list, and one of them may be the webhook that the list's CRD needs. */
 unsigned netpol_stale(const struct netpol *np)
 {
 	const bool awaits_tiers = np->cluster_mode == NETPOL_ON && !np->cluster_refusal[0];
@@ -147,8 +147,8 @@ static bool has_pods(const struct store *s, const char *namespace)
 	return u->n_of[NETPOL_POD] || u->n_of[NETPOL_OWN_POD];
 }
 
-/* Records what the next update must do for a changed item. It is called for the old and the new
- * version. A remote Pod or a Node is only classified again; other kinds need a new snapshot. */
+/* Records what the next update must do for a changed item. Call it for the old and the new version.
+ * A remote Pod or a Node is only classified again. Other kinds need a new snapshot. */
 static void item_changed(struct netpol *np, const struct netpol_item *item)
 {
 	const char *namespace = item->profile->namespace;
@@ -156,7 +156,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 	if (item->kind == NETPOL_POD || item->kind == NETPOL_NODE) {
 		if (np->engine)
 			members_todo_add(&np->engine->todo, item->ip);
-		np->dirty |= store_is_flawed(item); /* to update its condition */
+		np->dirty |= store_is_flawed(item); /* the status must report the item's flaw */
 		return;
 	}
 	netpol_changed(np);
@@ -171,7 +171,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 
 /* ---- memory ---- */
 
-/* Returns whether the audit must stop for lack of memory. Enforcement never stops for that. */
+/* Returns whether audit mode must stop for lack of memory. Enforcement never stops. */
 static bool must_stop(const struct netpol *np)
 {
 	return np->configured_mode == NETPOL_AUDIT && netpol_has_policies(np) &&
@@ -195,7 +195,7 @@ static void delete_item(struct netpol *np, const struct netpol_item *item)
 		return;
 	if (item->kind == NETPOL_OWN_POD && netpol_has_port(np, item->id)) {
 		left = store_is_bulky(item) ? store_cut(item, &profile)
-					    : *item; /* `left` has no quota */
+					    : *item; /* np->left has no quota */
 		store_put(&np->left, &left);
 	}
 	item_changed(np, item);
@@ -219,11 +219,11 @@ static void put_item(struct netpol *np, const struct netpol_item *item)
 		return;
 	if (differs)
 		item_changed(np, &old);
-	/* The announcement to other nodes depends on these fields. */
+	/* A local Pod's `status` and `told` decide what is announced to other nodes. */
 	np->dirty |=
 		now->kind == NETPOL_OWN_POD && (now->status != old.status || now->told != old.told);
 	if (shared_refs(old.policy ? (const void *)old.policy : old.profile) == 1)
-		np->store.held_bytes = held_bytes; /* only this function had a reference */
+		np->store.held_bytes = held_bytes; /* the old version is freed right below */
 	store_release(&old);
 }
 
@@ -268,7 +268,7 @@ static void end_list(struct netpol *np, const struct netpol_news *news)
 	if (news->kind == NETPOL_CLUSTER_POLICY)
 		np->cluster_refusal[0] = '\0';
 	if (!(NETPOL_BIT(news->kind) & NETPOL_CLUSTER_KINDS)) {
-		np->saved = 0; /* saved and newly listed objects may be inconsistent */
+		np->saved = 0; /* the saved objects may be inconsistent with the new list */
 		np->has_news = true;
 	}
 	netpol_changed(np);
@@ -300,7 +300,7 @@ static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 	netpol_source_is_away(np);
 }
 
-/* Drops the items of a kind that is no longer watched. */
+/* Drops all items of this kind if the kind is no longer watched. */
 static void forget_unwatched(struct netpol *np, enum netpol_kind kind)
 {
 	const unsigned bit = NETPOL_BIT(kind);
@@ -356,7 +356,7 @@ static void follow_modes(struct netpol *np)
 	if (np->mode == mode)
 		return;
 	np->mode = mode;
-	memset(np->n_dropped, 0, sizeof(np->n_dropped)); /* audited and real drops must not mix */
+	memset(np->n_dropped, 0, sizeof(np->n_dropped)); /* do not add real to audited drops */
 	netpol_changed(np);
 }
 
@@ -400,7 +400,7 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 	netpol_changed(np);
 }
 
-/* Gives a Pod the addresses that its CNI plugin or its node has reported. */
+/* Gives a stored Pod the addresses that the CNI plugin or the Pod's node has reported. */
 static void learn_address(struct netpol *np, const struct netpol_item *told)
 {
 	const struct netpol_item *known = told ? store_find(&np->store, told->id) : NULL;
@@ -412,8 +412,7 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	item.told = true;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
 
-	/* The newest Pod owns an address. So raise the creation time to make this Pod the
-	 * newest. */
+	/* An address belongs to the newest Pod that has it, so make this Pod the newest. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct netpol_item *holder =
@@ -469,7 +468,7 @@ static void learn_item(struct netpol *np, const struct netpol_item *item)
 		learn_address(np, &kept);
 }
 
-/* Returns whether the event can change which Pod owns an interface that no plugin has reported. */
+/* Returns whether the event can change the Pod of an interface that no CNI plugin has reported. */
 static bool may_change_port_owners(const struct netpol_news *news)
 {
 	if (news->kind != NETPOL_OWN_POD)
@@ -483,7 +482,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 
 	switch (news->type) {
 	case NETPOL_NEWS_DENIED:
-		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* the chains have the counters */
+		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* dump the chains to read their counters */
 	case NETPOL_NEWS_MODE:
 		learn_mode(np, news);
 		break;
@@ -513,7 +512,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_refusal(np, news);
 		break;
 	case NETPOL_NEWS_SAVED:
-		np->saved = news->kinds | TIERS; /* if no tiers were saved, none were enforced */
+		np->saved = news->kinds | TIERS; /* no saved tiers means that none were enforced */
 		np->has_saved_tiers = true;
 		begin_list(np, &(struct netpol_news){.kind = NETPOL_OWN_POD});
 		netpol_changed(np);
@@ -547,7 +546,7 @@ bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
 {
 	const bool was_for_audit = np->audit_stopped && !news->namespace && !np->scope.all;
 
-	if (np->stopped || was_for_audit) /* the list must be cancelled at once */
+	if (np->stopped || was_for_audit) /* the list is no longer needed: cancel it at once */
 		return false;
 	return news->type == NETPOL_NEWS_PUT && news->kind == NETPOL_POD &&
 	       !(np->listed & NETPOL_BIT(NETPOL_POD));
@@ -570,9 +569,10 @@ void netpol_source_is_away(struct netpol *np)
 static void list_liveness_routes(const struct netpol *np, struct map *ret)
 {
 	const struct local_pods *own = &np->engine->own;
-	/* A Pod without an interface gets only the marker route. It gets none if a bridge port
-	 * without a known owner may be its interface. With ptp it gets none either, because the
-	 * rules then also cover the pods of other plugins. */
+	/* A Pod without an interface gets only the marker half of a liveness route. It gets no
+	 * route if a bridge port without a known owner may be its interface. It gets no route on a
+	 * node with ptp pods either, because the rules then also cover the pods of other
+	 * plugins. */
 	const bool marks_all = own->all_links && !np->conf.ptp;
 
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
@@ -593,8 +593,8 @@ static void publish_at(struct netpol *np, uint64_t due_ms)
 	np->publishes = true;
 }
 
-/* Schedules the update of the liveness routes. A new route can wait. A changed one cannot, because
- * the marker of an earlier pod would leave the new pod non-isolated. */
+/* Schedules the update of the liveness routes. Adding a route can wait a moment. Changing a route
+ * cannot, because the marker route of an earlier pod would leave the new pod non-isolated. */
 static void plan_liveness_routes(struct netpol *np, uint64_t now_ms)
 {
 	_cleanup_(map_fini) struct map next = {0};
@@ -647,12 +647,14 @@ static bool same_rules(const struct tables_conf *a, const struct tables_conf *b)
 	       mac_eq(&a->bridge_mac, &b->bridge_mac);
 }
 
-/* Applies the node's configuration, and creates a new engine if the sets have changed. */
+/* Applies the node's configuration. If that changes which nftables sets exist, a new engine is
+ * created. */
 static void configure(struct netpol *np, struct tables_conf conf)
 {
 	conf.audit = np->mode == NETPOL_AUDIT;
 	conf.bridge_mac = np->bridge_mac;
-	/* The ptp table stays after the last ptp pod, because removing it needs a new engine. */
+	/* The ptp table stays after the last ptp pod is gone, because removing the table would need
+	 * a new engine. */
 	conf.ptp = (np->engine && np->conf.ptp) || netpol_has_ptp(np);
 	if (!same_sets(&np->conf, &conf))
 		free_engine(np);
@@ -665,14 +667,14 @@ static void configure(struct netpol *np, struct tables_conf conf)
 	np->rules_stale = np->dirty = true;
 }
 
-/* Stops watching namespaces that no local pod has needed in this period, and drops their Pods. */
+/* Stops watching the namespaces that no local pod has needed lately, and drops their Pods. */
 static void end_period(struct netpol *np)
 {
 	scope_end_period(&np->scope, &np->store);
 	forget_pods_out_of_scope(np);
 }
 
-/* Retries evicted and suspended objects. The interval doubles while they do not fit. */
+/* Retries evicted and suspended objects. The interval doubles while they still exceed a limit. */
 static void retry_limits(struct netpol *np, uint64_t now_ms)
 {
 	const bool any = np->quota.evictions.n || netpol_overflowed(np) ||
@@ -694,7 +696,7 @@ static void retry_limits(struct netpol *np, uint64_t now_ms)
 	np->retry_ms = any ? now_ms + np->retry_wait_ms : 0;
 }
 
-/* Does the engine's periodic tasks. They need no timer, because the resync comes often enough. */
+/* Runs the engine's periodic tasks. They need no timer, because resyncs call this often enough. */
 static void follow_engine(struct netpol *np, uint64_t now_ms)
 {
 	if (np->n_relevant != np->engine->n_relevant) {
@@ -715,7 +717,8 @@ static void follow_engine(struct netpol *np, uint64_t now_ms)
 	}
 }
 
-/* Hands new rules and liveness routes to the planner, and returns their kinds. */
+/* Hands new rules and liveness routes to the planner, and returns the kinds of objects that have
+ * changed. */
 static unsigned publish(struct netpol *np)
 {
 	const unsigned kinds =
@@ -737,7 +740,7 @@ unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t
 		configure(np, *conf);
 	if (np->engine)
 		follow_engine(np, now_ms);
-	if (netpol_overflowed(np)) /* no update runs during an overflow */
+	if (netpol_overflowed(np)) /* during an overflow, no update runs that would retry */
 		retry_limits(np, now_ms);
 	if (netpol_is_known(np) && !netpol_has_policies(np) && np->dirty) {
 		np->dirty = false;
@@ -785,6 +788,6 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 bool netpol_may_sweep(const struct netpol *np)
 {
 	if (np->engine && np->rules_stale)
-		return false; /* the engine adds elements before their rules are wanted */
+		return false; /* the engine adds elements before their sets are wanted */
 	return np->built || (is_off(np) && !netpol_lacks_mode(np));
 }

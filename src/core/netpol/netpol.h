@@ -5,8 +5,9 @@
  * reports whether policies are in force. Read core/netpol/overview.h first.
  *
  * The tables change only when all needed lists and the pod interfaces are known. The saved state
- * counts as complete, but the kernel's state may be newer. So it is used only if the tables are
- * gone or the API server is unreachable. Only in the second case can it let new pods start. */
+ * counts as complete, but the kernel's state may be newer. So the saved state is used only if the
+ * tables are gone or the API server is unreachable. It lets new pods start only if the API server
+ * is unreachable. */
 
 #include "core/netpol/early.h"
 #include "core/netpol/quota.h"
@@ -19,7 +20,7 @@
 #include "model/netpol/netpol_watches.h"
 #include "model/plan.h"
 
-/* After a pod has started, other work waits this long, because its plugin is still busy. */
+/* How long other work waits after a pod has started, because its CNI plugin is still busy. */
 #define NETPOL_START_MS 10
 
 /* The kinds of kernel objects that this module maintains or reads. */
@@ -29,50 +30,50 @@
 
 struct netpol_ports {
 	struct arena arena;
-	struct port *v; /* sorted by ifindex; only those that have an owner */
+	struct port *v; /* the pod interfaces whose Pod is known, sorted by ifindex */
 	size_t n, room;
 	bool others; /* the bridge also has ports that are not in `v` */
 };
 
-/* All zero = off. */
+/* The state of NetworkPolicies on this node. A zeroed struct has the mode off. */
 struct netpol {
-	/* The mode of the kernel's rules. It is `configured_mode`, but NETPOL_AUDIT while all
+	/* The mode of the kernel's rules, usually `configured_mode`. It is NETPOL_AUDIT if the only
 	 * policies are audited ClusterNetworkPolicies, which must not enable the address check. */
 	enum netpol_mode mode;
 	enum netpol_mode configured_mode;
-	/* NETPOL_ON puts ClusterNetworkPolicies into the kernel's rules. They drop packets only if
-	 * `mode` is NETPOL_ON, too. */
+	/* The mode of ClusterNetworkPolicies. NETPOL_ON puts them into the kernel's rules, but they
+	 * drop packets only if `mode` is NETPOL_ON, too. */
 	enum netpol_mode cluster_mode;
-	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
-	bool stopped;	      /* the audit has run out of memory, and behaves like NETPOL_OFF */
-	bool audit_stopped;   /* for ClusterNetworkPolicies: see netpol_stop_audit() */
+	uint64_t limit_bytes; /* the agent's memory limit; 0 = no limit */
+	bool stopped;	      /* audit mode has run out of memory, and behaves like NETPOL_OFF */
+	bool audit_stopped;   /* netpol_stop_audit() has ended the audit of tiers */
 	char routers[NETPOL_ROUTERS_SIZE];
 	bool has_mode; /* a valid mode was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
-	enum netpol_kind refusal_kind; /* the kind that `refusal` is about */
-	char cluster_refusal[400];     /* for ClusterNetworkPolicies; it delays no pod */
+	enum netpol_kind refusal_kind; /* the kind whose list failed with the message `refusal` */
+	char cluster_refusal[400]; /* why listing ClusterNetworkPolicies failed; delays no pod */
 	struct refusals refused_pods;
 	struct support support;
 	struct store store;
 	struct store left;	  /* deleted Pods that still have an interface */
-	unsigned listed, refused; /* kinds whose list has ended; kinds whose list was refused */
+	unsigned listed, refused; /* the kinds whose list has ended, and whose list was refused */
 	unsigned forbidden;	  /* kinds that were refused for lack of permission */
 	unsigned interrupted;	  /* kinds whose watch is interrupted */
-	unsigned stalled;	  /* kinds that are interrupted although the server is reachable */
-	unsigned saved;		  /* kinds whose items come from the saved state */
-	bool has_saved_tiers;	  /* unlike `saved`, it stays set when other kinds are listed */
+	unsigned stalled;     /* kinds with an interrupted watch although the server is reachable */
+	unsigned saved;	      /* kinds whose items come from the saved state */
+	bool has_saved_tiers; /* the saved state has provided the ClusterNetworkPolicies */
 	bool use_saved;
 	bool source_was_away; /* the API server has failed, so the saved state admits new pods */
 	bool has_news;	      /* the API server has replaced or changed the saved state */
 	struct scope scope;
-	uint64_t period_ms; /* when the scope's period ends */
+	uint64_t period_ms; /* when to call scope_end_period() next */
 	bool pod_waits;	    /* a new pod is waiting for a list */
 	struct quota quota;
-	uint64_t retry_ms, retry_wait_ms; /* for retrying evicted or suspended objects */
+	uint64_t retry_ms, retry_wait_ms; /* when and how often evicted objects are retried */
 	uint64_t n_relists[NETPOL_KIND__COUNT];
 	struct netpol_ports ports, next_ports;
 	bool ports_known;
-	bool tables_seen, next_tables_seen; /* by the last complete dump, and by the running one */
+	bool tables_seen, next_tables_seen; /* a policy table is in the last/running dump */
 	struct mac bridge_mac;
 	struct early early;
 	struct reused reused;
@@ -80,31 +81,31 @@ struct netpol {
 	struct engine *engine; /* NULL = no policy exists, or `conf` is not known yet */
 	struct sync sync;
 	bool dirty;    /* local pods or policies have changed since the last update began */
-	bool reselect; /* as in struct engine_input */
-	/* The times of the oldest change that waits, and of the oldest being applied; 0 = none. */
+	bool reselect; /* the next update must select each pod's policies again */
+	/* The arrival of the oldest waiting change, and of the oldest being applied; 0 = none. */
 	uint64_t changed_ms, updating_ms;
 	uint64_t n_relevant; /* the last value read from engine.n_relevant */
 
 	struct tables_conf conf;
-	bool rules_stale; /* the rules are older than `conf`; they change after the elements */
-	bool publishes;	  /* rules or liveness routes are handed to the planner at `due_ms` */
+	bool rules_stale; /* the kernel's rules do not match `conf`; elements are updated first */
+	bool publishes;	  /* new rules or liveness routes go to the planner at `due_ms` */
 	uint64_t due_ms;
 	bool build;	 /* the next netpol_want() builds the rules */
-	bool built;	 /* until the first build, the kernel's tables are left alone */
+	bool built;	 /* the rules were built; until then the kernel's tables are left alone */
 	bool has_tables; /* the desired state has the tables */
 	struct map liveness_routes;
 	struct arena rules_arena;
-	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
+	struct netstate rules; /* the wanted tables, sets and chains, built from `conf` */
 	size_t n_isolated;
-	struct conditions limits; /* objects that are over a limit, or not understood */
+	struct conditions limits; /* reports objects that exceed a limit or are not understood */
 
 	unsigned unverified; /* kinds of objects that no dump has yet shown to be correct */
 	bool changed;	     /* the kernel's tables have changed since they were last verified */
 	uint64_t version;    /* counts changes of the state to save */
 	uint64_t relevant_version; /* counts only the changes that matter after a reboot */
-	uint64_t n_rechecks;	   /* counts the times that connections had to be judged again */
+	uint64_t n_rechecks;	   /* counts the requests to judge established connections again */
 	uint64_t n_dropped[NETPOL_DROP__COUNT], counters[NETPOL_DROP__COUNT][FW__COUNT];
-	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* to subtract from an audit's next counts */
+	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* audited packets that must not count yet */
 	uint64_t n_audited; /* connections that ClusterNetworkPolicies would have denied */
 };
 
@@ -114,9 +115,9 @@ void netpol_fini(struct netpol *np);
 
 /* Handles one event about policies. Returns the kinds of kernel objects to dump now. */
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news);
-/* Returns whether the event is a Pod of a first list, which has no effect until the list ends. */
+/* Returns whether the event is a Pod of the first list, which has no effect until the list ends. */
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
-/* Both allow building the tables from the saved state. The second also lets it admit pods. */
+/* Both let the tables be built from the saved state. The second also lets that state admit pods. */
 void netpol_use_saved(struct netpol *np);
 void netpol_source_is_away(struct netpol *np);
 /* Returns whether the policies, Namespaces, local pods and their interfaces are known. */
@@ -125,35 +126,35 @@ bool netpol_is_known(const struct netpol *np);
 bool netpol_has_policies(const struct netpol *np);
 /* Returns the kinds of items to watch, as NETPOL_BIT()s. */
 unsigned netpol_needs(const struct netpol *np);
-/* Returns the needed kinds whose lists are not complete. */
+/* Returns the kinds of items that are needed, but not completely listed yet. */
 unsigned netpol_missing(const struct netpol *np);
-/* Returns the kinds in which the agent may have missed a change that isolates a pod. */
+/* Returns the kinds of items in which the agent may have missed a change that isolates a pod. */
 unsigned netpol_stale(const struct netpol *np);
 /* Fills in what to watch. The pointers in `ret` are valid until the planner's next step. */
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
-/* Returns whether no valid mode was ever read. The tables then do not change, and no pod starts. */
+/* Returns whether no valid mode could be read. The policy tables then stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
 /* Returns whether ClusterNetworkPolicies drop packets. */
 bool netpol_enforces_tiers(const struct netpol *np);
-/* Returns whether ClusterNetworkPolicies exist that are audited, and so not in the kernel. */
+/* Returns whether ClusterNetworkPolicies exist that are only audited, and so not in the kernel. */
 bool netpol_audits_tiers(const struct netpol *np);
 /* Returns whether the store has items that only the audit of ClusterNetworkPolicies needs. */
 bool netpol_audit_has_items(const struct netpol *np);
-/* Ends the audit of ClusterNetworkPolicies until a mode changes, and frees its items. Call it
- * before any eviction or suspension, because an audit must not cause drops. */
+/* Stops auditing ClusterNetworkPolicies until a mode changes, and frees the items that only the
+ * audit needs. Call it before any eviction or suspension, because an audit must not cause drops. */
 void netpol_stop_audit(struct netpol *np);
-/* Returns the needed kinds whose items do not fit into memory. The tables then stay as they are. */
+/* Returns the needed kinds of items that do not fit into memory. No table is updated meanwhile. */
 unsigned netpol_overflowed(const struct netpol *np);
 /* Requests an update, because the local pods or their policies have changed. */
 void netpol_changed(struct netpol *np);
 
 /* ---- budget.c ---- */
 
-/* Returns the memory for the store, the engine, the kernel's elements and flow history. */
+/* Returns the joint memory budget of the store, the engine, the set elements and flow history. */
 size_t netpol_budget_bytes(const struct netpol *np);
-/* Returns how much of that budget policies need. */
+/* Returns how many bytes of netpol_budget_bytes() the store, the engine and the elements need. */
 size_t netpol_used_bytes(const struct netpol *np);
-/* These return the shares of the store, of the engine with the elements, and of flow history. */
+/* These return the memory budgets of the store, the engine with its sets, and flow history. */
 struct quota_budget netpol_store_budget(const struct netpol *np);
 size_t netpol_engine_budget_bytes(const struct netpol *np);
 size_t netpol_spare_bytes(const struct netpol *np);
@@ -164,8 +165,8 @@ bool netpol_has_no_room(const struct netpol *np);
 
 /* Returns whether the object is a liveness route, or belongs to a policy table. */
 bool netpol_has(const struct object *o);
-/* Returns whether this op must be applied before policies are in force. That is false for the
- * optional chains, such as logging, for the bridge table, and for adding a liveness route. */
+/* Returns whether this op must be applied before policies are in force. It returns false for
+ * optional chains such as logging, for the bridge table, and for adding a liveness route. */
 bool netpol_depends_on(const struct op *op);
 void netpol_dump_begin(struct netpol *np, unsigned kinds);
 /* Processes one object of a dump. */
@@ -179,7 +180,7 @@ bool netpol_has_port(const struct netpol *np, uint64_t id);
 bool netpol_has_ptp(const struct netpol *np);
 /* Returns whether a pod interface has an address of this family. */
 bool netpol_has_family(const struct netpol *np, bool v6);
-/* Adds a pod interface. Returns false if it conflicts with a known one, so a dump is needed. */
+/* Adds a pod interface. Returns false, so that a dump follows, if a known interface conflicts. */
 bool netpol_add_port(struct netpol *np, const struct port *port);
 /* Replaces `ports` by `next_ports`, at the end of a dump. */
 void netpol_update_ports(struct netpol *np, uint64_t now_ms);
@@ -188,11 +189,10 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 
 /* Returns the time at which netpol_take() has a change, or UINT64_MAX if none is pending. */
 uint64_t netpol_due_ms(const struct netpol *np);
-/* Returns the kinds of kernel objects whose desired state has changed. It also creates the engine.
- * The fields `audit`, `bridge_mac` and `ptp` of `conf` are ignored. */
+/* Returns the kinds of kernel objects whose desired state has changed, and creates the engine if
+ * necessary. The fields `audit`, `bridge_mac` and `ptp` of `conf` are ignored. */
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms);
-/* Adds the tables, sets, chains and liveness routes to `ret`. They are valid until the next
- * call. */
+/* Adds the policy tables, sets, chains and liveness routes to `ret`, valid until the next call. */
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret);
 /* Updates the status and the liveness routes after the engine has committed a new snapshot. */
 void netpol_committed(struct netpol *np, uint64_t now_ms);
@@ -201,7 +201,8 @@ bool netpol_may_sweep(const struct netpol *np);
 
 /* ---- questions.c ---- */
 
-extern const char *const netpol_kind_names[NETPOL_KIND__COUNT]; /* "Namespaces" */
+/* For messages, such as "Namespaces". */
+extern const char *const netpol_kind_names[NETPOL_KIND__COUNT];
 
 /* Returns the local pods whose rules the kernel has, or NULL if they are not known. The result is
  * valid until the planner's next step, or the next job of core/netpol/sync.h. */
@@ -212,10 +213,10 @@ uint64_t netpol_lag_ms(const struct netpol *np, uint64_t now_ms);
 
 struct netpol_pod_name {
 	const char *namespace, *name;
-	const char *uid; /* "" = the runtime has not passed it */
+	const char *uid; /* "" = the container runtime has not passed the pod's UID */
 };
 
-/* Returns the mode that subnet.env gives to the CNI plugin. It is off while no policy exists. */
+/* Returns the policy mode for the CNI plugin in subnet.env, which is off while no policy exists. */
 enum netpol_mode netpol_for_plugin(const struct netpol *np);
 /* Returns the id of a local pod, or 0 if it is not known. */
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
@@ -229,17 +230,17 @@ bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, 
 /* Returns the new text of the Node annotation (core/netpol/early.h), or NULL if it is unchanged. */
 const char *netpol_announce(struct netpol *np);
 
-/* Returns a number that changes with the state to save, or 0 while that state is incomplete. */
+/* Returns a number that changes with the state to be saved, or 0 while that state is incomplete. */
 uint64_t netpol_version(const struct netpol *np);
-/* Iterates over the items to save, like store_next(). It skips remote pods without a class. */
+/* Iterates like store_next() over the items to save. Remote pods without a class are skipped. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
-/* Iterates over the running local pods, for a file in memory that is charged to the agent. To keep
- * that file small, it skips bulky pods. Their changes count in `relevant_version` instead. */
+/* Iterates over the running local pods, for a state file in the agent's memory. Pods with large
+ * labels are skipped to keep the file small, and their changes increase `relevant_version`. */
 const struct netpol_item *netpol_next_running(const struct netpol *np, size_t *at);
 
 void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret);
 
-/* conditions.c. After a commit, netpol_check_limits() fills in `limits`. */
+/* These are in conditions.c. netpol_check_limits() fills in np->limits after each commit. */
 void netpol_check_limits(struct netpol *np);
 void netpol_lag_condition(const struct netpol *np, uint64_t now_ms, struct conditions *ret);
 void netpol_conditions(const struct netpol *np, struct conditions *ret);

@@ -27,8 +27,8 @@ static bool is_link_local_udp(const struct netpol_flow *flow)
 	       flow->protocol == IPPROTO_UDP;
 }
 
-/* Returns whether the packet is link-local UDP, such as mDNS or SSDP over IPv6, or their
- * answers. */
+/* Returns whether the packet is UDP from a link-local IPv6 address to a multicast or link-local
+ * address, as in mDNS and SSDP. */
 static bool is_discovery(const struct netpol_flow *flow)
 {
 	return is_link_local_udp(flow) &&

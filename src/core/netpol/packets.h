@@ -10,18 +10,18 @@
 
 #include "core/netpol/local_pods.h"
 
-/* Returns whether the address is a multicast or broadcast address. `subnet` is the node's. */
+/* Returns whether `ip` is a multicast or broadcast address. `subnet` is this node's pod subnet. */
 bool packets_is_multicast(const struct cidr subnet[IPV__COUNT], const struct ip *ip);
 
-/* These return whether the address check lets the pod send or receive a packet. A pod without
- * `ifindex`, or with `routes`, may send from any address. */
+/* These two functions return whether the address check lets the pod send or receive a packet. A pod
+ * may send from any address if its `ifindex` is 0 or its `routes` is set. */
 bool packets_may_send(const struct local_pod *p, const struct netpol_flow *flow);
 bool packets_may_receive(const struct local_pod *p, const struct cidr subnet[IPV__COUNT],
 			 const struct netpol_flow *flow);
 
-/* An established connection with its verdict. `flow` is the connection as conntrack has it, or the
- * reverse. It is the reverse if the tracked direction is allowed, but conntrack may have mistaken
- * the server for the client (local_pods_is_answer()). */
+/* An established connection with its verdict. `flow` usually has the direction that conntrack has
+ * recorded. It has the reverse direction if the recorded one is allowed, but conntrack may have
+ * mistaken the server for the client (local_pods_is_answer()). */
 struct packets_connection {
 	struct netpol_flow flow;
 	struct local_pods_verdict verdict;
@@ -33,8 +33,8 @@ struct packets_connection packets_judge_established(const struct local_pods *own
 						    const struct netpol_flow *flow,
 						    uint16_t from_port, bool picked_up);
 
-/* Returns whether an isolated local pod is at either end. In other connections, the mark bit
- * NETPOL_ENDED may belong to another program. */
+/* Returns whether an isolated local pod is at either end of the connection. If not, the bit
+ * NETPOL_ENDED in the connection's mark may belong to another program. */
 bool packets_has_isolated_end(const struct local_pods *own, const struct netpol_flow *flow);
 
 #endif

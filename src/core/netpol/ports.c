@@ -71,8 +71,8 @@ bool netpol_add_port(struct netpol *np, const struct port *port)
 	return true;
 }
 
-/* Returns the owner of an interface that no plugin has reported: the Pod with its address, or else
- * its previous owner. */
+/* Returns the id of the Pod that owns an interface which the CNI plugin has not reported. The owner
+ * is the Pod with the interface's address, or else the previous owner. */
 static uint64_t guess_owner(const struct netpol *np, const struct port *p)
 {
 	const struct port *before = find_port(&np->ports, p);
@@ -139,7 +139,7 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms)
 			reused_add(&np->reused, old.v[i].ip, now_ms);
 	}
 	np->ports = dumped;
-	np->next_ports = old; /* the next dump reuses its arena */
+	np->next_ports = old; /* the next dump reuses the old list's arena */
 	np->ports_known = true;
 	np->dirty |= dumped.others != old.others;
 	if (!same_ports(&old, &dumped)) {

@@ -17,10 +17,10 @@ struct portset_range portset_range(uint8_t protocol, unsigned first, unsigned la
 	return (struct portset_range){i * PORTSET_PORTS + first, last - first + 1};
 }
 
-/* A run of words with the same mask. A range consists of up to three runs: a partial word, whole
- * words, and another partial word. */
+/* Consecutive words of a port set that share one mask. A range of bits consists of up to three such
+ * runs: a partial word, whole words, and another partial word. */
 struct run {
-	uint32_t first, end; /* word indexes */
+	uint32_t first, end; /* the index of the first word, and the index after the last */
 	uint64_t mask;	     /* the bits of each word that are in the range */
 };
 
@@ -90,7 +90,8 @@ bool portset_exceeds(const struct portset *s, struct portset_range r, const stru
 	return false;
 }
 
-/* Hashes only the words that differ from the previous word, because most words do not. */
+/* To save time, only words that differ from the previous word are hashed. Most words equal the
+ * previous one. */
 uint64_t portset_hash(const struct portset *s)
 {
 	struct change {

@@ -28,14 +28,17 @@ struct portset_range {
 struct portset_range portset_range(uint8_t protocol, unsigned first, unsigned last);
 
 void portset_fill(struct portset *s, struct portset_range r, bool value);
-/* Within the range, these copy `other` to `s`, or keep only the bits that `other` has, too. */
+/* Both functions change only the bits of `s` within the range. portset_copy() copies them from
+ * `other`, and portset_intersect() clears those that `other` lacks. */
 void portset_copy(struct portset *s, struct portset_range r, const struct portset *other);
 void portset_intersect(struct portset *s, struct portset_range r, const struct portset *other);
 
 bool portset_is_full(const struct portset *s, struct portset_range r);
-/* Returns whether `s` has a bit in the range that `other` lacks. NULL is the empty set. */
+/* Returns whether `s` has a bit within the range that `other` lacks. If `other` is NULL, it counts
+ * as empty. */
 bool portset_exceeds(const struct portset *s, struct portset_range r, const struct portset *other);
-/* Returns a hash of the set. It is cryptographic, because tenants choose some of the ports. */
+/* Returns a hash of the set. The hash is cryptographic, because tenants choose some of the
+ * ports. */
 uint64_t portset_hash(const struct portset *s);
 
 #endif

@@ -75,8 +75,8 @@ static void say_missing(const struct netpol *np, struct text *t)
 		text_add(t, "the kernel does not have the rules yet");
 }
 
-/* Returns whether the last committed snapshot has the pod with its newest interface. Changes after
- * that commit do not delay the pod. */
+/* Returns whether the last committed snapshot has the pod with its newest interface. Other changes
+ * after that commit do not matter, so they do not delay the pod's start. */
 static bool is_committed(const struct netpol *np, uint64_t id)
 {
 	const struct netpol_item *item = store_find(&np->store, id);
@@ -93,7 +93,7 @@ static bool is_committed(const struct netpol *np, uint64_t id)
 	return memcmp(p->pod.item->ip, item->ip, sizeof(item->ip)) == 0;
 }
 
-/* Returns whether a policy that is older than this new Pod may not have arrived yet. */
+/* Returns whether the agent may still be missing a policy that was created before this new Pod. */
 static bool may_lack_policies(const struct netpol *np, const struct netpol_item *pod)
 {
 	const bool is_from_saved_state = pod && np->saved && pod->unlisted;
@@ -107,14 +107,16 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
 	const unsigned policies = NETPOL_BIT(NETPOL_POLICY);
 	const unsigned tiers = NETPOL_BIT(NETPOL_CLUSTER_POLICY);
-	/* If a list fails, pods wait, because the API server will recover. If a list is forbidden,
-	 * they wait only if the tables of an earlier agent show that policies exist. */
+	/* Decide whether new pods must wait for unknown policies. After a failed list they wait,
+	 * because the API server will recover. After a forbidden list they wait only if an earlier
+	 * agent's tables show that policies exist. */
 	const bool had_policies = np->tables_seen && !(np->listed & policies);
 	const unsigned forbidden = had_policies ? 0 : np->refused & np->forbidden;
 	const unsigned enforced = np->cluster_mode == NETPOL_ON ? policies | tiers : policies;
 	const unsigned unknown = enforced & ~(np->listed | (np->source_was_away ? np->saved : 0));
-	/* An unreachable server does not count here. Without a policy, no Pod is in the store, so
-	 * pods that have run before would be blocked, too. */
+	/* A watch counts as stalled only if the API server is reachable or has refused the list.
+	 * Without a policy, the store has no Pods, so an unreachable server would also block pods
+	 * that have run before. */
 	const unsigned stalled = netpol_stale(np) & (np->stalled | np->refused);
 	const bool may_have = (unknown | stalled | netpol_overflowed(np)) & ~forbidden;
 

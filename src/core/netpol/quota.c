@@ -5,10 +5,13 @@
 
 #include "core/netpol/copy.h"
 
-#define LOCAL_BYTES	 (2 << 20) /* what an evicted namespace may still use for local pods */
-#define FEW_LABELS_BYTES 1024	   /* Namespace or Node labels up to this size are never cut */
-/* The number of evictions is limited to the budget divided by this. An eviction takes about 1 KiB
- * with its deny-all policy, so all evictions together take at most an eighth of the budget. */
+/* The memory that an evicted namespace may still use for its local pods. */
+#define LOCAL_BYTES	 (2 << 20)
+/* The labels of a Namespace or a Node are always stored if they do not exceed this size. */
+#define FEW_LABELS_BYTES 1024
+/* Each eviction needs this much of the store's budget, which limits the number of evictions. An
+ * eviction with its deny-all policy really takes about 1 KiB, so all evictions take at most an
+ * eighth of the budget. */
 #define EVICTION_BYTES	 (8 << 10)
 
 /* The protobuf encoding of `policyTypes: [Ingress, Egress]`, for the saved state. */
@@ -30,7 +33,7 @@ static void put_deny_all(struct store *s, const char *namespace, enum netpol_lim
 }
 
 /* Deletes a namespace's items of one kind. Local pods that have an address stay in the store, but
- * without their labels if they are too large (store_cut()). */
+ * lose their labels if these are too large (store_cut()). */
 static void delete_kind(struct store *s, enum netpol_kind kind, const char *namespace)
 {
 	const struct netpol_item *item;
@@ -78,7 +81,7 @@ static size_t bytes_of(const struct store_usage *u, bool policies)
 	return policies ? u->policy_bytes : other_bytes - MIN(other_bytes, u->cluster_bytes);
 }
 
-/* Deletes the local Pods of evicted namespaces that do not run yet. */
+/* Deletes the local Pods that belong to an evicted namespace and are not running yet. */
 static void evict_guests(struct quota *q, struct store *s)
 {
 	const struct netpol_item *pod;
@@ -92,9 +95,9 @@ static void evict_guests(struct quota *q, struct store *s)
 	q->n_evicted++;
 }
 
-/* Evicts the policies or the Pods of the namespace that uses the most memory. `largest` is the
- * initial candidate, which uses `most_bytes`, and may be empty. Returns false if nothing is left to
- * evict. */
+/* Evicts the policies or the Pods of the namespace that uses the most memory. The search starts
+ * with the candidate `largest`, which uses `most_bytes` and may be zeroed. Returns false if nothing
+ * is left to evict. */
 static bool evict_largest(struct quota *q, struct store *s, struct quota_key largest,
 			  size_t most_bytes)
 {
@@ -123,7 +126,7 @@ static bool evict_largest(struct quota *q, struct store *s, struct quota_key lar
 }
 
 /* Returns the usage that the item's namespace would have if the item were stored. A pod is small,
- * so it is only counted, and its bytes are not added. */
+ * so it increases only the count of items, and not the bytes. */
 static struct store_usage usage_with(const struct store *s, const struct netpol_item *item)
 {
 	struct store_usage u = *store_usage(s, item->profile->namespace);
@@ -192,7 +195,8 @@ static bool may_evict(const struct quota *q, struct quota_budget budget)
 	return q->evictions.n < budget.bytes / EVICTION_BYTES;
 }
 
-/* Decides about a Namespace, a Node or a ClusterNetworkPolicy, none of which can be evicted. */
+/* Decides whether to store a Namespace, a Node or a ClusterNetworkPolicy. These kinds cannot be
+ * evicted. */
 static enum quota_answer admit_to_cluster(struct quota *q, struct store *s,
 					  const struct netpol_item *item,
 					  struct quota_budget budget)
@@ -214,7 +218,7 @@ static enum quota_answer admit_to_cluster(struct quota *q, struct store *s,
 	return cuts ? QUOTA_CUT : QUOTA_WHOLE;
 }
 
-/* Decides about an item of an evicted namespace. Only local Pods can still be stored. */
+/* Decides whether to store an item of an evicted namespace. Only local Pods can still be stored. */
 static enum quota_answer admit_evicted(struct quota *q, struct store *s,
 				       const struct quota_eviction *e,
 				       const struct netpol_item *item, struct quota_budget budget)
@@ -222,7 +226,8 @@ static enum quota_answer admit_evicted(struct quota *q, struct store *s,
 	const struct store_usage *u = store_usage(s, item->profile->namespace);
 	const struct netpol_item *old = store_find(s, item->id);
 
-	/* Store the deny-all policy again, or the end of a list would delete it. */
+	/* Store the namespace's deny-all policy again. Otherwise the end of the running list would
+	 * delete it as unlisted. */
 	if (e->key.policies)
 		put_deny_all(s, item->profile->namespace, e->over);
 	if (item->kind != NETPOL_OWN_POD)
@@ -286,8 +291,9 @@ void quota_watches(const struct quota *q, struct netpol_watches *ret)
 	}
 }
 
-/* Returns whether the list can end an overflow. A cluster-wide list can. For remote Pods, so can
- * the list of one namespace, because they may have no cluster-wide list. */
+/* Returns whether this list from the API server can end an overflow of its kind. Any cluster-wide
+ * list can. For remote Pods, the list of one namespace can as well, because there may be no
+ * cluster-wide list of them. */
 static bool is_main_list(const struct netpol_news *news)
 {
 	return !news->namespace || news->kind == NETPOL_POD;

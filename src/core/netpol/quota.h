@@ -20,7 +20,9 @@
 #include "core/netpol/store.h"
 #include "model/netpol/netpol_news.h"
 
-#define QUOTA_POLICY_NAME "-" /* no Kubernetes object can have this name */
+/* The name of the deny-all policy that replaces evicted policies. No Kubernetes object can have
+ * this name. */
+#define QUOTA_POLICY_NAME "-"
 
 struct quota_eviction {
 	struct quota_key {
@@ -29,42 +31,50 @@ struct quota_eviction {
 	} key;
 
 	enum netpol_limit over;
-	bool retried; /* items are accepted again; the eviction ends with their next list */
+	/* The namespace's items are accepted again. The eviction ends when they have been
+	 * listed. */
+	bool retried;
 };
 
-/* All zero = none. */
+/* The state of evictions and overflows. A zeroed struct has none. */
 struct quota {
 	struct map evictions;
 	uint64_t n_evicted; /* the number of evictions so far */
 	bool too_small;	    /* the budget was exceeded, but not because of one large namespace */
-	bool has_guests;    /* evicted namespaces have local Pods stored that do not run yet */
-	/* The kinds that have overflowed, and the kinds whose running list fits so far. */
+	/* The store has local Pods of evicted namespaces that are not running yet. */
+	bool has_guests;
+	/* The kinds of items that have exceeded the budget, and the kinds whose running list fits
+	 * into it so far. */
 	unsigned overflowed, fitting;
 };
 
 struct quota_budget {
 	size_t bytes;
-	size_t now_bytes; /* less than `bytes` while the engine exceeds its share */
+	/* The budget for now. It is less than `bytes` while the engine exceeds its share of
+	 * memory. */
+	size_t now_bytes;
 };
 
 enum quota_answer {
 	QUOTA_REFUSED,
-	QUOTA_CUT, /* store it without labels and named ports (store_cut()) */
+	QUOTA_CUT, /* store the item without labels and named ports (store_cut()) */
 	QUOTA_WHOLE,
 };
 
-/* Decides whether the item may be stored, and evicts whatever would be over a limit with it. */
+/* Decides whether the item may be stored. If storing it would exceed a limit, this function evicts
+ * a namespace's policies or Pods. */
 enum quota_answer quota_admit(struct quota *q, struct store *s, const struct netpol_item *item,
 			      struct quota_budget budget);
 /* Returns whether storing the item would exceed the budget, or whether it is a remote pod whose
  * labels would exceed its namespace's limit. */
 bool quota_lacks_room(const struct store *s, const struct netpol_item *item,
 		      struct quota_budget budget);
-/* Accepts evicted items again. Returns the kinds to relist, as NETPOL_BIT(). */
+/* Lets the store accept evicted items again. Returns the kinds to list again, as NETPOL_BIT()s. */
 unsigned quota_retry(struct quota *q);
 /* Adds the namespaces that are over a limit to `ret`, so that each gets a watch of its own. */
 void quota_watches(const struct quota *q, struct netpol_watches *ret);
-/* These record the start and the end of a list. Call them for every list. */
+/* These two functions record the start and the end of a list from the API server. Call them for
+ * every list. */
 void quota_begin_list(struct quota *q, const struct netpol_news *news);
 void quota_listed(struct quota *q, const struct netpol_news *news);
 

@@ -8,8 +8,8 @@ static bool is_recent(const struct refusal *one, uint64_t now_ms)
 	return one->id && now_ms - one->last_ms < REFUSALS_SHOWN_MS;
 }
 
-/* Returns the pod's entry, or a free one. If all are in use, it returns NULL, and the pod is not
- * reported. */
+/* Returns the pod's entry, or else an unused entry. Returns NULL if all entries are in use, and the
+ * pod is then not reported. */
 static struct refusal *find_entry(struct refusals *r, uint64_t id, uint64_t now_ms)
 {
 	struct refusal *unused = NULL;

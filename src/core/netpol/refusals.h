@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_REFUSALS_H
 #define CORE_NETPOL_REFUSALS_H
-/* Remembers the last pods that were refused their network, for the status. All zero = none. */
+/* Remembers the last pods that were refused their network, so that the status can name them. A
+ * zeroed struct refusals is empty. */
 
 #include "model/health/condition.h"
 
 #define REFUSALS_MAX	  4
-#define REFUSALS_AFTER_MS 3000	/* most pods only wait some milliseconds for their rules */
-#define REFUSALS_SHOWN_MS 60000 /* kubelet tries again after about 15 s */
+/* A pod is reported only after it has been refused for this long. Most pods wait only some
+ * milliseconds for their rules. */
+#define REFUSALS_AFTER_MS 3000
+/* How long a refusal stays in the status. kubelet tries again after about 15 s. */
+#define REFUSALS_SHOWN_MS 60000
 
 struct refusals {
 	struct refusal {
-		uint64_t id; /* netpol_id() of the pod's namespace and name; 0 = free */
+		uint64_t id; /* netpol_id() of the pod's namespace and name; 0 = unused entry */
 		uint64_t first_ms, last_ms;
 		char pod[130], why[130];
 	} v[REFUSALS_MAX];

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/reused.h"
 
-/* Returns the first entry that has this address or has expired. If there is none, it adds one. */
+/* Returns the first entry that has this address or has expired. If there is none, a new entry is
+ * added. */
 static struct reused_address *place_of(struct reused *r, const struct ip *ip, uint64_t now_ms)
 {
 	for (size_t i = 0; i < r->n; i++) {

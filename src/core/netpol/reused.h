@@ -11,11 +11,11 @@
 #include "base/arena.h"
 #include "model/ip.h"
 
-/* How long an address is remembered. conntrack expires all but established connections within 120
- * s. */
+/* How long the address of an ended pod is remembered. Within 120 s, conntrack expires all
+ * connections that are not established. */
 #define REUSED_MS 300000
 
-/* All zero = none. */
+/* A zeroed struct has no addresses. */
 struct reused {
 	struct arena arena;
 

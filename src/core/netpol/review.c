@@ -9,7 +9,7 @@
 #include "model/faults/shared.h"
 
 #define NAME_SIZE 400
-#define GAP_SIZE  1000 /* for the lines about missing labels */
+#define GAP_SIZE  1000 /* bytes for the text that explains which labels do not match */
 
 static const enum netpol_direction path_order[] = {NETPOL_OUT, NETPOL_IN};
 
@@ -38,7 +38,8 @@ static const struct ip *end_of(const struct netpol_flow *f, enum netpol_directio
 	return d == NETPOL_OUT ? &f->from : &f->to;
 }
 
-/* Returns the flow as the node that judges this direction sees it: for ingress, after SNAT. */
+/* Returns the flow as it is seen by the node that judges this direction. For ingress, that is the
+ * flow after SNAT. */
 static struct netpol_flow seen_by(const struct review_flow *f, enum netpol_direction d)
 {
 	struct netpol_flow flow = f->flow;
@@ -56,7 +57,7 @@ static bool port_passes(struct review *r, const struct netpol_item *item,
 	const struct local_pod pod = {
 		.pod = *review_pod(r, item),
 		.ip = {item->ip[IPV4], item->ip[IPV6]},
-		.ifindex = 1, /* any nonzero value: the pod is on the bridge */
+		.ifindex = 1, /* any value but 0 means that the pod is on the bridge */
 		.routes = item->routes && text_has_line(r->routers, namespace, strlen(namespace)),
 	};
 
@@ -70,8 +71,8 @@ static const struct netpol_item *via_pod(const struct review *r, const struct re
 	return ip_is_set(&f->via[d]) ? store_pod_at(r->store, &f->via[d]) : NULL;
 }
 
-/* Returns whether the flow is one pod's copy of a multicast packet. The sender's egress is judged
- * for the original packet only. */
+/* Returns whether the flow is the copy of a multicast packet that the bridge delivers to one pod.
+ * The sender's egress is judged only for the original packet, and not for copies. */
 static bool is_copy(const struct review *r, const struct review_flow *f)
 {
 	return ip_is_set(&f->via[NETPOL_IN]) && packets_is_multicast(r->subnet, &f->flow.to);

@@ -246,7 +246,8 @@ static void say_other_address(const struct local_pod *p, const struct ip *ip, st
 			 NETPOL_ROUTER);
 }
 
-/* Explains a multicast drop, and names the other affected pods: the kernel logs only one copy. */
+/* Writes why a multicast packet was dropped. It also names the other affected pods, because the
+ * kernel logs only one copy of the packet. */
 static void say_multicast(const struct local_pods *own, const struct local_pod *first,
 			  const struct netpol_flow *flow, struct text *t)
 {

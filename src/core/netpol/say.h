@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_SAY_H
 #define CORE_NETPOL_SAY_H
-/* Writes verdicts as text. Decoders accept only plain characters in names, so none is escaped. */
+/* Writes verdicts as text. Names are not escaped, because the decoders accept only plain characters
+ * in them. */
 
 #include "core/netpol/local_pods.h"
 #include "core/netpol/review.h"
@@ -28,9 +29,10 @@ void say_gap(const struct judge_reason *r, const struct store *s, const struct n
 
 struct say_names {
 	const struct local_pods *own;
-	review_node_fn *node; /* may be NULL */
+	review_node_fn *node; /* returns the name of a node by its address; may be NULL */
 	void *arg;
-	const struct ip *peer; /* a pod that is not in the store; may be NULL */
+	/* The address of a pod that is not in the store, and is named `peer_name`. May be NULL. */
+	const struct ip *peer;
 	const char *peer_name;
 };
 
@@ -38,7 +40,7 @@ struct say_names {
 void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 		const struct local_pods_verdict *v, struct text *t);
 /* Writes the fields of a log line for a packet that the address check has denied. Returns false if
- * its interface is not known, or if the packet would pass now. */
+ * the packet's interface is not known, or if the packet would pass now. */
 bool say_bridge_denied(const struct say_names *names, const struct netpol_packet *packet,
 		       struct text *t);
 

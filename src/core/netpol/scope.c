@@ -3,18 +3,18 @@
 
 #include <string.h>
 
-/* The most work for evaluating the namespace selectors of one pod. Beyond it, a selector counts as
- * selecting all namespaces. */
+/* The most units of work for evaluating the namespace selectors in one pod's rules. Beyond this
+ * limit, a selector counts as selecting all namespaces. */
 #define WORK_MAX (10 * (uint64_t)WORK_SLICE)
 
-/* The most watches that the rules of one namespace may take. If they took all, the rules of other
- * namespaces would have to wait for the cluster-wide list, which large clusters spread over
- * minutes. */
+/* The most Pod watches that the rules of one namespace may use. If one namespace used all watches,
+ * the others would have to wait for the cluster-wide list. In a large cluster that can take
+ * minutes, because the agents' lists are spread over time. */
 #define WATCHES_PER_OWNER (NETPOL_WATCHES_MAX * 3 / 4)
 
 struct entry {
 	struct store_key key;
-	struct store_key owner; /* the namespace whose rules needed it first */
+	struct store_key owner; /* the namespace whose rules first needed `key` */
 	bool listed, used;
 };
 
@@ -90,13 +90,15 @@ static void require_selected(struct search *q, const char *selector)
 	}
 }
 
-/* Adds the namespaces whose Pods the rule can match. */
+/* Adds the namespaces whose Pods the rule can match to the scope. */
 static void require_rule(struct search *q, const struct netpol_rule *r, enum netpol_direction d)
 {
-	/* A named egress port is resolved at the destination, which may then be any pod. */
+	/* A named egress port is resolved at the destination. If the rule has no peers or has an
+	 * ipBlock, that destination may be any pod. */
 	const bool has_any_target = d == NETPOL_OUT && (!r->n_peers || r->blocks_hash);
 
-	/* Such a Deny or Pass needs all Pods: an unwatched pod would count as a possible match. */
+	/* A Deny or Pass rule that depends on Pods needs the Pods of all namespaces. An unwatched
+	 * pod would count as a possible match, and be denied. */
 	if (r->action != NETPOL_ACCEPT && r->needs_pods) {
 		require_all(q);
 		return;
@@ -116,7 +118,8 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work)
 {
-	/* The pod's snapshot can be older than the end of the audit. */
+	/* Check the store as well as the pod, because the audit of ClusterNetworkPolicies may have
+	 * stopped since the pod's snapshot was taken. */
 	const bool is_audited = p->pod.audits && store->n_of[NETPOL_CLUSTER_POLICY];
 	struct search q = {s, store, .work = {.until = WORK_MAX}, .listed = true};
 	const struct netpol_rule *r;
@@ -126,7 +129,8 @@ bool scope_require(struct scope *s, const struct store *store, const struct loca
 		require_rule(&q, r, at.direction);
 		work->done++;
 	}
-	for (size_t i = 0; is_audited && i < p->pod.n_policies; i++) /* no pod waits for an audit */
+	/* Audited policies widen the scope, but no pod waits for their list of Pods. */
+	for (size_t i = 0; is_audited && i < p->pod.n_policies; i++)
 		s->all_audited |= p->pod.policies[i]->policy->cluster.needs_pods;
 	s->all_enforced |= needs_all(s, store);
 	if (!s->all && (s->all_enforced || s->all_audited)) {

@@ -16,27 +16,31 @@
 
 #define SCOPE_PERIOD_MS 600000
 
-/* All zero = empty. */
+/* A zeroed struct is an empty scope. */
 struct scope {
 	struct map namespaces;
 	bool all, all_listed;
-	bool all_enforced; /* false = only an audit of ClusterNetworkPolicies needs `all` */
-	/* In this period, an enforced or an audited rule has needed the Pods of all namespaces. */
+	/* Enforced rules need the Pods of all namespaces. If false, `all` is set at most for the
+	 * audit of ClusterNetworkPolicies. */
+	bool all_enforced;
+	/* Whether an enforced rule (`all_used`) or an audited rule (`all_audited`) has needed the
+	 * Pods of all namespaces since the last scope_end_period(). */
 	bool all_used, all_audited;
 	uint64_t version;
 };
 
 void scope_fini(struct scope *s);
 
-/* Adds the namespaces that the pod's rules need. Returns whether their Pods have all been
- * listed. */
+/* Adds the namespaces in which the pod's rules can select peers to the scope. Returns whether the
+ * Pods of all these namespaces have been listed. */
 bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work);
 /* Records that the Pods of a namespace have been listed. NULL stands for the whole cluster. */
 void scope_listed(struct scope *s, const char *namespace);
 /* Removes the namespaces that no pod has required since the last call. */
 void scope_end_period(struct scope *s, const struct store *store);
-/* Narrows the scope to what enforced rules need. Returns whether it has changed. */
+/* Narrows the scope to the namespaces that enforced rules need. Returns whether the scope has
+ * changed. */
 bool scope_end_audit(struct scope *s);
 
 bool scope_has(const struct scope *s, const char *namespace);
@@ -52,7 +56,8 @@ static inline bool scope_has_audit(const struct scope *s)
 	return s->all && !s->all_enforced;
 }
 
-/* Fills in the fields of `ret` for remote Pods. The names are valid until the scope changes. */
+/* Fills in the fields of `ret` that select which remote Pods to watch. The namespace names in `ret`
+ * are valid until the scope changes. */
 void scope_watches(const struct scope *s, struct netpol_watches *ret);
 
 #endif

@@ -6,20 +6,23 @@
 
 #include "core/netpol/copy.h"
 
-#define ITEM_BYTES    (sizeof(struct netpol_item) + 48) /* with its slots in three indexes */
-#define PROFILE_BYTES 40				/* a profile's entry in the map */
-#define LOCAL_BYTES   640 /* of a local pod, in the engine's two snapshots */
-#define LISTED_BYTES  (2 * (sizeof(struct netpol_item) + 8)) /* a policy in store_policies */
+/* The memory of one item, including its slots in three indexes. */
+#define ITEM_BYTES    (sizeof(struct netpol_item) + 48)
+#define PROFILE_BYTES 40  /* the memory of a profile's entry in store.profiles */
+#define LOCAL_BYTES   640 /* the memory of a local pod in the engine's two snapshots */
+/* The memory of one policy's entries in struct store_policies. */
+#define LISTED_BYTES  (2 * (sizeof(struct netpol_item) + 8))
 #define BULKY_BYTES   4096
 
 struct profile {
 	struct netpol_profile profile;
-	size_t n_items; /* in the store; each has a reference */
+	size_t n_items; /* the stored items with this profile; each holds a reference */
 	char texts[];
 };
 
 struct profile_entry {
-	uint64_t key; /* the hash of its texts; after a collision, the next free value */
+	/* The hash of the profile's texts. After a collision, it is the next unused value. */
+	uint64_t key;
 	struct profile *profile;
 };
 
@@ -168,7 +171,8 @@ struct netpol_item store_cut(const struct netpol_item *item, struct netpol_profi
 
 /* ---- references ---- */
 
-/* Returns the item's separately allocated name, or NULL if it shares the name in its profile. */
+/* Returns the item's separately allocated name, or NULL if the item uses the name in its
+ * profile. */
 static const char *own_name(const struct netpol_item *item)
 {
 	return item->name == item->profile->name ? NULL : item->name;
@@ -289,7 +293,8 @@ static bool same_profile(const struct netpol_profile *p, const struct netpol_pro
 	       strcmp(p->ports, q->ports) == 0;
 }
 
-/* Returns a new reference to the store's profile with these texts, and creates it if necessary. */
+/* Returns a new reference to the stored profile that equals `p`, and creates that profile if
+ * necessary. */
 static const struct netpol_profile *share(struct store *s, const struct netpol_profile *p,
 					  const char *name)
 {
@@ -308,7 +313,8 @@ static const struct netpol_profile *share(struct store *s, const struct netpol_p
 	return &entry->profile->profile;
 }
 
-/* Removes a profile from the map. The last profile takes its place, and therefore its number. */
+/* Removes a profile from the map. The last profile moves into the gap, and gets the number of the
+ * removed profile. */
 static void forget_profile(struct store *s, uint32_t number)
 {
 	const struct profile_entry *last = map_at(&s->profiles, --s->n_profiles);
@@ -400,8 +406,8 @@ bool store_delete(struct store *s, uint64_t id)
 	return true;
 }
 
-/* Stores the item's name. The names of replicas differ only at the end, so a remote pod shares the
- * name in its profile if it can, and keeps only its last characters. */
+/* Stores the item's name. The names of replicas differ only at the end. So a remote pod shares the
+ * name in its profile if possible, and stores only its last characters in `tail`. */
 static void set_name(struct netpol_item *item, const char *name)
 {
 	const char *first = item->profile->name;
@@ -431,7 +437,8 @@ static bool same_item(const struct netpol_item *a, const struct netpol_item *b)
 	       same_policy(a->policy, b->policy);
 }
 
-/* Keeps the creation time and addresses of the old version, as store_put() describes. */
+/* Carries the creation time and the addresses of an item's old version over to the new version, as
+ * the comment on store_put() describes. */
 static void inherit(struct netpol_item *new, const struct netpol_item *old)
 {
 	new->created_s = MAX(new->created_s, old->created_s);

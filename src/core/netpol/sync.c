@@ -6,13 +6,14 @@
 #include "core/netpol/netpol.h"
 
 #define AFTER_DUMP_MS	 2
-#define BINDINGS_SHARE	 16 /* each of the two snapshots may use 1/16 of the budget */
-/* These thresholds scale with `slice`, the units of work in one slice. Remaining ops become a
- * backlog if there are more than `slice` of them. An update overtakes a backlog only if it has
- * fewer ops than that. */
-#define BACKLOG_WORK	 200 /* slice / this = the jobs that a backlog gets between updates */
-#define LARGE_WORK	 10  /* slice / this = the elements that make a pod's change large */
-#define LONG_UPDATE_JOBS 250 /* an update with more jobs is long; a job takes about 1 ms */
+#define BINDINGS_SHARE	 16 /* each of the engine's two snapshots may use 1/16 of the budget */
+/* The next two thresholds are divisors of `slice`, the units of work in one slice. `slice` is also
+ * a threshold itself: remaining ops become a backlog if there are more than `slice` of them, and
+ * only an update with fewer ops can overtake a backlog. */
+#define BACKLOG_WORK	 200 /* a backlog gets slice / BACKLOG_WORK jobs between updates */
+#define LARGE_WORK	 10  /* a pod's change is large from slice / LARGE_WORK elements on */
+/* An update with more jobs than this counts as long. A job takes about 1 ms. */
+#define LONG_UPDATE_JOBS 250
 
 void sync_fini(struct sync *s)
 {
@@ -43,8 +44,8 @@ uint64_t sync_due_ms(const struct netpol *np)
 
 /* ---- updates ---- */
 
-/* Begins an update for the waiting changes. It may leave large changes to the next one, or handle
- * only new pods (see the header). */
+/* Begins an update for the waiting changes. The update may leave large changes to the next update,
+ * or handle only new pods (core/netpol/sync.h). */
 static void begin_update(struct netpol *np, uint64_t slice)
 {
 	const struct local_pods_input own = {
@@ -84,8 +85,8 @@ static void begin_update(struct netpol *np, uint64_t slice)
 	np->changed_ms = 0;
 }
 
-/* Computes one slice. If the budget is exceeded, it first stops the audit of
- * ClusterNetworkPolicies, so that no enforced policy is suspended for it. */
+/* Computes one slice of the update. If the budget is exceeded, the audit of ClusterNetworkPolicies
+ * is stopped first, so that the audit never causes an enforced policy to be suspended. */
 static void compute(struct netpol *np, uint64_t slice)
 {
 	struct engine *e = np->engine;
@@ -103,7 +104,8 @@ static void commit(struct netpol *np, uint64_t now_ms)
 
 	if (e->has_left_large) {
 		np->sync.large_is_next = np->dirty = np->reselect = true;
-		/* The postponed pods still reference their old policies. */
+		/* No memory is freed yet, because the postponed pods still reference their old
+		 * policies. */
 		np->sync.freed_bytes = 0;
 	}
 	engine_commit(e);
@@ -115,8 +117,8 @@ static void commit(struct netpol *np, uint64_t now_ms)
 	e->is_rebuild = false;
 }
 
-/* Commits the update once no op is left that the kernel accepts. If elements have changed, it
- * requests a recheck of the established connections. */
+/* Commits the update. Call it when no op is left that the kernel accepts. If elements have changed,
+ * it also requests a recheck of the established connections. */
 static void finish(struct netpol *np, uint64_t now_ms)
 {
 	struct engine *e = np->engine;
@@ -131,7 +133,7 @@ static void finish(struct netpol *np, uint64_t now_ms)
 		backoff_reset(&s->backoff);
 	}
 	if (s->backlog.exists)
-		np->dirty = np->reselect = true; /* for the pods that were deferred */
+		np->dirty = np->reselect = true; /* update the pods that waited for the backlog */
 	else if (!s->failed && !e->n_deferred && !e->has_left_large)
 		np->updating_ms = 0;
 	backlog_fini(&s->backlog);
@@ -141,7 +143,8 @@ static void finish(struct netpol *np, uint64_t now_ms)
 /* ---- the backlog ---- */
 
 /* Returns whether the matchers of Deny and Pass rules have changed. All classes then get new
- * numbers, and a member that moves out of order could escape a Deny. */
+ * numbers. No update may overtake that change, because a member that moves out of order could
+ * escape a Deny. */
 static bool have_denials_changed(const struct netpol *np)
 {
 	return np->engine->tiers.rest_hash != np->sync.rest_hash;
@@ -157,8 +160,8 @@ static bool may_overtake(const struct netpol *np)
 }
 
 /* Turns the remaining ops into a backlog, or begins an update that overtakes the backlog. Returns
- * whether it did either. One more update follows the backlog's last op, so that other namespaces'
- * changes do not join the deferred ones. */
+ * whether it did either. One more such update follows the backlog's last op, so that changes in
+ * other namespaces are not merged with the changes that have waited for the backlog. */
 static bool overtake(struct netpol *np, uint64_t slice, uint64_t now_ms)
 {
 	struct engine *e = np->engine;
@@ -221,8 +224,8 @@ void sync_listed(struct netpol *np, const char *problem, uint64_t now_ms)
 		fail(&np->sync, problem, now_ms);
 }
 
-/* Returns whether the error means that the kernel lacks the bridge family. The planner reports that
- * problem. */
+/* Returns whether the error means that the kernel lacks the nftables bridge family. The planner
+ * reports that problem, so this module need not. */
 static bool lacks_family(const struct nft_set *set, int code)
 {
 	return set->table.family == FW_BRIDGE && (code == -EOPNOTSUPP || code == -EAFNOSUPPORT);
@@ -253,7 +256,7 @@ bool sync_applied(struct netpol *np, const struct plan *plan, const struct op_fa
 	return s->wait_ms <= now_ms;
 }
 
-/* Returns whether sets must be listed again now. The check waits for a pause between updates,
+/* Returns whether to check the kernel's sets now. The check waits for a pause between updates,
  * unless another program has changed the tables or an op has failed. */
 static bool is_check_due(const struct netpol *np, uint64_t now_ms)
 {
@@ -264,7 +267,8 @@ static bool is_check_due(const struct netpol *np, uint64_t now_ms)
 	return s->doubt == NFT_DOUBT_CHANGED || s->failed || (!s->busy && !may_update(np));
 }
 
-/* Returns the next list or plan. If none is left, it finishes the update. */
+/* Returns the next job that lists a set or applies a plan. If no such job is left, it finishes the
+ * update. */
 static struct sync_job kernel_job(struct netpol *np, uint64_t slice, uint64_t now_ms,
 				  struct arena *a)
 {
@@ -312,7 +316,8 @@ struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, st
 
 	if (!e || now_ms < sync_due_ms(np))
 		return job;
-	e->in.budget_bytes = netpol_engine_budget_bytes(np); /* the store grows during an update */
+	/* Recompute the budget, because the store can grow during an update. */
+	e->in.budget_bytes = netpol_engine_budget_bytes(np);
 	if (e->phase == ENGINE_COMPUTED || (e->phase == ENGINE_IDLE && e->has_own))
 		job = kernel_job(np, slice, now_ms, a);
 	if (job.type == SYNC_IDLE && e->phase == ENGINE_IDLE && may_update(np))

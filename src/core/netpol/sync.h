@@ -26,21 +26,28 @@ struct sync {
 	bool applied;	  /* ops were applied since the last commit */
 	struct elements_set *listing;
 	struct backlog backlog;
-	uint64_t rest_hash; /* tiers.rest_hash when the kernel last had all elements */
-	size_t n_jobs;	    /* jobs since the last update or the backlog's turn began */
-	size_t freed_bytes; /* the part of the store's `held_bytes` that the commit frees */
-	bool large_is_next; /* an update has left large changes to the next one */
+	/* The value of tiers.rest_hash when the kernel last had all wanted elements. */
+	uint64_t rest_hash;
+	/* The number of jobs since the last update began, or since the backlog last got its
+	 * turn. */
+	size_t n_jobs;
+	size_t freed_bytes; /* the part of store.held_bytes that the next commit frees */
+	bool large_is_next; /* the last update has postponed large changes to the next update */
 	bool pod_attached;  /* a CNI ADD came since the last update began */
 
-	bool checks;	   /* a check is pending: `doubt` decides which sets are listed */
-	uint64_t check_ms; /* the check does not begin before this time */
+	/* A check of the kernel's elements is pending. `doubt` decides which sets it lists. */
+	bool checks;
+	uint64_t check_ms; /* the earliest time for the next check of the kernel's elements */
 	enum nft_doubt doubt;
-	bool suspect;  /* another program has changed the tables, and that is not repaired yet */
-	bool repairs;  /* the next plan is a repair */
-	bool reported; /* the planner has already reported this repair */
+	/* Another program has changed the policy tables, and they are not repaired yet. */
+	bool suspect;
+	bool repairs;  /* the next plan repairs another program's change */
+	bool reported; /* the planner has already reported the pending repair */
 
-	bool failed;	   /* an op has failed since the last check */
-	char problem[200]; /* the error; it stays until a check succeeds */
+	bool failed; /* an op or a list has failed since the kernel's sets were last checked */
+	/* The message of the last failure. It is cleared when the kernel's sets are correct
+	 * again. */
+	char problem[200];
 	struct backoff backoff;
 };
 
@@ -48,22 +55,26 @@ struct sync_job {
 	enum sync_job_type {
 		SYNC_IDLE,     /* nothing to do until sync_due_ms() */
 		SYNC_COMPUTED, /* a slice was computed; call sync_next() again */
-		SYNC_LIST,     /* list `set` into elements_see(), then call sync_listed() */
-		SYNC_APPLY,    /* apply `plan`, and call sync_applied() */
+		/* Pass each kernel element of `set` to elements_see(), and then call
+		 * sync_listed(). */
+		SYNC_LIST,
+		SYNC_APPLY, /* apply `plan`, and call sync_applied() */
 	} type;
 
 	struct elements_set *set;
-	bool continues; /* it continues the list of the previous job */
+	bool continues; /* this job continues the list that the previous job began */
 	struct plan plan;
-	size_t n_repairs; /* if the plan begins a repair: the number of elements to repair */
+	/* The number of elements to repair. It is set only in the first plan of a repair. */
+	size_t n_repairs;
 };
 
 /* Returns the time at which sync_next() has a job, or UINT64_MAX if it has none. The engine must
  * exist. */
 uint64_t sync_due_ms(const struct netpol *np);
-/* Returns the next job. If that is a computation, it has already done `slice` units of it. */
+/* Returns the next job. If the job is SYNC_COMPUTED, this function has already done its work, which
+ * is about `slice` units. */
 struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, struct arena *a);
-/* Reports the end of a list. `problem` is NULL if the list is complete. */
+/* Reports the end of a SYNC_LIST job. `problem` is NULL if all elements were listed. */
 void sync_listed(struct netpol *np, const char *problem, uint64_t now_ms);
 /* Reports the result of a plan. Returns false if the planner must dump nf_tables before the ops are
  * tried again. */

@@ -8,21 +8,22 @@
 #include "core/want/own_rules.h"
 #include "model/firewall/own_traffic.h"
 
-/* The first two run after DNAT in all kube-proxy modes, and before SNAT. IPVS is at input 99. */
+/* POST and INPUT run after DNAT in all kube-proxy modes, and before SNAT. IPVS is at input 99. */
 #define PRIORITY_POST	95
 #define PRIORITY_INPUT	101
 #define PRIORITY_BRIDGE (-200) /* before br_netfilter */
 #define PRIORITY_DETOUR 10     /* after br_netfilter */
 #define PRIORITY_PTP	(-450) /* before conntrack joins the fragments of different senders */
 
-#define GONE 1 /* in the packet's priority after the last lookup: the pod's interface is gone */
+/* A packet priority after the last lookup, which means: the pod's interface is gone. */
+#define GONE 1
 
 #define LOGS_PER_S	  50
 #define SOURCE_LOGS_PER_S 4
 
-#define CT_ESTABLISHED_RELATED 6 /* NF_CT_STATE_BIT()s of Linux */
+#define CT_ESTABLISHED_RELATED 6 /* the kernel's NF_CT_STATE_BIT()s of both states */
 #define ROUTE_LOCAL	       2 /* RTN_LOCAL, linux/rtnetlink.h */
-#define PACKET_TO_HOST	       0 /* linux/if_packet.h */
+#define PACKET_TO_HOST	       0 /* PACKET_HOST, linux/if_packet.h */
 #define ETHER_IP(v6)	       ((v6) ? 0x86dd : 0x0800)
 #define FAMILY_IP(v6)	       ((v6) ? 10 : 2) /* NFPROTO_IPV6, NFPROTO_IPV4 */
 #define TCP_SYN		       2	       /* RFC 9293 */
@@ -150,7 +151,7 @@ static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
 			ret[n++] = &t->ports[d][i];
 		ret[n++] = &t->portsets[d];
 	}
-	/* Longer prefixes are added first and deleted last, so a shorter one never applies
+	/* Longer prefixes are added first and deleted last, so a shorter one never matches
 	 * instead. */
 	for (size_t i = TABLES_PEER_MAPS; i-- > 0;) {
 		if (t->peers[i].name)
@@ -208,7 +209,7 @@ bool tables_prefix(const struct tables *t, const struct nft_element *e, struct c
 struct writer {
 	const struct tables_conf *conf;
 	struct nft_table table;
-	struct nft_chain *chains, *chain; /* all chains, and the last one */
+	struct nft_chain *chains, *chain; /* all chains, and the chain that is being written */
 	size_t n_chains, room_chains;
 	struct arena *a;
 	struct netstate *ret;
@@ -286,7 +287,7 @@ static struct nft_match is_family(const struct writer *w, bool v6)
 					    : is_byte(NFT_FIELD_FAMILY, FAMILY_IP(v6));
 }
 
-/* Adds a rule that accepts these ICMPv6 types with this hop limit, which no router forwards. */
+/* Adds a rule that accepts these ICMPv6 types with this hop limit, so only from the local link. */
 static void accept_icmp6(struct writer *w, uint8_t hop_limit, uint8_t first, uint8_t last)
 {
 	const struct nft_match all[] = {
@@ -313,11 +314,11 @@ static void set_class(struct writer *w, uint32_t number)
 	     .value = nft_value_number(number));
 }
 
-/* The fields and chains for the source or the destination of a packet. */
+/* The packet fields and chain names for either the source or the destination of a packet. */
 struct end {
 	enum nft_field address, head, type, port, link, link_index;
-	const char *gone;	  /* the chain that looks up its liveness route */
-	const char *second_class; /* the chain of want_second_class() */
+	const char *gone;	  /* the chain that looks up this end's liveness route */
+	const char *second_class; /* the chain that want_second_class() adds for this end */
 };
 
 static struct end end_of(bool source, bool v6)
@@ -359,15 +360,15 @@ static void return_unless_bridged(struct writer *w, struct end pod)
 	     .action = NFT_DO_RETURN);
 }
 
-/* Adds the chain that sets the class GONE if the pod's interface is gone. It can restore the
- * address from a constant, because all pod addresses of a node begin with the same bytes. */
+/* Adds the chain that sets the priority GONE if the pod's interface is gone. The chain overwrites
+ * the address's first bytes for a lookup, and restores them: they are equal for all local pods. */
 static void want_gone(struct writer *w, struct end pod, bool v6)
 {
 	struct nft_value head = {{0}};
 
 	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, LIVENESS_ROUTE_HEAD_BYTES(v6));
 	begin_optional_chain(w, pod.gone); /* some kernels let no user namespace change packets */
-	if (!w->conf->ptp) /* with ptp, only pods with a known interface have a marker */
+	if (!w->conf->ptp) /* with ptp, only pods with a known interface have a marker route */
 		return_unless_bridged(w, pod);
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{LIVENESS_ROUTE_HEAD(v6)}});
 	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(LIVENESS_ROUTE_GONE(v6)))),
@@ -375,7 +376,7 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = head);
 }
 
-/* Adds a rule that sets the class if t->peers[i] has the peer's prefix. */
+/* Adds a rule that sets the packet's class if the map t->peers[i] has the peer's prefix. */
 static void find_class(struct writer *w, const struct tables_ip *t, size_t i, struct end peer,
 		       bool v6)
 {
@@ -386,8 +387,8 @@ static void find_class(struct writer *w, const struct tables_ip *t, size_t i, st
 	RULE(w, NFT_MATCHES(m), .action = NFT_DO_SET_FOUND, .field = NFT_FIELD_PRIORITY);
 }
 
-/* Adds the chain that sets the class for the second attempt: CLASSES_ANY if the peer's address had
- * a class, and otherwise the class of its longest prefix. */
+/* Adds the chain that sets the class for the second lookup of a cell: CLASSES_ANY if the peer's own
+ * address has a class, and otherwise the class of the peer's longest matching prefix. */
 static void want_second_class(struct writer *w, const struct tables_ip *t, struct end peer, bool v6)
 {
 	const struct nft_match is_any =
@@ -404,7 +405,7 @@ static void allow_if(struct writer *w, struct nft_match m)
 	RULE(w, NFT_MATCHES(m), GOTO("allowed"));
 }
 
-/* Adds the lookup of a port piece of this width. The last field of `m` must be the port. */
+/* Adds a rule that looks up the packet's port range of this width. `m` must end with the port. */
 static void allow_piece(struct writer *w, struct nft_match m, size_t width)
 {
 	m.other = nft_value_port((uint16_t)(blocks_port_sizes[width] - 1));
@@ -433,7 +434,7 @@ static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_d
 	allow_other_protocols(w, NFT_MATCH_IN(t->others[d].name, pod, class));
 }
 
-/* Adds the lookups of shared port sets. If the class has no port set, none of them matches. */
+/* Adds the rules that look up shared port sets. They never match for a class without a port set. */
 static void try_portset(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
 			enum nft_field pod, enum nft_field port)
 {
@@ -448,7 +449,7 @@ static void try_portset(struct writer *w, const struct tables_ip *t, enum netpol
 	allow_other_protocols(w, NFT_MATCH_IN(t->shared_others.name, number));
 }
 
-/* Adds the chain that judges one direction. With `answer`, the sender counts as the server. */
+/* Adds the chain that judges one direction. With `answer`, the packet's sender is the server. */
 static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
 		      bool answer, bool v6)
 {
@@ -466,7 +467,7 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	try_class(w, t, d, pod.address, server.port);
 	RULE(w, .action = NFT_DO_JUMP, .chain = peer.second_class);
 	try_class(w, t, d, pod.address, server.port);
-	find_class(w, t, n_peer_maps(v6) - 1, peer, v6); /* attempt 2 may have set CLASSES_ANY */
+	find_class(w, t, n_peer_maps(v6) - 1, peer, v6); /* lookup 2 may have reset the class */
 	try_portset(w, t, d, pod.address, server.port);
 	set_class(w, 0);
 	if (tables_has_liveness_routes(w->conf, v6)) {
@@ -483,7 +484,7 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	RULE(w, GOTO(counters[d]));
 	begin_chain(w, counters[d]);
 	deny(w, reason);
-	begin_optional_chain(w, probes[d]); /* the same verdict, but no count and no log */
+	begin_optional_chain(w, probes[d]); /* denies our own probes, without count or log */
 	RULE(w, NFT_MATCHES(own_rules_match(OWN_TRAFFIC_PROVEN)), .action = denial(w),
 	     .comment = reason);
 }
@@ -502,7 +503,7 @@ static void want_sides(struct writer *w, const struct tables_ip *t, bool answer,
 	want_side(w, t, NETPOL_OUT, answer, v6);
 }
 
-/* Adds the rule that does local_pods_is_answer() for a TCP packet without SYN. */
+/* Adds the rule that detects a TCP reply without SYN by its ports: see local_pods_is_answer(). */
 static void jump_if_answer(struct writer *w, bool v6)
 {
 	const struct nft_value low = nft_value_port(NETPOL_CLIENT_PORTS - 1);
@@ -517,8 +518,8 @@ static void jump_if_answer(struct writer *w, bool v6)
 	     .action = NFT_DO_JUMP, .chain = "answer");
 }
 
-/* Adds a chain that rate-limits the log for each address pair, so that a flood hides no other pair.
- * An audit also logs repeats, because the agent corrects their count (agent/netpol/log.h). */
+/* Adds a chain that logs denials, with a rate limit per address pair so that a flood hides no other
+ * pair. An audit also logs repeats, whose count the agent corrects (agent/netpol/log.h). */
 static void want_logging(struct writer *w, const char *chain, struct nft_match logged)
 {
 	const struct nft_match rate = {.test = NFT_TEST_RATE,
@@ -526,7 +527,7 @@ static void want_logging(struct writer *w, const char *chain, struct nft_match l
 	struct nft_match add = logged;
 
 	add.test = NFT_TEST_ADD;
-	begin_optional_chain(w, chain); /* it needs the modules nft_limit and nft_log */
+	begin_optional_chain(w, chain); /* logging needs the modules nft_limit and nft_log */
 	if (w->conf->audit && w->table.family != FW_BRIDGE)
 		RULE(w, NFT_MATCHES(logged, rate), .action = NFT_DO_LOG);
 	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
@@ -537,7 +538,7 @@ static struct nft_match is_known_connection(void)
 	return nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_ESTABLISHED_RELATED));
 }
 
-/* Adds the chain that drops a marked connection if packets_has_isolated_end() is true for it. */
+/* Adds the chain that drops an isolated pod's connections that have the mark NETPOL_ENDED. */
 static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 {
 	begin_chain(w, "marked");
@@ -549,7 +550,7 @@ static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 	}
 }
 
-/* Adds a base chain. Every packet passes it, so its first two rules accept nearly all packets. */
+/* Adds a base chain. Its first two rules accept nearly all packets, to keep the cost low. */
 static void want_hook(struct writer *w, const char *name, enum fw_hook hook, int32_t priority,
 		      bool v6)
 {
@@ -575,7 +576,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 	begin_table(w, sets, n);
 	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
 	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
-	begin_optional_chain(w, "repeated_probe"); /* no nat chain sees such a probe */
+	begin_optional_chain(w, "repeated_probe"); /* no nat chain sees a repeated probe */
 	own_rules_keep_hops(w->chain, &w->conf->subnet[v6], w->a);
 	begin_chain(w, "judge");
 	if (!w->conf->audit)
@@ -631,7 +632,7 @@ static void want_detour(struct writer *w, const struct tables_bridge *t)
 		if (!cidr_is_set(&w->conf->subnet[v6]))
 			continue;
 		if (!v6)
-			to_pod.other.b[3]--; /* not the broadcast address */
+			to_pod.other.b[3]--; /* exclude the subnet's broadcast address */
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
 				 NFT_MATCH_IN(isolated, NFT_FIELD_DADDR(v6))),
@@ -653,11 +654,11 @@ static const struct nft_match to_group = {
 
 static const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast6 = {{{0xff}}, 8};
 
-/* Matches link-local UDP, such as mDNS and SSDP. ICMPv6 would include router advertisements. */
+/* Matches link-local UDP, such as mDNS and SSDP, but not ICMPv6 with its router advertisements. */
 #define LINK_LOCAL_UDP(w) \
 	is_family(w, true), nft_match_saddr(&link_local), is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
 
-/* Accepts link-local UDP. It reaches only pods that allow all ingress, so forging gains nothing. */
+/* Accepts link-local UDP. Only pods that allow all ingress get it, so forging gains no access. */
 static void accept_discovery(struct writer *w, const struct tables_sources *t)
 {
 	const struct nft_match may_send = NFT_MATCH_IN(t->link_local.name, NFT_FIELD_IIF);
@@ -667,8 +668,8 @@ static void accept_discovery(struct writer *w, const struct tables_sources *t)
 }
 
 /* Adds the chain for packets that are not for the receiving pod's address. Two kinds are dropped
- * without being counted, because no application misses them: IGMP, which Linux sends for each new
- * bridge, and copies that the bridge floods for an unknown MAC address, such as a deleted pod's. */
+ * uncounted, because no application misses them: IGMP, which Linux sends for each new bridge, and
+ * packets that the bridge floods for an unknown MAC address, such as a deleted pod's. */
 static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 {
 	begin_chain(w, "not_for_pod");
@@ -711,7 +712,7 @@ static void accept_neighbour_discovery(struct writer *w)
 	accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
 }
 
-/* Ends the chain for packets with a foreign source address, and adds its logging chain. */
+/* Ends the chain for packets with a source that is not the pod's, and adds a chain to log them. */
 static void deny_other_address(struct writer *w, const struct tables_sources *t)
 {
 	accept_discovery(w, t);
@@ -761,8 +762,8 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 
 /* ---- the table of ptp pods ---- */
 
-/* Adds the table for ptp pods. It accepts neighbour discovery only from a link-local address or ::,
- * because the node would forward a forged solicitation with any other source. */
+/* Adds the table for ptp pods. The table accepts neighbour discovery only from a link-local address
+ * or ::, because the node would forward a forged solicitation with any other source. */
 static void want_ptp(struct writer *w, const struct tables_sources *t)
 {
 	const struct nft_match unspecified =

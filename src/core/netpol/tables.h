@@ -50,7 +50,7 @@
 
 /* The sets of the source address check. */
 struct tables_sources {
-	struct nft_set own[IPV__COUNT]; /* a pod interface and its address */
+	struct nft_set own[IPV__COUNT]; /* pairs of a pod interface and one of its addresses */
 	struct nft_set ports;	   /* the interfaces that are limited to their addresses in `own` */
 	struct nft_set link_local; /* the interfaces that may send link-local UDP */
 };
@@ -58,16 +58,20 @@ struct tables_sources {
 struct tables {
 	struct tables_ip {
 		bool used;
-		/* Cells. The key is a pod address and a class, then a protocol, then a port. */
+		/* The sets of cells. Each key begins with a pod address and a class. In `protocols`
+		 * a protocol follows, and in `ports` a protocol and a port. */
 		struct nft_set all[NETPOL_DIRECTION__COUNT];
 		struct nft_set protocols[NETPOL_DIRECTION__COUNT];
-		struct nft_set others[NETPOL_DIRECTION__COUNT]; /* all but TCP, UDP and SCTP */
+		/* Cells for all protocols except TCP, UDP and SCTP. */
+		struct nft_set others[NETPOL_DIRECTION__COUNT];
 		struct nft_set ports[NETPOL_DIRECTION__COUNT][BLOCKS_PORT_SIZES];
 		/* Maps a pod address and a class to the number of a shared port set. The keys of
 		 * the shared sets begin with that number. */
 		struct nft_set portsets[NETPOL_DIRECTION__COUNT];
 		struct nft_set shared_protocols, shared_others, shared_ports[BLOCKS_PORT_SIZES];
-		struct nft_set peers[TABLES_PEER_MAPS]; /* prefix to class, the shortest first */
+		/* Maps from a peer's prefix to its class. There is one map per prefix length, the
+		 * shortest first. */
+		struct nft_set peers[TABLES_PEER_MAPS];
 		struct nft_set selected[NETPOL_DIRECTION__COUNT]; /* isolated pods */
 		struct nft_set logged;
 	} ip[IPV__COUNT];
@@ -80,8 +84,9 @@ struct tables {
 		/* Pods that are isolated in either direction. */
 		struct nft_set isolated[IPV__COUNT];
 		struct tables_sources sources;
-		struct nft_set unicast; /* ports whose ingress is restricted */
-		struct nft_set logged;	/* senders and groups of multicast */
+		struct nft_set unicast; /* the bridge ports of pods whose ingress is restricted */
+		/* The recently logged pairs of a sender and a multicast group. */
+		struct nft_set logged;
 	} bridge;
 
 	struct tables_sources ptp;
@@ -95,25 +100,25 @@ struct tables_conf {
 	char bridge[LINK_NAME_SIZE];
 	bool has_realms;		 /* the kernel can match NFT_FIELD_REALM */
 	bool ptp;			 /* the node has had a ptp pod */
-	struct cidr network[IPV__COUNT]; /* the pod network; no rule depends on it */
+	struct cidr network[IPV__COUNT]; /* the pod network; no nftables rule depends on it */
 };
 
-/* Describes all sets in `t`. Their names are allocated in `a`. */
+/* Fills in `t` with the definitions of all sets. The sets' names are allocated in `a`. */
 void tables_init(struct tables *t, const struct tables_conf *conf, struct arena *a);
-/* Adds tables, sets and chains to `ret`, which has no chains yet. */
+/* Adds the policy tables with their sets and chains to `ret`, which must not have chains yet. */
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
 #define TABLES_SETS_MAX 122
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
-/* Stores the sets that the agent fills in `ret`, and returns their number. Elements are added in
- * this order: cells, then members, then the isolated pods. They are deleted in reverse. So a pod is
- * isolated only while all of its cells are in place. */
+/* Writes to `ret` the sets whose elements the agent maintains, and returns their number. Their
+ * order is the order in which elements are added: cells, then members, then isolated pods. Elements
+ * are deleted in reverse. So a pod is isolated only while all of its cells are in place. */
 size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf,
 			  const struct nft_set **ret);
 
-/* Returns whether the set is one of the maps `peers`. */
+/* Returns whether the set is one of tables_ip.peers, the maps from prefixes to classes. */
 static inline bool tables_set_has_members(const struct nft_set *set)
 {
 	return set->data[0] == NFT_TYPE_CLASS && !set->key[1];
@@ -126,7 +131,8 @@ static inline bool tables_set_allows(const struct nft_set *set)
 	       tables_set_has_members(set);
 }
 
-/* Stores the prefix of a member's element in `ret`. Returns false for an element of another set. */
+/* If the element belongs to a map from prefixes to classes, stores its prefix in `ret` and returns
+ * true. Otherwise returns false. */
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret);
 
 /* Returns whether the rules of this IP family look up liveness routes. */

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-/* The hashes of two matchers. Class numbers in the kernel depend on them, so they must not
- * change. */
+/* The hashes of the matchers `network` and `known`. Class numbers in the kernel depend on these
+ * values, so they must not change. */
 #define NETWORK_HASH 0x9e3779b97f4a7c15u
 #define KNOWN_HASH   0xc2b2ae3d27d4eb4fu
 
@@ -13,12 +13,13 @@
 #define IF_KNOWN "-any DoesNotExist\n" /* a selector that matches any known labels */
 
 #define BITS_PER_WORK 16384
-#define FLATTEN_WORK  50 /* for clearing the sets, and for reading the result */
+/* Units of work for clearing the port sets and reading the result. */
+#define FLATTEN_WORK  50
 
 /* ---- the three matchers ---- */
 
-/* Acquires or releases the matcher `rest`. Its blocks are split into prefixes, unlike those of an
- * ordinary rule for all addresses. */
+/* Acquires or releases the matcher `rest`, which all addresses pass. Its ipBlocks are split into
+ * prefixes, unlike those of an ordinary rule for all addresses. */
 static void use_rest(struct matchers *ms, uint64_t hash, bool comes)
 {
 	const struct netpol_peer all[] = {
@@ -84,13 +85,15 @@ struct tiers_rules {
 	enum netpol_direction d;
 	bool v6;
 	struct arena arena;
-	const struct netpol_rule **v; /* the rules of the tier Admin, then those of the next tier */
+	/* The rules of the tier Admin, followed by those of the next tier that applies to the
+	 * pod. */
+	const struct netpol_rule **v;
 	size_t n, n_admin, room;
 	struct map by_matcher;
 	struct portset for_all;
 
-	/* For one class: */
-	size_t *chosen; /* places in `v` */
+	/* The remaining fields are the state of tiers_flatten() for one class. */
+	size_t *chosen; /* the indexes in `v` of the rules that may match */
 	size_t n_chosen, room_chosen;
 	struct portset allowed, next;
 };
@@ -98,10 +101,11 @@ struct tiers_rules {
 struct flattening {
 	const struct tiers_rules *rules;
 	const struct classes_class *class;
-	bool unknown; /* a peer may be any pod */
+	bool unknown; /* the class may contain any pod, because labels are unknown */
 	struct work *work;
-	struct portset *allowed;    /* the ports that the rules after the current one allow */
-	const struct portset *next; /* allowed by the later tiers; NULL = everything */
+	struct portset *allowed; /* the ports that the rules after the current one allow */
+	/* The ports that the later tiers allow; NULL = all ports. */
+	const struct portset *next;
 };
 
 static enum judge_match match_peers(const struct flattening *f, const struct netpol_rule *r)
@@ -117,8 +121,8 @@ static enum judge_match match_peers(const struct flattening *f, const struct net
 	return f->unknown && r->selects_pods ? JUDGE_MAY_MATCH : JUDGE_MISSES;
 }
 
-/* Stores the numbers of the rule's i-th port in `ret`. A name is resolved at the connection's
- * destination. If that pod is not known, the name may match any port. */
+/* Stores the numbers of the rule's i-th port in `ret`. A named port is resolved at the connection's
+ * destination. If the destination pod is not known, the name may match any port. */
 static enum judge_match match_port(const struct flattening *f, const struct netpol_rule *r,
 				   size_t i, struct netpol_port *ret)
 {
@@ -181,8 +185,8 @@ static bool ends_tier(const struct flattening *f, const struct netpol_rule *r)
 	return !r->n_ports && match_peers(f, r) >= least;
 }
 
-/* Applies the rules of one tier. The first match decides, so they overwrite each other from the
- * last to the first. */
+/* Applies the rules of one tier. The first matching rule decides, so the rules are applied from the
+ * last to the first, and each overwrites the results of the later ones. */
 static void apply_tier(const struct flattening *f, const size_t *places, size_t n)
 {
 	const struct netpol_rule *const *rules = f->rules->v;
@@ -216,7 +220,8 @@ static int by_place(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Lists the rules that may match, in their order. Applying one twice does no harm. */
+/* Lists the rules that may match the class in t->chosen, in their order. A rule may be listed
+ * twice, which does no harm. */
 static void choose_rules(struct tiers_rules *t, const struct flattening *f)
 {
 	t->n_chosen = 0;
@@ -233,7 +238,8 @@ static void choose_rules(struct tiers_rules *t, const struct flattening *f)
 		qsort(t->chosen, t->n_chosen, sizeof(*t->chosen), by_place);
 }
 
-/* Returns whether the class may contain any pod. That is true for NULL, which means all peers. */
+/* Returns whether the class may contain any pod. The result is true if `class` is NULL, which
+ * stands for all peers. */
 static bool is_unknown(const struct classes_class *class)
 {
 	return !class || (classes_pass(class, NETWORK_HASH) && !classes_pass(class, KNOWN_HASH));
@@ -267,7 +273,7 @@ const struct portset *tiers_for_all(const struct tiers_rules *t)
 	return &t->for_all;
 }
 
-/* Records that the rule which is added next uses the matcher with this hash. */
+/* Records that the rule that add_rule() is about to add uses the matcher with this hash. */
 static void add_user(struct tiers_rules *t, uint64_t hash)
 {
 	struct users *users;

@@ -21,22 +21,24 @@
 #include "core/netpol/classes.h"
 #include "core/netpol/portset.h"
 
-/* Which of these matchers are in use. All zero = none. */
+/* Records which of the matchers `rest`, `network` and `known` are in use. A zeroed struct uses
+ * none. */
 struct tiers {
 	uint64_t rest_hash;
 	bool has_known; /* the matchers `known` and `network` are in use */
 };
 
-/* Acquires or releases the three matchers, as the rules in use require. Call it after all rules of
- * an update are acquired. `network` must not change while `t` exists. */
+/* Acquires or releases the matchers `rest`, `network` and `known`, as the Deny and Pass rules in
+ * use require. Call it after an update has acquired the matchers of all rules. The argument
+ * `network` must not change while `t` exists. */
 void tiers_follow(struct tiers *t, struct matchers *ms, const struct cidr network[IPV__COUNT]);
 
-/* The rules of a local pod in one direction, for peers of one family. An index finds those that a
- * class matches, so the work for a class does not grow with the other rules. */
+/* The rules of a local pod in one direction, for peers of one IP family. An index finds the rules
+ * that match a class, so other rules add no work for that class. */
 struct tiers_rules;
 
-/* Collects the pod's rules, and borrows its policies. It never returns NULL. tiers_rules_free()
- * accepts NULL. */
+/* Collects the pod's rules in one direction, and never returns NULL. The result points into the
+ * pod's policies. tiers_rules_free() accepts NULL. */
 struct tiers_rules *tiers_rules_new(const struct judge_pod *pod, enum netpol_direction d, bool v6,
 				    struct work *work);
 void tiers_rules_free(struct tiers_rules *t);

@@ -35,7 +35,8 @@
 
 #include "base/base.h"
 
-#define WORK_SLICE 10000 /* units of work; one unit is about one hash lookup */
+/* Units of work in one slice. One unit is about one hash lookup. */
+#define WORK_SLICE 10000
 
 struct work {
 	uint64_t done, until;
@@ -46,7 +47,7 @@ static inline bool work_is_over(const struct work *w)
 	return w->done >= w->until;
 }
 
-/* Returns the cost of matching a selector, or of reading a text, of this length. */
+/* Returns the units of work for matching a selector or reading a text of this length. */
 static inline uint64_t work_of_text(size_t bytes)
 {
 	return 1 + bytes / 32;
