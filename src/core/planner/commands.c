@@ -13,33 +13,35 @@ struct tries {
 	unsigned n_failures;
 	struct backoff backoff;
 	uint64_t next_ms;
-	char *problem; /* the last error, in PROBLEM_SIZE bytes; allocated by the first failure */
+	/* The last error message. Its PROBLEM_SIZE bytes are allocated at the first failure. */
+	char *problem;
 };
 
 struct side {
 	struct command_node node;
-	const char *data; /* NULL = there is no such side */
+	const char *data; /* NULL = this struct holds no values */
 };
 
-/* One subnet of another node. */
+/* The state of the commands for one subnet of another node. */
 struct entry {
-	struct cidr subnet; /* key */
-	struct side want;   /* the values in its lease */
+	struct cidr subnet; /* the key by which the entries are sorted */
+	struct side want;   /* the values in the subnet's current lease */
 	struct side have;   /* the values with which ADD was run */
-	bool added;	    /* that ADD has succeeded */
+	bool added;	    /* ADD has succeeded with the values in `have` */
 	struct tries tries;
 };
 
 struct commands {
 	struct netconf net;
-	bool changed; /* the newest configuration has other commands */
+	bool changed; /* the newest configuration has other commands than `net` */
 
-	enum command_kind stage; /* COMMAND_ADD = PRE and POST have succeeded */
+	/* The startup command to run next. COMMAND_ADD = PRE and POST have succeeded. */
+	enum command_kind stage;
 	struct command posted;
 	struct tries tries;
 	char problem[PROBLEM_SIZE];
 
-	struct arena arena; /* of entries[] */
+	struct arena arena; /* holds `entries` */
 	struct entry *entries;
 	size_t n;
 	uint64_t generation;
@@ -48,7 +50,7 @@ struct commands {
 	bool running;
 	struct command run;
 	struct cidr run_subnet;
-	uint64_t wake_ms; /* when to search entries[] again */
+	uint64_t wake_ms; /* when to search `entries` for a due command again */
 };
 
 static bool has(const struct commands *c, enum command_kind kind)
@@ -185,8 +187,9 @@ static void finish(struct entry *e, enum command_kind kind)
 		e->have.data = NULL;
 }
 
-/* Puts the next ADD or REMOVE into c->run, and returns false if none is due. The command with the
- * fewest failures goes first. Among equals, REMOVE goes before ADD, because subnets may overlap. */
+/* Puts the next ADD or REMOVE command into c->run, and returns false if none is due. The command
+ * with the fewest failures runs first. In a tie, REMOVE runs before ADD, because subnets may
+ * overlap. */
 static bool next_for_peers(struct commands *c, uint64_t now_ms)
 {
 	struct entry *best = NULL;

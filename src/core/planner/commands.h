@@ -23,31 +23,35 @@
 
 struct commands;
 
-/* Allocates the state from `a`. commands_fini() accepts NULL. */
+/* Creates the state of the backend's commands in the arena `a`. commands_fini() accepts NULL. */
 struct commands *commands_new(const struct netconf *net, struct arena *a);
 void commands_fini(struct commands *c);
 
-/* Replaces the commands in a later configuration with those in use, and records if they differ. */
+/* Replaces the commands in `net`, a later configuration, with the commands in use. Records whether
+ * they differed, for the status. */
 void commands_keep(struct commands *c, struct netconf *net);
 
 struct commands_input {
 	const struct netconf *net;
-	const struct uplink *uplink; /* NULL = none */
-	const struct lease *own;     /* NULL = the source has not given one yet */
-	const struct leases *leases; /* after leases_judge(); NULL = they are about to change */
-	uint64_t generation;	     /* changes when the leases do */
-	bool may_remove; /* the leases are complete, so REMOVE may run for missing peers */
+	const struct uplink *uplink; /* NULL = there is no uplink */
+	const struct lease *own;     /* NULL = the lease source has not sent our lease yet */
+	/* The leases after leases_judge(). NULL = the leases are about to change. */
+	const struct leases *leases;
+	uint64_t generation; /* changes when the leases do */
+	/* The list of leases is complete, so REMOVE may run for peers that are missing from it. */
+	bool may_remove;
 	uint64_t now_ms;
 };
 
-/* Returns the command to run now, or NULL. It is valid until commands_done(). */
+/* Returns the command to run now, or NULL. The result is valid until commands_done(). */
 const struct command *commands_next(struct commands *c, const struct commands_input *in);
-/* Records the end of the running command. `problem` is NULL if it has succeeded. */
+/* Records that the running command has ended. `problem` is NULL if the command has succeeded. */
 void commands_done(struct commands *c, const char *problem, uint64_t now_ms, uint64_t random);
 /* Returns the time at which to call commands_next() again; UINT64_MAX = no timer is needed. */
 uint64_t commands_wake_ms(const struct commands *c);
 
-/* These return whether PRE has succeeded, and whether POST has succeeded, too. */
+/* commands_may_publish() returns whether the PRE command has succeeded. commands_have_started()
+ * returns whether both PRE and POST have. */
 bool commands_may_publish(const struct commands *c);
 bool commands_have_started(const struct commands *c);
 /* Writes why PRE or POST has not succeeded yet. */

@@ -9,26 +9,29 @@
 
 /* These settings do not change while the agent runs, except for the names of the bridges. */
 struct planner_conf {
-	uint64_t seed;	   /* for random waits and MAC addresses */
-	char instance[24]; /* "" = the default one; part of marks and names (core/want/names.h) */
+	uint64_t seed; /* seeds the random delays and MAC addresses */
+	/* The name of this Loden instance, which is part of its marks and names
+	 * (core/want/names.h). "" = the default instance. */
+	char instance[24];
 	bool masq[IPV__COUNT], masq_fully_random;
-	struct cidr no_masq[FW_NO_MASQ_MAX]; /* pods reach these with their own addresses */
+	struct cidr no_masq[FW_NO_MASQ_MAX]; /* traffic to these networks is not masqueraded */
 	size_t n_no_masq;
 	bool forward_rules, blackhole_route, bridge, vxlan_guard;
-	struct link_ports source_ports; /* of a new VXLAN link */
+	struct link_ports source_ports; /* the UDP source ports of a new VXLAN link */
 	bool no_nf_tables;		/* the kernel has no nf_tables */
 	bool has_realms;		/* the kernel has routing realms */
 	bool probes;			/* the agent can send echo requests */
 	bool kubernetes;		/* leases come from the Kubernetes API */
-	struct round_outside outside;	/* the outside targets of the outcome probes */
+	/* The targets outside the cluster that the outcome probes use. */
+	struct round_outside outside;
 	bool allow_commands;
 	/* The names of our bridge and of our previous bridge. */
 	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE];
 	char socket[108];	     /* the path of the agent's socket, for the plugin */
 	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
-	uint32_t spread_threshold;   /* with more peers, routes have different scopes */
-	uint64_t audit_ms;	     /* the resync interval, ± 20 % */
-	bool audit_scales;	     /* with many peers, resync their objects less often */
+	uint32_t spread_threshold;   /* with more peers than this, routes are spread over scopes */
+	uint64_t audit_ms;	     /* the resync interval; each actual wait varies by ± 20 % */
+	bool audit_scales; /* with many peers, the peers' objects are resynced less often */
 };
 
 static inline bool planner_conf_masquerades(const struct planner_conf *c)

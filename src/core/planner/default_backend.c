@@ -4,8 +4,9 @@
 #include "core/change/derived.h"
 #include "core/planner/planner.h"
 
-/* Returns whether this backend may be the default. A backend with commands may not: other nodes
- * write the leases, and must not be able to make this node run commands. */
+/* Returns whether this backend may be the default. A backend with commands may not, because the
+ * default is chosen from other nodes' leases. Other nodes must not be able to make this node run
+ * commands. */
 static bool may_be_default(const struct netconf *net, uint8_t backend)
 {
 	const struct backend *b = backend_find(backend);
@@ -44,7 +45,8 @@ void default_backend_follow(struct planner *pl, const struct netconf *net)
 		l->default_backend.origin = DEFAULT_BACKEND_PENDING;
 }
 
-/* Returns the leases' most common backend that may be the default; BACKEND_NONE = there is none. */
+/* Returns the most common backend among the leases, counting only backends that may be the default.
+ * Returns BACKEND_NONE if there is none. */
 static uint8_t most_common(const struct learnt *l)
 {
 	size_t n[BACKEND__COUNT] = {0};
@@ -59,16 +61,17 @@ static uint8_t most_common(const struct learnt *l)
 	return most;
 }
 
-/* Returns the backend that this node used before; BACKEND_NONE = none that may be the default. */
+/* Returns the backend that this node used before, or BACKEND_NONE if no such backend may be the
+ * default. */
 static uint8_t of_this_node(struct planner *pl)
 {
 	struct learnt *l = &pl->learnt;
 	const struct lease *listed =
 		leases_find_earlier(&l->leases, l->store_id, planner_leading_ip(pl, &l->uplink));
 
-	/* Prefer the listed lease to the saved state, because flanneld may have run since the save.
-	 * There are two exceptions: leases of udp and alloc look alike, and during a backend change
-	 * the lease lags behind. */
+	/* Prefer the listed lease to the saved state, because flanneld may have run since the state
+	 * was saved. There are two exceptions: leases of the backends udp and alloc look alike, and
+	 * during a backend change the lease may still name the old backend. */
 	if (listed && may_be_default(&l->net, listed->backend) && !change_is_on(&l->change) &&
 	    !backend_is_alike(listed->backend, l->net.backend))
 		return listed->backend;

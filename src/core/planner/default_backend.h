@@ -21,20 +21,20 @@ enum default_backend_origin {
 
 struct default_backend {
 	enum default_backend_origin origin;
-	bool wants_ipv6; /* EnableIPv6 as it was read; the backend may lack IPv6 */
+	bool wants_ipv6; /* EnableIPv6 as configured, even if the backend lacks IPv6 */
 };
 
 struct planner;
 
-/* Sets the backend of a configuration without Backend, unless that backend cannot be its default.
- * Turns IPv6 off if the backend does not support it. */
+/* Sets the backend of a configuration that has no key Backend, and turns IPv6 off if the backend
+ * lacks it. Does nothing if `backend` may not be a default, like a backend with commands. */
 void default_backend_set(struct netconf *net, uint8_t backend);
 /* Returns a copy of `net`. If `net` has no Backend, the copy gets the planner's current backend. */
 struct netconf default_backend_apply(const struct planner *pl, const struct netconf *net);
 /* Records that the planner has accepted this configuration. */
 void default_backend_follow(struct planner *pl, const struct netconf *net);
-/* Chooses the backend once the leases and the uplink are known. Returns true if that changes the
- * configuration, and then `ret` is the one to use. */
+/* Chooses the default backend once the leases and the uplink are known. Returns true if the choice
+ * changes the configuration. `ret` is then the configuration to use. */
 bool default_backend_choose(struct planner *pl, struct netconf *ret);
 /* Adds a condition that names the chosen backend and the reason. */
 void default_backend_conditions(const struct planner *pl, struct conditions *ret);

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-/* Each IP family has a bit for each of flannel's chains, and then one for flannel's table. */
+/* The number of bits per IP family in fw_takeover.seen and fw_takeover.absent: one for each of
+ * flannel's chains, and then one for flannel's table. */
 #define PER_FAMILY (FW_FLANNEL_CHAINS + 1)
 #define TABLE_BITS (1u << FW_FLANNEL_CHAINS | 1u << (PER_FAMILY + FW_FLANNEL_CHAINS))
 
@@ -30,7 +31,8 @@ void fw_takeover_dumped(struct fw_takeover *s, unsigned kinds, uint64_t now_ms)
 				(kinds & OBJECT_BIT(OBJECT_FW_CHAIN) ? ~TABLE_BITS : 0);
 
 	if (s->seen & s->absent) {
-		/* flannel creates its chains one by one, so returns within 1 s count as one. */
+		/* flannel creates its chains one by one, so chains that come back within 1 s count
+		 * as one event. */
 		if (fw_takeover_is_contested(s, now_ms) && now_ms > s->back_ms + 1000)
 			s->hold_ms = now_ms + FW_TAKEOVER_HOLD_MS;
 		s->back_ms = now_ms;
@@ -49,8 +51,8 @@ bool fw_takeover_holds(const struct fw_takeover *s, const struct object *have, u
 
 /* ---- exemptions ---- */
 
-/* Returns whether --no-masq covers the exemption, or masquerading is off. If the exemption names no
- * address, any --no-masq of its IP family covers it. */
+/* Returns whether --no-masq covers the exemption, or masquerading is off. An exemption that names
+ * no address is covered by any --no-masq network of its IP family. */
 static bool is_answered(const struct fw_exemption *e, const struct planner_conf *conf)
 {
 	for (size_t i = 0; i < conf->n_no_masq; i++) {
@@ -63,7 +65,7 @@ static bool is_answered(const struct fw_exemption *e, const struct planner_conf 
 	return !conf->masq[e->v6];
 }
 
-/* Adds a word to a list, unless it is there. */
+/* Appends a word to a list with the separator `between`, unless the list already has the word. */
 static void add_once(struct text *list, const char *between, const char *word)
 {
 	const size_t n = strlen(word);

@@ -17,21 +17,25 @@
 #include "model/netstate.h"
 
 #define FW_TAKEOVER_HOLD_MS   120000
-#define FW_TAKEOVER_RESYNC_MS 90000 /* k3s' flannel restores its rules once a minute */
+/* How long to watch for deleted rules to come back. The flannel in k3s restores its rules once a
+ * minute. */
+#define FW_TAKEOVER_RESYNC_MS 90000
 
 struct fw_takeover {
-	/* Bits for flannel's chains and tables in nf_tables. */
-	unsigned seen, absent;		/* seen in this dump; absent from their kind's last dump */
+	/* Bit masks of flannel's chains and tables in nf_tables. */
+	unsigned seen, absent;		/* in the current dump; missing in their kind's last dump */
 	uint64_t back_ms;		/* when deleted rules last came back; 0 = never */
 	uint64_t hold_ms;		/* flannel's rules stay until this time */
-	bool has_exemption[IPV__COUNT]; /* in flannel's own chain */
-	struct conditions conditions;	/* about exemptions that --no-masq lacks */
+	bool has_exemption[IPV__COUNT]; /* flannel's own chain exempts pods from masquerading */
+	struct conditions conditions;	/* reports the exemptions that --no-masq lacks */
 };
 
-/* These record an object of flannel's firewall in a dump, and the end of that dump. */
+/* fw_takeover_see() records an object of flannel's firewall that a dump has found.
+ * fw_takeover_dumped() records the end of the dump. */
 void fw_takeover_see(struct fw_takeover *s, const struct object *have);
 void fw_takeover_dumped(struct fw_takeover *s, unsigned kinds, uint64_t now_ms);
-/* Records the exemptions that a dump has found, and reports those that --no-masq lacks. */
+/* Records the exemptions from masquerading that a dump has found, and reports those that --no-masq
+ * lacks. */
 void fw_takeover_exemptions(struct fw_takeover *s, const struct fw_exemptions *all,
 			    const struct planner_conf *conf);
 

@@ -159,7 +159,8 @@ bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 	return !same;
 }
 
-/* Returns the first address in `range`, or NULL. With `up`, it skips links that are down. */
+/* Returns the host's first address in `range`, or NULL. If `up` is true, addresses on links that
+ * are down are skipped. */
 static const struct host_addr *find(const struct host *h, const struct cidr *range, bool up)
 {
 	size_t low = 0, high = h->n;

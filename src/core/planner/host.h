@@ -16,7 +16,7 @@
 
 struct host_addr {
 	struct cidr cidr;
-	uint16_t link; /* index in links[] */
+	uint16_t link; /* the index of the address's link in host.links */
 	bool up, on_veth, on_bridge;
 };
 
@@ -28,11 +28,12 @@ struct host_inner {
 
 struct host {
 	struct arena arena;
-	/* Sorted by address; without those of our bridge and of links of the overlay. */
+	/* The host's addresses, sorted. The addresses of our bridge and our overlay links are left
+	 * out. */
 	struct host_addr *addrs;
 	size_t n;
 	char (*links)[LINK_NAME_SIZE]; /* the link names, with only printable characters */
-	struct host_inner *inner;      /* the connected ones first */
+	struct host_inner *inner;      /* routes into Network; those with `connected` come first */
 	size_t n_inner;
 	uint32_t n_ports; /* the number of ports of our bridge */
 };
@@ -50,13 +51,13 @@ const char *host_link_in(const struct host *h, const struct cidr *subnet);
 /* Returns whether a foreign link of this name has an address. */
 bool host_has_link(const struct host *h, const char *name);
 
-/* Adds a condition if a foreign link has an address in our own `subnet`. `yields` means that our
- * bridge has no ports, and has left the subnet to that link. */
+/* Adds a condition if a foreign link has an address in this node's `subnet`. `yields` means that
+ * our bridge has no ports, and has given up the subnet in favour of the foreign link. */
 void host_note_own(const struct host *h, const struct cidr *subnet, const char *bridge, bool yields,
 		   struct conditions *ret);
-/* Adds a condition for each of the first few peers that conflict with this host, and one that
- * counts the rest. With `relayed`, a peer may have an address of this host, because a relay reaches
- * it. */
+/* Adds a condition for each of the first few peers that conflict with this host, and one condition
+ * that counts the rest. With `relayed`, a peer may have an address of this host, because the peer
+ * is reached through a relay. */
 void host_conditions(const struct host *h, const struct peer *peers, size_t n, bool relayed,
 		     struct conditions *ret);
 

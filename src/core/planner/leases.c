@@ -24,7 +24,7 @@ static int peer_cmp(const void *a, const void *b)
 	return lease_cmp(&((const struct peer *)a)->lease, &((const struct peer *)b)->lease);
 }
 
-/* Returns the index of the first peer whose key is not below that of `l`. */
+/* Returns the index of the first peer that does not sort before the lease `l`. */
 static size_t lower_bound(const struct leases *t, const struct lease *l)
 {
 	size_t low = 0, high = t->n;
@@ -47,13 +47,13 @@ static struct peer *find(const struct leases *t, const struct lease *l)
 	return i < t->n && lease_cmp(&t->peers[i].lease, l) == 0 ? &t->peers[i] : NULL;
 }
 
-/* Returns the lease with this key, also if it is in the tail, or NULL. */
+/* Returns the lease with this key, or NULL. It also considers the pending changes in t->tail. */
 static struct peer *known(const struct leases *t, const struct lease *key)
 {
 	for (size_t i = t->n_tail; i-- > 0;) {
 		const struct lease *l = &t->tail[i].peer.lease;
 
-		if (l->node == key->node && lease_cmp(l, key) == 0) /* `node` differs most often */
+		if (l->node == key->node && lease_cmp(l, key) == 0) /* `node` is the quicker test */
 			return t->tail[i].gone ? NULL : &t->tail[i].peer;
 	}
 	return find(t, key);
@@ -75,7 +75,8 @@ static uint32_t keep_offer(struct leases *t, const struct offer *offer)
 	return (uint32_t)at + 1;
 }
 
-/* Frees the offers of changed and deleted leases, once they may take half of the offers' memory. */
+/* Frees the offers of changed and deleted leases. It does so only when they may take half of the
+ * memory for offers. */
 static void tidy_offers(struct leases *t)
 {
 	struct arena old_arena = t->offer_arena;
@@ -100,7 +101,7 @@ static void push(struct leases *t, const struct lease *l, const struct offer *of
 		t->tail = arena_array(&t->arena, struct leases_change, LEASES_TAIL);
 	t->tail[t->n_tail++] = (struct leases_change){
 		.peer = {.lease = *l,
-			 .state = {PEER_ABSENT, PEER_ABSENT}, /* it may be our own */
+			 .state = {PEER_ABSENT, PEER_ABSENT}, /* the lease may be ours */
 			 .listed = true,
 			 .is_new = true,
 			 .offer = keep_offer(t, offer)},
@@ -108,8 +109,8 @@ static void push(struct leases *t, const struct lease *l, const struct offer *of
 	};
 }
 
-/* Copies the VNI marks, and returns whether one has changed. Saved leases have no mark, so getting
- * the first one is no change. */
+/* Copies the VNI marks from `l` to `have`, and returns whether a mark has changed. Leases from the
+ * saved state have no marks, so getting a first mark does not count as a change. */
 static bool take_marks(struct lease *have, const struct lease *l)
 {
 	bool changed = false;
@@ -139,7 +140,8 @@ static bool share_identity(const struct leases *t, const struct lease *l, const 
 	return false;
 }
 
-/* Makes the lease younger than each lease whose MAC address or key it gets with this change. */
+/* Raises l->since above that of each other lease whose MAC address or key `l` has newly taken. The
+ * other lease then counts as older, and wins the conflict. */
 static void rank(struct leases *t, const struct peer *before, const struct offer *offer,
 		 struct lease *l)
 {
@@ -193,7 +195,7 @@ bool leases_gone(struct leases *t, const struct lease *key)
 	return true;
 }
 
-/* Sorts the tail. Of each key only the newest change stays. */
+/* Sorts the pending changes in t->tail. If a lease has several changes, only the newest is kept. */
 static void tail_sort(struct leases *t)
 {
 	size_t n = 0;
@@ -215,7 +217,7 @@ static void tail_sort(struct leases *t)
 	t->n_tail = n;
 }
 
-/* Removes the peers that are marked with PEER__COUNT. */
+/* Removes the peers that are marked for removal, which have the IPv4 state PEER__COUNT. */
 static void close_gaps(struct leases *t)
 {
 	size_t n = 0;
@@ -228,7 +230,8 @@ static void close_gaps(struct leases *t)
 	t->n = n;
 }
 
-/* Changes and removes leases that are in the table. New ones stay in the tail. */
+/* Applies the pending changes and removals of leases that are already in t->peers. New leases stay
+ * in t->tail. */
 static void tail_apply(struct leases *t)
 {
 	bool removed = false;
@@ -239,7 +242,7 @@ static void tail_apply(struct leases *t)
 		struct peer *p = find(t, &c.peer.lease);
 
 		if (p && c.gone) {
-			p->state[IPV4] = PEER__COUNT; /* removed later, to keep the order */
+			p->state[IPV4] = PEER__COUNT; /* close_gaps() removes the lease below */
 			removed = true;
 		} else if (p) {
 			memcpy(c.peer.state, p->state, sizeof(p->state));

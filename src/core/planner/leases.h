@@ -31,48 +31,53 @@ struct leases {
 	struct arena arena; /* owns peers[] and tail[] */
 	struct peer *peers; /* sorted by lease_cmp(), each key once */
 	size_t n, room;
-	struct leases_change *tail; /* newest last */
+	struct leases_change *tail; /* changes that are not merged yet, the newest last */
 	size_t n_tail;
 	struct arena offer_arena;
 	struct offers offers;
-	size_t tidy_bytes; /* the size of `offers` after unused ones were last freed */
+	size_t tidy_bytes; /* the size of `offers` after unused offers were last freed */
 	size_t n_before;   /* the number of leases when the last list began */
-	/* Leases that were known before the running list have a `since` below this. Only they are
-	 * ranked as first, because a list does not show which of its new leases came first. */
+	/* Leases that were known before the running list have a `since` below this value. Only
+	 * these leases can win a conflict over a MAC address or key by having had it first, because
+	 * a list does not show the order of its new leases. */
 	uint64_t known_below;
-	uint64_t n_judgments; /* calls of leases_judge() */
+	uint64_t n_judgments; /* counts the calls of leases_judge() */
 	bool any_gone;	      /* a lease was removed since the last leases_take_new() */
 };
 
 void leases_init(struct leases *t);
 void leases_fini(struct leases *t);
 
-/* Begin and end a complete list. If it begins again before its end, only the second one counts.
- * leases_list_end() returns how many leases there were at the beginning. O(n). */
+/* These two functions begin and end a complete list, in O(n). If a list begins again before it
+ * ends, only the second list counts. leases_list_end() returns the number of leases before the
+ * list. */
 void leases_list_begin(struct leases *t);
 size_t leases_list_end(struct leases *t);
 /* Replaces the table with a complete list. If leases have equal keys, the last one is used.
  * `offers` may be NULL. */
 void leases_replace(struct leases *t, const struct lease *leases, const struct offer *const *offers,
 		    size_t n);
-/* Add or remove a lease. Both return whether the table has changed; a renewed lease is no change.
- * O(log n + LEASES_TAIL), and O(n) for a change after the first list. */
+/* leases_put() adds or changes a lease, and leases_gone() removes one. Both return whether the
+ * table has changed, which a mere renewal does not. They take O(log n + LEASES_TAIL), but O(n) for
+ * a change after the first list. */
 bool leases_put(struct leases *t, const struct lease *l, const struct offer *offer);
 bool leases_gone(struct leases *t, const struct lease *key);
-/* Keeps a lease as it was, because it is in the list but cannot be read. */
+/* Keeps the known version of a lease that is in the running list, but cannot be read. */
 void leases_same(struct leases *t, const struct lease *key);
-/* Merges the tail. Call it before you read peers[] or n. */
+/* Merges the pending changes in t->tail into t->peers. Call it before you read t->peers or t->n. */
 void leases_settle(struct leases *t);
 
 /* The properties of this node that decide which leases are peers. */
 struct leases_self {
 	const struct netconf *net;
-	const struct netconf *second; /* core/change/change.h; NULL = none */
-	const struct lease *own;      /* NULL = none yet */
+	/* The previous configuration during a backend change (core/change/change.h); else NULL. */
+	const struct netconf *second;
+	const struct lease *own; /* NULL = this node has no lease yet */
 	const struct uplink *uplink;
-	struct mac mac[IPV__COUNT]; /* of our overlay links */
-	const struct offer *offer;  /* ours; NULL = none */
-	bool leads6;		    /* netconf_leads6() of the configuration as it was read */
+	struct mac mac[IPV__COUNT]; /* the MAC addresses of our overlay links */
+	const struct offer *offer;  /* this node's offer; NULL = none */
+	/* IPv6 is the leading family: netconf_leads6() of the configuration as it was read. */
+	bool leads6;
 	/* The lease source's address, which no peer's route may cover; unset = unknown. */
 	struct ip source;
 };
@@ -80,10 +85,15 @@ struct leases_self {
 /* The result of leases_judge(). The numbers count whole leases, unless they say otherwise. */
 struct leases_verdict {
 	size_t n_ok, n_refused;
-	size_t n_all_refused; /* refused in the leading family, if none is accepted; else 0 */
-	size_t n_overwritten[IPV__COUNT]; /* halves of peers with public-ip-overwrite */
-	struct ip key_twin;    /* of a node that has published our key first; unset = none */
-	struct ip overwritten; /* this node's IPv4 address, if an operator has set it */
+	/* The number of leases refused in the leading family. It is 0 if any lease is accepted
+	 * there. */
+	size_t n_all_refused;
+	/* The number of peers with public-ip-overwrite, per family. */
+	size_t n_overwritten[IPV__COUNT];
+	/* The address of another node that published our key before we did; unset = none. */
+	struct ip key_twin;
+	/* This node's public IPv4 address, if an operator has overwritten it. */
+	struct ip overwritten;
 };
 
 /* Sets the state of each lease, separately for each family. All nodes must reach the same result:
@@ -109,8 +119,8 @@ struct leases_verdict {
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
 		  struct conditions *conditions, struct leases_verdict *ret_verdict);
 
-/* Writes why a lease is left out in this family, or nothing if that is unknown. It checks the lease
- * against each peer, and changes nothing. O(n). */
+/* Writes why the lease of `p` gets no route in this IP family, or nothing if the reason is unknown.
+ * It checks the lease against each peer in O(n), and does not change the table. */
 void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
 		    bool v6, struct text *note);
 
@@ -119,9 +129,9 @@ void leases_explain(const struct leases *t, const struct leases_self *self, cons
  * may have that peer's subnet. O(n). */
 size_t leases_take_new(struct leases *t, struct arena *a, struct peer **ret);
 
-/* Returns our lease of an earlier run, for its MAC address, or NULL. If leases belong to Nodes, it
- * searches by `node`, because public-ip-overwrite may have changed the address. Otherwise it
- * searches by `public_ip`. O(n). */
+/* Returns this node's lease from an earlier run, whose MAC address can be reused, or NULL. Leases
+ * that belong to Nodes are found by `node`, because public-ip-overwrite may have changed the
+ * address. Other leases are found by `public_ip`. O(n). */
 const struct lease *leases_find_earlier(struct leases *t, uint64_t node,
 					const struct ip *public_ip);
 

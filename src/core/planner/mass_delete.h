@@ -16,41 +16,46 @@
 #include "base/base.h"
 
 #define MASS_DELETE_CONFIRM_MS	 10000
-#define MASS_DELETE_BURST_LEASES 10 /* with at most this many, one message holds all deletions */
-/* A burst is over when no lease has disappeared for so long. etcd revokes expired leases twice a
- * second, a thousand at once (server/lease/lessor.go). */
+/* With at most this many leases, one message holds all deletions, so the agent does not wait for a
+ * burst to end. */
+#define MASS_DELETE_BURST_LEASES 10
+/* A burst of deletions is over when no lease has disappeared for this long. etcd revokes expired
+ * leases twice a second, up to a thousand at once (server/lease/lessor.go). */
 #define MASS_DELETE_BURST_MS	 1000
 #define MASS_DELETE_BURST_MAX_MS 5000
 #define MASS_DELETE_NEVER	 UINT64_MAX
 
 struct mass_delete {
-	size_t from, to;     /* the number of leases before and now; from 0 = no loss is pending */
+	/* The number of leases before the loss, and now. `from` is 0 if no loss waits for
+	 * confirmation. */
+	size_t from, to;
 	uint64_t confirm_ms; /* a list after this time confirms the loss */
-	uint64_t relist_ms;  /* when to request a list; MASS_DELETE_NEVER = not at all */
+	uint64_t relist_ms;  /* when to request a list of leases; MASS_DELETE_NEVER = never */
 
-	/* Leases that were deleted one by one. */
-	uint64_t window_ms;	    /* when the counting began */
-	size_t window_from, n_gone; /* the leases at that time, and those deleted since */
-	uint64_t burst_ms,
-		pause_ms; /* the start and the end of a burst; MASS_DELETE_NEVER = none */
+	/* The remaining fields count leases that are deleted one by one, and not by a list. */
+	uint64_t window_ms; /* when the current count of deleted leases began */
+	/* The number of leases at `window_ms`, and the number deleted since then. */
+	size_t window_from, n_gone;
+	uint64_t burst_ms, pause_ms; /* start and end of a burst; MASS_DELETE_NEVER = no burst */
 };
 
 void mass_delete_init(struct mass_delete *s);
 /* Records a complete list with `n` leases. `before` is the number of leases before the list. */
 void mass_delete_listed(struct mass_delete *s, size_t before, size_t n, uint64_t now_ms);
-/* Returns whether the next mass_delete_gone() begins a new count, and so needs `before`. */
+/* Returns whether the next mass_delete_gone() begins a new count of deletions. Only then does that
+ * function read its argument `before`. */
 bool mass_delete_counts(const struct mass_delete *s, uint64_t now_ms);
-/* Records that one lease was deleted. `before` is the number of leases before that. */
+/* Records that one lease was deleted. `before` is the number of leases before the deletion. */
 void mass_delete_gone(struct mass_delete *s, size_t before, uint64_t now_ms);
 /* Records that one lease was added or changed. */
 void mass_delete_put(struct mass_delete *s);
 /* Returns whether the deletion of kernel objects must wait now. */
 bool mass_delete_holds(const struct mass_delete *s);
-/* Returns whether a burst has ended since the last call. Deletions that waited for it may then
- * run. */
+/* Returns whether a burst of lease deletions has ended since the last call. The kernel objects of
+ * these leases may then be deleted. */
 bool mass_delete_burst_over(struct mass_delete *s, uint64_t now_ms);
-/* Returns whether to request a list now. It repeats every MASS_DELETE_CONFIRM_MS until one
- * arrives. */
+/* Returns whether to request a list of leases now. It returns true every MASS_DELETE_CONFIRM_MS
+ * until a list arrives. */
 bool mass_delete_wants_list(struct mass_delete *s, uint64_t now_ms);
 uint64_t mass_delete_next_ms(const struct mass_delete *s);
 

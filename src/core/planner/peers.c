@@ -5,21 +5,21 @@
 #include "backend/backend.h"
 #include "core/planner/leases.h"
 
-#define NAMED_MAX 4 /* refused peers that get a condition each; the others are counted */
+#define NAMED_MAX 4 /* the most refused peers that get a condition of their own */
 
 struct judge {
 	struct leases *t;
 	const struct leases_self *self;
 	struct arena *scratch;
 	struct conditions *conditions;
-	bool v6;		      /* the family that is judged */
-	bool by_key;		      /* identities are keys, and not MAC addresses */
-	size_t n_refused;	      /* the number of refused halves */
-	size_t n_shared;	      /* leases with our public address but not our subnet */
+	bool v6;	  /* the IP family that is being judged */
+	bool by_key;	  /* compare WireGuard keys instead of MAC addresses */
+	size_t n_refused; /* the number of refused leases, counted once per IP family */
+	size_t n_shared;  /* the number of leases with our public address but not our subnet */
 	const struct peer *twin;      /* the oldest lease of another node with our key */
 	const struct peer *published; /* our lease in the table; NULL = none */
 	bool encrypted;		      /* the main or the second transport encrypts */
-	struct ip relay;	      /* the encrypting transport's relay; unset = none */
+	struct ip relay; /* the relay address of the encrypting transport; unset = none */
 };
 
 static bool is_ok(const struct judge *j, const struct peer *p)
@@ -68,7 +68,8 @@ static bool share_address(const struct judge *j, const struct lease *a, const st
 	return ip_eq(&a->half[j->v6].public_ip, &b->half[j->v6].public_ip);
 }
 
-/* Refuses `p` in favour of `other`. That is no fault if both are leases of the same node. */
+/* Refuses the lease of `p` in favour of `other`. If both leases have the same public address, `p`
+ * is only reported as a duplicate. */
 static void refuse_for(struct judge *j, struct peer *p, const char *what, const struct lease *other)
 {
 	const bool is_reached = share_address(j, &p->lease, other);
@@ -92,8 +93,8 @@ static const struct netconf *transport_of(const struct judge *j, struct peer *p)
 		       : NULL;
 }
 
-/* Returns whether another node may publish our address. Nodes behind one NAT share an address, and
- * nodes at two sites may have the same private one. */
+/* Returns whether the node of `p` may legitimately publish our public address. Nodes behind one NAT
+ * share an address, and nodes at two sites may have the same private address. */
 static bool may_share_address(const struct judge *j, const struct peer *p)
 {
 	const struct ip local = offer_local(&offers_at(&j->t->offers, p->offer)->half[IPV4]);
@@ -107,8 +108,9 @@ static bool may_share_address(const struct judge *j, const struct peer *p)
 	return ip_is_set(&local) && !ip_eq(&local, &self->uplink->ip[IPV4]);
 }
 
-/* Returns whether the whole lease is ours or has another backend, and then stores its state in
- * `ret`. The half of the leading family decides whether it is ours. */
+/* Decides the state of a lease that is this node's own, or has another backend. Returns true and
+ * stores the state in `ret` in these cases, and false otherwise. The leading IP family decides
+ * whether the lease is ours. */
 static bool judge_whole(struct judge *j, const struct peer *p, const struct netconf *net,
 			enum peer_state *ret)
 {
@@ -149,8 +151,8 @@ static int check_peer(const struct judge *j, const struct peer *p, const struct 
 					  &offer->half[j->v6], j->v6, err);
 }
 
-/* Returns our public key. Until a dump has shown the link's key, it returns the one in our
- * lease. */
+/* Returns our public key. Until a dump has shown the WireGuard link's key, the key in our published
+ * lease is used. */
 static const struct wg_key *own_key(const struct judge *j, bool v6)
 {
 	const struct wg_key *key = &(j->self->offer ?: &offer_none)->half[v6].key;
@@ -166,7 +168,8 @@ static bool has_our_key(const struct judge *j, const struct peer *p)
 	       wg_key_eq(public_key(j, p), own_key(j, j->v6));
 }
 
-/* Returns whether `p` is older than `other`. In a tie, the first in the table is the older. */
+/* Returns whether the lease of `p` is older than that of `other`. In a tie, the one that comes
+ * first in the table counts as older. */
 static bool is_older(const struct peer *p, const struct peer *other)
 {
 	return p->lease.since != other->lease.since ? p->lease.since < other->lease.since
@@ -202,7 +205,7 @@ static void judge_alone(struct judge *j, struct peer *p)
 	} else if (cidr_is_set(&own_subnet) && cidr_overlaps(&own_subnet, &half->subnet)) {
 		refuse_for(j, p, "its subnet overlaps this node's", own);
 	} else if (cidr_contains(&half->subnet, &self->uplink->public_ip[j->v6])) {
-		/* Its route would replace the one to the uplink's own network. */
+		/* A route to this subnet would replace the route to the uplink's own network. */
 		refuse(j, p, "its subnet contains this node's address");
 	} else if (cidr_contains(&half->subnet, &self->source)) {
 		refuse(j, p, "its subnet contains the address of etcd or the API server");
@@ -239,7 +242,8 @@ static int by_subnet6(const void *a, const void *b)
 	return c ? c : by_place(x, y);
 }
 
-/* Returns the peers sorted by subnet, or NULL for IPv4, where the table itself has that order. */
+/* Returns the peers sorted by subnet. Returns NULL for IPv4, because the table is already sorted by
+ * IPv4 subnet. */
 static struct peer **sort_by_subnet(const struct judge *j)
 {
 	struct peer **all;
@@ -258,7 +262,8 @@ static struct peer *nth(const struct judge *j, struct peer *const *order, size_t
 	return order ? order[i] : &j->t->peers[i];
 }
 
-/* Returns the usual prefix length of a subnet: as configured, or that of our own. */
+/* Returns the usual prefix length of a node's subnet. It is that of our own subnet if Kubernetes
+ * assigns the subnets, and the configured length otherwise. */
 static uint32_t usual_len(const struct judge *j)
 {
 	const struct leases_self *self = j->self;
@@ -268,9 +273,9 @@ static uint32_t usual_len(const struct judge *j)
 	return self->net->subnet_len[j->v6];
 }
 
-/* Refuses peers whose subnets overlap. Two subnets are either disjoint, or one contains the other.
- * In sorted order the outer one comes first, so two passes find every overlap: backwards for those
- * that contain a subnet of the usual length, forwards for the others. */
+/* Refuses peers whose subnets overlap. Two subnets are either disjoint, or one contains the other,
+ * and the outer one sorts first. So two passes find every overlap. A backward pass refuses subnets
+ * that contain a subnet of the usual length, and a forward pass handles the remaining overlaps. */
 static void judge_overlaps(struct judge *j)
 {
 	const uint32_t len = usual_len(j);
@@ -331,8 +336,8 @@ static const struct peer *find_before(const struct judge *j, const struct peer *
 	return low ? peers[low - 1] : NULL;
 }
 
-/* Marks all leases whose public address belongs to a pod, and refuses such peers: packets to them
- * would enter the overlay again. */
+/* Marks all leases whose public address lies in a peer's pod subnet, and refuses them. Encapsulated
+ * packets to such an address would enter the overlay again. */
 static void judge_addresses(struct judge *j)
 {
 	const struct cidr *network = &j->self->net->network[j->v6];
@@ -400,7 +405,8 @@ static struct peer *judge_pair(struct judge *j, struct peer *older, struct peer 
 	return older;
 }
 
-/* Judges MAC addresses and keys separately, because a lease may have both. */
+/* Resolves conflicts between leases with the same MAC address, and then between leases with the
+ * same key. A lease may have both. */
 static void judge_identities(struct judge *j)
 {
 	struct peer **all = arena_array(j->scratch, struct peer *, j->t->n);
@@ -447,8 +453,8 @@ static bool publishes_relay_address(const struct judge *j, const struct peer *p)
 	       ip_eq(&p->lease.half[IPV4].public_ip, &j->relay);
 }
 
-/* Returns whether `p` is a better relay than `other`. It prefers a relay that its Node confirms,
- * and then the lower key, so that all nodes make the same choice. */
+/* Returns whether `p` is a better relay than `other`. A peer whose Node object has the relay's
+ * address is preferred. Otherwise the lower key decides, so that all nodes make the same choice. */
 static bool is_better_relay(const struct judge *j, const struct peer *p, const struct peer *other)
 {
 	if (p->lease.relay_confirmed != other->lease.relay_confirmed)
@@ -471,8 +477,8 @@ static void note_relay_shared(struct judge *j, const struct lease *relay, const 
 		       is_proven ? " has that address" : " is used, which may be wrong");
 }
 
-/* Chooses one of the nodes that publish the relay's address. The others stay peers: they may be
- * behind the same NAT. */
+/* Chooses the relay among the nodes that publish the relay's address. The other nodes remain
+ * ordinary peers, because they may be behind the same NAT. */
 static void judge_relay(struct judge *j)
 {
 	struct peer *relay = NULL;
@@ -495,11 +501,13 @@ static void judge_relay(struct judge *j)
 		note_relay_shared(j, &relay->lease, &next->lease);
 }
 
-/* Nodes that publish another backend or VNI than this one. */
+/* The kinds of nodes that publish another backend or VNI than this node. */
 enum stranger {
 	STRANGER_LEFT_OUT,
-	STRANGER_AHEAD, /* it also accepts our backend */
-	STRANGER_VNI, /* flannel ignores the VNI, so nothing else would explain the lost packets */
+	STRANGER_AHEAD, /* the node is changing its backend, and still accepts ours */
+	/* The node has another VNI. flannel ignores that, so only our report explains the lost
+	 * packets. */
+	STRANGER_VNI,
 	STRANGER__COUNT,
 };
 

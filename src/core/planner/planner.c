@@ -18,7 +18,7 @@ struct planner *planner_new(const struct planner_conf *conf)
 	pl = arena_new(&arena, struct planner);
 	pl->arena = arena;
 	pl->conf = *conf;
-	pl->random = conf->seed | 1; /* never 0, see backoff_random() */
+	pl->random = conf->seed | 1; /* backoff_random() needs a state that is not 0 */
 	pl->learnt.next_ms = RESYNC_NEVER;
 	pl->learnt.facts_ms = RESYNC_NEVER;
 	pl->learnt.host_ms = RESYNC_NEVER;
@@ -230,7 +230,8 @@ void planner_find_dns_denial(const struct planner *pl, const struct netpol_flow 
 	const struct local_pods *own = np->mode == NETPOL_ON ? netpol_own(np) : NULL;
 	const struct local_pod *server = own ? local_pods_at(own, &query->to) : NULL;
 
-	/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+	/* With a node-local DNS cache, the queries come from nodes and not from pods. So the
+	 * verdict for pods would prove nothing. */
 	if (server && server->pod.item && !host_has_link(&pl->learnt.host, SERVICE_DNS_CACHE_LINK))
 		dns_denial_find(&np->store, &server->pod, query, ret);
 }
@@ -391,8 +392,8 @@ void planner_networks(const struct planner *pl, struct cidr ret_networks[2])
 		ret_networks[v6] = net.enabled[v6] ? net.network[v6] : (struct cidr){0};
 }
 
-/* Returns whether there are WireGuard peers, but none with an endpoint in this family. One link may
- * carry IPv4 and IPv6, and reach all nodes in only one of them. */
+/* Returns whether there are WireGuard peers, but none has an endpoint in this IP family. One link
+ * may carry both IPv4 and IPv6 pod traffic, while all its endpoints are in one family. */
 static bool is_unused(const struct netstate *want, bool v6)
 {
 	const size_t n = want->of[OBJECT_WG_PEER].n;
@@ -437,8 +438,8 @@ uint64_t planner_snapshot_version(const struct planner *pl)
 	const struct learnt *l = &pl->learnt;
 	bool told = l->have_config && !l->config_problem[0] && l->listed &&
 		    !mass_delete_holds(&l->mass_delete);
-	/* A backend change must be saved before it is published, so it does not wait until the
-	 * source confirms the lease. */
+	/* During a backend change, save even before the source has confirmed our lease, because the
+	 * change must be saved before it is published. */
 	bool held =
 		l->have_own && (!l->saved.own || change_is_on(&l->change)) && !l->own_problem[0];
 
@@ -497,7 +498,7 @@ void planner_lease_changed(struct planner *pl)
 	resync_notice(&pl->resync, OBJECT_PEER_KINDS, NULL, pl->now_ms);
 }
 
-#define CLUSTER_IP_PORT 443 /* of the Service default/kubernetes */
+#define CLUSTER_IP_PORT 443 /* the port of the Service default/kubernetes */
 
 void planner_exempt_source(struct planner *pl)
 {
@@ -522,7 +523,8 @@ void planner_note_host(struct planner *pl)
 
 	conditions_clear(found);
 	planner_names(pl, names);
-	/* With --bridge=none a bridge is a foreign link. */
+	/* With --bridge=none, Loden has no bridge. Another link then rightly has our subnet, so
+	 * skip this check. */
 	for (int v6 = 0; v6 < 2 && l->have_own && names[DEV_BRIDGE][0]; v6++) {
 		struct cidr subnet = l->own.half[v6].subnet;
 

@@ -3,8 +3,8 @@
 #include "core/change/derived.h"
 #include "core/planner/planner.h"
 
-/* Returns whether other nodes can send to this node. If the backend has an overlay, its link must
- * be set up first. During a backend change, change_claim() decides that instead. */
+/* Returns whether other nodes can send to this node. If the backend has an overlay, the overlay
+ * link must be set up first. During a backend change, change_claim() checks the link instead. */
 static bool is_reachable(const struct planner *pl)
 {
 	const struct learnt *l = &pl->learnt;
@@ -15,7 +15,7 @@ static bool is_reachable(const struct planner *pl)
 	if (!planner_network_kinds(pl) || !ip_is_set(&l->uplink.public_ip[leader]))
 		return false;
 	if (l->default_backend.origin == DEFAULT_BACKEND_PENDING)
-		return false; /* the choice of the backend reads our old lease */
+		return false; /* choosing the default backend still needs our old lease */
 	if (backend_find(l->net.backend)->commands)
 		return pl->commands && commands_may_publish(pl->commands);
 	return !dev || l->change.moves ||
@@ -27,9 +27,9 @@ static bool has_kind(const struct lease *l, enum link_kind kind)
 	return backend_kind(l->backend) == kind || backend_kind(l->also) == kind;
 }
 
-/* Offers IPv6 before the IPv6 WireGuard link exists, with the IPv4 link's key, which the new link
- * will get. Otherwise neither could begin: etcd leases an IPv6 subnet only for a published half,
- * and the link is created only with a subnet. */
+/* Adds an IPv6 half to the offer before the IPv6 WireGuard link exists. The half has the IPv4
+ * link's key, which the new link will get. This avoids a deadlock: etcd leases an IPv6 subnet only
+ * for a published half, and the link is created only once there is a subnet. */
 static void promise_link6(const struct planner *pl, struct offer *offer)
 {
 	const struct netconf *net = planner_config_of(pl, LINK_WIREGUARD);
@@ -41,7 +41,7 @@ static void promise_link6(const struct planner *pl, struct offer *offer)
 							backend_transport(net).port[IPV6]};
 }
 
-/* Fills in one IP family of the claim, or clears that half if it cannot be published. */
+/* Fills in the claim's half for one IP family, or clears the half if it cannot be published. */
 static void fill_half(const struct planner *pl, bool v6, struct claim *c)
 {
 	const struct learnt *l = &pl->learnt;
@@ -62,8 +62,8 @@ static void fill_half(const struct planner *pl, bool v6, struct claim *c)
 	*offer = (struct offer_half){0};
 }
 
-/* Requests UPDATE_PUBLISH if the claim has changed. Both halves are published together, once this
- * node is reachable in the leading family, which identifies nodes. */
+/* Requests UPDATE_PUBLISH if this node's claim has changed. The IPv4 and IPv6 halves are published
+ * together, once this node is reachable in the leading family. */
 void publish_lease(struct planner *pl, struct update *ret)
 {
 	struct claim mine = {.offer = pl->wanted.offer};
@@ -81,7 +81,8 @@ void publish_lease(struct planner *pl, struct update *ret)
 	ret->flags |= UPDATE_PUBLISH;
 	if (!change_is_on(&pl->learnt.change))
 		return;
-	/* Save first: after a reboot, the node must accept and send what its lease promises. */
+	/* Save the state before publishing. After a reboot, the node must still use the backends
+	 * that its published lease names. */
 	ret->flags |= UPDATE_SAVE;
 	pl->learnt.version++;
 	own->backend = mine.lease.backend;

@@ -82,7 +82,8 @@ void saved_check_node(struct planner *pl)
 	struct lease_half own = l->own.half[netconf_leads6(&l->net)];
 	char was[IP_STRLEN], is[IP_STRLEN];
 
-	/* The leading family's address may come later than the other one. */
+	/* Wait for the leading family's address, which may appear later than that of the other
+	 * family. */
 	if (!s->own || s->node_checked || !ip_is_set(ip))
 		return;
 	s->node_checked = true;

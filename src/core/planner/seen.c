@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Learns from the objects of a dump, apart from their differences: MAC addresses and keys to keep,
- * counters of dropped packets, and notes on what other programs have created. */
+/* Extracts from the objects of a dump what the comparison with the wanted state does not cover: MAC
+ * addresses and keys to keep, counters of dropped packets, and notes on other programs' objects. */
 #include <string.h>
 
 #include "backend/backend.h"
@@ -9,9 +9,9 @@
 #include "core/want/fw.h"
 #include "core/want/names.h"
 
-/* Returns whether a lease in etcd has this MAC address with another public address. A node may
- * leave one behind when its address changes, and peers would refuse a new lease with the same
- * MAC. */
+/* Returns whether a lease in etcd has this MAC address with another public address than ours. A
+ * node may leave such a lease behind when its address changes. Peers would then refuse a new lease
+ * with the same MAC address. */
 static bool is_leased_elsewhere(struct planner *pl, const struct mac *mac)
 {
 	struct leases *all = &pl->learnt.leases;
@@ -33,7 +33,8 @@ static bool is_leased_elsewhere(struct planner *pl, const struct mac *mac)
 	return elsewhere;
 }
 
-/* Keeps the MAC address of a link that need not be recreated, because peers or pods know it. */
+/* Keeps the MAC address of an existing link that need not be recreated, because peers or pods
+ * already use that address. */
 static void adopt_mac(struct planner *pl, const struct link *have)
 {
 	const enum dev role = planner_mac_role(have->dev);
@@ -56,8 +57,8 @@ static void adopt_mac(struct planner *pl, const struct link *have)
 	w->mac_decided[role] = true;
 }
 
-/* Takes the public key to publish from the link, because the kernel derives it from the private
- * key. */
+/* Copies the WireGuard link's public key into our offer. The key is read from the link because the
+ * kernel derives it from the private key. */
 static void adopt_key(struct planner *pl, const struct link *have)
 {
 	struct netconf net = pl->learnt.net;
@@ -74,15 +75,16 @@ static void adopt_key(struct planner *pl, const struct link *have)
 		if (t.dev[v6] != have->dev)
 			continue;
 		if (!wg_key_eq(&ours->key,
-			       &have->wireguard.public_key)) /* a peer may have the same key */
+			       &have->wireguard.public_key)) /* a peer may have the new key */
 			planner_change_now(pl,
 					   OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_WG_PEER));
 		*ours = (struct offer_half){have->wireguard.public_key, t.port[v6]};
 	}
 }
 
-/* Sets the wanted MTU of the bridge. It is the smallest MTU of its ports. A dump of the ports shows
- * it, and the next dump of links corrects the bridge if the kernel has not done so itself. */
+/* Sets the wanted MTU of the bridge to the smallest MTU of its ports. A dump of the ports finds
+ * that value. The next dump of links then corrects the bridge, unless the kernel has already done
+ * so. */
 static void adopt_mtu(struct planner *pl, const struct link *have)
 {
 	struct object o = {.kind = OBJECT_LINK, .link = have};
@@ -132,7 +134,8 @@ static uint64_t count_drops(const struct nft_chain *have)
 	return n;
 }
 
-/* Records a chain's drops. Those from before this agent started are not reported. */
+/* Records how many packets a chain has dropped. Drops from before this agent started are not
+ * reported. */
 static void note_drops(struct planner *pl, const struct nft_chain *have,
 		       struct guard_count counts[IPV__COUNT])
 {
@@ -169,7 +172,7 @@ static void note_leak_guard(struct planner *pl, const struct nft_chain *have)
 	}
 }
 
-/* Reports a foreign address on the bridge. The address stays there. */
+/* Reports an address on the bridge that is not ours. The address is not deleted. */
 static void note_addr(struct planner *pl, const struct addr *have)
 {
 	struct object o = {.kind = OBJECT_ADDR, .addr = have};

@@ -45,17 +45,18 @@ static void use_config(struct planner *pl, struct netconf net, struct update *re
 		if (l->have_config && l->net.enabled[v6] && !net.enabled[v6])
 			l->disabled[v6] = l->net.network[v6];
 	}
-	pl->swept = false; /* a link may be left over */
+	pl->swept = false; /* the previous configuration may have left a link */
 	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != net.backend; v6++)
-		pl->wanted.mac_decided[dev_overlay(v6)] = false; /* the saved backend differs */
+		pl->wanted.mac_decided[dev_overlay(v6)] = false; /* the backend has changed */
 	l->have_config = true;
 	l->net = net;
 	l->version++;
-	ret->flags |= UPDATE_UPLINK; /* families may have changed */
+	ret->flags |= UPDATE_UPLINK; /* the enabled IP families may have changed */
 	planner_change_now(pl, OBJECT_ALL);
 }
 
-/* Applies, postpones or refuses a valid configuration. `read` is unchanged from the source. */
+/* Applies, postpones or refuses a valid configuration. `read` is the configuration as the source
+ * has sent it, without a default backend. */
 static void on_valid_config(struct planner *pl, const struct netconf *read, struct update *ret)
 {
 	struct netconf used = default_backend_apply(pl, read);
@@ -65,7 +66,7 @@ static void on_valid_config(struct planner *pl, const struct netconf *read, stru
 	uint16_t ports[IPV__COUNT];
 	bool loses;
 
-	assert(backend_find(net->backend)); /* the decoder refuses others */
+	assert(backend_find(net->backend)); /* the decoder refuses unknown backends */
 	/* A running agent cannot migrate between some backends. The operator then switches each
 	 * node by restarting its agent, as with flannel. */
 	if (l->have_config && !l->saved.conf && net->backend != l->net.backend &&
@@ -96,7 +97,7 @@ static void on_valid_config(struct planner *pl, const struct netconf *read, stru
 		l->have_own = l->saved.own = false; /* the source will send the right lease */
 		planner_change_now(pl, OBJECT_ALL);
 	}
-	if (l->foreign_config) /* lease changes were ignored meanwhile */
+	if (l->foreign_config) /* lease events were ignored, so list the leases again */
 		ret->flags |= UPDATE_RELIST;
 	l->foreign_config = false;
 	l->config_problem[0] = '\0';
@@ -219,7 +220,8 @@ static bool own_eq(const struct lease *a, const struct lease *b)
 	       a->half[IPV6].overwritten == b->half[IPV6].overwritten;
 }
 
-/* Keeps the IPv6 subnet that dual-stack pods use, if the lease now has another one or none. */
+/* Keeps the IPv6 subnet that dual-stack pods use, if the new lease `own` has another IPv6 subnet or
+ * none. */
 static void keep_ipv6(struct learnt *l, struct lease *own)
 {
 	char ours[CIDR_STRLEN], theirs[CIDR_STRLEN];
@@ -238,8 +240,8 @@ static void keep_ipv6(struct learnt *l, struct lease *own)
 	own->ipv6_key = l->own.ipv6_key;
 }
 
-/* Returns whether this node is known to have no pods. That needs a CNI configuration that uses our
- * bridge, because containers on another one, such as Docker's, are not seen. */
+/* Returns whether this node is known to have no pods. That can be known only if a CNI configuration
+ * uses our bridge, because containers on another bridge, such as Docker's, are not seen. */
 static bool is_drained(const struct planner *pl)
 {
 	return pl->learnt.bridge.used && pl->learnt.bridge.looked && !planner_has_pods(pl);
@@ -270,7 +272,7 @@ static void on_held(struct planner *pl, const struct event *ev, struct update *r
 		return;
 	}
 	if (derived_see_own(pl, &own))
-		ret->flags |= UPDATE_SAVE; /* needed after a reboot while the API server is down */
+		ret->flags |= UPDATE_SAVE; /* for a reboot while the API server is down */
 	if (pods_use)
 		keep_ipv6(l, &own);
 	other = !l->have_own || !own_eq(&l->own, &own);
@@ -300,8 +302,8 @@ static void on_notice(struct planner *pl, const struct event *ev)
 	unsigned kinds = ev->notice.kinds;
 	bool uplink = ev->notice.uplink;
 
-	/* The kernel already has the host ports that the plugin wants. So no kind is marked as
-	 * changed, and undoing another program's simultaneous change still counts as a repair. */
+	/* The CNI plugin has already written its host ports to the kernel, so mark no kind as
+	 * changed. Undoing another program's simultaneous change then still counts as a repair. */
 	if (ports) {
 		uplink |= hostports_learn_news(&l->hostports, ports);
 		planner_changed(pl, 0);
@@ -311,7 +313,8 @@ static void on_notice(struct planner *pl, const struct event *ev)
 	resync_notice(&pl->resync, kinds & planner_kinds(pl), ev->notice.who, pl->now_ms);
 	if (uplink)
 		l->facts_ms = MIN(l->facts_ms, pl->now_ms + RESYNC_BURST_MS);
-	/* A pod with host ports may have come or gone. */
+	/* Read the host's interfaces again if their addresses have changed, or if a pod with host
+	 * ports may have started or ended. */
 	if (ev->notice.host || ports || (l->hostports.n && (kinds & OBJECT_BIT(OBJECT_PORT))))
 		l->host_ms = MIN(l->host_ms, pl->now_ms + HOST_MS);
 }
@@ -518,8 +521,8 @@ static void plan_audit(struct planner *pl)
 		pl->now_ms + backoff_interval_ms(pl->conf.audit_ms, planner_random(pl));
 }
 
-/* Returns the kinds for the periodic resync. It leaves out recently dumped kinds, except those with
- * proxy entries or liveness routes, which disappear without a notification. */
+/* Returns the kinds of objects that the periodic resync dumps. Recently dumped kinds may be left
+ * out, but not proxy entries and liveness routes, which can disappear without a notification. */
 static unsigned audit_kinds(const struct planner *pl)
 {
 	unsigned recent;
@@ -645,15 +648,16 @@ static uint64_t next_wake(const struct planner *pl)
 		wake = MIN(wake, pl->carry.end_ms);
 	wake = MIN(wake, change_wake_ms(&l->change, pl->now_ms));
 	if (pl->pass_state != PASS_IDLE)
-		return wake; /* the running dump or plan ends with an event */
+		return wake; /* an event follows when the running dump or plan ends */
 	if (planner_follows_policies(pl))
 		wake = MIN(wake, netpol_due_ms(&l->netpol));
-	/* While no kind is maintained yet, only the periodic resync needs a timer. */
+	/* While the planner maintains no kind of object, only the periodic resync needs a timer. */
 	return MIN(wake, planner_kinds(pl) ? resync_next_ms(&pl->resync) : pl->resync.audit_ms);
 }
 
-/* Returns whether the next dump must wait for EVENT_UPLINK. It requests that event if the uplink
- * has changed. Otherwise the planner would try to restore routes whose addresses are gone. */
+/* Returns whether the next dump must wait for EVENT_UPLINK, and requests that event if the uplink
+ * may have changed. Without the wait, the planner would try to restore routes whose addresses are
+ * gone. */
 static bool facts_first(struct planner *pl, struct update *ret)
 {
 	if (pl->learnt.facts_ms != RESYNC_NEVER && resync_next_ms(&pl->resync) <= pl->now_ms) {
@@ -663,8 +667,9 @@ static bool facts_first(struct planner *pl, struct update *ret)
 	return ret->flags & UPDATE_UPLINK;
 }
 
-/* Returns whether decisions must wait for the next event. A lease that gets another IPv6 subnet has
- * another key, so it is deleted and put again. In between, its IPv4 route must not be deleted. */
+/* Returns whether decisions must wait for the next event. For example, a lease that gets another
+ * IPv6 subnet gets another key in the table, so it is deleted and added again. Its IPv4 route must
+ * not be deleted between these two events. */
 static bool more_may_follow(const struct planner *pl, const struct event *ev)
 {
 	if (ev->type == EVENT_LEASE_GONE)

@@ -25,34 +25,44 @@
 #include "model/command.h"
 
 enum {
-	UPDATE_PLAN = 1 << 0,	 /* apply `plan`, then send EVENT_APPLIED */
-	UPDATE_DUMP = 1 << 1,	 /* list `dump_kinds`, as DUMP_BEGIN, OBJECT… and DUMP_END */
-	UPDATE_PUBLISH = 1 << 2, /* acquire our lease, or update it: planner_claim() */
-	UPDATE_RELIST = 1 << 3,	 /* ask the source for a complete list */
+	UPDATE_PLAN = 1 << 0, /* apply `plan`, then send EVENT_APPLIED */
+	/* Dump the objects of `dump_kinds`. Send them as EVENT_DUMP_BEGIN, one EVENT_OBJECT each,
+	 * and EVENT_DUMP_END. */
+	UPDATE_DUMP = 1 << 1,
+	UPDATE_PUBLISH = 1 << 2, /* acquire or update our lease with planner_claim() */
+	UPDATE_RELIST = 1 << 3,	 /* request a complete list of leases from the lease source */
 	UPDATE_UPLINK = 1 << 4,	 /* read the host's interfaces, then send EVENT_UPLINK */
 	UPDATE_STATUS = 1 << 5,	 /* `ready` or `problem` of the status may have changed */
-	UPDATE_REFERENCE_NODES =
-		1 << 6,		 /* ask the source which of planner_reference_nodes() are Ready */
-	UPDATE_COMMAND = 1 << 7, /* run `command`, then send EVENT_COMMAND */
-	UPDATE_UNBIND = 1 << 8,	 /* see core/want/carry.h; then send EVENT_UNBOUND */
-	UPDATE_SAVE = 1 << 9,	 /* write the saved state now, and publish only after that */
+	UPDATE_REFERENCE_NODES = 1 << 6, /* query the readiness of planner_reference_nodes() */
+	UPDATE_COMMAND = 1 << 7,	 /* run `command`, then send EVENT_COMMAND */
+	/* Recreate the older conntrack entries without an interface (core/want/carry.h), then send
+	 * EVENT_UNBOUND. */
+	UPDATE_UNBIND = 1 << 8,
+	UPDATE_SAVE = 1 << 9, /* write the saved state now, before publishing anything */
 };
 
 struct update {
 	unsigned flags;
-	struct plan plan; /* borrowed; a long plan comes in slices, one after each APPLIED */
+	/* The planner owns the ops. A long plan comes in slices: the next one follows each
+	 * EVENT_APPLIED. */
+	struct plan plan;
 	unsigned dump_kinds;
-	uint64_t wake_ms; /* when to send EVENT_TIMER; UINT64_MAX = never. Always set */
-	const struct command *command; /* borrowed until EVENT_COMMAND */
-	const struct change_ask *asks; /* echo requests to send; borrowed */
+	/* When to send EVENT_TIMER; UINT64_MAX = never. Every update sets this field. */
+	uint64_t wake_ms;
+	const struct command *command; /* owned by the planner; valid until EVENT_COMMAND */
+	const struct change_ask *asks; /* echo requests to send; owned by the planner */
 	size_t n_asks;
-	/* Probe again: peers have moved or are down, so the losses may be outdated. */
+	/* The peers must be probed again. Some have changed their path or are down, so the measured
+	 * losses may be outdated. */
 	bool remeasure;
-	/* What this plan repairs, and who changed it, for the log; NULL = it repairs nothing. */
+	/* For the log: the object that `plan` repairs, and the process that had changed it. NULL =
+	 * the plan repairs nothing. */
 	const struct repair *repair;
-	/* Why the saved state is dropped in this step, for the log; NULL = it is not. */
+	/* For the log: why this step has dropped the saved state. NULL = it has not dropped the
+	 * state. */
 	const char *dropped;
-	/* The saved state's lease, if that state is dropped as another cluster's; else NULL. */
+	/* This node's lease in the saved state, if this step has dropped that state because it
+	 * belongs to another cluster. Otherwise NULL. */
 	const struct lease *other_store;
 };
 

@@ -8,8 +8,12 @@
 
 #include "core/planner/planner.h"
 
-#define UPLINK_STABLE_MS 3000  /* a restarted link is up again within this time */
-#define MOVE_JUDGED_MS	 45000 /* peers learn the address, and two rounds of probes pass */
+/* How long a new uplink must stay the choice before it is used. A restarted link is up again within
+ * this time. */
+#define UPLINK_STABLE_MS 3000
+/* How long after a move the probes begin to judge the new uplink. In this time, peers learn the new
+ * address, and two rounds of probes run. */
+#define MOVE_JUDGED_MS	 45000
 
 static void adopt_uplink(struct planner *pl, const struct uplink *u)
 {
@@ -25,7 +29,7 @@ static void adopt_uplink(struct planner *pl, const struct uplink *u)
 	saved_check_node(pl);
 }
 
-/* Keeps the last address of a family that has lost it, so that the family's objects do not change.
+/* Keeps the last address of an IP family that has none now, so that its objects do not change.
  *
  * It also keeps each link in `advertised`. A link's advertised route disappears if another program
  * enables IPv6 forwarding before we do, and that link still needs its accept_ra setting. */
@@ -61,7 +65,8 @@ static bool keeps_address(const struct ip *old, const struct ip *ip)
 	return !ip_is_set(old) || ip_eq(old, ip);
 }
 
-/* Returns whether the family has the same addresses as before, or its first ones. */
+/* Returns whether the new uplink `u` has the same addresses in this IP family as the current one,
+ * or the current one has none. */
 static bool keeps_family(const struct learnt *l, const struct uplink *u, bool v6)
 {
 	return !l->net.enabled[v6] || (keeps_address(&l->uplink.ip[v6], &u->ip[v6]) &&
@@ -75,8 +80,8 @@ static bool is_unpublished(const struct planner *pl)
 	       !ip_is_set(&pl->published.lease.half[IPV6].public_ip) && !pl->learnt.have_own;
 }
 
-/* Returns whether the new uplink can be used at once, because other nodes reach us as before. It
- * may differ in MTU, carrier or index, or have one more family. */
+/* Returns whether the new uplink can be used at once, because other nodes reach this node as
+ * before. The new uplink may differ in MTU, carrier or index, or have one more IP family. */
 static bool can_follow(const struct planner *pl, const struct uplink *u)
 {
 	const struct learnt *l = &pl->learnt;
@@ -87,8 +92,8 @@ static bool can_follow(const struct planner *pl, const struct uplink *u)
 	       (same_link && keeps_family(l, u, false) && keeps_family(l, u, true));
 }
 
-/* Waits before using another interface or address, which may be there only for a moment. IPv4 keeps
- * working if only the IPv6 address has changed. */
+/* Starts the wait before another interface or address is used, because the change may last only a
+ * moment. If only the IPv6 address has changed, IPv4 keeps working during the wait. */
 static void wait_for_uplink(struct planner *pl, const struct uplink *u)
 {
 	struct learnt *l = &pl->learnt;

@@ -6,8 +6,9 @@
 #include "core/want/names.h"
 #include "core/want/want.h"
 
-/* Returns whether to spread the routes over scopes. Switching rewrites all routes. So they stay
- * spread down to half of the threshold, and one flapping peer cannot cause repeated switches. */
+/* Returns whether to spread the routes to peers over several scopes. Switching rewrites all routes.
+ * So spread routes stay spread until the number of peers falls below half of the threshold, and one
+ * flapping peer cannot cause repeated switches. */
 static bool choose_spread(const struct planner *pl)
 {
 	size_t n = pl->wanted.verdict.n_ok;
@@ -16,8 +17,8 @@ static bool choose_spread(const struct planner *pl)
 				 : n > pl->conf.spread_threshold;
 }
 
-/* Chooses the MAC address for a new link. If the first dump shows a link that we keep, adopt_mac()
- * takes the address of that link. */
+/* Chooses the MAC address for a new overlay link. If the first dump shows an existing link that can
+ * be kept, adopt_mac() replaces the choice with that link's address. */
 static void choose_mac(struct planner *pl, bool v6)
 {
 	struct mac *mac = &pl->wanted.mac[v6 ? DEV_OVERLAY6 : DEV_OVERLAY];
@@ -77,7 +78,7 @@ static void judge(struct planner *pl, const struct netconf *net, const struct ne
 		pl->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
 	if (key_was_taken != ip_is_set(&w->verdict.key_twin))
 		pl->changed |= OBJECT_BIT(OBJECT_WG_PEER);
-	arena_reset(&pl->pass.arena); /* before the wanted state takes memory */
+	arena_reset(&pl->pass.arena); /* free this before the wanted state is built */
 	w->spread = choose_spread(pl);
 	if (wanted_leak_guard(pl))
 		pl->changed |= OBJECT_NFT_KINDS;
@@ -107,9 +108,9 @@ static void use_networks(struct adopt *rule, const struct planner *pl)
 	}
 }
 
-/* Decides whether we replace the firewall rules and routes that flanneld left. We do not while
- * flanneld runs here, because it would restore them. Its routes also stay while a lease is
- * malformed or refused, because they may belong to a lease that only flanneld can read. */
+/* Decides whether we replace the firewall rules and routes that flanneld has left. Both stay while
+ * flanneld runs on this node, because it would restore them. The routes also stay while any lease
+ * is malformed or refused, because they may belong to a lease that only flanneld can read. */
 void wanted_fw_takeover(struct planner *pl)
 {
 	bool heir = pl->learnt.have_own && !pl->learnt.flanneld.pid;
@@ -141,8 +142,8 @@ void wanted_netpol(struct planner *pl)
 	conf.has_realms = pl->conf.has_realms;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct cidr subnet = planner_pod_subnet(pl, v6);
-		/* Pods keep their addresses while a family has no uplink, or IPv6 waits for other
-		 * nodes. */
+		/* Keep the policies of an IP family that has no uplink, or of IPv6 while it waits
+		 * for other nodes. Pods still have their addresses then. */
 		const bool is_configured = pl->learnt.net.enabled[v6] || pl->learnt.ipv6_waits;
 		const bool is_used =
 			net.enabled[v6] || (is_configured && netpol_has_family(np, v6));
@@ -159,7 +160,8 @@ void wanted_netpol(struct planner *pl)
 		pl->wanted.rule.keeps_policies = pl->wanted.urgent.keeps_policies = true;
 }
 
-/* Collects the input for the wanted state. The result borrows `nets`. */
+/* Collects the input for building the wanted state. The result points into `nets`, which this
+ * function fills in. */
 static struct want_input input(const struct planner *pl, struct netconf nets[2])
 {
 	const struct wanted *w = &pl->wanted;
@@ -263,7 +265,7 @@ void wanted_build_policies(struct planner *pl)
 
 	arena_reset(&w->arena);
 	want_build_policies(&pl->learnt.netpol, &w->arena, &w->state);
-	w->rule.n_sealed = 0; /* the subnets were in the arena */
+	w->rule.n_sealed = 0; /* rule.sealed was in the arena that was just reset */
 	w->urgent = (struct adopt){
 		.only_urgent = true,
 		.keeps_policies = !netpol_may_sweep(&pl->learnt.netpol),
@@ -280,7 +282,8 @@ void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret)
 	struct peer *new;
 
 	in.n_peers = leases_take_new(&pl->learnt.leases, a, &new);
-	/* While deletions are held, the kernel still has the objects of peers that are gone. */
+	/* While the mass-deletion check delays deletions, the kernel still has the objects of
+	 * removed peers. So new peers may still conflict with them. */
 	pl->learnt.leases.any_gone = mass_delete_holds(&pl->learnt.mass_delete);
 	in.peers = new;
 	want_build_peers(&in, a, ret);

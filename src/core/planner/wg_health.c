@@ -6,22 +6,33 @@
 #define KEEPALIVE_BYTES 32
 
 #define AGAIN_MS   5000
-#define IDLE_BYTES 8192 /* between two resyncs: keepalives, handshakes and our own probes */
+/* A peer with less traffic than this between two resyncs counts as idle. Keepalives, handshakes and
+ * our own probes stay below it. */
+#define IDLE_BYTES 8192
 #define QUIET_MS   10000
 #define DOUBLINGS  4
 
 struct wg_health_peer {
-	uint64_t key; /* the link and the public key's first bytes, so it sorts like the peers */
-	uint64_t heard_ms;	     /* when this value of rx_bytes was first seen; 0 = never */
-	uint32_t rx_bytes, tx_bytes; /* at that time */
-	uint32_t asked_ms;	     /* from heard_ms until an answer became due; 0 = none is */
-	uint32_t endpoint;	     /* a hash of the wanted endpoint */
-	uint32_t path_ms;	     /* when it got its path; wraps around; 0 = not seen yet */
+	/* The link and the first bytes of the public key. This value sorts in the same order as the
+	 * wanted peers. */
+	uint64_t key;
+	uint64_t heard_ms;	     /* when the value in `rx_bytes` was first seen; 0 = never */
+	uint32_t rx_bytes, tx_bytes; /* the peer's counters at `heard_ms` */
+	/* How long after `heard_ms` we sent something that needs an answer. 0 = no answer is
+	 * due. */
+	uint32_t asked_ms;
+	uint32_t endpoint; /* a hash of the wanted endpoint */
+	/* When the peer got its current path. The value wraps around. 0 = no dump has shown the
+	 * peer yet. */
+	uint32_t path_ms;
 	enum wg_path path;
-	uint8_t n_tries;  /* retries of the other paths since it last answered on a direct one */
+	/* How often the other paths were retried since the peer last answered on a direct path. */
+	uint8_t n_tries;
 	enum wg_need due; /* the action to take at the next dump */
 	bool unanswered, greeted;
-	bool was_heard; /* its endpoint may be a learned one, although its counters were reset */
+	/* The peer has answered before its counters were reset, so the kernel may have learned its
+	 * endpoint. */
+	bool was_heard;
 };
 
 static uint64_t peer_id(const struct wg_peer *p)
@@ -89,8 +100,8 @@ static void hear(struct wg_health_peer *p, const struct wg_peer *have, uint64_t 
 	p->asked_ms = 0;
 }
 
-/* Returns whether the kernel has sent the peer something that needs an answer. Keepalives need
- * none. Any other packet without an answer leads to handshake requests, which tx_bytes shows. */
+/* Returns whether the kernel has sent the peer something that needs an answer. Keepalives need no
+ * answer. Any other unanswered packet leads to handshake requests, which increase tx_bytes. */
 static bool has_asked(const struct wg_health_peer *p, const struct wg_peer *have, uint64_t quiet_ms)
 {
 	const uint64_t n_keepalives =
@@ -100,8 +111,8 @@ static bool has_asked(const struct wg_health_peer *p, const struct wg_peer *have
 	       2ull * WG_REQUEST_BYTES + n_keepalives * KEEPALIVE_BYTES;
 }
 
-/* Returns the action that the peer needs. A recreated peer that has sent nothing since needs
- * none. */
+/* Returns the action that the peer needs. A peer that has sent nothing since it was recreated needs
+ * no action. */
 static enum wg_need remedy(const struct wg_health_peer *p, const struct wg_peer *want,
 			   const struct wg_peer *have, uint64_t quiet_ms)
 {
@@ -114,8 +125,8 @@ static enum wg_need remedy(const struct wg_health_peer *p, const struct wg_peer 
 
 /* ---- paths ---- */
 
-/* Returns whether the peer is on the path where it stays if no path works. The kernel keeps sending
- * handshake requests there. */
+/* Returns whether the peer is on its last path, where it stays if no path works. The kernel keeps
+ * sending handshake requests on that path. */
 static bool is_resting(const struct wg_health_peer *p, const struct wg_peer *want)
 {
 	return p->path == (want->relay ? WG_PATH_RELAY : WG_PATH_HOUSE);
@@ -123,16 +134,17 @@ static bool is_resting(const struct wg_health_peer *p, const struct wg_peer *wan
 
 static void next_path(struct wg_health_peer *p, const struct wg_peer *want)
 {
-	if (!wg_peer_has_path(want, p->path)) /* it has used the published endpoint instead */
+	if (!wg_peer_has_path(want, p->path)) /* the published endpoint was used instead */
 		p->path = WG_PATH_PUBLISHED;
 	do
 		p->path = (p->path + 1) % WG_PATH__COUNT;
 	while (!wg_peer_has_path(want, p->path));
 }
 
-/* Returns how long to wait for an answer on the current path. The first path lasts until the kernel
- * has repeated its request, because the peer may not know this node when the first one arrives. Two
- * nodes that switch to the relay too early stay there while they have traffic. */
+/* Returns how long to wait for an answer on the current path. On the first path, the wait lasts
+ * until the kernel has repeated its handshake request, because the peer may not know this node when
+ * the first request arrives. Switching to the relay too early is costly: two nodes stay there while
+ * they have traffic. */
 static uint32_t patience_ms(const struct wg_health_peer *p)
 {
 	return !p->path && !p->n_tries ? WG_HEALTH_FIRST_PATH_MS : WG_HEALTH_PATH_MS;
@@ -146,7 +158,8 @@ static bool is_idle(const struct wg_health_peer *p, const struct wg_peer *have, 
 	       have->rx_bytes - p->rx_bytes + have->tx_bytes - p->tx_bytes < IDLE_BYTES;
 }
 
-/* Returns whether the peer must be recreated, with the path in p->path. */
+/* Chooses the peer's path, and stores it in p->path. Returns whether the peer must be recreated to
+ * use that path. */
 static bool choose_path(struct wg_health_peer *p, const struct wg_peer *want,
 			const struct wg_peer *have, uint64_t now_ms)
 {
@@ -154,10 +167,10 @@ static bool choose_path(struct wg_health_peer *p, const struct wg_peer *want,
 	const bool relayed = want->relay && wg_peer_is_relay_address(&have->endpoint);
 
 	if (have->rx_bytes && !relayed) {
-		p->path = p->n_tries = 0; /* after a silence, begin with the first path */
+		p->path = p->n_tries = 0; /* if the peer falls silent, try the first path again */
 		return false;
 	}
-	if (p->due == WG_NEED_ENDPOINT) /* its lease has changed, so start again */
+	if (p->due == WG_NEED_ENDPOINT) /* the peer's lease has changed, so start again */
 		return true;
 	if (have->rx_bytes)
 		p->path = WG_PATH_RELAY;

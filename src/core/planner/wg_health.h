@@ -18,34 +18,43 @@
 
 #include "model/netstate.h"
 
-#define WG_HEALTH_UNANSWERED_MS 20000  /* the kernel itself starts a handshake after 15 s */
-#define WG_HEALTH_IDLE_MS	180000 /* no session is left then, so no packet is lost */
-#define WG_HEALTH_PATH_MS	3000u /* to wait for a handshake, which a new peer starts at once */
-#define WG_HEALTH_FIRST_PATH_MS 6000u /* the kernel repeats the request after 5 s */
-#define WG_HEALTH_REST_MS	60000u /* until other paths are retried; doubles up to 16 min */
-#define WG_HEALTH_RESETS_MAX	64     /* for each dump: removing a peer takes milliseconds */
+/* A peer that has not answered for this long is recreated. The kernel itself starts a handshake
+ * after 15 s. */
+#define WG_HEALTH_UNANSWERED_MS 20000
+/* A peer that is idle for this long is recreated. Its session has expired by then, so no packet is
+ * lost. */
+#define WG_HEALTH_IDLE_MS	180000
+/* How long to wait for a handshake on one path. A recreated peer starts the handshake at once. */
+#define WG_HEALTH_PATH_MS	3000u
+/* How long to wait for a handshake on the first path. The kernel repeats its request after 5 s. */
+#define WG_HEALTH_FIRST_PATH_MS 6000u
+/* How long a peer stays on its last path before the others are retried. The wait doubles up to 16
+ * minutes. */
+#define WG_HEALTH_REST_MS	60000u
+/* The most peers that are recreated after one dump, because removing a peer takes milliseconds. */
+#define WG_HEALTH_RESETS_MAX	64
 
 struct wg_health_peer;
 
 struct wg_health {
 	struct arena arena;
-	struct wg_health_peer *peers; /* one for each wanted peer, in that order */
+	struct wg_health_peer *peers; /* one entry for each wanted peer, in the same order */
 	size_t n;
-	size_t n_resets; /* in this dump */
+	size_t n_resets; /* the number of peers that the current dump recreates */
 };
 
 /* Updates the list of peers. Call it for each new wanted state. */
 void wg_health_follow(struct wg_health *s, struct netstate *want);
 void wg_health_link_down(struct wg_health *s, enum dev dev);
 /* Sets `need` of the wanted peer that matches `have`. Returns the time at which to dump the peers
- * again; UINT64_MAX = at the next resync. Set n_resets to 0 before each dump. */
+ * again, or UINT64_MAX if the next resync is soon enough. Set s->n_resets to 0 before each dump. */
 uint64_t wg_health_see(struct wg_health *s, struct netstate *want, const struct wg_peer *have,
 		       uint64_t now_ms);
 
 struct wg_health_count {
 	size_t n_greeted;    /* peers that have had a handshake */
 	size_t n_unanswered; /* peers that have not answered our packets, and are still silent */
-	size_t first;	     /* the index of the first such peer in the wanted state */
+	size_t first;	     /* the index of the first unanswered peer in the wanted state */
 };
 
 struct wg_health_count wg_health_count(const struct wg_health *s);
