@@ -5,7 +5,8 @@
 
 #include "core/netpol/netpol.h"
 
-/* linux/rtnetlink.h: the kernel made the route, for an address or after a router advertisement. */
+/* Route protocols from linux/rtnetlink.h. The kernel creates such routes for an address, or after a
+ * router advertisement. */
 #define RTPROT_KERNEL 2
 #define RTPROT_RA     9
 
@@ -85,8 +86,8 @@ static bool route_may_go(const struct adopt *rule, const struct route *r)
 	if (r->type == ROUTE_UNREACHABLE && r->proto == ROUTE_PROTO_LODEN &&
 	    cidr_eq(&r->dst, &rule->earlier[!ip_is_v4(&r->dst.ip)]))
 		return true; /* the leak guard's route for the previous Network */
-	/* On a foreign link, only the mark shows that a route is ours. Another Loden instance has
-	 * the same mark, but another Network. */
+	/* On a foreign link, only the protocol number shows that a route is ours. Another Loden
+	 * instance uses the same number, but another Network. */
 	return r->proto == ROUTE_PROTO_LODEN && in_network(rule, &r->dst);
 }
 
@@ -148,8 +149,9 @@ bool adopt_is_flannel_firewall(const struct object *have)
 		 fw_flannel_chain(have->fw_chain->table, have->fw_chain->chain)));
 }
 
-/* Returns whether the object belongs to policies, or is a route that may cut off the lease source.
- * That includes the routes to all of Network that release 0.3.0 and flanneld leave. */
+/* Returns whether the object belongs to policies, or is a route that may make the lease source
+ * unreachable. Such routes include those to all of Network, which Loden 0.3.0 and flanneld leave
+ * behind. */
 static bool is_urgent(const struct adopt *rule, const struct object *have)
 {
 	const struct cidr *dst;

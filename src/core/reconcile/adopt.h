@@ -49,33 +49,37 @@ struct adopt {
 	struct cidr network[IPV__COUNT];    /* the pod network; unset = none */
 	struct cidr earlier[IPV__COUNT];    /* the pod network of the previous configuration */
 	struct ip loop_address[IPV__COUNT]; /* our address that may be deleted from lo, if set */
-	/* The prefix length of the routes that flanneld may have left; 0 = its routes stay. */
+	/* The prefix length of flanneld's leftover routes, which may be deleted; 0 = keep
+	 * flanneld's routes. */
 	uint8_t flannel_subnet_len[IPV__COUNT];
-	/* The family is enabled, but has no uplink or subnet now. None of its objects is deleted,
-	 * except those of policies. */
+	/* Set for an IP family that is enabled, but has no uplink or subnet now. None of the
+	 * family's objects is deleted, except those of policies. */
 	bool hold[FAMILY__COUNT];
 	/* The subnets of peers that may be routed only through an encrypting link; sorted. */
 	struct cidr *sealed;
 	size_t n_sealed;
-	const struct hostports_memory *hostports; /* NULL = none */
-	bool keeps_policies;			  /* the wanted policy objects are not known yet */
-	/* The list of leases may be incomplete. Only objects that cannot wait for it are deleted:
-	 * objects of policies, and routes that may block the connection to the lease source. */
+	const struct hostports_memory *hostports; /* the known host ports; NULL = none */
+	/* Policy objects must not be deleted, because the wanted ones are not known yet. */
+	bool keeps_policies;
+	/* Set while the list of leases may be incomplete. Then only two sorts of objects are
+	 * deleted: those of policies, and routes that may block the connection to the lease
+	 * source. */
 	bool only_urgent;
 	struct ip source; /* the lease source's address; unset = unknown */
 	bool uninstall;
 	bool uninstall_bridge;
-	/* We have masquerade rules, or accept rules, and no flanneld runs here. So flannel's rules
-	 * of the same sort may be deleted. */
+	/* Whether our masquerade rules and our accept rules replace flannel's, which may then be
+	 * deleted. Both are false while a flanneld runs on this node. */
 	bool masquerades, accepts;
 };
 
-/* Sets rule->sealed, after leases_judge(). */
+/* Stores the subnets of the accepted peers in rule->sealed. Call it after leases_judge(). */
 void adopt_leak_guard(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a);
 
 /* Returns whether the unwanted object `have` may be deleted. */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);
-/* Does the same for an FDB entry, where the result does not depend on a struct adopt. */
+/* Returns whether an unwanted FDB entry may be deleted. The result does not depend on a struct
+ * adopt. */
 bool adopt_may_delete_fdb(const struct fdb *have);
 
 /* Returns whether the object belongs to flannel's firewall. Such objects are deleted only after a

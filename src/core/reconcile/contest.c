@@ -37,8 +37,8 @@ uint64_t contest_held(const struct contest *c, const struct object *o, uint64_t 
 	return until;
 }
 
-/* Returns the entry for this key. If there is none, a new entry replaces a free one, a quiet one or
- * the oldest one. */
+/* Returns the entry for this key, and creates it if necessary. A new entry takes the place of an
+ * unused or expired entry, or else of the oldest. */
 static struct contest_entry *entry_for(struct contest *c, enum object_kind kind, uint64_t key,
 				       uint64_t now_ms)
 {
@@ -53,7 +53,7 @@ static struct contest_entry *entry_for(struct contest *c, enum object_kind kind,
 		}
 		if (e->kind == kind && e->key == key)
 			return e;
-		if (e->pass < oldest->pass) /* several passes may have the same time */
+		if (e->pass < oldest->pass) /* unlike times, pass numbers have no ties */
 			oldest = e;
 	}
 	c->n_contested -= oldest->until_ms > 0;

@@ -23,15 +23,15 @@
 #define CONTEST_ENTRIES	  64
 
 struct contest_entry {
-	uint64_t key;			       /* object_key_hash; 0 = the whole kind */
-	enum object_kind kind;		       /* OBJECT__COUNT = free */
-	size_t label;			       /* in object_labels */
-	uint64_t repaired_ms[CONTEST_REPAIRS]; /* a ring of the last repairs; 0 = none */
+	uint64_t key;	       /* the object's object_key_hash(); 0 = all objects of the kind */
+	enum object_kind kind; /* OBJECT__COUNT = this entry is unused */
+	size_t label;	       /* the object's index in object_labels */
+	uint64_t repaired_ms[CONTEST_REPAIRS]; /* a ring of the last repairs' times; 0 = unused */
 	unsigned next;
 	uint64_t last_ms;
-	uint64_t until_ms; /* the next repair waits until then; 0 = not contested */
-	unsigned level;	   /* how often the wait has been doubled */
-	uint64_t pass;	   /* of the last repair */
+	uint64_t until_ms; /* the earliest time for the next repair; 0 = not contested */
+	unsigned level;	   /* how often the wait between repairs has been doubled */
+	uint64_t pass;	   /* the value of contest.pass at the last repair */
 	char what[96];
 	struct culprit who;
 };
@@ -43,8 +43,8 @@ struct contest {
 };
 
 void contest_init(struct contest *c);
-/* Begins the pass of a new dump. An object repaired in this pass may have to wait in the next
- * one. */
+/* Records that a new reconcile pass begins. An object that is repaired in this pass may have to
+ * wait in the next pass. */
 void contest_begin(struct contest *c);
 /* Returns the time until which the repair of this object must wait; 0 = it need not wait. */
 uint64_t contest_held(const struct contest *c, const struct object *o, uint64_t now_ms);

@@ -109,9 +109,9 @@ void converge_object(struct planner *pl, const struct object *have)
 
 /* ---- plan ---- */
 
-/* Returns the kinds in which a difference is a repair. Either nothing new is wanted of the kind, or
- * a plan has just been applied, and the kernel has reported another process that changed the kind
- * since. */
+/* Returns the kinds of objects in which correcting a difference counts as a repair. These are the
+ * kinds whose wanted state has not changed. Right after a plan, they also include each kind that
+ * another process has changed since, as reported by the kernel. */
 static unsigned repair_kinds(const struct planner *pl)
 {
 	unsigned kinds = ~pl->changed;
@@ -134,11 +134,11 @@ static bool is_spare(const struct planner *pl, enum dev dev)
 	       (dev_is_overlay(dev) && pl->learnt.change.moves && !pl->learnt.change.drained);
 }
 
-/* Returns the list that holds the kernel's refusals of this op. Refusals are tolerated for optional
- * chains, policies, the overlays during a change (core/change/change.h), and two more cases. One is
- * the sysctls that packets do not need, because /proc/sys is read-only in many containers. The
- * other is flannel's firewall, because the kernel refuses to delete a chain that an administrator's
- * rule jumps to. */
+/* Returns the list in which a refusal of this op by the kernel is recorded. Refusals are tolerated
+ * for optional chains, for policies, and for the overlays during a backend change
+ * (core/change/change.h). They are tolerated for sysctls that packets do not need, because
+ * /proc/sys is read-only in many containers. They are also tolerated for flannel's firewall,
+ * because the kernel refuses to delete a chain that an administrator's rule jumps to. */
 static struct retry *retry_of(struct planner *pl, const struct op *op)
 {
 	const struct object *o = &op->object;
@@ -161,14 +161,14 @@ static bool is_repair(struct planner *pl, const struct op *op)
 	       !retry_until(retry_of(pl, op), &op->object);
 }
 
-/* Returns whether the link is unusable until this op is done. */
+/* Returns whether the op is for a link that is unusable until the op is done. */
 static bool is_vital(const struct op *op)
 {
 	return op->object.kind == OBJECT_LINK && (op->verb != OP_SET || !op->old.link->up);
 }
 
-/* Returns whether this op would enable IPv6 forwarding too early. Links then lose their advertised
- * routes, unless their accept_ra is set first. The next dump shows whether it is set. */
+/* Returns whether this op would enable IPv6 forwarding before accept_ra is set on the links. The
+ * links would then lose their advertised routes. The next dump shows whether accept_ra is set. */
 static bool is_unguarded(const struct pass *p, const struct op *op)
 {
 	return p->unguarded && op->object.kind == OBJECT_SYSCTL &&
@@ -182,8 +182,8 @@ static bool is_unsealed(const struct pass *p, const struct op *op)
 	return p->unsealed && op->object.kind == OBJECT_ENVFILE;
 }
 
-/* Returns whether this op may run now. If it must wait until some time, schedules a dump for
- * then. */
+/* Returns whether this op may run now. If the op must wait until a known time, a dump is scheduled
+ * for that time. */
 static bool may_run(struct planner *pl, const struct op *op)
 {
 	struct pass *p = &pl->pass;
@@ -203,8 +203,9 @@ static bool may_run(struct planner *pl, const struct op *op)
 	return false;
 }
 
-/* Returns whether this op would delete flannel's firewall while a flannel runs here, or while it
- * has an exemption from masquerading (core/planner/fw_takeover.h). */
+/* Returns whether this op would delete a part of flannel's firewall that is still in use. It is in
+ * use while a flannel runs on this node, or while it has an exemption from masquerading
+ * (core/planner/fw_takeover.h). */
 static bool is_in_use(const struct planner *pl, const struct op *op)
 {
 	return op->verb == OP_DEL && adopt_is_flannel_firewall(&op->object) &&
@@ -213,8 +214,7 @@ static bool is_in_use(const struct planner *pl, const struct op *op)
 }
 
 /* Returns whether this op would delete flannel's firewall before a dump has shown that ours is in
- * force. A connection that begins without a masquerade rule keeps the pod's address until it
- * ends. */
+ * force. A connection that begins while no masquerade rule exists is never masqueraded. */
 static bool is_too_early(const struct planner *pl, const struct op *op)
 {
 	const struct diff *d = &pl->pass.diff;
@@ -224,7 +224,8 @@ static bool is_too_early(const struct planner *pl, const struct op *op)
 		!diff_stands(d, OBJECT_FW_CHAIN));
 }
 
-/* Requests a dump of all kinds of firewall objects: only that shows whether ours are in force. */
+/* Requests one dump of all kinds of firewall objects. Only such a dump shows whether our firewall
+ * is in force. */
 static void wait_for_ours(struct planner *pl)
 {
 	if ((pl->pass.kinds & FIREWALL_KINDS) == FIREWALL_KINDS)
@@ -244,9 +245,11 @@ static bool is_carried(struct planner *pl, const struct op *op)
 }
 
 struct survey {
-	unsigned run[FAMILY__COUNT], wait[FAMILY__COUNT]; /* kinds */
+	/* The kinds of objects with ops that may run now, and with ops that must wait. */
+	unsigned run[FAMILY__COUNT], wait[FAMILY__COUNT];
 	size_t n_repairs;
-	unsigned repaired, labels; /* the repairs' kinds, and their bits for repairs_add() */
+	/* The kinds of the repaired objects, and their label bits for repairs_add(). */
+	unsigned repaired, labels;
 	struct op first_repair;
 };
 
@@ -269,8 +272,9 @@ static void survey_begin(struct planner *pl, struct survey *ret)
 	}
 }
 
-/* Returns the verdict on a difference. No other function decides that. Call it in the order of the
- * plan, because a link that has to wait blocks later ops on that link. */
+/* Returns the verdict on an op: whether it runs, is a repair, waits or is skipped. No other
+ * function decides this. Call it in the order of the plan, because a link that has to wait blocks
+ * later ops on that link. */
 static enum verdict judge_op(struct planner *pl, const struct op *op)
 {
 	bool optional = retry_of(pl, op) == &pl->tolerated;
@@ -330,7 +334,8 @@ static void count_op(struct planner *pl, const struct op *op, enum verdict verdi
 	pl->fault[family] = true;
 }
 
-/* Judges all ops of the dump that has just ended. next_slice() returns them later. */
+/* Judges all ops that result from the dump that has just ended. next_slice() later returns those
+ * that may run. */
 static void survey(struct planner *pl, struct survey *ret)
 {
 	struct pass *p = &pl->pass;
@@ -387,8 +392,9 @@ const struct repair *converge_policy_repair(struct planner *pl, const struct op 
 	return &p->repair;
 }
 
-/* Records a repair. More than CONTEST_CROWD repairs of one kind count as one
- * (core/reconcile/contest.h): the first op clears n_run, and the others are not counted. */
+/* Records a repair, to detect contested objects (core/reconcile/contest.h). More than CONTEST_CROWD
+ * repairs of one kind count as one: the first of them clears p->n_run, so the others are not
+ * counted. */
 static void note_repair(struct planner *pl, const struct op *op)
 {
 	struct pass *p = &pl->pass;
@@ -431,14 +437,15 @@ static bool next_slice(struct planner *pl, struct update *ret)
 	return true;
 }
 
-/* Ends the pass. No op may run now, so the state stays as the dump showed it. */
+/* Ends the reconcile pass when no op may run, and records whether the dump has verified the
+ * kernel's state. */
 static void settle(struct planner *pl, const unsigned waiting[FAMILY__COUNT])
 {
 	unsigned kinds = pl->pass.kinds, bad = 0;
 
 	pl->pass_state = PASS_IDLE;
 	arena_reset(&pl->pass.arena);
-	if (!pl->wanted.stale) /* otherwise the next dump must confirm the new wanted state */
+	if (!pl->wanted.stale) /* a stale wanted state still needs a dump to confirm it */
 		pl->changed &= ~kinds;
 	pl->swept = pl->swept || ((kinds & OBJECT_BIT(OBJECT_LINK)) && planner_sweep(pl) &&
 				  !pl->wanted.stale && !carry_is_busy(&pl->carry));
@@ -463,8 +470,8 @@ static void settle(struct planner *pl, const unsigned waiting[FAMILY__COUNT])
 	pl->verified_ms = pl->now_ms;
 }
 
-/* Learns the bridge's ports. They decide its MTU, its name, and whether it yields to another
- * link. */
+/* Records the bridge's ports from the dump. The ports decide the bridge's MTU and name, and whether
+ * it gives up its subnet to another link. */
 static void learn_ports(struct planner *pl)
 {
 	struct bridge_use *use = &pl->learnt.bridge;
@@ -474,7 +481,8 @@ static void learn_ports(struct planner *pl)
 	use->looked = true;
 	if (pl->learnt.net.enabled[IPV6] && use->ports.any_isolated != pl->pass.ports.any_isolated)
 		planner_change_now(pl, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
-	/* With ptp pods, foreign chains see other interfaces than the bridge. */
+	/* The packets of ptp pods do not pass the bridge. So check other programs' chains again
+	 * when the first ptp pod appears, or the last one is gone. */
 	if (!use->ports.n_ptp != !pl->pass.ports.n_ptp)
 		planner_change_now(pl, OBJECT_BIT(OBJECT_FW_CHAIN));
 	use->ports = pl->pass.ports;
@@ -493,28 +501,29 @@ static void learn_ports(struct planner *pl)
 	bridge_choose(pl);
 }
 
-/* Records whether flanneld runs here. No event reports its exit, so this polls while it runs. */
+/* Records whether flanneld runs on this node. No event reports its exit, so this function schedules
+ * further dumps while it runs. */
 static void learn_flanneld(struct planner *pl, const struct culprit *who)
 {
 	struct culprit *known = &pl->learnt.flanneld;
 
 	if (!who && known->pid)
 		resync_now(&pl->resync, FIREWALL_KINDS | OBJECT_BIT(OBJECT_ROUTE),
-			   pl->now_ms); /* its rules and routes can be replaced now */
+			   pl->now_ms); /* flanneld has exited: replace its objects */
 	*known = who ? *who : (struct culprit){0};
 	if (who) {
 		resync_later(&pl->resync, FIREWALL_KINDS & planner_kinds(pl),
 			     pl->now_ms + FLANNELD_MS);
-		/* fw_takeover need not guess: the process is known, and polling detects its
-		 * exit. */
+		/* Reset the detection of an unseen flannel (core/planner/fw_takeover.h). This
+		 * flanneld's process is known, and polling detects its exit. */
 		pl->fw_takeover.absent = 0;
 		pl->fw_takeover.back_ms = pl->fw_takeover.hold_ms = 0;
 	}
 	wanted_fw_takeover(pl);
 }
 
-/* Learns the host ports of a dump. New ones may belong to a pod that is gone, or to a table of an
- * earlier release, so the node's links are read again. */
+/* Records the host ports that a dump has found. A new host port may belong to a pod that is gone,
+ * or to a table of an earlier release. So the node's links are then read again. */
 static void learn_hostports(struct planner *pl, bool ahead)
 {
 	struct learnt *l = &pl->learnt;
@@ -527,7 +536,7 @@ static void learn_hostports(struct planner *pl, bool ahead)
 	l->facts_ms = pl->now_ms;
 }
 
-/* Ignores the dump. Another one follows after a back-off. */
+/* Discards a failed dump, and schedules another dump after a backoff. */
 static void dump_failed(struct planner *pl, const char *problem)
 {
 	struct text t = TEXT(pl->dump_problem);
@@ -538,8 +547,8 @@ static void dump_failed(struct planner *pl, const char *problem)
 		     pl->now_ms + backoff_next_ms(&pl->dump_backoff, planner_random(pl)));
 }
 
-/* Returns whether a wanted link is missing, although this dump did not include links. When a link
- * disappears, the kernel first announces the loss of the objects on it. */
+/* Returns whether a wanted link is missing, in a dump that did not include links. This can happen
+ * because the kernel announces the loss of a link's objects before the loss of the link. */
 static bool misses_link(const struct planner *pl)
 {
 	const struct netstate *want = &pl->wanted.state;
@@ -577,7 +586,7 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 		pl->enforcers = ev->dump_end.enforcers;
 	p->devs = *ev->dump_end.devs;
 	if (planner_network_kinds(pl) && !p->devs.dev[DEV_UPLINK].ifindex) {
-		/* The overlay link refers to the uplink, so it would wrongly be seen as
+		/* Without the uplink, the overlay link that refers to it would wrongly be seen as
 		 * different. */
 		dump_failed(pl, "the uplink is not there");
 		ret->flags |= UPDATE_UPLINK;
@@ -603,8 +612,9 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 	retry_settle(&pl->tolerated, p->kinds);
 	p->repair = (struct repair){0};
 	if (s.n_repairs) {
-		/* For objects that vanish with a link, no process is recorded, so all dumped kinds
-		 * are searched. nf_tables notices name the process for each kind. */
+		/* Find the process that caused the repairs. No process is recorded for objects that
+		 * vanish with a link, so search all dumped kinds. Only nf_tables notices name the
+		 * process for each kind. */
 		record(pl, &s,
 		       resync_who(&pl->resync,
 				  s.repaired & ~OBJECT_NFT_KINDS ? p->kinds : s.repaired));
@@ -612,7 +622,7 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 	}
 	resync_forget_who(&pl->resync, p->kinds & ~p->put_off);
 	if (p->put_off) {
-		planner_changed(pl, 0); /* so that this dump verifies nothing */
+		planner_changed(pl, 0); /* keeps this dump from verifying the state */
 		resync_later(&pl->resync, p->put_off, pl->now_ms + RESYNC_BURST_MS);
 	}
 	run = s.run[FAMILY_BOTH] | s.run[FAMILY_V4] | s.run[FAMILY_V6];
@@ -633,7 +643,7 @@ static bool is_gone(const struct op *op, int code)
 }
 
 /* Returns whether the op failed because the kernel's state changed while the plan ran. The next
- * dump shows the new state, so there is no back-off. */
+ * dump shows the new state, so the op needs no backoff. */
 static bool is_outdated(const struct op *op, int code)
 {
 	if (is_vital(op))
@@ -655,10 +665,10 @@ static bool learn_failures(struct planner *pl, const struct op_failure *failures
 		if (is_gone(op, f->code) || (dead_devs & 1u << object_dev(&op->object)))
 			continue;
 		if (is_outdated(op, f->code)) {
-			pl->pass.touched |= LINK_FALLOUT; /* dump these again */
+			pl->pass.touched |= LINK_FALLOUT; /* dump these kinds again */
 			continue;
 		}
-		if (is_vital(op)) /* other failures on this link are consequences */
+		if (is_vital(op)) /* later failures on this link only follow from this one */
 			dead_devs |= 1u << op->object.link->dev;
 		snprintf(number, sizeof(number), "errno %d", -f->code);
 		retry_refused(retry_of(pl, op), op, &pl->pass.devs, f->text[0] ? f->text : number,
@@ -692,9 +702,10 @@ void converge_applied(struct planner *pl, const struct op_failure *failures, siz
 
 /* ---- start ---- */
 
-/* Plans the objects of new peers before any dump, because a dump would delay a new node in a large
- * cluster. The dump after the plan shows all other differences. It plans nothing unless the last
- * dump showed no difference, and no object of an earlier peer can conflict. */
+/* Plans the objects of new peers without a dump, because in a large cluster a dump would delay a
+ * new node. Returns whether there is such a plan. There is none if the last dump showed a
+ * difference, or if an object of an earlier peer may conflict. The dump after the plan finds all
+ * other differences. */
 static bool plan_new_peers(struct planner *pl, struct update *ret)
 {
 	struct pass *p = &pl->pass;
@@ -725,7 +736,8 @@ void converge_start(struct planner *pl, unsigned kinds, struct update *ret)
 	} else if (pl->wanted.stale || pl->wanted.only_policies) {
 		wanted_judge(pl);
 		if (plan_new_peers(pl, ret)) {
-			resync_now(&pl->resync, kinds, pl->now_ms); /* dump them after the plan */
+			/* Dump these kinds after the plan. */
+			resync_now(&pl->resync, kinds, pl->now_ms);
 			return;
 		}
 		wanted_build(pl);
@@ -733,11 +745,12 @@ void converge_start(struct planner *pl, unsigned kinds, struct update *ret)
 	kinds |= pl->changed;
 	if (kinds & OBJECT_BIT(OBJECT_FDB)) /* neighbour entries show which FDB entries are ours */
 		kinds |= OBJECT_BIT(OBJECT_NEIGH);
-	if (kinds & OBJECT_BIT(OBJECT_NFT_CHAIN)) /* flannel's firewall may wait for ours */
+	/* Flannel's firewall is deleted only after a dump of all firewall kinds has shown ours. */
+	if (kinds & OBJECT_BIT(OBJECT_NFT_CHAIN))
 		kinds |= FIREWALL_KINDS;
 	if (pl->bad[FAMILY_BOTH] & OBJECT_BIT(OBJECT_ENVFILE) && kinds & LEAK_GUARD_KINDS)
 		kinds |= LEAK_GUARD_KINDS |
-			 OBJECT_BIT(OBJECT_ENVFILE); /* subnet.env may wait for the leak guard */
+			 OBJECT_BIT(OBJECT_ENVFILE); /* subnet.env waits for the leak guard */
 	kinds &= planner_kinds(pl);
 	pl->pass.kinds = kinds;
 	pl->pass_state = PASS_DUMP;

@@ -7,7 +7,8 @@
 #include "core/planner/step.h"
 #include "core/reconcile/diff.h"
 
-/* The most ops in one slice of a plan. They fill a batch for the kernel, and take 20 kB. */
+/* The most ops in one slice of a plan. This many ops fill one batch for the kernel, and take 20
+ * kB. */
 #define SLICE_OPS 512
 
 enum pass_state {
@@ -32,19 +33,23 @@ struct pass {
 	struct diff diff;
 	struct op *ops; /* the slice that is being applied */
 	size_t n_ops;
-	unsigned touched;      /* kinds of all ops so far */
-	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
-	unsigned repair_kinds; /* a difference in these kinds is a repair */
-	/* This dump checks the result of the last plan: the wanted state has not changed since. */
+	unsigned touched; /* the kinds of objects that the plan's ops have changed so far */
+	/* Links that cannot be used now, as bits of enum dev. Ops on these links wait. */
+	unsigned blocked_devs;
+	/* In these kinds of objects, correcting a difference counts as a repair. */
+	unsigned repair_kinds;
+	/* This dump checks the result of the last plan, and the wanted state has not changed since
+	 * that plan. */
 	bool verifying;
-	bool unguarded;	     /* some link would lose its routes if the host became an IPv6 router */
-	unsigned unsealed;   /* kinds in which the leak guard differs */
-	unsigned unenforced; /* kinds in which the tables for policies differ */
+	/* Some link would lose its advertised routes if IPv6 forwarding were enabled now. */
+	bool unguarded;
+	unsigned unsealed;   /* kinds in which the leak guard differs from the wanted state */
+	unsigned unenforced; /* kinds in which the policy tables differ from the wanted state */
 	bool ports_unsure;   /* the wanted host ports are older than what the dump shows */
 	unsigned put_off;    /* kinds with ops that are postponed because of `ports_unsure` */
-	uint64_t applied_generation; /* of the last plan */
-	size_t n_run[OBJECT__COUNT]; /* ops that may run now, per kind */
-	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
+	uint64_t applied_generation; /* the wanted state's generation in the last plan */
+	size_t n_run[OBJECT__COUNT]; /* the number of ops that may run now, per kind */
+	enum verdict *verdicts;	     /* one verdict for each op of `diff`, in the same order */
 	size_t n_verdicts, room_verdicts, next_verdict;
 	struct repair repair;
 	struct culprit policy_who; /* the program that last changed the policy tables */

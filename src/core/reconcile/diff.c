@@ -32,7 +32,8 @@ static struct diff_extra *add_extra(struct diff *d, enum object_kind kind, const
 	return e;
 }
 
-/* Like add_extra(), for a conflicting object that must be deleted before the others. */
+/* Records a conflicting object to delete, like add_extra(), but puts it at the front of the
+ * list. */
 static void add_first_extra(struct diff *d, enum object_kind kind, const void *have)
 {
 	struct diff_extra *e = arena_new(d->arena, struct diff_extra);
@@ -43,9 +44,9 @@ static void add_first_extra(struct diff *d, enum object_kind kind, const void *h
 	d->extra[kind] = e;
 }
 
-/* The kernel lists neighbours and FDB entries in the order of a hash table, and there are
- * thousands. To find them fast, their keys are packed into eight bytes each, which sort as the
- * whole keys do. */
+/* The number of wanted neighbours or FDB entries from which their keys are packed. The kernel lists
+ * these objects in the order of a hash table, so each needs a search. Packed keys speed it up: they
+ * have eight bytes each, and sort as the whole keys do. */
 #define PACKED_MIN 64
 
 static uint64_t packed_key(const struct object *o)
@@ -63,8 +64,8 @@ static bool can_pack(const struct object *o)
 	return o->kind == OBJECT_FDB || (o->kind == OBJECT_NEIGH && ip_is_v4(&o->neigh->ip));
 }
 
-/* Packs the keys of the wanted objects, once per dump. It does nothing if there are few objects, or
- * if one has a key that cannot be packed. */
+/* Packs the keys of the wanted objects of one kind, once per dump. Does nothing if there are fewer
+ * than PACKED_MIN objects, or if any key cannot be packed. */
 static void pack(struct diff *d, enum object_kind kind)
 {
 	size_t n = d->want->of[kind].n;
@@ -89,7 +90,8 @@ static ptrdiff_t find_packed(const struct diff *d, const struct object *have)
 	const uint64_t *keys = d->packed[have->kind], key = packed_key(have);
 	size_t at = 0;
 
-	/* Written without a branch: the CPU would mispredict half of them. */
+	/* This binary search has no branch, because the CPU would mispredict it half of the
+	 * time. */
 	for (size_t n = d->want->of[have->kind].n; n > 1; n -= n / 2)
 		at += keys[at + n / 2 - 1] < key ? n / 2 : 0;
 	return keys[at] == key ? (ptrdiff_t)at : -1;
@@ -142,7 +144,7 @@ static void feed_different(struct diff *d, const struct object *have, size_t i)
 	uint8_t *seen = &d->seen[have->kind][i];
 	const void **differs;
 
-	if (*seen == DIFF_EQUAL && object_can_be_several(have->kind)) { /* W X */
+	if (*seen == DIFF_EQUAL && object_can_be_several(have->kind)) { /* case "W X" above */
 		add_extra(d, have->kind, keep(d, have), true);
 		return;
 	}
@@ -150,7 +152,7 @@ static void feed_different(struct diff *d, const struct object *have, size_t i)
 		d->differs[have->kind] =
 			arena_array(d->arena, const void *, d->want->of[have->kind].n);
 	differs = &d->differs[have->kind][i];
-	if (*seen == DIFF_DIFFERENT && object_can_be_several(have->kind)) { /* X Y */
+	if (*seen == DIFF_DIFFERENT && object_can_be_several(have->kind)) { /* case "X Y" above */
 		struct object first = {.kind = have->kind, .any = *differs};
 
 		if (!object_eq(&first, have))
@@ -163,15 +165,16 @@ static void feed_different(struct diff *d, const struct object *have, size_t i)
 
 static void feed_equal(struct diff *d, enum object_kind kind, size_t i)
 {
-	if (d->seen[kind][i] == DIFF_DIFFERENT && object_can_be_several(kind)) /* X W, X Y W */
+	/* The cases "X W" and "X Y W" of the table at feed_different(). */
+	if (d->seen[kind][i] == DIFF_DIFFERENT && object_can_be_several(kind))
 		add_first_extra(d, kind, d->differs[kind][i]);
 	d->seen[kind][i] = DIFF_EQUAL;
 }
 
 /* Returns whether an unwanted object may be deleted. An FDB entry does not show who made it, so it
- * is deleted together with the last neighbour entry that has its MAC address. That happens even
- * without a sweep: once the neighbour entry is replaced, a later sweep could not identify the FDB
- * entry. */
+ * is deleted together with the last neighbour entry that has its MAC address. This happens even if
+ * d->sweep is NULL, because the FDB entry could no longer be identified once the neighbour entry is
+ * replaced. */
 static bool may_go(struct diff *d, const struct object *have)
 {
 	const struct fdb *f = have->fdb;
@@ -188,9 +191,9 @@ static void note_mac(struct diff *d, const struct object *have, struct macs *set
 		macs_add(set, have->neigh->dev, &have->neigh->mac, d->arena);
 }
 
-/* Plans to reattach a detached port or to correct its isolation, if a bridge is wanted. A routed
- * port must not be isolated while br_netfilter is on, which bridges packets to Services after
- * DNAT. */
+/* Plans to reattach a detached bridge port or to correct its isolation, if a bridge is wanted. A
+ * routed port must not be isolated while br_netfilter is on, because br_netfilter bridges packets
+ * to Services after DNAT. */
 static void feed_port(struct diff *d, const struct object *have)
 {
 	const struct link bridge = {.dev = DEV_BRIDGE};
@@ -260,7 +263,8 @@ bool diff_stands(const struct diff *d, enum object_kind kind)
 	return true;
 }
 
-/* Makes the op for wanted object `i` in ORDER_RECREATE or ORDER_MAKE. Returns false if none. */
+/* Stores in `ret` the op that the wanted object `i` needs in this stage, which is ORDER_RECREATE or
+ * ORDER_MAKE. Returns false if the object needs no op in this stage. */
 static bool make_op(const struct diff *d, struct order_stage stage, size_t i, struct op *ret)
 {
 	enum diff_seen seen = d->seen[stage.kind][i];
@@ -294,7 +298,8 @@ static bool make_op(const struct diff *d, struct order_stage stage, size_t i, st
 	return true;
 }
 
-/* Makes the next op of a stage that creates or changes wanted objects. Returns false at its end. */
+/* Stores in `ret` the next op of a stage that creates or changes wanted objects. Returns false at
+ * the end of the stage. */
 static bool next_wanted(struct diff *d, struct order_stage stage, struct op *ret)
 {
 	while (d->index < d->want->of[stage.kind].n) {
@@ -311,7 +316,8 @@ static bool is_due(const struct diff_extra *e, enum order_what what)
 	return what == (e->in_the_way ? ORDER_IN_THE_WAY : ORDER_REMOVE);
 }
 
-/* Makes the next op of a stage that deletes objects or changes ports. Returns false at its end. */
+/* Stores in `ret` the next op of a stage that deletes objects or changes bridge ports. Returns
+ * false at the end of the stage. */
 static bool next_extra(struct diff *d, struct order_stage stage, struct op *ret)
 {
 	if (!d->index++)

@@ -31,43 +31,46 @@ enum diff_seen {
 	DIFF_DIFFERENT,
 };
 
-/* An object to delete, or a bridge port to reattach or correct. */
+/* An unwanted object to delete, or a bridge port to reattach or correct. */
 struct diff_extra {
 	struct diff_extra *next;
 	const void *have;
 	const void *want; /* NULL = delete `have` */
-	bool in_the_way;  /* a foreign object in a wanted slot */
+	bool in_the_way;  /* `have` is foreign, and has the same key as a wanted object */
 };
 
 struct diff {
-	const struct netstate *want; /* borrowed */
+	const struct netstate *want; /* not owned by this struct */
 	unsigned kinds;		     /* OBJECT_BIT()s to compare; others are ignored */
-	const struct adopt *sweep;   /* borrowed; NULL = delete nothing */
-	struct arena *arena;	     /* borrowed */
+	/* Decides which unwanted objects are deleted; NULL = none. Not owned by this struct. */
+	const struct adopt *sweep;
+	struct arena *arena; /* not owned by this struct */
 
-	/* For each wanted object: enum diff_seen, and the object that is there instead. */
+	/* Both arrays have an entry for each wanted object. `seen` holds its enum diff_seen, and
+	 * `differs` the different object that the kernel has in its place. */
 	uint8_t *seen[OBJECT__COUNT];
 	const void **differs[OBJECT__COUNT]; /* NULL until the first difference */
 	struct diff_extra *extra[OBJECT__COUNT], **extra_end[OBJECT__COUNT];
 
-	/* These speed up the search for a wanted object: the position after the last match, and
-	 * packed keys. */
+	/* `cursor` and `packed` speed up the search for a wanted object. `cursor` is the position
+	 * after the last match. `packed` holds the wanted keys in eight bytes each. */
 	size_t cursor[OBJECT__COUNT];
-	uint64_t *packed[OBJECT__COUNT]; /* NULL = none */
-	unsigned pack_tried;		 /* kinds for which packing was tried */
+	uint64_t *packed[OBJECT__COUNT]; /* NULL = the keys of this kind are not packed */
+	unsigned pack_tried;		 /* kinds whose keys diff.c has already tried to pack */
 
 	/* The MAC addresses of deleted or changed neighbours. Their FDB entries may be deleted. */
 	struct macs stale;
-	struct macs kept;   /* of neighbours that stay although they are not wanted */
-	unsigned lost_devs; /* bits of enum dev: links that will be recreated */
+	/* The MAC addresses of neighbours that stay although they are not wanted. */
+	struct macs kept;
+	unsigned lost_devs; /* the links that will be recreated, as bits of enum dev */
 
 	/* The position of diff_next(). */
 	size_t stage, index;
 	const struct diff_extra *stage_extra;
 };
 
-/* Begins a comparison. If `sweep` is NULL, no object is deleted just because it is not wanted. Use
- * that while the list of peers may be incomplete. */
+/* Begins a comparison. If `sweep` is NULL, no object is deleted just because it is not wanted. Pass
+ * NULL while the list of peers may be incomplete. */
 void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
 		const struct adopt *sweep, struct arena *a);
 /* Compares one object of a dump, in O(log n). Feed neighbours before FDB entries. */
@@ -75,9 +78,9 @@ void diff_feed(struct diff *d, const struct object *have);
 /* Writes the next ops, in the order of core/reconcile/order.h, and returns their number. A number
  * below `room` means that no more follow. */
 size_t diff_next(struct diff *d, struct op *ops, size_t room);
-/* Returns whether every wanted object of this kind was fed, and was correct. Objects that we cannot
- * create, such as foreign chains and sysctls, may also be absent. Returns false if the kind is not
- * compared. */
+/* Returns whether diff_feed() has seen every wanted object of this kind, and each was correct.
+ * Objects that we cannot create, such as foreign chains and sysctls, may also be absent. Returns
+ * false if the kind is not compared. */
 bool diff_stands(const struct diff *d, enum object_kind kind);
 /* Makes diff_next() start again with the first op. */
 void diff_rewind(struct diff *d);

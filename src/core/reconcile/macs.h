@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_RECONCILE_MACS_H
 #define CORE_RECONCILE_MACS_H
-/* A set of MAC addresses, each together with one of our links. It is in the arena of a pass, and is
- * sorted at the first lookup. So add all addresses first, as a dump does. */
+/* A set of pairs of a MAC address and one of our links. The set is allocated in the arena of a
+ * reconcile pass. The first lookup after an addition sorts it, so add all addresses first. */
 
 #include "base/arena.h"
 #include "model/link.h"

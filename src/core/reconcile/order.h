@@ -16,7 +16,7 @@
 #include "model/plan.h"
 
 enum order_what {
-	ORDER_IN_THE_WAY, /* OP_DEL of a second object in a wanted slot */
+	ORDER_IN_THE_WAY, /* OP_DEL of another object with the key of a wanted object */
 	ORDER_RECREATE,	  /* OP_RECREATE */
 	ORDER_MAKE,	  /* OP_ADD, OP_SET */
 	ORDER_REMOVE,	  /* OP_DEL of what is not wanted */

@@ -13,7 +13,8 @@
 
 struct repairs {
 	size_t n;
-	/* The first OBJECT_LABELS entries, one for each label, count unknown processes. */
+	/* The first OBJECT_LABELS entries, one for each label, count the repairs after changes by
+	 * unknown processes. */
 	struct status_heals of[STATUS_HEALS_MAX];
 };
 

@@ -31,20 +31,23 @@ struct resync {
 	uint64_t soon_ms, burst_ms;
 	uint64_t later_ms[OBJECT__COUNT];
 	uint64_t audit_ms;
-	uint64_t dumped_ms[OBJECT__COUNT]; /* 0 = never */
-	/* The last process that changed each kind since its last dump; who_ms 0 = not known. */
+	uint64_t dumped_ms[OBJECT__COUNT]; /* when each kind was last dumped; 0 = never */
+	/* For each kind, the last process that changed it since its last dump, and when. `who_ms`
+	 * is 0 if no process is known. */
 	struct culprit who[OBJECT__COUNT];
 	uint64_t who_ms[OBJECT__COUNT];
 };
 
 void resync_init(struct resync *l);
-/* Schedules a dump of kinds that may have changed. `who` is NULL if it is not known. If `kinds` is
- * 0, it only records who changed the kinds of the earlier notices. */
+/* Schedules a dump of the kinds of objects that may have changed. `who` is the process that changed
+ * them, or NULL if unknown. If `kinds` is 0, the call only records `who` for the kinds of earlier
+ * notices. */
 void resync_notice(struct resync *l, unsigned kinds, const struct culprit *who, uint64_t now_ms);
 void resync_now(struct resync *l, unsigned kinds, uint64_t now_ms);
 /* Schedules a dump of these kinds for `at_ms` at the latest. */
 void resync_later(struct resync *l, unsigned kinds, uint64_t at_ms);
-/* Does the same, and cancels the dump that notices have requested for these kinds. */
+/* Schedules a dump of these kinds for `at_ms`, and cancels the earlier dump that notices have
+ * requested for them. */
 void resync_put_off(struct resync *l, unsigned kinds, uint64_t at_ms);
 /* Returns the kinds that are due, and unschedules them. It ignores the periodic resync. */
 unsigned resync_take(struct resync *l, uint64_t now_ms);
@@ -57,7 +60,8 @@ unsigned resync_recent(const struct resync *l, size_t n_peers, uint64_t interval
 		       uint64_t now_ms);
 /* Returns the last process that changed one of these kinds; all zero if not known. */
 struct culprit resync_who(const struct resync *l, unsigned kinds);
-/* Forgets who changed these kinds. After a dump, new differences have other causes. */
+/* Forgets which process changed these kinds. Call it after a dump, because later differences have
+ * other causes. */
 void resync_forget_who(struct resync *l, unsigned kinds);
 
 #endif

@@ -31,7 +31,8 @@ static const struct retry_entry *find(const struct retry *r, const struct object
 	return e ? e : find_key(r, o->kind, 0);
 }
 
-/* Creates an entry in the first free place. The last OBJECT__COUNT places hold shared entries. */
+/* Creates an entry in the first unused place. Beyond the first RETRY_ENTRIES places, an entry is
+ * shared by all objects of its kind. */
 static struct retry_entry *make(struct retry *r, enum object_kind kind, uint64_t key)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(r->entries); i++) {

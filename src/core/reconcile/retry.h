@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_RECONCILE_RETRY_H
 #define CORE_RECONCILE_RETRY_H
-/* Objects that the kernel refused. Each is tried again after 0.5 to 30 s (base/backoff.h), and
- * nothing else waits for it. When the table is full, further objects of a kind share one entry.
- */
+/* Tracks the objects that the kernel has refused. Each is tried again after 0.5 to 30 s
+ * (base/backoff.h), and no other object waits for it. Beyond RETRY_ENTRIES objects, all further
+ * objects of a kind share one entry. */
 
 #include "base/backoff.h"
 #include "model/plan.h"
 
 #define RETRY_ENTRIES	  64
-/* Objects refused within this time were in one plan. They are tried again together. */
+/* Objects that are refused within this time of each other count as part of one plan, and are tried
+ * again together. */
 #define RETRY_TOGETHER_MS 200
 
 struct retry_entry {
-	uint64_t key;	       /* object_key_hash; 0 = all other refused objects of the kind */
-	enum object_kind kind; /* OBJECT__COUNT = free */
+	/* The object's object_key_hash(). 0 = the entry stands for all refused objects of the kind
+	 * that have no entry of their own. */
+	uint64_t key;
+	enum object_kind kind; /* OBJECT__COUNT = this entry is unused */
 	bool still;	       /* the current dump shows that the object still differs */
 	struct backoff backoff;
 	uint64_t refused_ms, until_ms;
