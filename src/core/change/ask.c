@@ -12,14 +12,15 @@
 #include "backend/node_of.h"
 #include "core/planner/planner.h"
 
-#define SLICE_PEERS 32 /* peers per slice, so that their replies fit the socket's buffer */
+/* The most peers that are probed at once, so that their replies fit into the socket's buffer. */
+#define SLICE_PEERS 32
 #define SLICE_MS    50
 #define ROUND_MS    1000
-#define QUICK	    30 /* after this many rounds without progress, they are SLOW_MS apart */
+#define QUICK	    30 /* after this many rounds without progress, rounds are SLOW_MS apart */
 #define SLOW_MS	    20000
 #define SMALL_BYTES 64
 #define SMALL_AFTER 3 /* rounds without progress before small requests are sent */
-#define HELD_ROUNDS 3 /* see count_held_silence() */
+#define HELD_ROUNDS 3 /* rounds of silence before count_held_silence() moves a peer */
 #define PEER_ASKS   (2 * IPV__COUNT + 2)
 
 static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_path() lies below the flags");
@@ -34,7 +35,8 @@ static bool may_move(const struct peer *p)
 	return p->both && p->second;
 }
 
-/* Returns the families, as bits, in which a probe must prove the peer's new path. */
+/* Returns the IP families, as bits, in which a probe must confirm the peer's new path before the
+ * peer moves. */
 static unsigned to_prove(const struct planner *pl, const struct peer *p)
 {
 	if (!may_move(p))
@@ -61,9 +63,9 @@ static void move(struct planner *pl, struct peer *p)
 	planner_lease_changed(pl);
 }
 
-/* Returns whether the peer may be given up if it stays silent. A live peer behind a firewall that
- * drops echo requests is silent, too. So two things are required: the peer has not taken part in
- * this change or has answered before, and some peer has already moved. */
+/* Returns whether the change may stop waiting for this peer if it stays silent. Silence alone
+ * proves little, because a firewall may drop echo requests. So some other peer must already have
+ * moved. And this peer must either not have taken part in the change, or have answered before. */
 static bool may_be_dead(const struct change *c, const struct peer *p)
 {
 	return !may_move(p) && c->count.n_main;
@@ -79,8 +81,10 @@ static void count_silence(struct planner *pl, struct peer *p, uint64_t n_ticks)
 		planner_lease_changed(pl);
 }
 
-/* Moves a held flannel peer without proof once it has been silent on both paths for more than
- * HELD_ROUNDS rounds. flannel sends no receipts, so only a move can restore its traffic. */
+/* Counts the silent rounds of a flannel peer that keeps its old path after a DirectRouting switch.
+ * After more than HELD_ROUNDS rounds without an answer on either path, the peer moves without a
+ * successful probe. flannel does not confirm our requests, so only the move can restore its
+ * traffic. */
 static void count_held_silence(struct planner *pl, struct peer *p)
 {
 	if (p->lease.changes)
@@ -103,7 +107,7 @@ static void begin_round(struct planner *pl)
 		struct peer *p = &l->leases.peers[i];
 
 		if (cidr_eq(&p->lease.half[lead].subnet, &l->own.half[lead].subnet))
-			c->at = i; /* so that each node begins with a different peer */
+			c->at = i; /* so that each node probes a different peer first */
 		if (change_holds(pl, p))
 			count_held_silence(pl, p);
 		else if (is_asked(pl, p))
@@ -113,17 +117,17 @@ static void begin_round(struct planner *pl)
 	c->asked_all = ++c->n_idle > QUICK;
 }
 
-/* Returns the address to probe in a peer's subnet. In IPv6, the subnet's first address is also the
- * bridge's anycast address. The reply may then come from the node's own address, and conntrack does
- * not match it. The gateway address avoids that, but a node may have no bridge. So IPv6 rounds
- * alternate between the two. */
+/* Returns the address to probe in a peer's subnet. IPv6 rounds alternate between the subnet's first
+ * address and its gateway address, because either may fail. The first address is also the bridge's
+ * anycast address, so the reply may come from the node's own address, which conntrack does not
+ * match. The gateway address is missing on a node without a bridge. */
 static struct ip address_in(const struct change *c, const struct cidr *subnet)
 {
 	return node_of_gateway(subnet, ip_is_v4(&subnet->ip) || c->n_idle % 2);
 }
 
-/* Builds a full-size request over the main transport, for the link of the peer's standby route.
- * Returns false if that route or its link does not exist. */
+/* Builds a full-size echo request over the main transport. It is sent on the link of the standby
+ * route to `subnet`. Returns false if that route or its link does not exist. */
 static bool ask_by_main(const struct planner *pl, const struct cidr *subnet, struct change_ask *ret)
 {
 	const struct route key = {.dst = *subnet, .metric = ROUTE_METRIC_STANDBY};
@@ -139,9 +143,9 @@ static bool ask_by_main(const struct planner *pl, const struct cidr *subnet, str
 		address_in(&l->change, subnet), pl->pass.devs.dev[r->dev].ifindex,
 		r->mtu_bytes ?: backend_mtu(&l->net, &l->uplink, !ip_is_v4(&subnet->ip)),
 		number_of(&l->net)};
-	/* On the uplink, send from the pod network, to test whether a cloud or rp_filter refuses
-	 * such sources. IPv6 sets no source, because the kernel could then ignore the link
-	 * (ip6_route_output_flags). */
+	/* A probe over the uplink gets a source address in the pod network. That tests whether a
+	 * cloud or rp_filter refuses such sources. IPv6 probes get no source address, because the
+	 * kernel could then ignore the chosen link (ip6_route_output_flags). */
 	if (r->dev == DEV_UPLINK && ip_is_v4(&subnet->ip))
 		ret->from = l->own.half[IPV4].subnet.ip;
 	return true;
@@ -247,8 +251,8 @@ void change_hear(struct planner *pl, const struct change_echo *e)
 	const uint16_t probe = number_of(&l->net);
 	const unsigned family = 1u << !ip_is_v4(&e->from);
 	const bool is_proof = e->number == (e->request ? probe | CHANGE_RECEIPT : probe);
-	/* Finding the sender of a request takes a long search, so skip it while peers are
-	 * moving. */
+	/* Finding the sender of an ordinary request takes a long search. So ignore such requests
+	 * while the change makes progress. */
 	const bool matters = is_proof || !e->request || l->change.n_idle > SMALL_AFTER;
 	struct peer *p = change_is_probing(&l->change) && matters ? find(l, &e->from) : NULL;
 

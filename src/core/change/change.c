@@ -51,7 +51,8 @@ void change_follow(struct planner *pl, const struct netconf *net)
 	l->change.unoffered = was_blocked;
 	leases_settle(&l->leases);
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
-		p->lease.moved = back && !p->lease.moved; /* its packets keep their path */
+		/* The peer's packets keep their current path. */
+		p->lease.moved = back && !p->lease.moved;
 		p->answered = p->probed = p->alive = p->small = 0;
 		p->n_silent = 0;
 	}
@@ -70,9 +71,9 @@ static bool may_send(const struct netconf *net, const struct lease *l)
 	return backend_is_named(net, l) || (!l->drained && backend_is_heard(net, l));
 }
 
-/* Returns whether this node may send over the transport of `net`. Other nodes keep a transport
- * while our lease says that we may send over it. So both the lease that we publish and the one that
- * the source has returned must allow it. */
+/* Returns whether this node may send over the transport of `net`. Other nodes keep a transport only
+ * while our lease says that we may send over it. So two versions of our lease must allow it: the
+ * one that we have published, and the one that the source has returned. */
 static bool we_may_send(const struct planner *pl, const struct netconf *net)
 {
 	const struct lease *shown = &pl->learnt.change.own, *told = pl->published.lease.backend
@@ -98,8 +99,9 @@ int change_check(const struct planner *pl, const struct netconf *net, const stru
 }
 
 /* Returns whether this node must roll back to its second transport. While a third configuration
- * waits, all nodes must choose the same one of their two transports. They choose the one that
- * leases name, because nodes that have skipped a configuration have that transport, too. */
+ * waits, all nodes must agree on one of their two transports. They choose a transport that some
+ * lease has as its `backend`, because nodes that have skipped a configuration have that transport,
+ * too. */
 static bool turns_back(const struct learnt *l)
 {
 	const struct change *c = &l->change;
@@ -108,10 +110,10 @@ static bool turns_back(const struct learnt *l)
 	       (!c->named[0] || backend_path(&c->second) > backend_path(&l->net));
 }
 
-/* Returns whether this node stops using the second transport for the node with this lease. If
- * turns_back() brings no agreement, two nodes in different changes would wait for each other. So
- * the node with the third configuration stops sending, and then the other one does, too. Their
- * traffic resumes once both run the third configuration. */
+/* Returns whether this node stops using the second transport for the node with the lease `of`. This
+ * breaks a deadlock: if turns_back() brings no agreement, two nodes in different changes would wait
+ * for each other. The node with the third configuration stops sending first, and then the other
+ * node does. Their traffic resumes once both run the third configuration. */
 static bool is_estranged(const struct learnt *l, const struct lease *of)
 {
 	if (!of->changes || !l->change.moves)
@@ -138,7 +140,7 @@ bool change_awaits(const struct planner *pl, const struct peer *p)
 
 struct choice {
 	struct netconf main, second;
-	bool by_main, by_second; /* this node may send over that transport */
+	bool by_main, by_second; /* whether this node may send over `main`, and over `second` */
 };
 
 static void choose(const struct planner *pl, const struct choice *c, struct peer *p)
@@ -224,7 +226,8 @@ void change_count(struct planner *pl)
 
 /* ---- this node ---- */
 
-/* Returns whether the kernel has all objects for the latest leases, except those that must wait. */
+/* Returns whether the kernel has all objects for the latest leases, apart from objects whose ops
+ * cannot run yet. */
 static bool is_settled(const struct planner *pl)
 {
 	return planner_sweep(pl) && pl->pass_state == PASS_IDLE && !pl->wanted.stale &&

@@ -24,44 +24,59 @@
 #include "model/health/condition.h"
 #include "model/health/status.h"
 
-#define CHANGE_LINGER_MS 10000 /* other nodes get a lease a little later than this one */
-#define CHANGE_SOON_MS	 100   /* from a new lease to the next round */
-#define CHANGE_TICK_MS	 5000  /* the unit of peer.n_silent */
-#define CHANGE_MUTE	 2     /* ticks without an answer after which a peer is called silent */
-#define CHANGE_GIVE_UP	 120   /* ticks until the change stops waiting for a peer: 10 minutes */
+/* How long the second transport stays after our lease no longer names it. Other nodes receive that
+ * lease a little later than this node. */
+#define CHANGE_LINGER_MS 10000
+#define CHANGE_SOON_MS	 100  /* the delay from a changed lease to the next round of probes */
+#define CHANGE_TICK_MS	 5000 /* the length of a tick, which is the unit of peer.n_silent */
+#define CHANGE_MUTE	 2    /* ticks without an answer after which a peer is called silent */
+#define CHANGE_GIVE_UP	 120  /* ticks until the change stops waiting for a peer: 10 minutes */
 
-/* Numbers of peers, from the last change_count(). */
+/* How many peers are in each state of the change, as change_count() last counted them. */
 struct change_count {
 	size_t n_main, n_second; /* peers on the main and on the second transport */
 	size_t n_awaited;	 /* peers that still need the second transport */
-	size_t n_unmoved;	 /* awaited peers that the main transport may not carry yet */
+	size_t n_unmoved;	 /* awaited peers that cannot use the main transport yet */
 	size_t n_both;		 /* peers that accept both transports, and have not moved */
-	size_t n_held;		 /* peers for which change_holds() is not 0 */
+	size_t n_held;		 /* peers that keep their old path after a DirectRouting switch */
 };
 
 struct change {
-	struct netconf second; /* backend BACKEND_NONE = there is no change */
-	struct netconf third;  /* a later configuration that waits; BACKEND_NONE = none */
-	bool moves;	       /* backend_moves() of the two transports */
-	bool unoffered;	       /* the second transport was blocked before, so no peer uses it */
+	/* The previous configuration. Its backend is BACKEND_NONE if no change is running. */
+	struct netconf second;
+	/* A newer configuration that cannot be applied yet. Its backend is BACKEND_NONE if there is
+	 * none. */
+	struct netconf third;
+	/* Peers can move between the two transports while traffic flows (backend_moves()). */
+	bool moves;
+	/* No peer uses the second transport, because this node was blocked from offering it. */
+	bool unoffered;
 	uint64_t begin_ms, progress_ms;
-	uint64_t end_ms; /* 0 = some node may need the second transport */
+	/* When the second transport is removed. 0 = some node may still need it. */
+	uint64_t end_ms;
 	struct change_count count;
-	struct lease own; /* our lease in the source's list; backend BACKEND_NONE = none */
-	bool named[2];	  /* some lease.backend names the main [0] or second [1] transport */
-	/* What to publish, once `decided`. */
+	/* This node's lease as the lease source lists it. Its backend is BACKEND_NONE if it is not
+	 * listed. */
+	struct lease own;
+	/* Whether any lease has the main transport [0] or the second transport [1] as its
+	 * `backend`. */
+	bool named[2];
+	/* What this node publishes in its lease. The other three flags are valid only if `decided`
+	 * is set. */
 	bool decided, by_second, hears_both, drained;
 
-	/* A foreign chain that would drop the traffic after the change; "" = none. */
+	/* The name of another program's chain that would drop pod traffic after the change; "" =
+	 * none. */
 	char firewall[2 * FW_NAME_SIZE + 10];
 
-	/* Rounds of echo requests. */
-	struct change_ask *asks; /* the requests of the last update */
+	/* The remaining fields are the state of the rounds of probes, which are echo requests. */
+	struct change_ask *asks; /* the requests that the last update has returned */
 	uint64_t ask_ms, tick_ms;
-	size_t at, n_left; /* the position in the peers, and how many this round has left */
-	unsigned n_idle;   /* rounds since the last progress */
-	bool any_moved;	   /* a peer has moved since the last update */
-	bool asked_all;	   /* this round probes all awaited peers */
+	/* The index of the last visited peer, and how many peers this round must still visit. */
+	size_t at, n_left;
+	unsigned n_idle; /* the number of rounds since the change last made progress */
+	bool any_moved;	 /* a peer has moved to its new path since the last update */
+	bool asked_all;	 /* this round probes all peers that the change waits for */
 };
 
 struct planner;
@@ -85,8 +100,8 @@ void change_follow(struct planner *pl, const struct netconf *net);
 /* Resumes a change from the saved state. Call it once the main transport is set. */
 void change_resume(struct planner *pl, const struct netconf *second);
 
-/* change_choose() chooses the transport for each peer, before leases_judge(). change_count() counts
- * the peers after it. */
+/* change_choose() chooses the transport for each peer, and must be called before leases_judge().
+ * change_count() counts the peers, and must be called after leases_judge(). */
 void change_choose(struct planner *pl);
 void change_count(struct planner *pl);
 /* Advances the change; call it after each event. Returns true if the node must roll back to its
@@ -106,12 +121,14 @@ int change_check(const struct planner *pl, const struct netconf *net, const stru
 /* direct.c: the parts of change_follow() and change_count() for a switch of DirectRouting. */
 void change_follow_direct(struct planner *pl, const struct netconf *net);
 size_t change_count_held(struct planner *pl);
-/* Returns the families, as bits, in which the peer keeps its old path after a DirectRouting
- * switch. */
+/* Returns the IP families, as bits, in which the peer still keeps its old path after DirectRouting
+ * was switched. */
 unsigned change_holds(const struct planner *pl, const struct peer *p);
 
-/* check.c: obstacles that this node can see, and no probe shows. */
-/* Returns the address of a node that pods would no longer reach with `net`; NULL = none. */
+/* check.c: finds obstacles to a change in this node's own settings and firewall. Probes cannot
+ * detect these. */
+/* Returns the address of a node that pods would no longer reach with the configuration `net`,
+ * because their packets to it are not masqueraded. Returns NULL if there is no such node. */
 const struct ip *change_unmasqueraded(const struct planner *pl, const struct netconf *net);
 /* Returns whether `net` would change the transport's ports at once, without probes. It stores the
  * new port of each family in `ret`; 0 = unchanged. */
@@ -124,7 +141,8 @@ bool change_is_blocked(const struct planner *pl);
 /* Returns whether change.third may become the configuration now. */
 bool change_third_is_due(const struct planner *pl);
 
-/* ask.c: probes the new path to each peer, and finds peers that are gone. */
+/* ask.c: change_ask() requests the probes of the new path to each peer, and finds peers that are
+ * gone. change_hear() processes a received echo request or reply. */
 void change_ask(struct planner *pl, struct update *ret);
 void change_hear(struct planner *pl, const struct change_echo *e);
 
@@ -136,8 +154,8 @@ void change_status(const struct planner *pl, struct status_change *ret);
 void change_problem(const struct planner *pl, struct conditions *ret);
 /* Adds the other conditions of a change. */
 void change_conditions(const struct planner *pl, struct conditions *ret);
-/* Writes a line for each effect that a change to `net` would have. `n_outside` is as in
- * EVENT_UNBOUND. */
+/* Writes a line for each effect that a change to `net` would have. `n_outside` is the number of
+ * connections to peers whose source address is outside Network. */
 void change_foretell(struct planner *pl, const struct netconf *net, size_t n_outside,
 		     struct text *t);
 /* Writes a line for each obstacle that a change to `net` would wait for. */

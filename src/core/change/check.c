@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Obstacles to a change (core/change/change.h) that follow from this node's flags and firewall. */
+/* Finds obstacles to a backend change (core/change/change.h) in this node's flags and firewall. */
 #include "core/planner/planner.h"
 
 static bool is_masqueraded(const struct planner_conf *conf, const struct netconf *net,
@@ -8,8 +8,7 @@ static bool is_masqueraded(const struct planner_conf *conf, const struct netconf
 	const bool v6 = !ip_is_v4(to);
 	const bool by_leak_guard = cidr_contains(&net->network[v6], to);
 
-	/* Without --ip-masq, the CNI plugin masquerades, unless its configuration turns that
-	 * off. */
+	/* Without --ip-masq, assume that the CNI plugin masquerades, which it does by default. */
 	if (!planner_conf_masquerades(conf))
 		return true;
 	for (size_t i = 0; i < conf->n_no_masq && !by_leak_guard; i++) {
@@ -65,8 +64,8 @@ static unsigned devs_of(const struct netconf *net)
 	return backend_transport(net).by_routes ? 1u << DEV_UPLINK : overlays_of(net);
 }
 
-/* A chain that also drops packets on the old path is no obstacle: the change makes nothing
- * worse. */
+/* A chain that also drops packets on the old path is no obstacle, because the backend change then
+ * makes nothing worse. */
 void change_see_chain(struct planner *pl, const struct fw_chain *have)
 {
 	struct learnt *l = &pl->learnt;
@@ -78,15 +77,16 @@ void change_see_chain(struct planner *pl, const struct fw_chain *have)
 	new = devs_of(&l->net);
 	if (planner_second(pl, &second))
 		old = devs_of(&second);
-	else /* a switch of DirectRouting */
+	else /* no second transport: DirectRouting is being switched */
 		old = (1u << DEV_UPLINK | overlays_of(&l->net)) & ~new;
 	if (have->closes_next_port || (have->closed_devs & new && !(have->closed_devs & old)))
 		text_add(&TEXT(l->change.firewall), "%s %s %s", fw_family_names[have->family],
 			 have->table, have->chain);
 }
 
-/* The main transport is never blocked once it is offered, because peers may have moved to it. Nor
- * is it blocked once no peer uses the second transport, because then no other path is left. */
+/* The main transport is never blocked once our lease offers it, because peers may have moved to it.
+ * It is not blocked either if no peer uses the second transport, because no other path is left
+ * then. */
 bool change_is_blocked(const struct planner *pl)
 {
 	const struct learnt *l = &pl->learnt;

@@ -36,7 +36,8 @@ static bool loses_subnet(const struct netconf *net, const struct lease *of)
 	return netconf_derives_ipv6(net) ? !has_derived(net, of) : of->ipv6_key == LEASE_KEY_USED;
 }
 
-/* Returns whether IPv6Network has a /64 for each podCIDR of our length in Network. */
+/* Returns whether IPv6Network is large enough to give a /64 to each podCIDR in Network, assuming
+ * that all podCIDRs have the length of ours. */
 static bool has_room(const struct learnt *l, const struct netconf *net, struct text *ret_why)
 {
 	const struct cidr *own = own_subnet4(l);
@@ -55,10 +56,11 @@ static bool has_room(const struct learnt *l, const struct netconf *net, struct t
 
 struct survey {
 	struct named unaware; /* nodes whose agents do not support LodenIPv6FromIPv4 */
-	struct named unread;  /* nodes whose configuration does not have that key yet */
-	bool any_on;	      /* some node has its derived subnet */
+	struct named unread;  /* nodes whose configuration lacks LodenIPv6FromIPv4 so far */
+	bool any_on;	      /* some node already has its derived IPv6 subnet */
 	const struct lease *own;
-	const struct lease *rival; /* the other node with the highest priority for our subnet */
+	/* Of the other nodes that derive our IPv6 subnet, the one with the highest priority. */
+	const struct lease *rival;
 };
 
 /* Returns whether `a` has priority over `b` for the IPv6 subnet that both derive. `b` may be
@@ -87,7 +89,7 @@ static struct survey survey(const struct learnt *l, const struct netconf *net)
 			continue;
 		}
 		if (!lease_is_of_linux(of))
-			continue; /* that node can never run Loden, and stays IPv4-only */
+			continue; /* a non-Linux node cannot run Loden, and stays IPv4-only */
 		if (of->ipv6_key == LEASE_KEY_UNKNOWN)
 			named_add(&s.unaware, p);
 		else if (of->ipv6_key == LEASE_KEY_OFF)
@@ -117,7 +119,8 @@ static void say_obstacle(const struct learnt *l, const struct netconf *net, cons
 bool derived_accept(struct planner *pl, const struct netconf *net, struct text *ret_why)
 {
 	struct learnt *l = &pl->learnt;
-	/* A reboot ends the pods, and deletes subnet.env. */
+	/* The node has rebooted if there is a saved state but no subnet.env. No old pods are left
+	 * then. */
 	const bool has_rebooted = l->saved.own && !pl->conf.previous_mtu_bytes;
 
 	if (netconf_derives_ipv6(net) && !has_room(l, net, ret_why))
@@ -168,8 +171,8 @@ struct netconf derived_release(struct planner *pl)
 {
 	struct netconf net = pl->learnt.net;
 
-	/* Choose the IPv6 MAC address again. It may have been chosen before the list of leases
-	 * showed the address that peers already use. */
+	/* Clear the IPv6 MAC address, so that it is chosen again. It may have been chosen before
+	 * the list of leases showed which MAC address peers already use for this node. */
 	if (!pl->wanted.mac_decided[DEV_OVERLAY6])
 		pl->wanted.mac[DEV_OVERLAY6] = (struct mac){0};
 	pl->learnt.ipv6_waits = false;
@@ -339,7 +342,8 @@ static bool has_only_ipv4_blocks(const struct netpol_side *side)
 	return has[IPV4] && !has[IPV6];
 }
 
-/* Names the policies of this kind whose blocks lack IPv6. Returns whether there are any. */
+/* Writes `lead` and the names of the policies of this kind that have ipBlocks only for IPv4.
+ * Returns whether there are any. */
 static bool name_ipv4_policies(const struct store *store, enum netpol_kind kind, const char *lead,
 			       struct text *t)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds peers on their path when DirectRouting is switched on or off (core/change/change.h). */
+/* Keeps peers on their old path when DirectRouting is switched on or off, until a probe has
+ * confirmed the new path (core/change/change.h). */
 #include "core/planner/planner.h"
 
 static bool is_switched(const struct netconf *was, const struct netconf *is)
@@ -20,7 +21,8 @@ void change_follow_direct(struct planner *pl, const struct netconf *net)
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		const bool by_second = change_is_on(&l->change) && !p->lease.moved;
 
-		/* If the peer was still held, this second switch makes its old path correct. */
+		/* Toggle `held`. A peer that was still held has kept its path from before the
+		 * previous switch, and this switch makes that path correct again. */
 		if (by_second ? second_switched : main_switched)
 			p->lease.held = !p->lease.held;
 		p->answered = p->probed = p->alive = p->small = 0;
@@ -51,7 +53,7 @@ size_t change_count_held(struct planner *pl)
 	struct learnt *l = &pl->learnt;
 	const bool can_prove = pl->conf.probes && backend_transport(&l->net).may_be_direct;
 	const bool knows_segment =
-		l->uplink.segment.n > 0; /* it is empty while the uplink is down */
+		l->uplink.segment.n > 0; /* no segment while the uplink is down */
 	size_t n = 0;
 
 	if (!l->any_held)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CHANGE_NAMED_H
 #define CORE_CHANGE_NAMED_H
-/* The first few of many nodes, for a message. Zero is an empty list. */
+/* Collects the first few of many nodes, for a message. A zeroed struct named is an empty list. */
 
 #include "model/lease.h"
 

@@ -7,7 +7,7 @@
 #include "core/planner/default_backend.h"
 #include "core/planner/planner.h"
 
-/* The preview advances the clock by this, which is longer than any wait that delays the plan. */
+/* How far the preview advances the clock. This is longer than any wait that delays a plan. */
 #define SETTLED_MS 60000
 
 /* Passes an event to the planner. A preview does not read the kernel's state, so each dump that the
@@ -60,7 +60,9 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 					.flow_history = {planner_flows(now).retention_s}});
 		feed(pl, (struct event){now_ms, EVENT_CANARY, .canary = now->learnt.canary});
 	}
-	if (read->backend_unnamed && now && planner_own(now)) /* to find this node's lease */
+	/* Pass our Node's id, by which the choice of the default backend finds this node's
+	 * lease. */
+	if (read->backend_unnamed && now && planner_own(now))
 		feed(pl, (struct event){now_ms, EVENT_STORE, .store.id = known.own->node});
 	feed(pl, (struct event){now_ms, EVENT_CONFIG, .config = {read, NULL}});
 	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
@@ -68,7 +70,8 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	for (size_t i = 0; i < known.n; i++) {
 		struct lease l = known.peers[i].lease;
 
-		/* Skip the node: its key or MAC address is not known until it uses this backend. */
+		/* Skip this peer. Its key or MAC address is not known until it uses the new
+		 * backend. */
 		if (l.backend != net->backend && (t.encrypted || t.kind == LINK_VXLAN))
 			continue;
 		if (l.backend != 0)
@@ -76,7 +79,7 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 		l.also = BACKEND_NONE;
 		l.held = false;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
-			l.half[v6].vni_mark = 0; /* the peers get the new VNI, too */
+			l.half[v6].vni_mark = 0; /* assume that the peers get the new VNI as well */
 		feed(pl,
 		     (struct event){now_ms, EVENT_LEASE_PUT,
 				    .put = {&l, offers_at(known.offers, known.peers[i].offer)}});
@@ -91,7 +94,8 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	return pl;
 }
 
-/* Returns a half of our lease or a peer's whose subnet is outside `network`; NULL = none. */
+/* Returns a lease half whose subnet is outside `network`, from our lease or a peer's. Returns NULL
+ * if there is none. */
 static const struct lease_half *find_uncovered(const struct planner_snapshot *known,
 					       const struct cidr *network, bool v6)
 {

@@ -6,10 +6,10 @@
 
 #include "core/planner/step.h"
 
-/* Returns a new planner with the configuration `net` and the leases that `now` knows; `now` NULL =
- * none. `uplink` is the one that an agent would choose for `net`. Compare planner_want() and
- * planner_sweep() of the result with the kernel, read the notes in its status, and release it with
- * planner_free(). */
+/* Returns a new planner with the configuration `net` and the leases of the planner `now`, which may
+ * be NULL. `uplink` is the uplink that an agent would choose for `net`. The caller compares the new
+ * planner's planner_want() and planner_sweep() with the kernel, reads its status, and releases it
+ * with planner_free(). */
 struct planner *preview_new(struct planner *now, const struct planner_conf *conf,
 			    const struct netconf *net, const struct uplink *uplink,
 			    uint64_t now_ms);

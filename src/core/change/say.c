@@ -6,7 +6,9 @@
 #include "core/planner/planner.h"
 #include "core/want/names.h"
 
-#define STUCK_MS 30000 /* WireGuard repeats a handshake request every 5 s */
+/* A change without progress for this long is reported as stuck. WireGuard repeats a handshake
+ * request every 5 s. */
+#define STUCK_MS 30000
 
 #define NAME_SIZE 32
 
@@ -157,7 +159,8 @@ static bool is_stuck(const struct planner *pl)
 	return pl->now_ms - pl->learnt.change.progress_ms >= STUCK_MS;
 }
 
-/* Returns the reason for waiting that is reported as a stuck change; WAIT__COUNT = none. */
+/* Returns the reason to report if the change is stuck, or WAIT__COUNT if there is nothing to
+ * report. */
 static enum wait problem_of(const struct planner *pl, const struct named waits[WAIT__COUNT])
 {
 	if (!is_stuck(pl) || pl->main_lacks)
@@ -273,9 +276,10 @@ static void say_pods_mtu(const struct planner *pl, const struct netconf *net, ui
 	text_add(t, "Interfaces get it once this node has no pods, as after a reboot\n");
 }
 
-/* Writes a warning if the pods' MTU is below the backend's, so that they lose large IPv6 datagrams.
- * Path MTU discovery does not help: br_netfilter reassembles a pod's IPv6 fragments, and the
- * sending node fragments them again for the backend's MTU. This node may not make them smaller. */
+/* Writes a warning if the pods' MTU is below the backend's, because the pods then lose large IPv6
+ * datagrams. Path MTU discovery does not help. On the sending node, br_netfilter reassembles a
+ * pod's IPv6 fragments, and the kernel fragments them again for the backend's MTU. This node may
+ * not make these fragments smaller. */
 static void say_ipv6_loss(const struct planner *pl, const struct netconf *net, uint32_t pods_bytes,
 			  struct text *t)
 {
@@ -304,7 +308,8 @@ void change_conditions(const struct planner *pl, struct conditions *ret)
 	char mtu[CONDITION_TEXT_SIZE] = "", ending[CONDITION_TEXT_SIZE] = "";
 	char loss[CONDITION_TEXT_SIZE] = "";
 
-	if (!change_is_on(&l->change)) /* nobody should drain a node halfway */
+	/* The warning suggests a drain, and nobody should drain a node during a change. */
+	if (!change_is_on(&l->change))
 		say_ipv6_loss(pl, &l->net, l->bridge.pods_mtu_bytes, &TEXT(loss));
 	conditions_add_lines(ret, FAULT_POD_MTU_TOO_LOW, loss);
 	say_pods_mtu(pl, &l->net, l->bridge.pods_mtu_bytes, &TEXT(mtu));
@@ -376,8 +381,8 @@ static void foretell_nodes(const struct planner *pl, const struct netconf *net, 
 		 NAME_OF(net, &l->net));
 }
 
-/* Writes what the new interface needs: its kernel module, and the user's forwarding rules. Probes
- * end at the peer's node, so they cannot test such rules. */
+/* Writes what the new backend's interface needs: a kernel module, and updates of the user's own
+ * forwarding rules. Probes end at the peer's node, so they cannot test forwarding rules. */
 static void foretell_link(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const enum dev dev = dev_overlay(netconf_leads6(net));
