@@ -139,7 +139,8 @@ static bool enter(struct fast_table *t, const struct fast_direction *d)
 	return true;
 }
 
-/* A packet leaves with the other direction's tuple, with source and destination swapped. */
+/* Each direction's tuple after NAT is the other direction's tuple, with source and destination
+ * swapped. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict)
 {
 	struct fast_direction *d = &t->directions[2 * slot];

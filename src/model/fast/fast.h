@@ -9,13 +9,14 @@
 
 /* The settings of this node that the fast path needs. */
 struct fast_node {
-	struct cidr network[IPV__COUNT], subnet[IPV__COUNT]; /* unset = no such family */
+	struct cidr network[IPV__COUNT], subnet[IPV__COUNT]; /* unset = that IP family is off */
 	struct ip uplink_ip[IPV__COUNT];
 	struct devmap devs;
 	bool external; /* --fast-path-external */
 	bool probes;   /* the agent can send probes */
-	bool remote;   /* packets to other nodes can be fast; else only those within this one */
-	/* The VXLAN port and VNI, if the programs can build its headers; else the port is 0. */
+	bool remote;   /* flows to other nodes can be accelerated, and not only local flows */
+	/* The VXLAN port and VNI. The port is 0 if the eBPF programs cannot build the VXLAN
+	 * headers. */
 	uint16_t port[IPV__COUNT];
 	uint32_t vni;
 };
@@ -24,23 +25,25 @@ struct fast_node {
 
 /* An entry of conntrack. */
 struct fast_entry {
-	struct fast_tuple tuples[2]; /* of the first packet, and of answers */
+	struct fast_tuple tuples[2]; /* the original direction and the reply direction */
 	uint32_t timeout_s, mark;
-	bool established; /* it was answered, and TCP has not begun to close it */
-	bool liberal;	  /* the kernel does not check its sequence numbers */
-	bool picked_up;	  /* the kernel has not seen its beginning */
-	bool special;	  /* it has a helper, adjusts sequence numbers, or is in a flowtable */
+	bool established; /* a reply was seen, and TCP has not begun to close the connection */
+	bool liberal;	  /* conntrack does not check the connection's sequence numbers */
+	bool picked_up;	  /* conntrack has not seen the start of the connection */
+	bool special; /* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
-	bool labelled;	   /* an agent has treated it as strict, and has not released it yet */
-	uint8_t scales[2]; /* of the windows that each direction offers */
+	/* The entry has the conntrack label that an agent sets while it caches the flow in strict
+	 * mode. */
+	bool labelled;
+	uint8_t scales[2]; /* the TCP window scale of each direction */
 };
 
-/* An update of a TCP connection's conntrack entry. It always makes conntrack forget that data is
- * unacknowledged. Unless `strict`, conntrack also stops checking sequence numbers. */
+/* An update of a TCP connection's conntrack entry. Each update makes conntrack forget that data is
+ * unacknowledged. Unless `strict` is set, conntrack also stops checking sequence numbers. */
 struct fast_adjustment {
-	uint32_t timeout_s; /* 0 = it stays */
+	uint32_t timeout_s; /* the entry's new timeout; 0 = unchanged */
 	bool close;
-	bool strict, label; /* `label`: the entry's new `labelled` */
+	bool strict, label; /* `label` is the new value of fast_entry.labelled */
 };
 
 /* The agent's decision about a busy flow. */
@@ -58,10 +61,11 @@ enum fast_answer {
 
 extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
 
-/* How the programs have used a flow's slot. The counters are not reset for a new flow. */
+/* How the eBPF programs have used a flow's slot. The counters are not reset when a new flow takes
+ * the slot. */
 struct fast_use {
 	uint64_t n_packets, n_bytes;
-	uint64_t until_ms; /* when the later of its two permits ends */
+	uint64_t until_ms; /* when the permits of both directions have expired */
 	bool closed, reset;
 };
 
@@ -69,7 +73,8 @@ struct ip fast_ip(const uint32_t words_be[4]);
 uint64_t fast_tuple_hash(const struct fast_tuple *t);
 bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
 
-/* The programs may run during the following functions. A slot is a number below FAST_FLOWS. */
+/* The following functions are safe while the eBPF programs run. A slot is a flow's index in the
+ * table, below FAST_FLOWS. */
 bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
 /* Stores a flow in the slot. Returns false if a bucket is full; the slot then stays empty. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict);
@@ -83,11 +88,12 @@ void fast_table_set_node(struct fast_table *t, const struct fast_node *node);
 
 /* The level of acceleration that the ConfigMap requests. */
 enum fast_level {
-	FAST_LEVEL_UNKNOWN, /* a key is invalid or cannot be read, so the last level stays */
+	/* A ConfigMap key is invalid or unreadable, so the level is unchanged. */
+	FAST_LEVEL_UNKNOWN,
 	FAST_LEVEL_UNSET,
 	FAST_LEVEL_OFF,
 	FAST_LEVEL_SHORTCUT,
-	FAST_LEVEL_FLOW_CACHE, /* with the shortcut */
+	FAST_LEVEL_FLOW_CACHE, /* the flow cache and the shortcut */
 };
 
 /* ---- interfaces ---- */
@@ -96,7 +102,7 @@ enum fast_role {
 	FAST_PORT, /* the node's end of a pod's veth */
 	FAST_UPLINK,
 	FAST_OVERLAY,
-	FAST_BRIDGE, /* cached flows skip it */
+	FAST_BRIDGE, /* the pod bridge, which cached flows bypass */
 };
 
 enum fast_side {
@@ -125,9 +131,9 @@ struct fast_packets {
 
 /* What the packet counters of a pod's veth have shown (core/fast/ports.h). */
 struct fast_traffic {
-	struct fast_packets total, last;  /* so far, and in the last interval */
-	uint64_t counted_ms, interval_ms; /* the interval is 0 after the first reading */
-	bool was_full;			  /* the last interval had enough packets */
+	struct fast_packets total, last;  /* since the start, and in the last interval */
+	uint64_t counted_ms, interval_ms; /* interval_ms is 0 after the first reading */
+	bool was_full; /* the last interval had enough packets to count as busy */
 	bool is_busy;
 	uint64_t busy_until_ms;
 };
@@ -137,21 +143,21 @@ struct fast_link {
 	char name[LINK_NAME_SIZE];
 	enum fast_role role;
 	bool ethernet;
-	bool is_ptp;		 /* a port that the node routes to; the others are on the bridge */
-	bool filters;		 /* it has a qdisc ingress or clsact */
-	bool queue;		 /* it has another qdisc than noqueue */
-	bool programs;		 /* it has XDP or tcx programs of other software */
+	bool is_ptp;		 /* the interface belongs to a ptp pod, and is not a bridge port */
+	bool filters;		 /* the interface has an ingress or clsact qdisc */
+	bool queue;		 /* the interface has a qdisc other than noqueue */
+	bool programs;		 /* the interface has XDP or tcx programs of other software */
 	bool software_checksums; /* an overlay whose TX checksum offload is off */
 	struct mac mac;
 	uint32_t mtu_bytes;
-	struct link_ports source_ports; /* of a VXLAN interface */
+	struct link_ports source_ports; /* only for a VXLAN interface */
 	/* Whether our program is attached in the right position: last on ingress, first on
 	 * egress. */
 	bool in_place[FAST_SIDES];
-	struct fast_traffic traffic; /* of a port */
+	struct fast_traffic traffic; /* only for a pod's veth */
 
-	/* Decided by core/fast/links.h: */
-	bool waits; /* a port that gets the programs once it is busy */
+	/* core/fast/links.h sets the following fields. */
+	bool waits; /* the pod's veth gets the eBPF programs only once it is busy */
 	bool wants[FAST_SIDES];
 	enum fast_alone alone;
 };
@@ -171,32 +177,38 @@ extern const char *const shortcut_result_names[SHORTCUT_RESULT__COUNT],
 	*const shortcut_result_texts[SHORTCUT_RESULT__COUNT];
 
 struct shortcut_status {
-	bool asked;	     /* by the flag or the ConfigMap */
-	bool on;	     /* it skips the VXLAN interface, or the backend has none */
-	char problem[400];   /* of the programs or of the setting */
-	char hindrance[400]; /* why it does not skip a VXLAN interface; "" = it does */
+	bool asked; /* the flag or the ConfigMap has requested the shortcut */
+	/* The shortcut skips the VXLAN interface. Also true if the backend has no such
+	 * interface. */
+	bool on;
+	char problem[400]; /* an error of the eBPF programs or of the setting */
+	/* Why the shortcut does not skip a VXLAN interface; "" = nothing prevents it. */
+	char hindrance[400];
 
 	struct {
 		size_t n;
 		struct ip example;
-	} peers[SHORTCUT_RESULT__COUNT]; /* peers that are busy, or were recently */
+	} peers[SHORTCUT_RESULT__COUNT]; /* the peers that are or were recently busy, by result */
 };
 
 #define FAST_ALONE_SHOWN 8
 
 struct fast_status {
 	/* The flow cache: */
-	bool asked; /* by the flag or the ConfigMap */
+	bool asked; /* the flag or the ConfigMap has requested the flow cache */
 	bool on;
-	char problem[400]; /* why it is off; or else why no packet skips the VXLAN interface */
-	size_t n_flows;	   /* that have a permit */
-	bool external_asked, external_on; /* if they differ while `on`, `problem` says why */
+	/* Why the flow cache is off. If it is on: why no packet skips the VXLAN interface. */
+	char problem[400];
+	size_t n_flows; /* the number of flows that have a permit */
+	/* Whether caching of external flows is requested, and whether it is on. If these differ
+	 * while the flow cache is on, `problem` has the reason. */
+	bool external_asked, external_on;
 	size_t n_external_flows;
 	size_t n_tended; /* TCP connections that have a grant */
 	uint64_t n_packets, n_bytes;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 
-	/* Both levels: */
+	/* The following fields cover both the shortcut and the flow cache. */
 	size_t n_links, n_alone[FAST_ALONE__COUNT];
 	size_t n_shown;
 
@@ -205,7 +217,7 @@ struct fast_status {
 		enum fast_alone why;
 	} shown[FAST_ALONE_SHOWN];
 
-	bool paused; /* for a packet capture */
+	bool paused; /* acceleration is paused while a packet capture runs */
 	struct shortcut_status shortcut;
 };
 

@@ -14,12 +14,16 @@
 #define FAST_DIRECTIONS (2 * FAST_FLOWS)
 #define FAST_TALLIES	4096
 #define FAST_BUCKETS	8192
-#define FAST_BUCKET	4	     /* directions in one */
-#define FAST_WAKE_BYTES (256u << 20) /* a direction wakes the agent after this many bytes */
+#define FAST_BUCKET	4 /* the number of entries in one hash bucket */
+/* A flow wakes the agent after this many bytes in one direction. */
+#define FAST_WAKE_BYTES (256u << 20)
 #define FAST_PERMIT_NS	1000000000ull
-#define FAST_RING_BYTES (64u << 10) /* 1,365 flows; a multiple of each size of pages */
+/* The ring buffer holds 1,365 flow reports. Its size must be a multiple of every supported page
+ * size. */
+#define FAST_RING_BYTES (64u << 10)
 
-#define FAST_UDP_NAT_PERMIT_NS (FAST_PERMIT_NS / 10) /* bpf/depart.h has the reason */
+/* The lifetime of a permit for a UDP flow with NAT. bpf/depart.h explains why it is shorter. */
+#define FAST_UDP_NAT_PERMIT_NS (FAST_PERMIT_NS / 10)
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader replaces
  * that constant with the map. */
@@ -28,15 +32,16 @@
 enum fast_map {
 	FAST_MAP_TABLE, /* one struct fast_table */
 	FAST_MAP_CPU,	/* one struct fast_cpu for each CPU */
-	FAST_MAP_RING,	/* for the agent: tuples of busy flows, and enum fast_news */
+	FAST_MAP_RING,	/* the ring buffer to the agent: tuples of busy flows, and enum fast_news */
 	FAST_MAP__COUNT,
 };
 
-/* Messages to the agent. In the ring buffer, they take the place of a tuple's protocol. */
+/* Messages from the eBPF programs to the agent. In the ring buffer, a message is a struct
+ * fast_tuple with one of these values in `protocol`. */
 enum fast_news {
 	FAST_NEWS_VISIT,       /* the agent must check all flows now */
-	FAST_NEWS_CHECK = 256, /* the shortcut needs a check for captures */
-	FAST_NEWS_PEER,	       /* a busy peer needs a proof; from_be begins with its MAC address */
+	FAST_NEWS_CHECK = 256, /* the agent must check whether a packet capture runs */
+	FAST_NEWS_PEER, /* the agent must probe a busy peer, whose MAC address is in from_be */
 };
 
 /* Addresses are stored as in struct ip, so an IPv4 address is in the last word. */
@@ -57,28 +62,32 @@ struct fast_exit {
 	uint32_t ifindex, mark, priority;
 };
 
-/* The TCP numbers of the last lookahead ACK that conntrack has accepted (bpf/window.h). */
+/* The TCP numbers of the last lookahead ACK that conntrack has accepted. Such an ACK advances
+ * conntrack's window ahead of the cached packets (bpf/window.h). */
 struct fast_window {
 	uint32_t seq, ack;
-	uint32_t edge, offered_edge; /* of the window: in that ACK, and as its sender offered it */
-	uint16_t widest;	     /* the largest window field so far; 0 = nothing is known */
-	uint8_t scale;		     /* the agent writes it with the grant */
-	uint64_t progress; /* the time and packet count at the last request for such an ACK */
+	/* The window's right edge: as written in the lookahead ACK, and as the TCP endpoint offered
+	 * it. */
+	uint32_t edge, offered_edge;
+	uint16_t widest;   /* the largest window field so far; 0 = nothing is known */
+	uint8_t scale;	   /* the TCP window scale, which the agent writes with the grant */
+	uint64_t progress; /* the time and packet count when a lookahead ACK was last requested */
 };
 
-/* One direction of a flow. Those of flow n have the numbers 2n and 2n + 1. */
+/* One direction of a cached flow. The two directions of flow n have the numbers 2n and 2n + 1. */
 struct fast_direction {
-	/* The grant, which the agent writes. Without a permit, it makes no packet fast. */
-	struct fast_tuple key, to; /* before and after NAT */
+	/* The following fields are the grant, which the agent writes. Packets are accelerated only
+	 * if the direction also has a permit. */
+	struct fast_tuple key, to; /* the packets' tuple before and after NAT */
 	uint16_t number;
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* `key` and `to` differ */
-	bool strict;	      /* conntrack checks its sequence numbers */
+	bool strict;	      /* conntrack checks the flow's TCP sequence numbers */
 
 	bool closed; /* a SYN, FIN or RST was seen in either direction */
-	bool reset;  /* only of the first direction: the last packet of the flow was an RST */
-	bool asking; /* a packet is on the normal path, and none may overtake it */
-	uint64_t n_packets, n_bytes; /* that were fast */
+	bool reset;  /* the flow's last packet was an RST; set only in the first direction */
+	bool asking; /* a packet is on the normal path, and later packets must not overtake it */
+	uint64_t n_packets, n_bytes; /* counters of accelerated packets */
 
 	/* The permit: what the normal path has done to a packet. */
 	uint64_t until_ns;
@@ -87,20 +96,20 @@ struct fast_direction {
 	struct fast_exit out;
 	uint32_t macs[3], hops;
 
-	struct fast_window window; /* if it is strict */
+	struct fast_window window; /* used only if `strict` is set */
 };
 
 struct fast_family {
-	uint32_t network_be[4], mask_be[4]; /* of pods */
-	uint32_t vni_be;		    /* as in the header */
+	uint32_t network_be[4], mask_be[4]; /* the cluster's pod network */
+	uint32_t vni_be;		    /* the VNI in the format of the VXLAN header */
 	uint16_t port_be, enabled;
-	uint32_t uplink, overlay; /* any other exit is a pod's veth */
+	uint32_t uplink, overlay; /* interface indexes; any other interface is a pod's veth */
 };
 
 struct fast_table {
 	uint64_t alive_until_ns; /* flows get no permits after this, in case the agent hangs */
-	uint32_t epoch;		 /* changing it ends all permits */
-	uint32_t busy;		 /* packets in a second that make a flow or a peer busy */
+	uint32_t epoch;		 /* the agent changes this number to end all permits */
+	uint32_t busy;		 /* a flow or a peer is busy at this many packets per second */
 	/* Always 0, for use as a map key. A key on the stack is slow without CAP_PERFMON. */
 	uint32_t zero;
 	uint32_t caches;      /* the flow cache is on */
@@ -109,10 +118,12 @@ struct fast_table {
 	struct fast_family families[2];
 	struct shortcut_table shortcut;
 
-	/* The rest exists only with the flow cache. */
-	/* A bit for each bucket that is not empty. It spares most other packets a cache miss. */
+	/* The remaining fields exist only if the flow cache is on. */
+	/* A bit for each bucket that is not empty. With it, most packets of uncached flows need not
+	 * read `buckets`, which avoids a CPU cache miss. */
 	uint64_t used_buckets[FAST_BUCKETS / 64];
-	/* fast_tag() in the upper half, the number of a direction in the lower; 0 = free. */
+	/* The hash table of directions. An entry has fast_tag() in its upper 16 bits, and the
+	 * number of a direction in its lower 16 bits; 0 = free. */
 	_Alignas(64) uint32_t buckets[FAST_BUCKETS][FAST_BUCKET];
 	struct fast_direction directions[FAST_DIRECTIONS];
 
@@ -124,14 +135,14 @@ struct fast_table {
 	} tallies[2 * FAST_TALLIES]; /* the second half is for external flows */
 };
 
-/* Only the programs use it. */
+/* The state of one CPU. Only the eBPF programs use this struct. */
 struct fast_cpu {
-	struct shortcut_cpu shortcut; /* the rest exists only with the flow cache */
+	struct shortcut_cpu shortcut; /* the later fields exist only with the flow cache */
 
 	/* The last packet that took the normal path to earn a permit. */
 	struct fast_note {
 		uint64_t at_ns;
-		uint32_t token; /* the packet has it in its tc_index */
+		uint32_t token; /* identifies the packet, whose tc_index has the same number */
 		uint32_t direction, epoch, bytes;
 		struct fast_arrival in;
 		bool left;
