@@ -25,9 +25,9 @@ enum fault {
 	FAULT__COUNT,
 };
 
-/* The worst comes last. */
+/* Sorted from the least to the most severe. */
 enum severity {
-	SEVERITY_RISK,	 /* pods can talk now; something can cut them off, such as a restart */
+	SEVERITY_RISK,	 /* pods work now, but an event such as a restart can cut them off */
 	SEVERITY_FAULT,	 /* something does not work */
 	SEVERITY_BROKEN, /* pods on this node are cut off */
 	SEVERITY__COUNT,
@@ -41,26 +41,28 @@ struct fault_status {
 	/* The condition is about the node's own setup or its probes. The status in JSON shows the
 	 * worst such condition as "problem", and omits it from the "notes". */
 	bool primary;
-	bool in_doctor; /* doctor reports the condition under this id, and not a general one */
-	uint8_t fails;	/* OUTCOME_BIT()s of the outcomes that fail if it is at least a fault */
+	bool in_doctor; /* doctor reports the condition under this id, not under a generic id */
+	/* The OUTCOME_BIT()s of the outcomes that fail if the condition is SEVERITY_FAULT or
+	 * worse. */
+	uint8_t fails;
 };
 
 /* The fault as a finding of doctor. */
 struct fault_doctor {
 	const char *id;
 	enum severity severity;
-	const char *message; /* NULL = the fault's meaning */
+	const char *message; /* NULL = doctor prints fault_row.means */
 };
 
-/* The fault as the cause of a hop of why. */
+/* The fault as `loden why` reports it for one hop of a path. */
 struct fault_why {
 	const char *id;
 	const char *stage, *headline; /* NULL = the code that creates the hop supplies them */
 };
 
 struct fault_row {
-	/* The fault's name, which is one of its ids. SAME_FAULT = the row only adds another
-	 * released id to the fault `within`. */
+	/* The fault's name, which is one of its ids. With the name SAME_FAULT, the row is no fault
+	 * of its own: it adds an id from an earlier release to the fault `within`. */
 	const char *name;
 	/* The more general fault. A special case inherits the ids and texts that it does not
 	 * set. */
@@ -70,23 +72,25 @@ struct fault_row {
 	struct fault_why why;
 	/* What is wrong, and what that does to pods or people, without a final full stop. */
 	const char *means, *effect;
-	/* The fix that all commands print: a command or a comment with # in each line. It must keep
-	 * the invariant in tests/quick/doctor/law.h. If `doctor --fix` may run it, each line is a
-	 * whole command. */
+	/* The fix that all commands print. Each line is a shell command, or a comment that begins
+	 * with #. The fix must keep the invariant in tests/quick/doctor/law.h. If `doctor --fix`
+	 * may run the fix, no command may span lines. */
 	const char *fix;
 	/* A sentence that `explain` prints in place of `fix`, if the code that finds the fault
 	 * composes the fix itself. */
 	const char *advice;
-	/* Values for the placeholders in `explain`, which has no node: NAME=VALUE in each line. */
+	/* Example values for the placeholders, one NAME=VALUE per line. `loden explain` uses them,
+	 * because it has no real node. */
 	const char *example;
-	/* Its symptoms. If one is observed beside this fault, it is reported as a detail of it. */
+	/* The fault's symptoms. A symptom that occurs together with this fault is reported as a
+	 * detail of this fault. */
 	const enum fault *explains;
 };
 
 extern const struct fault_row fault_rows[FAULT__COUNT];
 
-/* These return the member of the row, or else that of a more general fault. Without one, the
- * result or its `id` is NULL. */
+/* Each of these returns a member of the fault's row. If the row does not set the member, it comes
+ * from a more general fault. If no row sets it, the result or the result's `id` is NULL. */
 const char *fault_name(enum fault f);
 const struct fault_status *fault_status(enum fault f);
 const struct fault_doctor *fault_doctor(enum fault f);

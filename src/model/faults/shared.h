@@ -98,7 +98,8 @@
 #define FIX_LIST_DNS_PODS   "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide"
 #define FIX_CHECK_DNS_PODS  "# see where the Service leads:\n" FIX_LIST_DNS_PODS
 #define FIX_READ_DNS_LOG    "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20"
-/* The name of that ConfigMap differs between distributions, and it may have no label. */
+/* Prints the Corefile. It searches all ConfigMaps, because the name of CoreDNS's ConfigMap differs
+ * between distributions, and that ConfigMap may have no label. */
 #define FIX_READ_COREFILE   "kubectl -n kube-system get configmaps -o jsonpath={..Corefile}"
 #define FIX_CHECK_UPSTREAM                                                                     \
 	"# check the upstream servers in the Corefile's \"forward\" line:\n" FIX_READ_COREFILE \
@@ -122,7 +123,8 @@
 	"{kind=UFW}# an earlier deny rule takes precedence: ufw status numbered\n"   \
 	"{kind=firewalld}# a rich rule that rejects takes precedence: firewall-cmd " \
 	"--list-all-zones\n" FIX_KEEP_SSH
-/* The API server and its clients need not be nodes, so their addresses are not known. */
+/* A warning for fixes that open a port to all sources. The API server and its clients need not be
+ * nodes, so their addresses are not known. */
 #define FIX_ANY_SOURCE "# this admits any source; on an untrusted network, limit it to your own\n"
 /* Sets a sysctl now, and at each boot. */
 #define FIX_SET_SYSCTL(setting, file) \
@@ -145,7 +147,8 @@
 	"{maker}, and run this again\n"                                                           \
 	"{kind=k3s}# k3s runs its disabled policy controller until it restarts. Restart it, and " \
 	"remove the rules: docs/install/k3s.md\n"
-/* A link that goes down loses its IPv6 routes and addresses. */
+/* Restores a ptp pod's gateway address and route. An interface loses its IPv6 routes and addresses
+ * when it goes down. */
 #define FIX_RESTORE_PTP                                          \
 	"{routes=lost}ip address replace {gateway} dev {link}\n" \
 	"{routes=lost}ip route add {address} dev {link}"

@@ -55,8 +55,8 @@ const struct template_values *template_set_all(struct template_values *values,
 	return values;
 }
 
-/* In place of an index `i`: write all values of a placeholder, as in a sentence. A line for a shell
- * gets only the i-th value. */
+/* A special value for the index `i` of a placeholder's value. It selects all values, as a sentence
+ * needs. A shell command gets only the i-th value. */
 #define ALL (-1)
 
 /* Writes the i-th value of a placeholder, or ALL of them. Returns whether more values follow. */
@@ -99,7 +99,8 @@ static bool add_filled(struct text *t, const char *words, size_t n,
 		if (words == end)
 			break;
 		len = strspn(++words, NAME_LETTERS);
-		if (!len || words[len] != '}') { /* kubectl's JSONPath, YAML, or a block of nft */
+		/* No placeholder, but JSONPath, YAML or an nft block. */
+		if (!len || words[len] != '}') {
 			text_add(t, "{");
 			continue;
 		}
@@ -125,8 +126,8 @@ void template_fill(const char *sentence, const struct template_values *values, s
 	add_filled(t, sentence, strlen(sentence), values, ALL);
 }
 
-/* Skips a condition such as "{kind=UFW}" at the start of a line. Returns NULL if it does not hold,
- * and the line is left out. */
+/* Skips a condition such as "{kind=UFW}" at the start of a line. Returns NULL if the condition is
+ * false, which means that the line is omitted. */
 static const char *pass_condition(const char *line, const struct template_values *values)
 {
 	const size_t n = line[0] == '{' ? strcspn(line, "}") : 0, name = strcspn(line, "=");
@@ -158,5 +159,6 @@ void template_fill_fix(const char *lines, const struct template_values *values, 
 		}
 	}
 	while (t->cut && t->len && t->buf[t->len - 1] != '\n')
-		t->buf[--t->len] = '\0'; /* half a command would be another command */
+		/* Remove the cut line, because half a command could do harm. */
+		t->buf[--t->len] = '\0';
 }

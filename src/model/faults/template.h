@@ -17,16 +17,16 @@
 
 /* A zeroed struct has no values. */
 struct template_values {
-	const char *commands; /* NULL = none */
+	const char *commands; /* the lines that replace {commands}; NULL = none */
 	size_t n;
 
 	struct {
 		const char *name;
-		char value[TEMPLATE_VALUE_SIZE]; /* several have "\n" between them */
+		char value[TEMPLATE_VALUE_SIZE]; /* several values are separated by "\n" */
 	} v[TEMPLATE_VALUES];
 };
 
-/* Adds a value to the placeholder {name}, if it fits whole. `name` is borrowed. */
+/* Adds a value to the placeholder {name}, unless the value is too long. `name` is borrowed. */
 void template_set(struct template_values *values, const char *name, const char *value);
 /* Evaluates to a pointer to these values, valid until the end of the block:
  * TEMPLATE_OF("link", "eth0") */
