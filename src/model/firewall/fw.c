@@ -112,8 +112,8 @@ bool fw_is_flannel_table(enum fw_family family, const char *name)
 	       (family == FW_IP6 && strcmp(name, "flannel-ipv6") == 0);
 }
 
-/* From kube-router's pkg/controllers/netpol, Calico's felix/dataplane/linux and felix/rules,
- * and pkg/networkpolicy/controller.go of kube-network-policies. */
+/* The names come from kube-router's pkg/controllers/netpol, Calico's felix/dataplane/linux and
+ * felix/rules, and pkg/networkpolicy/controller.go of kube-network-policies. */
 const struct fw_enforcer fw_enforcers[FW_ENFORCERS] = {
 	{"kube-router", "kube-router-filter-ipv", "KUBE-ROUTER-FORWARD"},
 	{"Calico", "calico", "cali-to-wl-dispatch"},

@@ -15,8 +15,8 @@
 
 #define FW_NAME_SIZE	32
 #define FW_COMMENT_SIZE 48
-#define FW_RULES_MAX	8  /* of ours in a foreign chain */
-#define FW_NO_MASQ_MAX	32 /* networks of --no-masq */
+#define FW_RULES_MAX	8  /* the most rules that Loden has in one foreign chain */
+#define FW_NO_MASQ_MAX	32 /* the most networks in --no-masq */
 
 enum fw_family {
 	FW_IP,
@@ -27,13 +27,13 @@ enum fw_family {
 	FW__COUNT,
 };
 
-extern const char *const fw_family_names[FW__COUNT]; /* as nft writes them */
+extern const char *const fw_family_names[FW__COUNT]; /* the names in nft's syntax */
 
 /* What a rule does with a matching packet. */
 enum fw_effect {
-	FW_EFFECT_NONE, /* it counts, logs, marks or queues, or is not understood */
+	FW_EFFECT_NONE, /* the rule counts, logs, marks or queues, or is not understood */
 	FW_EFFECT_ACCEPT,
-	FW_EFFECT_DROP, /* also reject */
+	FW_EFFECT_DROP, /* drop or reject */
 	FW_EFFECT_RETURN,
 	FW_EFFECT_JUMP,
 	FW_EFFECT_GOTO,
@@ -42,20 +42,23 @@ enum fw_effect {
 
 extern const char *const fw_effect_names[FW_EFFECT__COUNT];
 
-/* All conditions must match; unset ones match everything. */
+/* A firewall rule. A packet must match all its conditions. An unset condition matches
+ * everything. */
 struct fw_rule {
 	struct cidr saddr, daddr;
 	bool saddr_not, daddr_not;
 	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];
-	uint32_t mark, mark_mask; /* (packet mark & mask) == mark; mask 0 = no match on it */
+	/* Matches if (packet mark & mark_mask) == mark; mask 0 = any mark. */
+	uint32_t mark, mark_mask;
 	bool counter;
-	uint64_t n_packets; /* have only; not compared */
-	bool opaque;	    /* have only: it has expressions that we do not write */
+	uint64_t n_packets; /* only in rules read from the kernel; not compared */
+	/* The rule was read from the kernel, and has expressions that Loden never writes. */
+	bool opaque;
 	enum fw_effect verdict;
 	char comment[FW_COMMENT_SIZE];
 };
 
-/* Compares every field. An opaque rule equals none. */
+/* Returns whether all fields of both rules are equal. An opaque rule equals no rule. */
 bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b);
 /* Writes the rule in nft's syntax, without counter and comment:
  * "saddr 10.244.0.0/16 daddr != 224.0.0.0/4 accept". */
@@ -67,29 +70,29 @@ enum fw_hook {
 	FW_HOOK_INPUT,
 	FW_HOOK_OUTPUT,
 	FW_HOOK_PREROUTING,
-	FW_HOOK_OTHER, /* have only */
+	FW_HOOK_OTHER, /* only in chains read from the kernel */
 	FW_HOOK__COUNT,
 };
 
-/* Whose chain it is, and what we may do with it. */
+/* The owner of a foreign chain, which decides what Loden may do with the chain. */
 enum fw_owner {
 	FW_OWNER_IPTABLES, /* iptables-nft's `ip[6] filter FORWARD`: we may add accept rules */
-	FW_OWNER_NATIVE,   /* any other chain: never changed, named in the status */
-	FW_OWNER_FLANNEL,  /* flannel's, made with iptables-nft; includes the jumps to it */
-	FW_OWNER_LEGACY,   /* flannel's or FORWARD in iptables-legacy: never changed, named */
+	FW_OWNER_NATIVE,   /* any other chain; Loden only reports it in the status */
+	FW_OWNER_FLANNEL,  /* a chain that flannel made with iptables-nft, and the jumps to it */
+	FW_OWNER_LEGACY, /* FORWARD or a flannel chain in iptables-legacy; Loden only reports it */
 	FW_OWNER__COUNT,
 };
 
 /* How packets of the overlay come to this node, through the uplink. */
 struct fw_arrival {
-	uint8_t protocol;   /* 0 = there is no overlay, or not yet */
-	uint16_t port[2];   /* of UDP, for IPv4 and IPv6; 0 = none */
+	uint8_t protocol;   /* the outer IP protocol; 0 = there is no overlay, or not yet */
+	uint16_t port[2];   /* the overlay's UDP port for IPv4 and for IPv6; 0 = none */
 	struct ip local[2]; /* this node's addresses, IPv4 and IPv6; unset = none */
-	struct ip peer[2];  /* those of some other node; unset = there is none */
+	struct ip peer[2];  /* the addresses of any one other node; unset = there is none */
 	char iif[LINK_NAME_SIZE];
-	bool moves;	       /* pod traffic is about to take other links */
+	bool moves;	       /* pod traffic is about to move to another backend's interfaces */
 	bool ptp;	       /* the node has ptp pods, whose packets do not pass the bridge */
-	uint16_t next_port[2]; /* of a configuration that waits; 0 = the same */
+	uint16_t next_port[2]; /* the UDP ports of a pending configuration; 0 = unchanged */
 };
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b);
@@ -110,40 +113,43 @@ struct fw_chain {
 	enum fw_owner owner;
 	bool ufw;	     /* UFW has chains in the table */
 	bool table_owned;    /* the table has the flag `owner`: no other process can change it */
-	char owner_name[16]; /* the name of that process; "" = unknown */
+	char owner_name[16]; /* the name of the process that owns the table; "" = unknown */
 	int32_t priority;
 	bool policy_drop;
-	bool drops;		 /* by its policy, or by a blanket drop */
-	bool drops_before_ours;	 /* the blanket drop comes before some of our accept rules */
-	bool surely_drops;	 /* it drops new overlay packets, or pod traffic between nodes */
+	bool drops;		/* the chain drops packets by its policy, or by a blanket drop */
+	bool drops_before_ours; /* the blanket drop comes before some of our accept rules */
+	/* The chain certainly drops new overlay packets, or pod traffic between nodes. */
+	bool surely_drops;
 	char zone[FW_NAME_SIZE]; /* the firewalld zone that drops the overlay; "" = none */
-	bool drops_unprobed; /* it surely drops pod traffic from other nodes, or to the outside */
-	/* What the chain would surely drop after a change. closed_devs has a bit for each enum dev
-	 * whose pod traffic it drops; it is set only with fw_arrival.moves. closes_next_port means
-	 * that it drops fw_arrival.next_port, but not the current port. */
+	/* The chain certainly drops pod traffic from other nodes, or to the outside. */
+	bool drops_unprobed;
+	/* What the chain would certainly drop after a pending change. closed_devs has a bit for
+	 * each enum dev whose pod traffic the chain drops, and is set only with fw_arrival.moves.
+	 * closes_next_port means that the chain drops fw_arrival.next_port, but not the current
+	 * port. */
 	uint16_t closed_devs;
 	bool closes_next_port;
-	uint16_t n_before; /* foreign rules in front of our first one */
-	uint8_t n_ours;	   /* accept rules with our comment */
-	bool ours_extra;   /* there are more than fit here */
+	uint16_t n_before; /* the number of foreign rules before Loden's first rule */
+	uint8_t n_ours;	   /* the number of accept rules with Loden's comment */
+	bool ours_extra;   /* the chain has more of Loden's rules than fit into ours[] */
 	struct fw_rule ours[FW_RULES_MAX];
 };
 
-/* Compares every field. */
+/* Returns whether all fields of both chains are equal. */
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b);
 /* Returns whether the foreign chain `have` lets pod traffic pass, as `want` requires. It does if it
  * has no blanket drop (model/firewall/fw_walk.h), or if all our accept rules come before the first
  * one, in order. Other rules between ours do not matter, and never cause a rule to be moved. */
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have);
 
-/* The names in flannel's firewall. With iptables it has chains in the common tables, and a jump to
- * each of them from a base chain; with nftables a table for each family
+/* A chain that flannel creates with iptables. flannel adds it to a standard table, with a jump from
+ * a base chain. In nftables mode, flannel instead has its own table for each IP family
  * (docs/design/flannel.md). */
 struct fw_flannel_chain {
 	const char *table, *chain;
-	const char *base; /* the chain with the jump, in the same table */
+	const char *base; /* the base chain that jumps to `chain`, in the same table */
 	const char *comment;
-	bool masquerades; /* false: it accepts forwarded packets */
+	bool masquerades; /* false = the chain accepts forwarded packets instead */
 };
 
 #define FW_FLANNEL_CHAINS 2
@@ -153,12 +159,12 @@ extern const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS];
 const struct fw_flannel_chain *fw_flannel_chain(const char *table, const char *chain);
 bool fw_is_flannel_table(enum fw_family family, const char *name);
 
-/* Other programs that enforce NetworkPolicies, by names that they always use. A set of them has the
- * bit 1 << i for row i. */
+/* Another program that enforces NetworkPolicies, and the table and chain names that identify it. A
+ * set of enforcers is a bit mask, with the bit 1 << i for fw_enforcers[i]. */
 struct fw_enforcer {
 	const char *name;
-	const char *table; /* the prefix of its own nf_tables tables */
-	const char *chain; /* in the table filter of iptables; NULL = it does not use that */
+	const char *table; /* the name prefix of the program's own nf_tables tables */
+	const char *chain; /* the program's chain in iptables' filter table; NULL = none */
 };
 
 #define FW_ENFORCERS 3
@@ -168,10 +174,11 @@ extern const struct fw_enforcer fw_enforcers[FW_ENFORCERS];
 unsigned fw_enforcers_of(const char *table, const char *chain, bool base);
 
 /* Returns whether an nft command can contain this table or chain name. nft joins its arguments and
- * parses them as a script, which cannot quote such names. So it accepts fewer names than the
+ * parses them as a script, which cannot quote such names. So nft accepts fewer names than the
  * kernel. */
 bool fw_name_is_plain(const char *name);
-/* The same for a name in struct fw_chain. It also returns false if the name may have been cut. */
+/* Like fw_name_is_plain(), for a name in struct fw_chain. Also returns false if the name may have
+ * been truncated. */
 bool fw_name_is_whole(const char *name);
 
 #endif

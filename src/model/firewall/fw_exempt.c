@@ -27,7 +27,7 @@ static bool is_known(const char *chain)
 	return false;
 }
 
-/* Returns whether the rule can match pod traffic that leaves the cluster. It narrows `to` to the
+/* Returns whether the rule can match pod traffic that leaves the cluster. Also narrows `to` to the
  * destinations that the rule matches. */
 static bool matches(const struct cidr *pods, const struct fw_rule *r, struct cidr *to)
 {

@@ -10,7 +10,7 @@
 
 #include "model/firewall/fw_walk.h"
 
-#define LIMIT_FW_EXEMPT_CHAINS 64 /* jumps that are followed */
+#define LIMIT_FW_EXEMPT_CHAINS 64 /* the most jumps that the search follows */
 #define LIMIT_FW_EXEMPTIONS    (2 * FW_NO_MASQ_MAX)
 
 struct fw_exemption {

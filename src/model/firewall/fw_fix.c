@@ -91,7 +91,8 @@ static void allow_in_ufw(const struct fw_fix *f, const struct fw_fix_traffic *x,
 	char buf[RULE_SIZE];
 	struct text rule = TEXT(buf);
 
-	if (x->reply || (x->protocol && !x->port)) { /* the command cannot express these */
+	/* The ufw command cannot express such traffic. */
+	if (x->reply || (x->protocol && !x->port)) {
 		if (has_address) {
 			add_line(t, "# do that in /etc/ufw/before%s.rules", six);
 			return;
@@ -108,9 +109,11 @@ static void allow_in_ufw(const struct fw_fix *f, const struct fw_fix_traffic *x,
 	add_option(&rule, "to", x->to);
 	if (x->port)
 		text_add(&rule, has_address ? " port %u proto %s" : " %u/%s", x->port, x->protocol);
-	/* Only a narrow exception goes before the administrator's rules. */
+	/* Put the rule before the administrator's rules only if it names both source and
+	 * destination. */
 	add_line(t, "%s %s%s", ufw, x->from && x->to ? "prepend " : "", buf);
-	/* ufw prepends nothing if a rule differs only in its action. Adding replaces that rule. */
+	/* ufw skips a "prepend" if an existing rule differs only in its action. Adding the rule
+	 * without "prepend" replaces the existing rule. */
 	if (f->before_denies)
 		add_line(t, "# if ufw skips that, replace the deny rule:\n%s %s", ufw, buf);
 }
@@ -165,13 +168,15 @@ static void allow_in_firewalld(const struct fw_fix *f, const struct fw_fix_traff
 		add_line(t, "# add --zone if the interface is not in the default zone");
 }
 
-/* Selects the zone of the pod bridge. If it has none, the empty value selects the default zone. */
+/* Selects the zone of the pod bridge. If the bridge has no zone, the empty value selects the
+ * default zone. */
 #define BRIDGE_ZONE "--zone=$(firewall-cmd --get-zone-of-interface=cni0)"
 
 /* Writes the commands for a firewalld policy that forwards from pods. The zone ANY excludes the
  * node itself. firewalld 2 applies no policy between two interfaces that are bound to no zone, such
- * as cni0 and flannel.1. So the network is bound to the zone that has filtered it so far. A
- * source takes precedence over an interface, so another zone could cut pods off from the node. */
+ * as cni0 and flannel.1. So the commands bind the pod network to the zone that has filtered it so
+ * far. A source binding takes precedence over an interface binding, so any other zone could cut
+ * pods off from the node. */
 static void forward_in_firewalld(const struct fw_fix *f, const struct cidr *networks, size_t n,
 				 struct text *t)
 {
@@ -230,7 +235,8 @@ void fw_fix_forward(const struct fw_fix *f, const struct cidr *networks, size_t 
 		cidr_format(&networks[i], net);
 		fw_fix_allow(f, &(struct fw_fix_traffic){FW_HOOK_FORWARD, .from = net, .v6 = v6},
 			     t);
-		/* For NodePorts, host ports and, without an overlay, other nodes. */
+		/* Also accept traffic to the pods. NodePorts and host ports need this, and so do
+		 * other nodes if there is no overlay. */
 		fw_fix_allow(f, &(struct fw_fix_traffic){FW_HOOK_FORWARD, .to = net, .v6 = v6}, t);
 	}
 }

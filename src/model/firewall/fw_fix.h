@@ -20,29 +20,31 @@
 /* Where packets are dropped. The names must be plain (fw_name_is_plain()). */
 struct fw_fix {
 	const char *family, *table, *chain;
-	const char *iptables; /* as from fw_fix_iptables() */
+	const char *iptables; /* the result of fw_fix_iptables() */
 	bool ufw;
-	const char *zone, *policy; /* of firewalld; NULL = unknown */
-	bool before_denies;	   /* ufw, firewalld: a plain accept rule may come too late */
-	bool no_reload;		   /* firewalld: others' runtime rules must survive the fix */
-	const char *file;	   /* the file that restores the chain at boot; NULL = unknown */
+	const char *zone, *policy; /* firewalld's zone and policy that drop; NULL = unknown */
+	/* For UFW and firewalld: the new rule must precede deny rules, which would otherwise match
+	 * first. */
+	bool before_denies;
+	bool no_reload;	  /* firewalld must not be reloaded, because that discards runtime rules */
+	const char *file; /* the file that restores the chain at boot; NULL = unknown */
 };
 
 enum fw_fix_state {
 	FW_FIX_ANY,
 	FW_FIX_ESTABLISHED,
-	FW_FIX_RELATED, /* or established */
+	FW_FIX_RELATED, /* related or established */
 	FW_FIX_DNAT,
 };
 
-/* What to accept. NULL and 0 mean any. */
+/* The traffic that a fix must accept. A field that is NULL or 0 matches anything. */
 struct fw_fix_traffic {
 	enum fw_hook hook;
 	const char *from, *to; /* addresses or networks */
 	const char *protocol;  /* a name or a number */
 	unsigned port;
 	bool v6;
-	bool reply; /* `port` is that of the source */
+	bool reply; /* `port` is the source port, not the destination port */
 	enum fw_fix_state state;
 };
 

@@ -11,7 +11,8 @@ uint16_t fw_packet_port(const struct fw_packet *p, bool source)
 	return source == p->answer ? p->port : p->later && !p->answer ? 0 : FW_VERDICT_SOURCE_PORT;
 }
 
-/* Echo and its reply (RFC 792, RFC 4443 4); SYN, and SYN with ACK (RFC 9293 3.1). */
+/* The numbers are the ICMP types of echo request and reply (RFC 792, RFC 4443 4), and the TCP flags
+ * PSH+ACK, SYN+ACK and SYN (RFC 9293 3.1). */
 int fw_packet_kind(const struct fw_packet *p)
 {
 	if (p->protocol != IPPROTO_TCP)
@@ -82,8 +83,8 @@ struct ip fw_verdict_dnat_target(const struct fw_verdict *v)
 enum {
 	ACCEPT = 1,
 	DROP = 2,
-	BACK = 4, /* to the chain that has jumped here, or to the policy */
-	ON = 8,	  /* to the next rule */
+	BACK = 4, /* back to the calling chain, or to the base chain's policy */
+	ON = 8,	  /* on to the next rule */
 };
 
 struct doubt {
@@ -93,9 +94,11 @@ struct doubt {
 
 struct ends {
 	unsigned can;
-	const struct fw_verdict_rule *dropper; /* if the packet is dropped in any case */
-	bool drops_at_last;		       /* it is dropped if no unread rule matches */
-	struct doubt may_drop, may_save;       /* the last unread rules that may drop or save it */
+	const struct fw_verdict_rule *dropper; /* the rule that drops, if all cases end in a drop */
+	bool drops_at_last; /* the packet is dropped if no unreadable rule matches */
+	/* The last unreadable rule that may drop the packet, and the last that may prevent a
+	 * drop. */
+	struct doubt may_drop, may_save;
 };
 
 struct walk {
@@ -103,7 +106,7 @@ struct walk {
 	struct fw_packet *packet;
 	size_t n_rules;
 	struct fw_verdict *ret;
-	struct fw_act act; /* of the last rule */
+	struct fw_act act; /* the result of the last rule that was evaluated */
 };
 
 static struct ends walk_chain(struct walk *w, const char *name, const struct fw_verdict_rule *from,
@@ -128,9 +131,10 @@ static bool is_about_services(const struct walk *w, const struct fw_verdict_rule
 		strcmp(rule->chain, "KUBE-PROXY-FIREWALL") == 0);
 }
 
-/* Records the firewalld zone that the packet enters. firewalld chooses it by the source, else by
- * the interface, else takes the default, and jumps to filter_IN_ZONE. Version 1 drops packets in
- * that chain, version 2 after the jump. Policies have such chains, too. */
+/* Records the firewalld zone that the packet enters. firewalld chooses the zone by the source
+ * address, else by the interface, else by default, and jumps to the chain filter_IN_ZONE. Version 1
+ * drops packets in that chain, and version 2 after the jump. The chains of firewalld policies have
+ * the same prefix, and are skipped. */
 static void note_zone(struct walk *w, const char *chain)
 {
 	if (!w->ret->zone[0] && text_begins(chain, "filter_IN_") &&
@@ -164,15 +168,15 @@ static struct ends follow(struct walk *w, const struct fw_verdict_rule *rule, un
 	return e;
 }
 
-/* Marks the bits of `notes` as unknown that differ from `before`, or were unknown there. */
+/* Marks a bit of `notes` as unknown if it differs from `before`, or is unknown in `before`. */
 static void blur(struct fw_bits *notes, const struct fw_bits *before)
 {
 	for (size_t i = 0; i < FW_NOTE__COUNT; i++)
 		notes[i].unknown |= before[i].unknown | (notes[i].value ^ before[i].value);
 }
 
-/* Returns where the packet can go from this rule. *ret_leaves: some packets leave the chain
- * here. */
+/* Returns where the packet can go from this rule. Sets *ret_leaves if some packets leave the chain
+ * at this rule. */
 static struct ends walk_rule(struct walk *w, const struct fw_verdict_rule *rule, unsigned depth,
 			     enum fw_meets *ret_meets, bool *ret_leaves)
 {
@@ -276,7 +280,8 @@ static bool is_watcher(const struct fw_act *act)
 	return act->meets != FW_MEETS_NO && act->watches[0];
 }
 
-/* Runs a rule for all the packets. If the match is uncertain, it tries single source ports. */
+/* Evaluates a rule for all packets that w->packet stands for. If the match is uncertain, the
+ * function tries individual source ports. */
 static void run_for_all(const struct walk *w, const struct fw_verdict_rule *rule,
 			struct fw_act *ret)
 {

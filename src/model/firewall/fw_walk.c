@@ -8,8 +8,8 @@
 /* What happens to the packet in a chain, and by which rule. */
 struct end {
 	enum fw_effect effect; /* accept or drop; any other = the packet leaves the chain */
-	uint64_t handle;       /* 0 = the chain's end */
-	size_t n_ours;	       /* our accept rules in front of it */
+	uint64_t handle;       /* the deciding rule; 0 = the packet reached the chain's end */
+	size_t n_ours;	       /* the number of Loden's accept rules before the deciding rule */
 };
 
 struct state {
@@ -126,7 +126,8 @@ static void on_rule(void *arg, const struct fw_rule *rule, const struct fw_step 
 		s->end = here;
 }
 
-/* Each chain is judged once, so the recursion is at most LIMIT_FW_WALK_CHAINS deep. */
+/* Returns what happens to the packet in a chain. Each chain is evaluated once, so the recursion is
+ * at most LIMIT_FW_WALK_CHAINS deep. */
 static struct end judge(struct state *s, const char *name, bool base)
 {
 	size_t i = s->n_jumps;

@@ -19,16 +19,16 @@
 #include "model/firewall/fw.h"
 
 #define FW_WALK_NAME_SIZE    256 /* NFT_NAME_MAXLEN */
-/* The limits for chains, and for unconditional jumps. Further ones are ignored: missing a blanket
- * drop is safer than putting an accept rule before a policy. */
+/* The most chains and unconditional jumps that a walk follows. Further ones are ignored, because
+ * missing a blanket drop is safer than putting an accept rule before a policy. */
 #define LIMIT_FW_WALK_CHAINS 128
 #define LIMIT_FW_WALK_JUMPS  512
 
 /* Which packets a rule matches. */
 enum fw_scope {
 	FW_SCOPE_ALL,
-	FW_SCOPE_PLACE, /* by interface, and by the addresses in its struct fw_rule */
-	FW_SCOPE_SOME,	/* by other conditions, too */
+	FW_SCOPE_PLACE, /* the rule matches only on interfaces and addresses */
+	FW_SCOPE_SOME,	/* the rule has conditions other than interfaces and addresses */
 };
 
 struct fw_step {
@@ -36,8 +36,8 @@ struct fw_step {
 	enum fw_scope scope;
 	bool exact; /* the only conditions are those in struct fw_rule, UDP, and `port` */
 	uint64_t handle;
-	uint16_t port;		       /* of the destination; 0 = any */
-	char chain[FW_WALK_NAME_SIZE]; /* where jump and goto lead */
+	uint16_t port;		       /* the destination port; 0 = any */
+	char chain[FW_WALK_NAME_SIZE]; /* the target chain of a jump or goto */
 };
 
 typedef void fw_rule_fn(void *arg, const struct fw_rule *rule, const struct fw_step *step);
@@ -49,14 +49,17 @@ struct fw_table {
 	void *arg;
 };
 
-/* Rules that one transaction can delete from a foreign chain. The next deletes the rest. */
+/* The most rules that one transaction deletes from a foreign chain. The next transaction deletes
+ * the rest. */
 #define LIMIT_FW_HANDLES 64
 
-/* Where our accepts are in a foreign chain, and where they belong. */
+/* The positions of Loden's accept rules in a foreign chain, and where those rules belong. */
 struct fw_place {
 	size_t n_handles;
-	uint64_t handles[LIMIT_FW_HANDLES]; /* our accepts, or the jumps to a chain of flannel's */
-	uint64_t before;		    /* the first blanket drop; 0 = none, or the policy */
+	uint64_t handles[LIMIT_FW_HANDLES]; /* Loden's accept rules, or jumps to a flannel chain */
+	/* The handle of the first blanket drop; 0 = there is none, or only the chain's policy
+	 * drops. */
+	uint64_t before;
 };
 
 struct fw_walk {

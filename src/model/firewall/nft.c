@@ -36,7 +36,7 @@ bool nft_set_eq(const struct nft_set *a, const struct nft_set *b)
 	       memcmp(a->data, b->data, sizeof(a->data)) == 0;
 }
 
-/* The bytes that field i fills. */
+/* Returns the size of field i in bytes, including padding. */
 static size_t field_bytes(const enum nft_type types[NFT_KEY_FIELDS], size_t i)
 {
 	const size_t n = nft_type_bytes(types[i]);
@@ -72,7 +72,7 @@ static size_t locate(const struct nft_set *set, size_t field, size_t *ret_at)
 	return 0;
 }
 
-/* Writes the fields at `at`, and returns their end. It advances *values past the values it used. */
+/* Writes the fields at `at`, and returns their end. Advances *values past the values written. */
 static uint8_t *write_fields(const enum nft_type types[NFT_KEY_FIELDS],
 			     const struct nft_value **values, uint8_t *at)
 {

@@ -171,7 +171,7 @@ struct nft_match nft_match_not(struct nft_match m)
 
 /* ---- rules ---- */
 
-/* NULL is the same as "". */
+/* Compares two strings, and treats NULL as "". */
 static bool same_text(const char *a, const char *b)
 {
 	return strcmp(a ? a : "", b ? b : "") == 0;

@@ -22,21 +22,21 @@ enum _packed_ nft_type {
 	NFT_TYPE_NONE,
 	NFT_TYPE_IP4,
 	NFT_TYPE_IP6,
-	NFT_TYPE_PROTO, /* also any other byte */
+	NFT_TYPE_PROTO, /* an IP protocol, or any other value of one byte */
 	NFT_TYPE_PORT,
 	NFT_TYPE_VNI,
 	NFT_TYPE_NUMBER, /* 32 bits, in host order */
-	NFT_TYPE_NAME,	 /* of a link */
+	NFT_TYPE_NAME,	 /* an interface name */
 	NFT_TYPE_MAC,
-	NFT_TYPE_INDEX,	 /* of a link; as a number */
-	NFT_TYPE_CLASS,	 /* a packet's priority; as a number */
-	NFT_TYPE_LABELS, /* of conntrack: 128 bits */
+	NFT_TYPE_INDEX,	 /* an interface index, stored like NFT_TYPE_NUMBER */
+	NFT_TYPE_CLASS,	 /* a packet's priority, stored like NFT_TYPE_NUMBER */
+	NFT_TYPE_LABELS, /* conntrack labels, 128 bits */
 	NFT_TYPE__COUNT,
 };
 
 size_t nft_type_bytes(enum nft_type type);
 
-/* The bytes of a value as the kernel has them; the rest is zero. */
+/* A value in the kernel's format. Unused bytes are zero. */
 struct nft_value {
 	uint8_t b[NFT_VALUE_MAX];
 };
@@ -56,11 +56,11 @@ enum _packed_ nft_field {
 	NFT_FIELD_DADDR4,
 	NFT_FIELD_SADDR6,
 	NFT_FIELD_DADDR6,
-	NFT_FIELD_FAMILY, /* NFPROTO_…; in a table of inet it must come before an address */
+	NFT_FIELD_FAMILY, /* NFPROTO_…. In an inet table, match this field before any address */
 	NFT_FIELD_PROTO,  /* IPPROTO_… */
 	NFT_FIELD_SPORT,
 	NFT_FIELD_DPORT,
-	NFT_FIELD_VNI, /* of VXLAN */
+	NFT_FIELD_VNI, /* the VNI in a VXLAN header */
 	NFT_FIELD_IIF,
 	NFT_FIELD_OIF,
 	NFT_FIELD_MARK,
@@ -75,20 +75,23 @@ enum _packed_ nft_field {
 	NFT_FIELD_IIF_INDEX,
 	NFT_FIELD_OIF_INDEX,
 	NFT_FIELD_MAC_DADDR,
-	NFT_FIELD_ETHER_TYPE,  /* as a port; in a table of bridge it must come before an address */
+	/* The EtherType, stored like a port. In a bridge table, match this field before any
+	 * address. */
+	NFT_FIELD_ETHER_TYPE,
 	NFT_FIELD_PACKET_TYPE, /* PACKET_… */
-	NFT_FIELD_HOP_LIMIT,   /* of IPv6 */
+	NFT_FIELD_HOP_LIMIT,   /* only for IPv6 */
 	NFT_FIELD_ICMP_TYPE,
 	NFT_FIELD_TCP_FLAGS,
-	/* The first byte of an IPv4 address, or the first two of an IPv6 one. They can only be
-	 * set. */
+	/* The first byte of an IPv4 address, or the first two bytes of an IPv6 address. Rules can
+	 * set these fields, but cannot match on them. */
 	NFT_FIELD_SADDR4_HEAD,
 	NFT_FIELD_DADDR4_HEAD,
 	NFT_FIELD_SADDR6_HEAD,
 	NFT_FIELD_DADDR6_HEAD,
-	NFT_FIELD_REALM, /* of the packet's route; no match holds for a packet without a route */
+	/* The realm of the packet's route. A packet without a route never matches. */
+	NFT_FIELD_REALM,
 	NFT_FIELD_TTL,
-	NFT_FIELD_CT_LABELS, /* setting it adds bits, and clears none */
+	NFT_FIELD_CT_LABELS, /* setting this field adds bits, and never clears any */
 	NFT_FIELD__COUNT,
 };
 
@@ -100,22 +103,25 @@ enum nft_type nft_field_type(enum nft_field field);
 enum _packed_ nft_test {
 	NFT_TEST_EQUAL, /* equal to `value`, ignoring the bits of `other` */
 	NFT_TEST_RANGE, /* from `value` to `other` */
-	NFT_TEST_SET,	/* the key is in `set`; the bits of `other` are 0 in its last field */
-	NFT_TEST_MAP,	/* the same for a map, whose data the action then uses */
-	NFT_TEST_ADD,	/* adds the key to the brief set `set`; false if that is full */
-	NFT_TEST_RATE,	/* no field: true for `value` packets a second, a number */
-	/* These two add the key as NFT_TEST_ADD does, or renew its element. */
-	NFT_TEST_COUNT,	   /* the element counts the packet */
-	NFT_TEST_KEY_RATE, /* as NFT_TEST_RATE for each element, after a burst */
-	/* No field: the packet belongs to an established connection. This form is for tables of
-	 * iptables, which refuses a table that has nft's native match for that. */
+	/* The key is in `set`. The bits of `other` are first cleared in the key's last field. */
+	NFT_TEST_SET,
+	NFT_TEST_MAP,  /* like NFT_TEST_SET for a map; the action uses the data that is found */
+	NFT_TEST_ADD,  /* adds the key to the brief set `set`; does not match if the set is full */
+	NFT_TEST_RATE, /* matches at most `value` packets per second, and uses no field */
+	/* The next two tests add the key as NFT_TEST_ADD does, or renew its element's timeout. */
+	NFT_TEST_COUNT,	   /* the element's counter counts the packet */
+	NFT_TEST_KEY_RATE, /* limits the rate for each key, after a burst of NFT_KEY_BURST_S */
+	/* Matches packets of established connections, and uses no field. This test is for tables of
+	 * iptables, because iptables refuses a table that has nft's native conntrack match. */
 	NFT_TEST_XT_ESTABLISHED,
 };
 
 #define NFT_KEY_BURST_S 50 /* the burst of NFT_TEST_KEY_RATE, in seconds of its rate */
 
 struct nft_match {
-	enum nft_field key[NFT_KEY_FIELDS]; /* up to NFT_FIELD_NONE; several only with `set` */
+	/* The packet fields to test, ended by NFT_FIELD_NONE. Only a test with `set` can have
+	 * several. */
+	enum nft_field key[NFT_KEY_FIELDS];
 	enum nft_test test;
 	bool negated;
 	struct nft_value value, other;
@@ -132,7 +138,7 @@ struct nft_match nft_match_not(struct nft_match m);
 #define NFT_MATCH_IN(set_, ...) \
 	((struct nft_match){.key = {__VA_ARGS__}, .test = NFT_TEST_SET, .set = (set_)})
 
-#define NFT_LOG_GROUP 76 /* of nfnetlink_log */
+#define NFT_LOG_GROUP 76 /* the nfnetlink_log group that receives logged packets */
 
 enum _packed_ nft_action {
 	NFT_DO_NOTHING,
@@ -142,14 +148,14 @@ enum _packed_ nft_action {
 	NFT_DO_JUMP,
 	NFT_DO_GOTO,
 	NFT_DO_MASQUERADE,
-	NFT_DO_MASQUERADE_RANDOM, /* fully-random */
-	NFT_DO_DNAT,		  /* to the address and port that the last match has found */
-	NFT_DO_SNAT,		  /* gives `field` the address `value`, and a random port */
-	/* After these the next rule follows. */
+	NFT_DO_MASQUERADE_RANDOM, /* masquerades with the flag fully-random */
+	NFT_DO_DNAT, /* translates to the address and port that the last match found in a map */
+	NFT_DO_SNAT, /* gives `field` the address `value`, and a random port */
+	/* The remaining actions do not end the chain: the packet continues with the next rule. */
 	NFT_DO_CLEAR,	  /* clears the bits `value` of `field` */
 	NFT_DO_SET,	  /* sets `field` to `value` */
-	NFT_DO_SET_FOUND, /* sets `field` to what the last match has found */
-	NFT_DO_LOG,	  /* sends a copy to NFT_LOG_GROUP */
+	NFT_DO_SET_FOUND, /* sets `field` to the data that the last match found in a map */
+	NFT_DO_LOG,	  /* sends a copy of the packet to NFT_LOG_GROUP */
 	NFT_DO__COUNT,
 };
 
@@ -158,15 +164,15 @@ struct nft_rule {
 	size_t n_matches;
 	bool counter;
 	enum nft_action action;
-	enum nft_field field; /* that the action sets, else none */
+	enum nft_field field; /* the field that the action sets, or NFT_FIELD_NONE */
 	struct nft_value value;
 	const char *chain;   /* where a jump or goto leads, else NULL */
 	const char *comment; /* NULL = none */
-	/* Have only, and not compared: */
+	/* The following fields are set only in rules read from the kernel, and are not compared. */
 	uint64_t handle, n_packets;
-	bool opaque; /* it has expressions that we do not write, and equals no other rule */
-	/* The rule has conditions that are missing from `matches`: on interfaces, or on anything
-	 * else. */
+	bool opaque; /* the rule has expressions that Loden never writes, so it equals no rule */
+	/* The rule has conditions that are missing from `matches`. other_links means conditions on
+	 * interfaces, and other_conditions means any other kind. */
 	bool other_links, other_conditions;
 };
 

@@ -10,10 +10,11 @@
 #define OWN_SETS_SOURCE_MS 60000
 
 struct own_sets {
-	/* Addresses and ports before NAT. For ICMP the ports are type and code, and 0. */
+	/* The set of declared probes, keyed by addresses and ports before NAT. For ICMP, the first
+	 * port holds the type and code, and the second is 0. */
 	struct nft_set probes;
 	struct nft_set test_pods;     /* the addresses of the clients of `kubectl loden test` */
-	struct nft_set probing_nodes; /* those that have announced probes */
+	struct nft_set probing_nodes; /* the addresses of nodes that have announced probes */
 };
 
 static inline struct own_sets own_sets_of(const struct nft_table *table)

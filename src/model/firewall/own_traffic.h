@@ -11,16 +11,19 @@
 #include "model/ip.h"
 
 /* A probe has this TTL or hop limit, and its own node does not decrement it. So no other packet of
- * a pod can reach another node with it (as in RFC 5082). */
+ * a pod can reach another node with this value (as in RFC 5082). */
 #define OWN_TRAFFIC_HOPS 255
 
 /* A node sends a datagram to this port of another node before it probes that node's own address.
  * The hop limit alone cannot identify such probes, because load balancers also send with 255. */
 #define OWN_TRAFFIC_ANNOUNCE_PORT 0xfecf
 
-/* The conntrack label 104, as a bit of one byte. core/want/own_rules.h sets it. */
+/* The byte of the conntrack labels that holds label 104, which marks Loden's own connections.
+ * core/want/own_rules.h sets the label. */
 #define OWN_TRAFFIC_LABEL_BYTE 13
-#define OWN_TRAFFIC_PROVEN     1 /* a node or its canary has sent or declared the connection */
+/* The label's bit in its byte. It means that a node or its canary has sent or declared the
+ * connection. */
+#define OWN_TRAFFIC_PROVEN     1
 
 /* The name prefixes of Loden's own veths. Rules and network managers treat them as pod
  * interfaces. */
@@ -40,15 +43,15 @@ static inline bool own_traffic_is_link(const char *name)
 	return text_begins(name, OWN_TRAFFIC_AGENT_VETH) || text_begins(name, OWN_TRAFFIC_WHY_VETH);
 }
 
-/* Returns whether `kubectl loden test` names its namespaces like this. Others can choose such a
- * name, too, so it must not hide what a pod sends. */
+/* Returns whether the name has the form of a `kubectl loden test` namespace. Anybody can choose
+ * such a name, so the name alone must never hide a pod's traffic. */
 static inline bool own_traffic_is_namespace(const char *name)
 {
 	return text_begins(name, "loden-test-") && strlen(name) == strlen("loden-test-0123abcd");
 }
 
-/* Returns whether a pod has the canary's label. `labels` has a line "KEY VALUE" for each. Others
- * can choose this label, too, so it proves nothing outside the agents' namespace. */
+/* Returns whether a pod has the canary's label. `labels` has a line "KEY VALUE" for each label.
+ * Anybody can set this label, so it proves nothing outside the agents' namespace. */
 static inline bool own_traffic_has_canary_label(const char *labels)
 {
 	static const char label[] = "loden-part canary";
