@@ -6,12 +6,13 @@
 
 #include "model/ip.h"
 
-/* The owner of a pod that outlives it: a Deployment, StatefulSet, DaemonSet or CronJob. For other
- * pods it is the controller that owns them. For a pod without a controller it is the Pod itself. */
+/* The long-lived owner of a pod: a Deployment, StatefulSet, DaemonSet or CronJob. If the pod has no
+ * such owner, the workload is the pod's controller. If the pod has no controller, the workload is
+ * the Pod itself. */
 struct workload {
 	const char *namespace, *kind, *name; /* "shop", "Deployment", "web" */
-	/* The labels of its pods, as in model/netpol/netpol.h. Those that controllers set for one
-	 * revision or one pod are left out, such as pod-template-hash. */
+	/* The labels of the workload's pods, in the format of model/netpol/netpol.h. Labels that
+	 * controllers set for one revision or one pod are left out, such as pod-template-hash. */
 	const char *labels;
 };
 
@@ -21,24 +22,25 @@ struct workload {
 
 enum _packed_ flow_end_kind {
 	FLOW_END_WORKLOAD,
-	FLOW_END_NODE,	  /* also a pod in the host's network, and a masqueraded client */
+	FLOW_END_NODE,	  /* a node, a hostNetwork pod, or a masqueraded client */
 	FLOW_END_POD,	  /* an address in the pod network whose Pod was not found */
 	FLOW_END_OUTSIDE, /* any other address */
-	FLOW_END_MANY,	  /* further addresses, after too many different ones */
+	FLOW_END_MANY,	  /* stands for all further addresses, after too many different ones */
 };
 
 struct flow_end {
 	enum flow_end_kind kind;
-	const struct workload *workload; /* of FLOW_END_WORKLOAD; else NULL */
-	/* Unset for FLOW_END_WORKLOAD and FLOW_END_MANY. For a node it is the address that policies
-	 * see: one of its own, or that of its overlay interface or bridge in the pod network. */
+	const struct workload *workload; /* set only for FLOW_END_WORKLOAD, else NULL */
+	/* The end's address; unset for FLOW_END_WORKLOAD and FLOW_END_MANY. For a node, this is the
+	 * address that policies see. That may be a node address, or the pod network address of the
+	 * node's overlay interface or bridge. */
 	struct ip ip;
-	const char *node; /* of FLOW_END_NODE; NULL = its name is not known */
+	const char *node; /* the node's name, for FLOW_END_NODE; NULL = unknown */
 };
 
 enum _packed_ flow_verdict {
 	FLOW_ALLOWED,
-	FLOW_WOULD_DROP, /* in the mode audit */
+	FLOW_WOULD_DROP, /* policies would drop the flow, but are in audit mode */
 	FLOW_DROPPED,
 	FLOW_VERDICT__COUNT,
 };
@@ -47,21 +49,25 @@ enum _packed_ flow_verdict {
 struct flow_record {
 	struct flow_end from, to;
 	uint8_t protocol;
-	uint16_t port; /* 0: the protocol has none, or `many_ports` */
+	uint16_t port; /* 0 if the protocol has no ports, or if `many_ports` is set */
 	enum flow_verdict verdict;
-	bool answered;	    /* a reply was seen in at least one of the connections */
-	bool many_ports;    /* a port scan: all further ports after too many unanswered ones */
-	bool from_own_node; /* from the pod's own node, like kubelet's probes; always allowed */
+	bool answered; /* a reply was seen in at least one of the connections */
+	/* The record sums up a port scan: all further ports, after too many ports did not
+	 * answer. */
+	bool many_ports;
+	/* The client is the pod's own node, as with kubelet's probes. Such traffic is always
+	 * allowed. */
+	bool from_own_node;
 	uint64_t count;
 	uint32_t first_s, last_s;
-	/* Not stored; see replay_name_deniers(): */
-	const char *deniers; /* NULL = none is known */
+	/* The following fields are not stored. replay_name_deniers() sets them. */
+	const char *deniers; /* the policies that deny the connections; NULL = unknown */
 	bool is_allowed_now;
 };
 
 enum _packed_ flow_gap_reason {
 	FLOW_GAP_NOT_RUNNING, /* the agent was down, or flow history was off */
-	FLOW_GAP_OVERFLOW,    /* the kernel's set was full */
+	FLOW_GAP_OVERFLOW,    /* the nftables set that records connections was full */
 	FLOW_GAP_EVICTED,     /* records were deleted early or refused, for lack of room */
 	FLOW_GAP_BRIDGED,     /* traffic between the node's pods bypassed netfilter */
 	FLOW_GAP_NO_NAMES,    /* the agent could not list or store all Pods */
@@ -81,18 +87,19 @@ struct flow_gap {
 struct flow_history {
 	struct flow_record *records;
 	size_t n_records;
-	/* Each is listed once, so equal pointers mean the same workload. Those without connections
-	 * are included. */
+	/* The workloads, including those without connections. Each is listed once, so workloads can
+	 * be compared by pointer. */
 	const struct workload **workloads;
 	size_t n_workloads;
 	struct flow_gap *gaps;
 	size_t n_gaps;
-	uint32_t from_s, to_s;	     /* the period that it covers; 0 = no node records */
-	size_t n_nodes, n_recording; /* the nodes that were queried; those with a history */
+	uint32_t from_s, to_s; /* the period that the history covers; 0 = no node records flows */
+	size_t n_nodes, n_recording; /* how many nodes were queried, and how many have a history */
 };
 
-extern const char *const flow_verdict_names[FLOW_VERDICT__COUNT];   /* "would-drop" */
-extern const char *const flow_gap_names[FLOW_GAP_REASON__COUNT];    /* "not-running" */
-extern const char *const flow_gap_messages[FLOW_GAP_REASON__COUNT]; /* "the agent was…" */
+extern const char *const flow_verdict_names[FLOW_VERDICT__COUNT]; /* such as "would-drop" */
+extern const char *const flow_gap_names[FLOW_GAP_REASON__COUNT];  /* such as "not-running" */
+/* A description of each reason for users, such as "the agent was…". */
+extern const char *const flow_gap_messages[FLOW_GAP_REASON__COUNT];
 
 #endif

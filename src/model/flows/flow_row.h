@@ -6,8 +6,8 @@
 #include "base/base.h"
 
 enum _packed_ flow_row_verdict {
-	FLOW_ROW_UNKNOWN, /* of a later version */
-	FLOW_ROW_OPEN,	  /* no policy selects an end */
+	FLOW_ROW_UNKNOWN, /* a verdict that only a later Loden version knows */
+	FLOW_ROW_OPEN,	  /* no policy selects the client or the server */
 	FLOW_ROW_ALLOWED,
 	FLOW_ROW_WOULD_DROP,
 	FLOW_ROW_DENIED,
@@ -15,21 +15,21 @@ enum _packed_ flow_row_verdict {
 	FLOW_ROW__COUNT,
 };
 
-/* All texts are borrowed. */
+/* The strings in a row are borrowed. */
 struct flow_row {
 	const char *from, *to, *port;
-	const char *policies; /* that decide it; "" = none, or not known */
+	const char *policies; /* the policies that decide the verdict; "" = none, or unknown */
 	uint64_t count;
 	enum flow_row_verdict verdict;
 
-	/* Of current connections: */
+	/* The next three fields apply only to current connections. */
 	uint64_t n_fast;
-	bool ended;   /* also if policies are only audited */
-	bool audited; /* only an audited ClusterNetworkPolicy would deny them */
+	bool ended;   /* An open connection is now denied. Also set if policies are only audited */
+	bool audited; /* only a ClusterNetworkPolicy in audit mode would deny the connections */
 
-	/* Of the flow history: */
+	/* The remaining fields apply only to the flow history. */
 	bool answered, from_own_node;
-	bool is_allowed_now; /* it was dropped, but today's policies allow it */
+	bool is_allowed_now; /* the connections were dropped, but the current policies allow them */
 	uint32_t first_s, last_s;
 };
 
