@@ -9,34 +9,37 @@
 #include "base/hash.h"
 #include "model/health/round.h"
 
-#define CANARY_LABEL	   "loden-part" /* the label counts only in the agents' namespace */
+#define CANARY_LABEL	   "loden-part" /* marks canary pods, but only in the agents' namespace */
 #define CANARY_LABEL_VALUE "canary"
-#define CANARY_PORT	   8473 /* UDP */
+#define CANARY_PORT	   8473 /* the UDP port on which the canary receives requests */
 
-/* The keys of requests and of replies. Each is a hash of one half of the Pod's UID. So a pod that
- * has taken over the canary's address cannot forge a reply from a request that it receives. */
+/* The keys that authenticate the agent's requests and the canary's replies. Each key is a hash of
+ * one half of the canary Pod's UID. So a pod that has taken over the canary's address cannot derive
+ * the reply key from a request. */
 struct canary_keys {
 	uint64_t request, reply;
 };
 
-/* The settings that a pod's sandbox depends on. Each is sent as a number that changes when the
- * setting does; 0 = unknown. */
+/* The settings that a pod's sandbox depends on. The agent sends each as a number that changes with
+ * the setting; 0 = unknown. */
 enum canary_setting {
 	CANARY_KUBELET, /* kubelet's process, which reads the DNS settings only at its start */
 	CANARY_NETWORK, /* the node's subnet, and the MTU for pods */
 	CANARY_SETTING__COUNT,
 };
 
-/* A request, or the reply to it. */
+/* A request from the agent to the canary, or the canary's reply. */
 struct canary_message {
 	uint64_t key;
-	uint32_t number; /* of the round */
+	uint32_t number; /* the number of the probe round */
 	uint32_t settings[CANARY_SETTING__COUNT];
-	uint8_t search_turn; /* chooses among the search domains */
-	/* A request tells the canary to renew its sandbox. A reply says that it has tried. */
+	uint8_t search_turn; /* selects the DNS search domain that this round tests */
+	/* If set in a request, the canary must renew its sandbox. If set in a reply, the sandbox is
+	 * outdated, so the canary has sent no probes and tries to renew the sandbox. */
 	bool is_outdated;
-	/* A request has the addresses to connect to, and the outside name. The canary adds the
-	 * values from its resolv.conf, and the results. */
+	/* The probes. A request has the addresses to connect to, and the DNS name from
+	 * --probe-name. For the reply, the canary adds the values from its resolv.conf, and the
+	 * results. */
 	struct round round;
 };
 

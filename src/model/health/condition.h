@@ -20,22 +20,25 @@
 #define CONDITION_REMEDY_SIZE  1024
 #define CONDITION_NAME_SIZE    256 /* a Node's name has at most 253 characters */
 #define CONDITION_COMMAND_SIZE (CONDITION_NAME_SIZE + 80)
-#define CONDITION_LINE_SIZE    1624 /* for condition_format() */
+#define CONDITION_LINE_SIZE    1624 /* the buffer size for condition_format() */
 
-#define LIMIT_CONDITIONS_OF_KIND 8  /* in one list, so that one kind cannot hide the others */
-#define LIMIT_CONDITIONS	 32 /* in a sorted list */
+/* The most conditions of one kind in a list, so that one kind cannot hide the others. */
+#define LIMIT_CONDITIONS_OF_KIND 8
+#define LIMIT_CONDITIONS	 32 /* the most conditions that conditions_sort() keeps */
 
-/* Turns checksum offload off, whichever kinds of it the interface has. `why` gives the same fix. */
+/* The command that turns off every kind of TX checksum offload on an interface. `loden why` prints
+ * the same fix. */
 #define CONDITION_FIX_OFFLOAD(link) "ethtool -K " link " tx off"
 
 struct condition {
 	enum fault fault;
 	enum severity severity;
-	bool unready;			     /* it makes the node unready */
-	struct ip peer;			     /* the other node that it is about; unset = none */
-	char peer_name[CONDITION_NAME_SIZE]; /* of its Node, escaped; "" = unknown */
+	bool unready;	/* the condition makes the node unready */
+	struct ip peer; /* the other node that the condition is about; unset = none */
+	char peer_name[CONDITION_NAME_SIZE]; /* the peer's Node name, escaped; "" = unknown */
 	char text[CONDITION_TEXT_SIZE];	     /* one line, without a full stop */
-	char remedy[CONDITION_REMEDY_SIZE];  /* lines: commands, and advice that begins with "# " */
+	/* The fix. Each line is a command, or advice that begins with "# ". */
+	char remedy[CONDITION_REMEDY_SIZE];
 	char diagnose[CONDITION_COMMAND_SIZE]; /* a Loden command for details; "" = none */
 	struct condition *next;
 };
@@ -44,13 +47,15 @@ struct condition {
 struct conditions {
 	struct arena arena;
 	struct condition *first;
-	struct condition *excess; /* receives conditions beyond the limit; not in the list */
+	/* A scratch entry outside the list, for conditions over the limit. */
+	struct condition *excess;
 };
 
 /* Releases the memory. The list is empty afterwards. */
 void conditions_clear(struct conditions *list);
-/* Appends a condition with the defaults of its fault, and with its fix unless that has
- * placeholders. The caller may change its fields. */
+/* Appends a condition with the defaults of its fault, and returns it. The condition gets the
+ * catalogue's fix, unless that fix has placeholders. The caller may change the condition's
+ * fields. */
 struct condition *conditions_add(struct conditions *list, enum fault fault, const char *fmt, ...)
 	_printf_(3, 4);
 /* Appends a condition for each line. */
@@ -58,7 +63,8 @@ void conditions_add_lines(struct conditions *list, enum fault fault, const char 
 /* Append copies of conditions to the list. */
 void conditions_put(struct conditions *list, const struct condition *c);
 void conditions_append(struct conditions *list, const struct conditions *more);
-/* Sorts the worst first: by readiness, severity, then kind. It keeps at most LIMIT_CONDITIONS. */
+/* Sorts the conditions, worst first: by readiness, then severity, then kind. Keeps at most
+ * LIMIT_CONDITIONS. */
 void conditions_sort(struct conditions *list);
 
 /* Returns the first condition of this kind; NULL = none. */
@@ -66,7 +72,7 @@ const struct condition *conditions_find(const struct conditions *list, enum faul
 /* Returns the root cause of `c` in the list, by the catalogue. That is `c` itself if no other
  * condition explains it. */
 const struct condition *conditions_cause(const struct conditions *list, const struct condition *c);
-/* Returns a hash that changes with any id, text or `unready`. */
+/* Returns a hash of the list, which changes when any condition's id, text or `unready` changes. */
 uint64_t conditions_hash(const struct conditions *list, uint64_t seed);
 /* Writes a line for each condition, as condition_format() does. */
 void conditions_format(const struct conditions *list, struct text *t);
@@ -76,7 +82,7 @@ void condition_name_peer(struct condition *c, const char *name);
 /* Converts a command such as "loden doctor" to the kubectl plugin's command for `node`. Returns
  * false if the plugin has no such command. */
 bool condition_plugin_command(const char *command, const char *node, struct text *t);
-/* Sets the fix to that of the catalogue, with these values. */
+/* Sets the condition's fix to the catalogue's fix, with `values` filled into the placeholders. */
 void condition_set_fix(struct condition *c, const struct template_values *values);
 
 /* Append a line of advice or a command to the fix. A line that does not fit is omitted, because a
@@ -91,7 +97,7 @@ bool condition_is_fault(const struct condition *c);
 bool condition_is_about_firewall(const struct condition *c);
 /* Writes the text and the fix as one line, without a line feed. It omits a fix that is too long. */
 void condition_describe(const struct condition *c, struct text *t);
-/* Writes what condition_describe() does, followed by the command in `diagnose`. */
+/* Writes the same text as condition_describe(), followed by the command in c->diagnose. */
 void condition_format(const struct condition *c, struct text *t);
 
 #endif

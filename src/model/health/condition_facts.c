@@ -49,7 +49,8 @@ static void read_one(const char *facts, const struct fact *head, struct conditio
 	if (facts_find(facts, FACT_NAME("agent/condition-text/%s", number), &f))
 		text_add(&TEXT(c.text), "%s", f.value);
 	while (facts_next(&facts, FACT_NAME("agent/condition-remedy/%s/", number), &f))
-		condition_command(&c, "%s", f.value); /* advice has its mark already */
+		/* A line of advice already begins with "# ". */
+		condition_command(&c, "%s", f.value);
 	conditions_put(ret, &c);
 }
 

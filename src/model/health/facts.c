@@ -25,8 +25,8 @@ const char *fact_escape(char ret[FACT_VALUE_SIZE], const char *s, const char *al
 	return ret;
 }
 
-/* Returns the byte that "\xNN" stands for; 0 = it is no escape. Letters are never escaped, so an
- * interface that is called \x65th0 does not become eth0. */
+/* Returns the byte that "\xNN" stands for; 0 = `s` begins with no valid escape. Letters are never
+ * escaped, so an interface that is called \x65th0 does not become eth0. */
 static char escaped_byte(const char *s, size_t n)
 {
 	static const char digits[] = "0123456789abcdef";
@@ -142,11 +142,12 @@ bool facts_next(const char **at, const char *prefix, struct fact *ret)
 	return false;
 }
 
-/* Says where the values of facts contain names that users choose, which never count as keywords. */
+/* For each kind of fact, the positions in its value that hold names chosen by users. A word in such
+ * a position never counts as a keyword. */
 static const struct grammar {
 	const char *prefix;
-	const char *name_keys; /* a line each: the next word is a name */
-	const char *last_key;  /* all that follows it is free text */
+	const char *name_keys; /* keywords that are followed by a name, one per line */
+	const char *last_key;  /* the keyword after which the rest is free text */
 	bool begins_with_name;
 } grammars[] = {
 	{"network/", "link\nuplink\nbridge"},
@@ -169,7 +170,7 @@ static const struct grammar {
 	{"", ""},
 };
 
-/* Finds a keyword; NULL = it is not there. */
+/* Finds a keyword in the fact's value. Returns NULL if the keyword is missing. */
 static const char *find_word(const struct fact *f, const char *word)
 {
 	const struct grammar *g = grammars;

@@ -23,7 +23,8 @@
 #include "base/text.h"
 #include "model/ip.h"
 
-#define FACT_NAME_SIZE	336  /* a cluster object needs up to 326 (diag/model/kube_ref.h) */
+/* The name of a cluster object needs up to 326 bytes (diag/model/kube_ref.h). */
+#define FACT_NAME_SIZE	336
 #define FACT_VALUE_SIZE 1024 /* a longer value is cut */
 
 struct fact {
@@ -33,7 +34,8 @@ struct fact {
 /* Writes a fact. It removes spaces at both ends of the value, and turns line breaks into spaces. */
 void facts_add(struct text *facts, const char *name, const char *fmt, ...) _printf_(3, 4);
 void facts_unknown(struct text *facts, const char *name, const char *why);
-/* Ends a list of `n` members. `why_not` says why it is not complete; NULL = it is. */
+/* Ends a list of `n` members. `why_not` is the reason why the list is incomplete; NULL =
+ * complete. */
 void facts_end(struct text *facts, const char *list, size_t n, const char *why_not);
 
 /* Formats a fact's name as printf() does. The result is valid until the end of the block. */
@@ -51,18 +53,19 @@ const char *fact_unescape(const char *word, size_t n, char ret[FACT_VALUE_SIZE])
 
 /* Finds a fact by its name. */
 bool facts_find(const char *facts, const char *name, struct fact *ret);
-/* The next fact whose name begins with `prefix` and is longer. Start with *at = facts. */
+/* Finds the next fact whose name begins with `prefix` and is longer than `prefix`. Start with *at =
+ * facts. */
 bool facts_next(const char **at, const char *prefix, struct fact *ret);
 
 /* Returns whether the value has this keyword. A value can be a list of words: "up mtu 1500". A key
  * whose value users choose needs a row in model/health/facts.c, so that an interface called "up" is
  * not read as a keyword. */
 bool fact_has(const struct fact *f, const char *word);
-/* The word that follows `word`; "" = there is none. */
+/* Returns the word that follows `word` in the fact's value; "" = there is none. */
 const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE]);
-/* All that follows `word`, with its blanks; "" = nothing. */
+/* Returns the rest of the fact's value after `word`, including blanks; "" = nothing follows. */
 const char *fact_rest(const struct fact *f, const char *word);
-/* Return the word after `word` as a number or an address; 0 or unset = it is not one. */
+/* Parse the word after `word` as a number or an address. They return 0 or unset on failure. */
 uint64_t fact_number(const struct fact *f, const char *word);
 struct ip fact_ip(const struct fact *f, const char *word);
 /* Returns whether `next` is the word that follows `word`. */

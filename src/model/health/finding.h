@@ -8,26 +8,28 @@
 
 extern const char *const finding_severity_names[SEVERITY__COUNT];
 
-/* Texts of several lines end each line with "\n". */
+/* One problem that doctor has found. In fields with several lines, each line ends with "\n". */
 struct finding {
 	const char *id;
 	enum fault fault;
 	enum severity severity;
 	const char *cause;  /* one sentence, without its full stop */
-	const char *proof;  /* lines: what was read, and where */
+	const char *proof;  /* the evidence, as lines: what doctor read, and where */
 	const char *effect; /* one sentence, without its full stop */
 	const char *remedy; /* lines: commands, and comments that begin with # */
-	/* Whether a program may run the remedy. NULL = no; "" = yes, because it harms nothing else;
-	 * any other text = only if the user allows it with this word. */
+	/* Whether a program may run the commands in `remedy`. NULL = never. "" = yes, because the
+	 * commands have no side effects. Any other text is a word with which the user must allow
+	 * them. */
 	const char *fix;
-	const char *after; /* id of the finding that causes this one; NULL = it is a cause */
+	/* The id of the finding that causes this one; NULL = this is a root cause. */
+	const char *after;
 	/* If the finding is a condition of the agent (model/health/condition.h): the condition's id
 	 * and its peer. Otherwise `condition` is NULL. */
 	const char *condition;
 	struct ip peer;
-	bool hint; /* a SEVERITY_RISK that is often intended: it does not change the exit code */
-	bool is_dropping; /* a mistake in a policy that is proven by a denied packet */
-	bool needs_trace; /* its remedy is a packet trace on both nodes */
+	bool hint; /* the finding is a risk that is often intended, so the exit code ignores it */
+	bool is_dropping; /* the finding is a policy mistake, and a denied packet proves it */
+	bool needs_trace; /* the finding's fix is to trace packets on both nodes */
 };
 
 /* A check that could not be made. */
@@ -37,11 +39,11 @@ struct unchecked {
 };
 
 struct findings {
-	struct finding *v; /* the worst first; each cause is followed by what it causes */
+	struct finding *v; /* sorted worst first; each cause is followed by its symptoms */
 	size_t n;
 	struct unchecked *unchecked;
 	size_t n_unchecked, n_fine;
-	size_t n_left_out; /* findings beyond a limit */
+	size_t n_left_out; /* the number of findings that were omitted because of a limit */
 };
 
 #endif

@@ -7,14 +7,14 @@
 
 /* One event, a series of equal events, or a state that began and may have ended. */
 struct history_entry {
-	int64_t at_s;	   /* wall clock, UTC, when it began */
-	uint32_t lasted_s; /* until its end, or its last occurrence */
+	int64_t at_s;	   /* when the entry began, in Unix time */
+	uint32_t lasted_s; /* the time until the state ended, or until the event last occurred */
 	uint32_t times;
-	bool open;	   /* has not ended */
+	bool open;	   /* the state has not ended */
 	bool cut;	   /* the agent exited first, so the end is unknown */
-	const char *event; /* its name in the log */
+	const char *event; /* the event's name in the log */
 	const char *text;  /* key=value, as in the log */
-	const char *words; /* the same for people */
+	const char *words; /* `text` in plain words, for users */
 };
 
 /* The entries, in chronological order. */
@@ -22,7 +22,7 @@ struct history {
 	struct history_entry *v;
 	size_t n, room;
 	size_t n_damaged; /* lines that could not be read */
-	bool newer;	  /* a later version has written a part, which cannot be read */
+	bool newer;	  /* a later Loden version has written a part that this one cannot read */
 };
 
 #endif

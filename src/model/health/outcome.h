@@ -38,16 +38,16 @@ enum outcome_observer {
 
 /* A probe that has failed, so that `why` can trace it. */
 struct outcome_probe {
-	struct ip from, to; /* `to` unset = none has failed */
-	uint16_t port;	    /* 0 = the agent has not sent it, and nothing may be sent to `to` */
-	const char *name;   /* of a DNS query over UDP; NULL = it is a TCP connection */
+	struct ip from, to; /* `to` is unset if no probe has failed */
+	uint16_t port;	    /* 0 = the probe was not the agent's, and nothing may be sent to `to` */
+	const char *name;   /* the name in a UDP DNS query; NULL = the probe is a TCP connection */
 };
 
 struct outcome {
 	enum outcome_state state;
 	uint64_t observed_ms; /* 0 = never */
-	const char *reason;   /* why it is unknown; a literal, or NULL */
-	bool is_pending;      /* it is unknown only until a probe that is due soon */
+	const char *reason;   /* why the state is unknown; a string literal, or NULL */
+	bool is_pending;      /* the state is unknown, but a probe will soon decide it */
 	enum outcome_observer observer;
 	struct outcome_probe probe;
 };
@@ -61,7 +61,7 @@ static inline bool outcome_is_omitted(enum outcome_id id, const struct outcome *
 }
 
 struct outcome_kind {
-	const char *name; /* public: it never changes */
+	const char *name; /* a public name, which must never change */
 	const char *text;
 };
 

@@ -13,9 +13,10 @@
 
 enum remedy_kind {
 	REMEDY_ADVICE,
-	REMEDY_IN_POD, /* the heading "# in pod …" or "# in the pod:": the rest is for that pod */
+	/* The heading "# in pod …" or "# in the pod:". The steps after it are for that pod. */
+	REMEDY_IN_POD,
 	REMEDY_REMOTE, /* a line with kubectl or talosctl, which needs no shell on the node */
-	REMEDY_NODE,   /* one command for the node: ";" and "&&" end it */
+	REMEDY_NODE,   /* one command for the node, up to the next ";" or "&&" */
 };
 
 struct remedy_step {
@@ -23,7 +24,7 @@ struct remedy_step {
 	char text[REMEDY_STEP_SIZE];
 };
 
-/* Reads the step at *at, and moves *at behind it. Returns false at the end. */
+/* Reads the step at *at, and moves *at past it. Returns false at the end. */
 bool remedy_next(const char **at, struct remedy_step *ret);
 /* Returns whether the fix has a command that must run on the node. */
 bool remedy_needs_shell(const char *remedy);

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 
-#define LABEL_BYTES	 63 /* RFC 1035 */
+#define LABEL_BYTES	 63 /* the longest DNS label (RFC 1035) */
 #define LABEL_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
 bool round_is_name(const char *text)
@@ -26,7 +26,7 @@ bool round_is_name(const char *text)
 void round_set_query(struct round_probe *p, const struct service_address *server, const char *head,
 		     const char *tail)
 {
-	char name[ROUND_NAME_SIZE + 1]; /* a cut name is still too long */
+	char name[ROUND_NAME_SIZE + 1]; /* one byte more, so that a truncated name is refused */
 
 	text_add(&TEXT(name), "%s%s", head, tail);
 	*p = (struct round_probe){0};
@@ -44,7 +44,7 @@ bool round_is_expected(enum round_probe_id id, enum service_reply reply)
 	case ROUND_OUTSIDE_NAME:
 	case ROUND_DNS_POD: /* an upstream server may filter the name */
 		return reply == SERVICE_REPLY_ARRIVED || reply == SERVICE_REPLY_NO_NAME;
-	case ROUND_SEARCH_DOMAIN: /* only a wildcard has such a record */
+	case ROUND_SEARCH_DOMAIN: /* only a wildcard record could match such a name */
 		return reply != SERVICE_REPLY_ARRIVED;
 	case ROUND_OUTSIDE_ADDRESS:
 		return reply == SERVICE_REPLY_ARRIVED || reply == SERVICE_REPLY_NO_LISTENER;

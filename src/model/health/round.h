@@ -6,28 +6,31 @@
 
 #include "model/service.h"
 
-#define ROUND_TIMEOUT_MS 3000 /* CoreDNS gives each upstream server 2 s */
-#define ROUND_NAME_SIZE	 160  /* so that a message of the canary needs no fragments */
+#define ROUND_TIMEOUT_MS 3000 /* longer than the 2 s that CoreDNS waits for an upstream server */
+#define ROUND_NAME_SIZE	 160  /* short enough that a canary message needs no IP fragments */
 
 enum round_probe_id {
 	ROUND_API,	   /* a connection to the Service kubernetes */
-	ROUND_INSIDE_NAME, /* a query for that Service */
+	ROUND_INSIDE_NAME, /* a DNS query for the name of the Service kubernetes */
 	ROUND_OUTSIDE_NAME,
-	ROUND_SEARCH_DOMAIN, /* a query for the outside name below a search domain */
+	ROUND_SEARCH_DOMAIN, /* a DNS query for --probe-name below a search domain */
 	ROUND_OUTSIDE_ADDRESS,
-	/* Only the agent sends these. */
-	ROUND_DNS_POD, /* a query for the outside name, to a DNS pod of this node */
-	ROUND_SUSPECT, /* a connection to the Service of core/outcome/service_suspect.h */
+	/* Only the agent sends the following probes. The canary does not. */
+	ROUND_DNS_POD, /* a DNS query for --probe-name, sent to a DNS pod on this node */
+	/* A connection to a Service whose rules may be missing (core/outcome/service_suspect.h). */
+	ROUND_SUSPECT,
 	ROUND__COUNT,
 };
 
 #define ROUND_CANARY_PROBES ROUND_DNS_POD
 
 struct round_probe {
-	struct service_address to; /* unset = it is not sent */
-	/* Unset = the kernel chooses the source. The sender fills it in. */
+	struct service_address to; /* unset = the probe is not sent */
+	/* The probe's source; unset = the kernel chooses. The sender then stores the chosen source
+	 * here. */
 	struct service_address from;
-	char name[ROUND_NAME_SIZE]; /* of a DNS query; "" = it is a TCP connection */
+	/* The name in a DNS query; "" = the probe is a TCP connection. */
+	char name[ROUND_NAME_SIZE];
 	enum service_reply reply;
 };
 
@@ -37,9 +40,9 @@ struct round {
 
 /* The settings --probe-name and --probe-address. */
 struct round_outside {
-	char name[ROUND_NAME_SIZE];	/* "" = off */
-	bool has_address;		/* false = off */
-	struct service_address address; /* unset = the node's gateway or name server */
+	char name[ROUND_NAME_SIZE];	/* "" = no outside name is probed */
+	bool has_address;		/* false = no outside address is probed */
+	struct service_address address; /* unset = probe the node's gateway or name server */
 };
 
 /* Returns whether the text is a DNS name without a final dot that fits a probe. */

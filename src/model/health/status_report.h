@@ -5,11 +5,12 @@
  * agents' namespace. No agent watches these Leases (docs/design/kubernetes.md). */
 
 #define STATUS_REPORT_PATH	 "/apis/coordination.k8s.io/v1/namespaces/%s/leases"
-#define STATUS_REPORT_PREFIX	 "loden-" /* of the Lease's name; the Node's name follows */
+/* A Lease is named with this prefix and the Node's name. */
+#define STATUS_REPORT_PREFIX	 "loden-"
 #define STATUS_REPORT_ANNOTATION "loden-status"
-#define STATUS_REPORT_MANAGER	 "loden" /* in managedFields */
+#define STATUS_REPORT_MANAGER	 "loden" /* the field manager's name in managedFields */
 
 #define STATUS_REPORT_RENEW_S 45
-#define STATUS_REPORT_VALID_S 80 /* it leaves time for two retries */
+#define STATUS_REPORT_VALID_S 80 /* long enough for two retries of a failed renewal */
 
 #endif

@@ -17,15 +17,16 @@
 #define BY_REBOOT     ". A reboot removes it, unless a program restores it"
 #define NO_SHELL      "# Talos has no shell for this step, and no patch for it is known"
 
-/* The table of Talos' ingress firewall. */
+/* The start of a command that inserts a rule into the table of Talos' ingress firewall. */
 #define INSERT_RULE "nft insert rule inet talos "
 
-/* The first row that matches a command replaces it. In a pattern, @ stands for a plain word, which
- * is $1, $2 … in the replacement, and * for any rest. "" = the command is not needed. */
+/* Replacements for shell commands on Talos. The first matching row applies. In a pattern, @ matches
+ * one plain word, which is $1, $2 … in the replacement, and * matches the rest. The replacement ""
+ * means that the command is not needed. */
 static const struct row {
 	const char *pattern, *replacement;
 } rows[] = {
-	/* Settings. A patch applies at once and at each boot. */
+	/* Commands that change settings. A Talos patch applies at once, and at each boot. */
 	{"sysctl -w @=@", SYSCTLS("$1: \"$2\"")},
 	{"sysctl -w @=@ @=@", SYSCTLS("$1: \"$2\", $3: \"$4\"")},
 	{"printf '" NEIGHBOURS "%s\\n' 3=@ 2=@ 1=@ *",
@@ -39,13 +40,14 @@ static const struct row {
 	       "features: {tx-checksum-ip-generic: false}}")},
 	{"timedatectl set-ntp true",
 	 ENABLE_NTP "\n# the node must reach these servers:\n" TALOSCTL "get timeservers"},
-	/* Programs. */
+	/* Commands that control programs. */
 	{"systemctl restart loden", RESTART_AGENT},
 	{"loden install-cni*", RESTART_AGENT},
 	{"systemctl restart kubelet", TALOSCTL "service kubelet restart"},
 	{"systemctl stop kubelet", ""},
 	{"journalctl -u loden*", "kubectl -n kube-flannel logs -l app=flannel --tail=100"},
-	/* What must be true, where no patch fits all nodes. */
+	/* Commands for which no patch fits all nodes. Advice describes the required state
+	 * instead. */
 	{CONDITION_FIX_OFFLOAD("@"),
 	 "# an EthernetConfig must turn off the tx-checksum features of $1"},
 	{INSERT_RULE "*", "# Talos' firewall must accept this traffic: add a NetworkRuleConfig for "
@@ -135,13 +137,13 @@ static void fill(const char *replacement, const struct captures *c, struct text 
 	}
 }
 
-/* What a NetworkRuleConfig can accept. */
+/* The traffic that a Talos NetworkRuleConfig can accept. */
 struct ingress_rule {
 	char protocol[8], port[8];
 	struct cidr source; /* unset = any */
 };
 
-/* Parses a command that opens a port in Talos' firewall. Returns false for any other. */
+/* Parses a command that opens a port in Talos' firewall. Returns false for any other command. */
 static bool parse_ingress_rule(const char *command, struct ingress_rule *ret)
 {
 	const char *port;
@@ -233,8 +235,8 @@ static void drop_introduction(char *advice)
 	advice[n] = '\0';
 }
 
-/* Writes the advice, and what replaces the command after it. Returns false if no command does this
- * step, which makes the following steps useless. */
+/* Writes `advice`, and then the Talos replacement of `command`. Returns false if Talos has no
+ * command for this step, which makes the following steps useless. */
 static bool rewrite_command(char *advice, const char *command, struct text *ret)
 {
 	char lines[REMEDY_STEP_SIZE] = "";
@@ -275,7 +277,8 @@ static void rewrite(const char *fix, struct text *ret)
 		}
 		advice[0] = '\0';
 	}
-	/* Advice after a node command says how to persist it. A patch is persistent already. */
+	/* Advice after a node command explains how to make the change persistent. Omit that advice
+	 * if a patch replaces the command, because a patch is already persistent. */
 	if (!is_replaced)
 		add_lines(advice, ret);
 }
@@ -291,7 +294,7 @@ static bool changes_talos_firewall(const char *fix)
 	return false;
 }
 
-/* Gives each command of talosctl the node's address. If that is unknown, the command becomes
+/* Adds the node's address to each talosctl command. If the address is unknown, the command becomes
  * advice, because it would go to the default nodes of the user's talosconfig. */
 static void address_commands(const char *lines, const struct ip *node, struct text *ret)
 {

@@ -14,8 +14,8 @@
 /* Returns whether the kernel release, as uname(2) reports it, is one of Talos. */
 bool talos_is_kernel(const char *release);
 
-/* Writes the fix for Talos, if the node `is_talos` or the fix changes Talos' own firewall table.
- * Otherwise it writes nothing and returns false. `node` is its address, and may be unset. */
+/* Rewrites a fix for Talos, if `is_talos` is set or the fix changes Talos' own firewall table.
+ * Otherwise writes nothing and returns false. `node` is the node's address, and may be unset. */
 bool talos_rewrite(const char *fix, bool is_talos, const struct ip *node, struct text *ret);
 /* Applies talos_rewrite() to the fix of each condition, in place. */
 void talos_rewrite_conditions(struct conditions *list, bool is_talos, const struct ip *node);

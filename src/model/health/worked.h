@@ -9,13 +9,14 @@
 
 enum worked_id {
 	WORKED_SERVICES,
-	WORKED_CLUSTER_LOCAL,  /* the default cluster domain */
+	WORKED_CLUSTER_LOCAL,  /* the default cluster domain, cluster.local, has resolved */
 	WORKED_OUTSIDE_NAMES,  /* a query for an outside name was answered, even by NXDOMAIN */
-	WORKED_OUTSIDE_RECORD, /* that answer had the name's record */
+	WORKED_OUTSIDE_RECORD, /* a query for an outside name has returned the name's record */
 	WORKED_OUTSIDE_ADDRESS,
 	WORKED_DEFAULT_ROUTE,
 	WORKED_INTERNET_RULES, /* the firewall has passed pods' connections to the internet */
-	WORKED_KUBE_PROXY,     /* its health check; only this one is forgotten at a reboot */
+	/* The health check of kube-proxy has passed. Only this record is lost at a reboot. */
+	WORKED_KUBE_PROXY,
 	WORKED__COUNT,
 };
 
