@@ -100,8 +100,8 @@ const char *netpol_sorted(const char *lines, struct arena *a)
 	return copy;
 }
 
-/* Returns what follows the key in its line; NULL = no line has it. The search is binary: the cost
- * of one tenant's rule must not depend on how many labels another tenant's pod has. */
+/* Returns what follows the key in its line; NULL = no line has the key. The search is binary: the
+ * cost of one tenant's rule must not depend on how many labels another tenant's pod has. */
 static const char *value_of(const char *first, const char *end, const char *key)
 {
 
@@ -210,7 +210,7 @@ void netpol_early_add(const struct netpol_item *pod, struct text *t)
 		before = ',';
 	}
 	if (before == '=')
-		text_add(t, "=::"); /* it has lost its addresses */
+		text_add(t, "=::"); /* the pod has lost its addresses */
 }
 
 bool netpol_early_next(const char **text, struct netpol_item *ret)

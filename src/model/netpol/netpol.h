@@ -24,7 +24,7 @@ enum netpol_mode {
 	NETPOL_MODE__COUNT,
 };
 
-#define NETPOL_DEFAULT NETPOL_AUDIT /* without the flag and the key */
+#define NETPOL_DEFAULT NETPOL_AUDIT /* if no flag or ConfigMap key sets the mode */
 
 extern const char *const netpol_mode_names[NETPOL_MODE__COUNT];
 
@@ -41,36 +41,36 @@ extern const char *const netpol_direction_names[NETPOL_DIRECTION__COUNT]; /* "in
 
 /* A peer of a rule: an address block, or a selector of pods. With neither, it matches nothing. */
 struct netpol_peer {
-	const char *namespaces; /* NULL = the policy's own */
-	const char *pods;	/* NULL = it is not about pods */
+	const char *namespaces; /* a selector of namespaces; NULL = the policy's namespace */
+	const char *pods;	/* a selector of pods; NULL = the peer selects no pods */
 	bool is_block;
-	bool of_nodes;		   /* `pods` selects Nodes instead */
+	bool of_nodes;		   /* the selector `pods` applies to Nodes, not to pods */
 	struct cidr block;	   /* host bits are clear; ::/0 is all zero */
 	const struct cidr *except; /* in the block's family, and sorted */
 	size_t n_except;
 };
 
-/* A protocol of 0 matches nothing. */
+/* A port range in a policy rule. With protocol 0 it matches nothing. */
 struct netpol_port {
 	uint8_t protocol;
 	uint16_t first, last;
-	const char *name; /* "http/6", in place of the numbers; else NULL */
+	const char *name; /* a named port such as "http/6", which replaces the range; or NULL */
 };
 
-/* No peers, or no ports, means all. */
+/* A policy rule. A rule without peers matches all peers, and one without ports matches all
+ * ports. */
 struct netpol_rule {
 	const struct netpol_peer *peers;
 	const struct netpol_port *ports;
 	size_t n_peers, n_ports;
-	/* Set by the store. Rules that match the same peers have equal hashes; 0 = no such
-	 * peers. */
+	/* Set by the store, and equal for rules that match the same peers; 0 = no such peers. */
 	uint64_t selectors_hash, blocks_hash;
-	bool any_peer[IPV__COUNT]; /* it has no peers, or a block of all addresses */
-	/* Of a ClusterNetworkPolicy: */
+	bool any_peer[IPV__COUNT]; /* the rule has no peers, or a block of all addresses */
+	/* The remaining fields apply only to rules of a ClusterNetworkPolicy. */
 	enum netpol_action action;
-	bool selects_pods; /* one of its peers selects pods */
-	bool needs_pods;   /* it selects pods, or has a named egress port */
-	const char *name;  /* escaped; NULL = it has none */
+	bool selects_pods; /* one of the rule's peers selects pods */
+	bool needs_pods;   /* the rule selects pods, or has a named egress port */
+	const char *name;  /* the rule's name, escaped; NULL = none */
 };
 
 /* The pods of one namespace to which a policy applies. */
@@ -83,7 +83,7 @@ struct netpol_policy {
 	const char *pods;
 
 	struct netpol_side {
-		bool isolates; /* if false, a NetworkPolicy has no rules here */
+		bool isolates; /* if false, a NetworkPolicy has no rules for this direction */
 		bool ignored;  /* the spec has rules, but policyTypes lacks their direction */
 		bool denies;   /* one of the rules is a Deny */
 		const struct netpol_rule *rules;
@@ -91,11 +91,11 @@ struct netpol_policy {
 	} of[NETPOL_DIRECTION__COUNT];
 
 	const char *flaw;    /* the first part that is not understood; NULL = none */
-	const uint8_t *spec; /* the protobuf or JSON that it was read from */
+	const uint8_t *spec; /* the protobuf or JSON from which the policy was decoded */
 	size_t spec_bytes;
-	enum netpol_limit over; /* a limit that it exceeds; then it has no rules */
+	enum netpol_limit over; /* the limit that the policy exceeds; such a policy has no rules */
 
-	/* In a store: */
+	/* The policy store sets the following fields. */
 	struct netpol_size size;
 	uint64_t spec_hash;
 
@@ -105,18 +105,18 @@ struct netpol_policy {
 /* All properties by which policies can distinguish pods. Replicas share one profile. */
 struct netpol_profile {
 	const char *namespace, *labels, *ports;
-	/* In a store: */
+	/* The policy store sets the following fields. */
 	uint32_t number;  /* profiles are numbered from 0 */
-	uint32_t serial;  /* unlike `number`, it neither changes nor is reused */
-	const char *name; /* of the first item that had this profile */
+	uint32_t serial;  /* an id that, unlike `number`, never changes and is never reused */
+	const char *name; /* the name of the first item that had this profile */
 };
 
 /* The agent has a separate list and watch for each kind. */
 enum _packed_ netpol_kind {
 	NETPOL_POLICY,
 	NETPOL_NAMESPACE,
-	NETPOL_OWN_POD, /* of this node */
-	NETPOL_POD,	/* of another node */
+	NETPOL_OWN_POD, /* a pod on this node */
+	NETPOL_POD,	/* a pod on another node */
 	NETPOL_CLUSTER_POLICY,
 	NETPOL_NODE,
 	NETPOL_KIND__COUNT,
@@ -125,29 +125,30 @@ enum _packed_ netpol_kind {
 #define NETPOL_BIT(kind)     (1u << (kind))
 /* The kinds that only ClusterNetworkPolicies need. */
 #define NETPOL_CLUSTER_KINDS (NETPOL_BIT(NETPOL_CLUSTER_POLICY) | NETPOL_BIT(NETPOL_NODE))
-/* The kinds that decide, beside its own Pod, whether a pod is isolated. */
+/* The kinds of objects that decide whether a pod is isolated, apart from the Pod object itself. */
 #define NETPOL_ISOLATING_KINDS                                           \
 	(NETPOL_BIT(NETPOL_POLICY) | NETPOL_BIT(NETPOL_CLUSTER_POLICY) | \
 	 NETPOL_BIT(NETPOL_NAMESPACE))
 
 /* An object of the API. Pods with hostNetwork, and pods that have ended, have no item. */
 struct netpol_item {
-	uint64_t id;			      /* netpol_id() */
-	const char *name;		      /* of a NETPOL_POD, read it with NETPOL_NAME() */
-	const struct netpol_profile *profile; /* a Namespace is its own namespace */
-	const struct netpol_policy *policy;   /* only of the two kinds of policies */
+	uint64_t id;	  /* netpol_id() */
+	const char *name; /* for a NETPOL_POD, read the full name with NETPOL_NAME() */
+	const struct netpol_profile *profile; /* for a Namespace, profile->namespace is its name */
+	const struct netpol_policy *policy;   /* only for NETPOL_POLICY and NETPOL_CLUSTER_POLICY */
 	struct ip ip[IPV__COUNT];
 	uint32_t created_s;
 	enum netpol_kind kind;
 	bool routes : 1;    /* the pod has the annotation NETPOL_ROUTER */
 	bool is_static : 1; /* kubelet starts the pod without the API server */
-	bool told : 1; /* `ip` came from the CNI plugin or its node, and is newer than its status */
-	/* In a store: */
-	bool is_cut : 1;   /* its labels are NETPOL_LABELS_UNKNOWN for lack of memory */
-	bool unlisted : 1; /* it is from the saved state, or not yet in the list in progress */
+	/* `ip` is from the CNI plugin or the pod's node, and newer than the status. */
+	bool told : 1;
+	/* The policy store sets the following fields. */
+	bool is_cut : 1;   /* the labels were replaced by NETPOL_LABELS_UNKNOWN to save memory */
+	bool unlisted : 1; /* the item is from the saved state, or not yet in the current list */
 
-	uint16_t status; /* netpol_ending() of the addresses in its status */
-	char tail[8];	 /* replaces the end of `name`, which replicas share */
+	uint16_t status; /* netpol_ending() of the addresses in the Pod's status */
+	char tail[8];	 /* replicas share `name`, and this text replaces the end of that name */
 };
 
 #define NETPOL_NAME_SIZE  254
@@ -160,29 +161,29 @@ uint16_t netpol_ending(const struct ip ip[IPV__COUNT]);
 
 #define NETPOL_ROUTER "flannel.alpha.coreos.com/loden-router"
 
-#define NETPOL_ROUTERS_SIZE 1024 /* of the list of namespaces that may use NETPOL_ROUTER */
+#define NETPOL_ROUTERS_SIZE 1024 /* bytes for the list of namespaces that may use NETPOL_ROUTER */
 
 /* Returns an object's id, which is never 0. Nobody can choose texts that give the id of another
- * namespace's object. `uid` is "" for a namespace. For a static pod it is the one that kubelet
+ * namespace's object. `uid` is "" for a namespace. For a static pod, `uid` is the UID that kubelet
  * uses. */
 uint64_t netpol_id(const char *namespace, const char *uid);
 /* Returns the id by which other nodes know a pod. The id depends on the pod's node for two reasons:
  * no other node can then announce the pod, and static pods can have the same UID on several nodes.
  * The pod's own node uses netpol_id(), also in the annotation of new pods. */
 uint64_t netpol_remote_id(uint64_t id, const char *node);
-/* Returns the hash behind these ids for any bytes, chained to the hash `before`. */
+/* Hashes any bytes with the function that netpol_id() uses, chained to the hash `before`. */
 uint64_t netpol_hash(uint64_t before, const void *bytes, size_t n);
 
-/* Sorts labels or named ports by key, and keeps the first line of each key. A store keeps them so,
- * and the functions below need it. Returns `lines`, or a copy in `a`. */
+/* Sorts labels or named ports by key, and keeps the first line of each key. Selectors and lookups
+ * need that order. Returns `lines`, or a copy in `a`. */
 const char *netpol_sorted(const char *lines, struct arena *a);
 
 bool netpol_selects(const char *selector, const char *labels);
 
-/* One line of a selector, with the matching label. Its texts end at a blank or a line feed. */
+/* One line of a selector, with the matching label. The strings end at a blank or a line feed. */
 struct netpol_term {
 	const char *key;
-	const char *values; /* "web,db"; NULL = it tests only whether the label exists */
+	const char *values; /* such as "web,db"; NULL = the term tests only if the label exists */
 	const char *has;    /* the label's value; NULL = there is no such label */
 	bool excludes, holds;
 };
@@ -194,13 +195,13 @@ uint16_t netpol_resolve(const char *ports, const char *name);
 
 /* A port of a Service. */
 struct netpol_service {
-	const char *namespace, *name, *selector; /* "" = it has none */
+	const char *namespace, *name, *selector; /* `selector` is "" if the Service has none */
 	uint16_t port;
 	struct netpol_port target;
 	/* The addresses that kube-proxy translates. The ClusterIPs come first. */
 	const struct ip *ips;
 	size_t n_ips, n_cluster_ips;
-	/* It has a NodePort or external address, and passes its clients on to other nodes. */
+	/* The Service has a NodePort or external address, and forwards clients to other nodes. */
 	bool masquerades;
 };
 
@@ -213,10 +214,10 @@ struct netpol_flow {
 
 /* A packet that the rules have logged. */
 struct netpol_packet {
-	struct netpol_flow flow; /* all zero = it is not IP, or has a VLAN tag */
+	struct netpol_flow flow; /* all zero = the packet is not IP, or has a VLAN tag */
 	uint16_t from_port;
-	uint32_t ifindex; /* of the pod interface that denies it; 0 = a pod's policies deny it */
-	bool to_pod;	  /* it leaves the bridge by that port */
+	uint32_t ifindex; /* the pod interface that denies the packet; 0 = a policy denies it */
+	bool to_pod;	  /* the packet leaves the bridge through the port `ifindex` */
 };
 
 bool netpol_flow_eq(const struct netpol_flow *a, const struct netpol_flow *b);
@@ -226,11 +227,11 @@ const char *netpol_protocol_name(uint8_t protocol);
 void netpol_format_port(const struct netpol_flow *f, struct text *t);
 
 /* While policies exist, subnet.env has one of these keys, with the path of the agent's socket. The
- * plugin then reports each new pod to the agent. With NETPOL_ENV_ON it waits for the answer. */
+ * plugin then reports each new pod to the agent. With NETPOL_ENV_ON, ADD waits for a reply. */
 #define NETPOL_ENV_ON	 "LODEN_POLICY"
 #define NETPOL_ENV_AUDIT "LODEN_POLICY_AUDIT"
 
-/* Linux gives clients ports from this one on (net.ipv4.ip_local_port_range). */
+/* The first ephemeral port of Linux (net.ipv4.ip_local_port_range). */
 #define NETPOL_CLIENT_PORTS 32768
 
 /* Setting this bit in the conntrack mark of an isolated pod's connection ends that connection. */

@@ -6,24 +6,25 @@
 #include "base/base.h"
 
 enum _packed_ netpol_tier {
-	NETPOL_TIER_NAMESPACE, /* a NetworkPolicy; it comes between the other two */
+	NETPOL_TIER_NAMESPACE, /* NetworkPolicies, evaluated after Admin and before Baseline */
 	NETPOL_TIER_ADMIN,
 	NETPOL_TIER_BASELINE,
 	NETPOL_TIER__COUNT,
 };
 
 enum _packed_ netpol_action {
-	NETPOL_ACCEPT, /* each rule of a NetworkPolicy */
+	NETPOL_ACCEPT, /* the action of every NetworkPolicy rule */
 	NETPOL_DENY,
 	NETPOL_PASS,
 	NETPOL_ACTION__COUNT,
 };
 
-/* As the API spells them. */
+/* The names of tiers and actions, as the Kubernetes API spells them. */
 extern const char *const netpol_tier_names[NETPOL_TIER__COUNT];
 extern const char *const netpol_action_names[NETPOL_ACTION__COUNT];
 
-/* In place of the namespace of ClusterNetworkPolicies and Nodes. No real one has this name. */
+/* The placeholder namespace of ClusterNetworkPolicies and Nodes. No real namespace has this
+ * name. */
 #define NETPOL_CLUSTER "-cluster"
 
 /* A Node is stored as several items, each with one address of each family. Two items have the first
@@ -31,18 +32,19 @@ extern const char *const netpol_action_names[NETPOL_ACTION__COUNT];
  * NETPOL_GATEWAY. The other items have the addresses in the Node's status. */
 #define NETPOL_GATEWAY		    "-gateway"
 #define NETPOL_GATEWAY_ITEMS	    2
-#define LIMIT_NETPOL_NODE_ADDRESSES 8 /* of each family */
+#define LIMIT_NETPOL_NODE_ADDRESSES 8 /* the most addresses of a Node, per IP family */
 #define NETPOL_NODE_ITEMS	    (NETPOL_GATEWAY_ITEMS + LIMIT_NETPOL_NODE_ADDRESSES)
 
-/* All zero for a NetworkPolicy. */
+/* The fields that only a ClusterNetworkPolicy has. They are all zero for a NetworkPolicy. */
 struct netpol_cluster_policy {
-	const char *namespaces; /* of its subject */
+	const char *namespaces; /* the namespace selector of the policy's subject */
 	uint16_t priority;
 	enum netpol_tier tier;
-	bool restricts;	  /* it has a Deny or a Pass */
-	bool needs_pods;  /* one of its rules needs pods */
-	bool denies_pods; /* a Deny or Pass rule needs pods, so unknown pods matter */
-	bool needs_nodes; /* it has `denies_pods`, or a peer `nodes` */
+	bool restricts;	 /* the policy has a Deny or Pass rule */
+	bool needs_pods; /* one of the policy's rules has netpol_rule.needs_pods */
+	/* A Deny or Pass rule has `needs_pods`, so unknown pods affect the verdict. */
+	bool denies_pods;
+	bool needs_nodes; /* `denies_pods` is set, or a rule has a peer of type `nodes` */
 };
 
 #endif

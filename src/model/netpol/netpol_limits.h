@@ -6,20 +6,23 @@
 
 #include "base/base.h"
 
-/* Of one object: */
-#define LIMIT_NETPOL_LABEL_BYTES (64 << 10) /* labels; also named ports, and one selector */
-#define LIMIT_NETPOL_ENTRIES	 100000	    /* rules, peers, exceptions and ports of a policy */
+/* Limits for one object: */
+/* Bytes of an object's labels. The same limit applies to its named ports, and to each selector. */
+#define LIMIT_NETPOL_LABEL_BYTES (64 << 10)
+#define LIMIT_NETPOL_ENTRIES	 100000 /* rules, peers, exceptions and ports of a policy */
 
-/* Of all policies of one pod, after core/netpol/blocks.h has split their blocks and ports: */
+/* Limits for all policies of one pod, after core/netpol/blocks.h has split their blocks and
+ * ports: */
 #define LIMIT_NETPOL_PREFIXES	 500000
 #define LIMIT_NETPOL_PORT_PIECES 500000
 
-/* Of one namespace: */
+/* Limits for one namespace: */
 #define LIMIT_NETPOL_POLICIES	    20000
 #define LIMIT_NETPOL_SELECTOR_BYTES (1 << 20)
-#define LIMIT_NETPOL_POD_BYTES	    (64 << 20) /* labels and named ports of each replica */
+/* Bytes of labels and named ports, summed over all pods, including replicas. */
+#define LIMIT_NETPOL_POD_BYTES	    (64 << 20)
 #define LIMIT_NETPOL_LOCAL_PODS	    2000
-#define LIMIT_NETPOL_BINDINGS	    500000 /* local pods times their policies */
+#define LIMIT_NETPOL_BINDINGS	    500000 /* the sum, over local pods, of each pod's policies */
 
 enum _packed_ netpol_limit {
 	NETPOL_WITHIN_LIMITS,
@@ -33,7 +36,8 @@ enum _packed_ netpol_limit {
 	NETPOL_OVER_POD_BYTES,
 	NETPOL_OVER_LOCAL_PODS,
 	NETPOL_OVER_BINDINGS,
-	/* The node has exceeded its budget, and this is the largest consumer: */
+	/* For the next two values, the node has exceeded its budget, and the namespace is the
+	 * largest consumer. */
 	NETPOL_OVER_MEMORY,
 	NETPOL_OVER_CPU,
 	/* Not a limit, but with the same effect: a ClusterNetworkPolicy needs the Namespace object,
@@ -42,10 +46,10 @@ enum _packed_ netpol_limit {
 	NETPOL_LIMIT__COUNT,
 };
 
-/* In place of labels that are over the limit. Only the empty selector matches it. */
+/* Replaces labels that exceed the limit. Only the empty selector matches this value. */
 #define NETPOL_LABELS_UNKNOWN "- \n"
 
-/* What a policy counts towards the limits. */
+/* The amounts with which one policy counts towards the limits. */
 struct netpol_size {
 	uint32_t prefixes, port_pieces, selector_bytes;
 };

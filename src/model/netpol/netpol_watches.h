@@ -13,7 +13,7 @@
 
 #define NETPOL_APART_MAX 4
 
-/* Namespaces that have a watch of their own, which the cluster-wide one leaves out. */
+/* Namespaces that each have a separate watch. The cluster-wide watch excludes them. */
 struct netpol_apart {
 	char v[NETPOL_APART_MAX][NETPOL_NAMESPACE_SIZE];
 	size_t n;
@@ -29,17 +29,19 @@ static inline bool netpol_apart_has(const struct netpol_apart *apart, const char
 }
 
 struct netpol_watches {
-	unsigned kinds; /* NETPOL_BIT() */
-	/* The scope of NETPOL_POD, if `kinds` has it: the whole cluster, or these namespaces.
-	 * Both are set until the whole cluster has been listed. */
+	unsigned kinds; /* the NETPOL_BIT() of each kind to watch */
+	/* Where to watch NETPOL_POD, if `kinds` includes it: in the whole cluster (all_pods), or in
+	 * `namespaces`. Both fields are set until the whole cluster has been listed. */
 	bool all_pods;
 	const char *namespaces[NETPOL_WATCHES_MAX];
 	size_t n_namespaces;
-	uint64_t version; /* changes with all_pods or namespaces */
+	uint64_t version; /* changes whenever all_pods or `namespaces` changes */
 	bool pod_waits;	  /* a new pod's CNI ADD waits for a list, so lists are not delayed */
-	uint64_t n_relists[NETPOL_KIND__COUNT]; /* when one grows, its kind is listed again */
-	struct netpol_apart apart_policies, apart_pods; /* the evicted namespaces */
-	size_t n_nodes; /* filled in by the source; 0 = Nodes are not listed yet */
+	/* When a counter grows, that kind is listed again. */
+	uint64_t n_relists[NETPOL_KIND__COUNT];
+	/* The namespaces that were evicted for exceeding a budget, and are watched separately. */
+	struct netpol_apart apart_policies, apart_pods;
+	size_t n_nodes; /* the number of Nodes, set by the policy source; 0 = not listed yet */
 };
 
 #endif
