@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The four kinds of model/firewall/nft.h. */
+/* The rows for tables, sets, elements and chains of nf_tables (model/firewall/nft.h). */
 #include <string.h>
 
 #include "model/object/row.h"
@@ -32,7 +32,7 @@ static void table_value(const void *o, const struct devmap *m, struct text *t)
 		text_add(t, "dormant");
 }
 
-/* The next two functions also serve sets and chains, whose structs begin with their table. */
+/* table_place() and table_label() also serve sets and chains, whose structs begin with a table. */
 static_assert(offsetof(struct nft_set, table) == 0 && offsetof(struct nft_chain, table) == 0, "");
 
 static struct object_place table_place(const void *o)

@@ -24,25 +24,28 @@ struct object_row {
 	const char *name;
 	size_t size;
 	int (*key_cmp)(const void *a, const void *b);
-	/* Optional: the key as a number, if its text can change while the key stays. */
+	/* Optional: returns the key as a number. A kind needs this if the key's text can change
+	 * while the key itself stays the same. */
 	uint32_t (*key_number)(const void *o);
 	void (*key_format)(const void *o, const struct devmap *m, struct text *t);
-	/* Both optional, for a kind that has only a key. */
+	/* The next two functions are optional for a kind whose objects have a key but no value. */
 	bool (*value_eq)(const void *a, const void *b);
 	void (*value_format)(const void *o, const struct devmap *m, struct text *t);
-	/* Optional: writes only what differs. It is for kinds with long values. */
+	/* Optional: writes only the differences between two objects. Kinds with long values use
+	 * it. */
 	void (*change_format)(const void *want, const void *have, struct text *t);
 	/* Optional: returns whether `have` can stay, even if it is not equal to `want`. */
 	bool (*satisfied)(const void *want, const void *have);
 	/* Optional: returns the object's IP family and link. The default is FAMILY_BOTH and no
 	 * link. */
 	struct object_place (*place)(const void *o);
-	/* Optional: replaces what `o` points to by copies. */
+	/* Optional: copies the data that `o` points to into the arena, and updates the pointers. */
 	void (*copy)(void *o, struct arena *a);
 	/* Optional: returns one of object_labels. The default is `name`. */
 	const char *(*label)(const void *o);
-	bool several;	    /* the kernel can hold several with one key */
-	bool may_be_absent; /* we cannot create it, so its absence needs no repair */
+	bool several; /* the kernel can hold several objects with the same key */
+	/* Loden cannot create such an object, so a missing one needs no repair. */
+	bool may_be_absent;
 };
 
 extern const struct object_row object_link_row, object_sysctl_row, object_addr_row, object_port_row,
@@ -50,7 +53,7 @@ extern const struct object_row object_link_row, object_sysctl_row, object_addr_r
 	object_nft_set_row, object_nft_element_row, object_nft_chain_row, object_fw_chain_row,
 	object_envfile_row, object_wg_peer_row, object_liveness_route_row;
 
-/* For the rows. */
+/* Helpers for the functions in the rows. */
 int row_cmp_number(uint64_t a, uint64_t b);
 void row_format_ip(const char *what, const struct ip *ip, struct text *t);
 void row_format_cidr(const struct cidr *c, struct text *t);

@@ -65,11 +65,11 @@ static bool satisfies(const void *a, const void *b)
 {
 	const struct sysctl *want = a, *have = b;
 
-	/* If it cannot be read, this kernel has no such file, and nobody can write it. */
+	/* An unreadable sysctl does not exist in this kernel, so it cannot be written. */
 	if (!have->value[0] || value_eq(want, have))
 		return true;
-	/* Only strict mode drops our packets, so 0 can stay. Loose mode would cost a route lookup
-	 * for each packet. */
+	/* Only strict rp_filter drops Loden's packets, so the value 0 (off) can stay. Loose mode
+	 * would cost a route lookup for each packet. */
 	if (sysctl_is_rp_filter(want))
 		return strcmp(have->value, "0") == 0;
 	/* accept_ra = 0 can stay. A program such as networkd then handles router advertisements,
