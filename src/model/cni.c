@@ -57,7 +57,7 @@ int cni_version_number(const char *text, uint64_t *ret, struct err *err)
 		uint64_t n = 0;
 
 		v <<= 21;
-		/* A missing part is 0. */
+		/* A missing part of the version counts as 0. */
 		if (i > 0 && !*p)
 			continue;
 		begin = p += i > 0;
@@ -87,7 +87,8 @@ bool cni_verb_parse(const char *text, enum cni_verb *ret)
 
 int cni_fail(struct cni_error *e, enum cni_code code, const char *fmt, ...)
 {
-	struct cni_error fresh = {.code = code}; /* e's own text may be among the arguments */
+	/* A copy, because the arguments may point into *e. */
+	struct cni_error fresh = {.code = code};
 	va_list ap;
 
 	va_start(ap, fmt);
@@ -119,7 +120,7 @@ bool cni_ifname_ok(const char *name)
 	for (; *name; name++) {
 		unsigned char c = (unsigned char)*name;
 
-		/* The kernel counts 0xa0 as white space, too (lib/ctype.c). */
+		/* The kernel treats the byte 0xa0 as white space (lib/ctype.c). */
 		if (c == '/' || c == ':' || c == ' ' || (c >= '\t' && c <= '\r') || c == 0xa0)
 			return false;
 	}

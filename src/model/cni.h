@@ -58,7 +58,7 @@ struct cni_env {
 	bool netns_override; /* CNI_NETNS may be the plugin's own namespace */
 };
 
-/* Codes of the spec and of the reference plugins. */
+/* The error codes of the CNI spec and of the reference plugins. */
 enum cni_code {
 	CNI_CODE_UNKNOWN = 0,
 	CNI_CODE_VERSION = 1,
@@ -69,7 +69,7 @@ enum cni_code {
 	CNI_CODE_CONFIG = 7,
 	CNI_CODE_NETNS = 8,
 	CNI_CODE_TRY_AGAIN = 11,
-	CNI_CODE_NOT_AVAILABLE = 50, /* STATUS: no ADD can work now */
+	CNI_CODE_NOT_AVAILABLE = 50, /* the answer to STATUS while ADD cannot work */
 	CNI_CODE_PLAIN = 999,	     /* all other errors */
 };
 
@@ -91,7 +91,7 @@ bool cni_ifname_ok(const char *name);
 
 struct cni_strings {
 	const char **v;
-	size_t n, room; /* room 0: it cannot grow */
+	size_t n, room; /* room 0 = the array cannot grow */
 };
 
 struct cni_dns {
@@ -100,7 +100,7 @@ struct cni_dns {
 };
 
 struct cni_route {
-	struct cidr dst; /* host bits as given; unset = ::/0 */
+	struct cidr dst; /* host bits are not cleared; unset = ::/0 */
 	struct ip gw;	 /* unset = none */
 	int32_t mtu_bytes, advmss, priority;
 	bool has_table, has_scope;
@@ -108,13 +108,13 @@ struct cni_route {
 };
 
 struct cni_iface {
-	const char *name, *mac;			    /* as given; mac NULL = none */
+	const char *name, *mac;			    /* unparsed text; `mac` may be NULL */
 	const char *sandbox, *socket_path, *pci_id; /* NULL = none */
 	int32_t mtu_bytes;			    /* 0 = unknown */
 };
 
 struct cni_ip {
-	struct cidr address; /* host bits kept */
+	struct cidr address; /* the address with its subnet's prefix length */
 	struct ip gateway;   /* unset = none */
 	int32_t iface;	     /* index into ifaces; -1 = unknown */
 };
@@ -131,11 +131,11 @@ struct cni_result {
 
 /* The settings that all plugins have in common. */
 struct cni_conf {
-	const char *name;      /* of the network; checked by cni_name_ok */
+	const char *name;      /* the network's name, checked by cni_name_ok() */
 	const char *ipam_type; /* "" = none */
 	enum cni_version version;
 	bool has_prev;
-	struct cni_result prev; /* if has_prev */
+	struct cni_result prev; /* prevResult; valid only if has_prev */
 };
 
 /* A range of addresses for host-local, including both ends. ipam_check() completes
@@ -151,11 +151,11 @@ struct ipam_set {
 	size_t n;
 };
 
-/* Identifies the boot and the network namespace of the pod that has reserved an address. */
 #define BOOT_ID_SIZE 37
 
+/* Identifies the boot and the network namespace of the pod that has reserved an address. */
 struct ipam_origin {
-	char boot[BOOT_ID_SIZE]; /* the kernel's id of that boot; "" = unknown */
+	char boot[BOOT_ID_SIZE]; /* the kernel's boot id at the reservation; "" = unknown */
 	uint64_t netns;		 /* inode of the pod's network namespace; 0 = unknown */
 };
 
@@ -171,12 +171,12 @@ struct ipam_conf {
 /* How packets get from pod to pod on one node. */
 enum _packed_ local_traffic {
 	LOCAL_TRAFFIC_AUTO,    /* routed if the host's firewall does not see bridged packets */
-	LOCAL_TRAFFIC_BRIDGED, /* by the bridge, as with other bridge plugins */
-	LOCAL_TRAFFIC_ROUTED,  /* through the gateway */
+	LOCAL_TRAFFIC_BRIDGED, /* switched by the bridge, as with other bridge plugins */
+	LOCAL_TRAFFIC_ROUTED,  /* routed by the node, through the pods' gateway */
 	LOCAL_TRAFFIC__COUNT,
 };
 
-/* "auto" "bridged" "routed" */
+/* The names of enum local_traffic: "auto", "bridged" and "routed". */
 extern const char *const local_traffic_names[LOCAL_TRAFFIC__COUNT];
 
 struct bridge_conf {
@@ -187,30 +187,30 @@ struct bridge_conf {
 	bool disable_iface; /* leave the pod's interface down */
 	bool dad;	    /* run duplicate address detection for IPv6 */
 	bool mac_check;	    /* drop the pod's packets that have another source MAC */
-	bool ip_masq;	    /* masquerade what leaves the subnet */
+	bool ip_masq;	    /* masquerade packets that leave the pod subnet */
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
-	struct mac mac;	    /* of the pod's interface; unset = random */
-	uint16_t vlan;	    /* of the pod's untagged packets; 0 = the bridge's default */
-	const struct port_vlans *trunk; /* VLANs of tagged packets; sorted, no ID twice */
+	struct mac mac;	    /* the MAC address of the pod's interface; unset = random */
+	uint16_t vlan;	    /* the VLAN of the pod's untagged packets; 0 = the bridge's default */
+	const struct port_vlans *trunk; /* VLANs of tagged packets, sorted and without overlap */
 	size_t n_trunk;
 	bool keep_default_vlan;
 	bool filter_vlans; /* a new bridge must separate VLANs */
 	/* The interface with the gateway address: the bridge, or "<bridge>.<vlan>" in a VLAN. */
 	char gateway[LINK_NAME_SIZE];
 	bool has_dns;
-	struct cni_dns dns; /* in place of the IPAM plugin's, if has_dns */
+	struct cni_dns dns; /* replaces the IPAM plugin's DNS settings if has_dns */
 };
 
-/* The content of subnet.env. */
 #define FLANNEL_NETWORKS_MAX 16
 
 #define FLANNEL_ENV_ROUTE_MTU "LODEN_ROUTE_MTU"
 
+/* The content of subnet.env. */
 struct flannel_env {
-	struct cidr networks[FLANNEL_NETWORKS_MAX];  /* IPv4, masked */
-	struct cidr networks6[FLANNEL_NETWORKS_MAX]; /* IPv6, masked */
+	struct cidr networks[FLANNEL_NETWORKS_MAX];  /* IPv4 networks, without host bits */
+	struct cidr networks6[FLANNEL_NETWORKS_MAX]; /* IPv6 networks, without host bits */
 	size_t n_networks, n_networks6;
-	struct cidr subnet, subnet6; /* masked; unset = none */
+	struct cidr subnet, subnet6; /* this node's pod subnets, without host bits; unset = none */
 	uint32_t mtu_bytes;
 	/* The MTU for a new pod's routes, while pods with the larger MTU of an earlier backend
 	 * still run; else 0. */

@@ -6,10 +6,10 @@
 #include "model/offer.h"
 
 enum command_kind {
-	COMMAND_PRE,	/* before this node publishes its lease */
-	COMMAND_POST,	/* once this node has its lease */
-	COMMAND_ADD,	/* a peer was added */
-	COMMAND_REMOVE, /* a peer was removed */
+	COMMAND_PRE,	/* runs before this node publishes its lease */
+	COMMAND_POST,	/* runs once this node has its lease */
+	COMMAND_ADD,	/* runs when a peer was added */
+	COMMAND_REMOVE, /* runs when a peer was removed */
 	COMMAND__COUNT,
 };
 
@@ -21,10 +21,10 @@ struct command_node {
 
 struct command {
 	enum command_kind kind;
-	unsigned n_failures; /* of earlier runs */
+	unsigned n_failures; /* how often earlier runs of this command have failed */
 	struct cidr network;
 	struct command_node node;
-	char data[OFFER_TEXT_SIZE]; /* of a peer */
+	char data[OFFER_TEXT_SIZE]; /* the BackendData that the peer has published */
 };
 
 #endif

@@ -128,7 +128,7 @@ enum _packed_ part {
 
 #define PARTS_MAX 5
 
-/* The fields of an element. The last two of a map are its data. */
+/* The fields of an element in each set. In a map, the last two fields are the data. */
 static const enum part layouts[HOSTPORT__COUNT][PARTS_MAX + 1] = {
 	[HOSTPORT_ANY] = {PROTO, PORT, POD, POD_PORT},
 	[HOSTPORT_AT] = {AT, PROTO, PORT, POD, POD_PORT},

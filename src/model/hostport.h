@@ -11,8 +11,8 @@
 /* The name of each IP family's main table. Each set of conditions has one more table, whose name is
  * this name, "_" and a hash. */
 #define HOSTPORT_TABLE	    "loden_hostports"
-#define HOSTPORT_TABLES_MAX 64	      /* further tables are left alone */
-#define HOSTPORT_PLUGIN	    "portmap" /* the name of its process */
+#define HOSTPORT_TABLES_MAX 64 /* the most tables that Loden manages; it ignores further ones */
+#define HOSTPORT_PLUGIN	    "portmap" /* the process name of the host port plugin */
 
 bool hostport_is_table(enum fw_family family, const char *name);
 
@@ -44,9 +44,9 @@ struct hostport {
 	enum hostport_set set;
 	uint8_t proto; /* IPPROTO_TCP … */
 	uint16_t port, pod_port;
-	struct ip at, pod; /* both of one family; unset where the set has none */
+	struct ip at, pod; /* both have the same IP family; unset if the set does not use them */
 	char link[LINK_NAME_SIZE];
-	const char *comment; /* with `pod`: its attachment (core/cni/owner.h) */
+	const char *comment; /* if `pod` is set, names the pod's attachment (core/cni/owner.h) */
 };
 
 /* The elements of one IP family, sorted by set and key. */
@@ -57,11 +57,11 @@ struct hostports {
 
 /* Returns whether both elements have the same set, key, data and comment. */
 bool hostport_eq(const struct hostport *a, const struct hostport *b);
-/* Appends an element; its comment is borrowed. hostport_sort() must follow. */
+/* Appends an element, and borrows its comment. The caller must call hostport_sort() afterwards. */
 void hostport_add(struct hostports *to, const struct hostport *p, struct arena *a);
 /* Sorts the elements. Of several with the same key, it keeps the one with the lowest pod_port. */
 void hostport_sort(struct hostports *p);
-/* The element with the key of `p`; NULL = none. */
+/* Returns the element of `in` that has the same key as `p`, or NULL. */
 const struct hostport *hostport_find(const struct hostports *in, const struct hostport *p);
 /* Returns all elements of `new`, and the elements of `old` whose keys are not in `new`. */
 struct hostports hostport_merge(const struct hostports *old, const struct hostports *new,
@@ -73,17 +73,20 @@ struct hostports hostport_minus(const struct hostports *all, const struct hostpo
 struct hostport_table {
 	struct nft_table nft;
 	struct hostports elements;
-	struct nft_rule entry; /* the rule that has the conditions; no matches = unknown */
-	bool guards_all;       /* drops packets to 127/8 from all interfaces but lo, as 0.2.0 did */
-	struct nft_rules rules; /* have only */
+	/* The rule with the table's conditions. If it has no matches, the conditions are
+	 * unknown. */
+	struct nft_rule entry;
+	/* The table drops packets to 127.0.0.0/8 from all interfaces but lo, as release 0.2.0
+	 * did. */
+	bool guards_all;
+	struct nft_rules rules; /* only in tables read from the kernel */
 };
 
 /* The changes that the plugin portmap or another agent has made to the tables, in their order. */
 struct hostport_news {
 	struct hostport_change {
-		struct hostport_table
-			table; /* with the rules and elements that are new; unsorted */
-		bool deleted;  /* `table` lists deleted elements instead */
+		struct hostport_table table; /* holds only the new rules and elements, unsorted */
+		bool deleted;		     /* `table` lists deleted elements, not new ones */
 	} *v;
 
 	size_t n;
@@ -116,7 +119,8 @@ bool hostport_misleads(const struct hostports *changed, const struct hostports *
 /* Returns the interface on which the node reaches `pod` without a router; NULL = none. */
 const struct iface *hostport_link(const struct ifaces *node, const struct ip *pod);
 
-/* Returns whether an interface has the mark of the element's container (model/port.h). */
+/* Returns whether an interface of the node is marked with the container that owns `p`
+ * (model/port.h). */
 bool hostport_lives(const struct hostport *p, const struct ifaces *node);
 /* Returns whether the node's interfaces prove that the element's pod is gone. No interface may have
  * its container's mark, and no unmarked interface may possibly be the pod's. A pod outside
@@ -124,26 +128,27 @@ bool hostport_lives(const struct hostport *p, const struct ifaces *node);
 bool hostport_is_gone(const struct hostport *p, const struct ifaces *node,
 		      const struct cidr *network);
 
-/* The configuration of the plugin portmap. */
+/* The most match conditions that a configuration of the plugin portmap may have. */
 #define HOSTPORT_CONDITIONS_MAX 16
 
 /* The conditions that a packet to a host port must all meet. */
 struct hostport_conditions {
 	struct nft_match v[HOSTPORT_CONDITIONS_MAX];
 	size_t n;
-	uint32_t hash; /* for the name of their table */
+	uint32_t hash; /* a hash of the conditions, used in the name of their table */
 };
 
+/* The configuration of the plugin portmap. */
 struct portmap_conf {
 	struct portmap_port {
 		uint16_t host, pod;
 		uint8_t proto;
-		struct ip at; /* the node's address; unset = all, 0.0.0.0 = all of IPv4 */
-		bool only_v6; /* all of IPv6 */
+		struct ip at; /* the hostIP; unset = all addresses, 0.0.0.0 = all IPv4 addresses */
+		bool only_v6; /* the port applies to all IPv6 addresses, and to no IPv4 address */
 	} *ports;
 
 	size_t n_ports;
-	bool snat;	     /* the pod itself and the node can use the port, too */
+	bool snat; /* masquerade, so that the pod itself and the node can reach the port */
 	bool masquerade_all; /* the pod sees all connections as if from this node */
 	struct hostport_conditions conditions[IPV__COUNT];
 };

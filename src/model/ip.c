@@ -8,8 +8,8 @@
 #include "base/byte_order.h"
 #include "base/text.h"
 
-#define V4_OFFSET 12 /* of the four bytes of an IPv4 address in struct ip */
-#define V4_BITS	  96 /* the bits before those four bytes */
+#define V4_OFFSET 12 /* the offset of an IPv4 address in struct ip, in bytes */
+#define V4_BITS	  96 /* the number of bits before an IPv4 address in struct ip */
 
 static const uint8_t v4_prefix[V4_OFFSET] = {[10] = 0xff, [11] = 0xff};
 
@@ -97,8 +97,8 @@ bool ip_is_global_unicast(const struct ip *ip)
 	       !ip_is_link_local(ip);
 }
 
-/* Returns the first or second 8 bytes as a number, which is faster to compare than with memcmp().
- * Each change of a lease compares addresses thousands of times. */
+/* Returns the first or second 8 bytes of the address as a number. Comparing numbers is faster than
+ * memcmp(), and each lease change compares addresses thousands of times. */
 static uint64_t half(const struct ip *ip, int i)
 {
 	uint64_t n;
@@ -164,7 +164,7 @@ static bool parse_v6(const char *s, uint8_t ret[16])
 {
 	uint8_t b[16] = {0};
 	size_t n = 0;	/* bytes read */
-	size_t gap = 0; /* where "::" stands, in bytes */
+	size_t gap = 0; /* the byte position of "::" */
 	bool has_gap = false;
 
 	if (s[0] == ':' && *++s != ':')
@@ -173,7 +173,7 @@ static bool parse_v6(const char *s, uint8_t ret[16])
 		const char *group = s;
 		unsigned value = 0;
 
-		if (*s == ':') { /* the second one of "::" */
+		if (*s == ':') { /* the second colon of "::" */
 			if (has_gap)
 				return false;
 			has_gap = true;
@@ -378,7 +378,7 @@ bool cidr_parse(const char *text, struct cidr *ret_cidr)
 	/* Refuse "::ffff:10.0.0.0/104", whose length is that of an IPv6 prefix. */
 	if (ip_is_v4(&c.ip) && strchr(address, ':'))
 		return false;
-	/* Skip leading zeros, because Go accepts /08, too. */
+	/* Skip leading zeros, because Go accepts a length such as /08. */
 	for (slash++; slash[0] == '0' && slash[1]; slash++)
 		;
 	slash = parse_decimal(slash, cidr_max_len(&c), &len);
@@ -409,7 +409,7 @@ bool mac_is_set(const struct mac *m)
 
 bool mac_is_unicast(const struct mac *m)
 {
-	return mac_is_set(m) && !(m->b[0] & 1); /* IEEE 802: I/G bit */
+	return mac_is_set(m) && !(m->b[0] & 1); /* the group (I/G) bit of IEEE 802 */
 }
 
 int mac_cmp(const struct mac *a, const struct mac *b)
@@ -428,7 +428,7 @@ struct mac mac_from_random(uint64_t random)
 
 	for (size_t i = 0; i < sizeof(m.b); i++)
 		m.b[i] = (uint8_t)(random >> 8 * i);
-	m.b[0] = (uint8_t)((m.b[0] & ~1u) | 2u); /* IEEE 802: I/G clear, U/L set */
+	m.b[0] = (uint8_t)((m.b[0] & ~1u) | 2u); /* unicast, locally administered (IEEE 802) */
 	return m;
 }
 

@@ -35,12 +35,14 @@ struct mac {
 #define CIDR_STRLEN (IP_STRLEN + 4)
 #define MAC_STRLEN  18
 
-/* An IPv4 address as a number in host byte order. ip_to_v4() of any other address is 0. */
+/* Convert between struct ip and an IPv4 address as a number in host byte order. ip_to_v4() returns
+ * 0 for an address that is not IPv4. */
 struct ip ip_from_v4(uint32_t host_order);
 uint32_t ip_to_v4(const struct ip *ip);
-/* From 4 or 16 bytes in network order; unset for any other n. */
+/* Makes an address from 4 or 16 bytes in network order. Returns an unset address for any other
+ * n. */
 struct ip ip_from_bytes(const void *bytes, size_t n);
-/* The 4 or 16 bytes of the address, inside `ip`. */
+/* Returns a pointer to the address's 4 or 16 bytes, which are inside `ip`. */
 const uint8_t *ip_bytes(const struct ip *ip, size_t *ret_n);
 
 bool ip_is_set(const struct ip *ip);
@@ -50,17 +52,18 @@ bool ip_is_any(const struct ip *ip);
 bool ip_is_multicast(const struct ip *ip);
 bool ip_is_loopback(const struct ip *ip);
 bool ip_is_link_local(const struct ip *ip);
-/* Returns whether it can be a host's address: none of the above, and not 255.255.255.255. */
+/* Returns whether `ip` can be a host's address. It must not be unset, 0.0.0.0, multicast, loopback,
+ * link-local or 255.255.255.255. */
 bool ip_is_global_unicast(const struct ip *ip);
 int ip_cmp(const struct ip *a, const struct ip *b);
 bool ip_eq(const struct ip *a, const struct ip *b);
-/* ip + n. The caller makes sure that this is still an address of the family. */
+/* Returns ip + n. The caller must ensure that the sum stays within the IP family. */
 struct ip ip_add(const struct ip *ip, uint64_t n);
 
 /* Parses IPv4 without leading zeros, or IPv6 as in RFC 4291 without a zone. On failure, it returns
  * false and leaves *ret_ip unchanged. */
 bool ip_parse(const char *text, struct ip *ret_ip);
-/* RFC 5952 text; "-" when unset. Returns buf. */
+/* Formats the address as in RFC 5952, or as "-" if it is unset. Returns `buf`. */
 const char *ip_format(const struct ip *ip, char buf[IP_STRLEN]);
 
 bool cidr_is_set(const struct cidr *c);
@@ -73,18 +76,19 @@ bool cidr_covers(const struct cidr *outer, const struct cidr *inner); /* inner i
 bool cidr_overlaps(const struct cidr *a, const struct cidr *b);
 int cidr_cmp(const struct cidr *a, const struct cidr *b); /* by address, then length */
 bool cidr_eq(const struct cidr *a, const struct cidr *b);
-/* "address/length", with or without host bits. */
+/* Parses "address/length". The address may have host bits set. */
 bool cidr_parse(const char *text, struct cidr *ret_cidr);
 const char *cidr_format(const struct cidr *c, char buf[CIDR_STRLEN]);
 
 bool mac_is_set(const struct mac *m);
-/* Returns whether it can be the address of one device: neither zero nor a group address. */
+/* Returns whether `m` can be the address of one device: neither zero nor a group address. */
 bool mac_is_unicast(const struct mac *m);
 int mac_cmp(const struct mac *a, const struct mac *b);
 bool mac_eq(const struct mac *a, const struct mac *b);
-/* A locally administered unicast address from 64 random bits. */
+/* Makes a locally administered unicast address from 64 random bits. */
 struct mac mac_from_random(uint64_t random);
-/* As Go's net.ParseMAC, for six bytes: 02:00:5e:10:00:01, 02-00-5E-10-00-01 or 0200.5e10.0001. */
+/* Parses a MAC address of six bytes, in the formats of Go's net.ParseMAC: 02:00:5e:10:00:01,
+ * 02-00-5E-10-00-01 or 0200.5e10.0001. */
 bool mac_parse(const char *text, struct mac *ret_mac);
 const char *mac_format(const struct mac *m, char buf[MAC_STRLEN]);
 

@@ -81,8 +81,8 @@ static bool is_label(char c)
 }
 
 /* Checks the prefix as flannel does, with the expression
- * (?:[a-z0-9_-]+\.)+[a-z0-9_-]+/(?:[a-z0-9_-]+-)?$. That has no ^, so the text before the slash
- * only has to end in one label character, a dot and a label. */
+ * (?:[a-z0-9_-]+\.)+[a-z0-9_-]+/(?:[a-z0-9_-]+-)?$. The expression has no ^, so the text before the
+ * slash only has to end in one label character, a dot and a label. */
 static bool prefix_fits(const char *prefix, const char *slash)
 {
 	const char *p = slash;

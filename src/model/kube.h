@@ -24,19 +24,23 @@ enum kube_ann {
 	KUBE_ANN_BACKEND_V6_DATA,
 	KUBE_ANN_PUBLIC_IP,
 	KUBE_ANN_PUBLIC_IPV6,
-	/* Set by an operator: the address to publish. */
+	/* An operator sets the next two annotations to override the address that the node
+	 * publishes. */
 	KUBE_ANN_PUBLIC_IP_OVERWRITE,
 	KUBE_ANN_PUBLIC_IPV6_OVERWRITE,
-	/* Set by an operator: as --public-ip and --public-ipv6. */
+	/* An operator sets the next two annotations. They act like --public-ip and
+	 * --public-ipv6. */
 	KUBE_ANN_NODE_PUBLIC_IP,
 	KUBE_ANN_NODE_PUBLIC_IPV6,
-	/* Only Loden's: the podCIDRs, "10.244.1.0/24,fd00:244:1::/64". A watch that gets only the
-	 * metadata of Nodes would not show them otherwise. */
+	/* The Node's podCIDRs, such as "10.244.1.0/24,fd00:244:1::/64". Only Loden writes this
+	 * annotation, so that a watch that gets only Node metadata still sees the podCIDRs. */
 	KUBE_ANN_POD_CIDRS,
-	KUBE_ANN_VERSION, /* only Loden's: "0.2.0, commit 0123456789ab" */
-	KUBE_ANN_ALSO,	  /* only Loden's: the other backend during a change, as JSON; else {} */
-	/* Only Loden's, with LodenIPv6FromIPv4: the derived subnet, or KUBE_IPV6_PENDING. It is ""
-	 * after LodenIPv6FromIPv4 was turned off again. */
+	KUBE_ANN_VERSION, /* Loden's version, such as "0.2.0, commit 0123456789ab" */
+	/* The node's other backend during a backend change, as JSON; else {}. Only Loden writes
+	 * it. */
+	KUBE_ANN_ALSO,
+	/* With LodenIPv6FromIPv4: the derived IPv6 subnet, or KUBE_IPV6_PENDING. The value is ""
+	 * after that key was turned off again. Only Loden writes this annotation. */
 	KUBE_ANN_IPV6_SUBNET,
 	KUBE_ANN__COUNT,
 };
@@ -45,15 +49,17 @@ extern const char *const kube_ann_suffixes[KUBE_ANN__COUNT];
 
 #define KUBE_IPV6_PENDING "pending"
 
-#define KUBE_NEW_PODS "loden-new-pods" /* too long for kube_anns, and no part of the lease */
+/* The annotation that lists a node's new pods. It is not in struct kube_anns, because its value is
+ * too long and is not part of the lease. */
+#define KUBE_NEW_PODS "loden-new-pods"
 
 #define KUBE_ANN_BIT(ann) (1u << (ann))
-#define KUBE_ANN_SIZE	  256 /* of a value; flannel writes up to 80 bytes (wireguard) */
+#define KUBE_ANN_SIZE	  256 /* bytes for one value; flannel writes up to 80, with WireGuard */
 
 /* The annotations that a Node has, or those that this node's Node should have. */
 struct kube_anns {
 	unsigned present; /* KUBE_ANN_BIT()s; an empty value counts as present */
-	unsigned cut;	  /* those that are too long: never use them */
+	unsigned cut;	  /* KUBE_ANN_BIT()s of values that were truncated, and must not be used */
 	char value[KUBE_ANN__COUNT][KUBE_ANN_SIZE];
 };
 
@@ -61,13 +67,14 @@ struct kube_anns {
 const char *kube_anns_get(const struct kube_anns *a, enum kube_ann ann);
 /* Sets an annotation. A value that is too long is marked as cut. */
 void kube_anns_set(struct kube_anns *a, enum kube_ann ann, const char *value);
-/* Returns the bits of the annotations in `want` that `have` lacks or that differ: what to patch. */
+/* Returns the KUBE_ANN_BIT()s of the annotations in `want` that are missing or different in `have`.
+ * These are the annotations to patch. */
 unsigned kube_anns_differ(const struct kube_anns *want, const struct kube_anns *have);
 /* Returns a hash of all annotations that are present, including cut ones; never 0. */
 uint64_t kube_anns_hash(const struct kube_anns *a);
 
-/* The Node condition NetworkUnavailable. Loden's own texts fit, so a cut text is another
- * program's. */
+/* The Node condition NetworkUnavailable. Loden's own texts always fit these fields, so a truncated
+ * text comes from another program. */
 struct kube_condition {
 	bool present;
 	char status[8]; /* "True", "False", "Unknown" */
@@ -75,15 +82,16 @@ struct kube_condition {
 	char message[400];
 };
 
-/* The condition's reason and message while the network works. Other software expects these texts of
- * flannel. */
+/* The reason and message of the Node condition NetworkUnavailable while the network works. They are
+ * flannel's texts, because other software expects them. */
 #define KUBE_UP_REASON	"FlannelIsUp"
 #define KUBE_UP_MESSAGE "Flannel is running on this node"
 
-#define KUBE_NAME_SIZE	  254 /* DNS subdomain: 253 (k8s.io/apimachinery validation) */
-#define KUBE_UID_SIZE	  64  /* RFC 4122 text in practice: 36 */
-#define KUBE_VERSION_SIZE 32  /* a decimal uint64 in practice */
-#define KUBE_CIDR_SIZE	  64  /* the longest CIDR has 49; a cut one is invalid */
+#define KUBE_NAME_SIZE	  254 /* a DNS subdomain has up to 253 bytes (k8s.io/apimachinery) */
+#define KUBE_UID_SIZE	  64  /* in practice a UID has 36 characters (RFC 4122) */
+#define KUBE_VERSION_SIZE 32  /* in practice a resourceVersion is a decimal uint64 */
+/* A valid CIDR has at most 49 characters, so only invalid ones are cut. */
+#define KUBE_CIDR_SIZE	  64
 
 /* The agent sets this label while its Node has no room for the canary. */
 #define KUBE_NO_CANARY_LABEL "loden-no-canary"
@@ -92,29 +100,31 @@ struct kube_node {
 	char name[KUBE_NAME_SIZE];
 	char uid[KUBE_UID_SIZE];
 	char resource_version[KUBE_VERSION_SIZE];
-	int64_t created_s;	       /* since 1970; 0 = unknown */
+	int64_t created_s;	       /* Unix time; 0 = unknown */
 	bool metadata_only;	       /* podCIDRs, conditions and addresses were not requested */
 	char pod_cidr[KUBE_CIDR_SIZE]; /* "" = none; spec.podCIDRs takes precedence */
-	unsigned n_pod_cidrs;	       /* there may be more than two */
+	/* The length of spec.podCIDRs, which may exceed the two that are stored. */
+	unsigned n_pod_cidrs;
 	char pod_cidrs[2][KUBE_CIDR_SIZE];
 	/* With metadata_only: the podCIDRs in metadata.managedFields, with commas; "" = unknown. */
 	char managed_cidrs[2 * KUBE_CIDR_SIZE];
 	struct kube_anns anns;
 	char new_pods[NETPOL_EARLY_SIZE]; /* the annotation KUBE_NEW_PODS; "" = none, or too long */
 	struct kube_condition network_unavailable;
-	bool windows;		    /* by the label kubernetes.io/os */
-	bool ready;		    /* the condition Ready is "True" */
-	bool not_ready;		    /* it is "False" or "Unknown" */
-	bool runtime_lacks_network; /* that condition quotes the CRI status NetworkReady=false */
-	bool admits_only_critical;  /* the condition DiskPressure or PIDPressure is "True" */
-	bool has_no_canary_label;   /* KUBE_NO_CANARY_LABEL */
-	uint32_t max_pods;	    /* status.allocatable.pods; 0 = unknown */
+	bool windows;	/* the label kubernetes.io/os is "windows" */
+	bool ready;	/* the condition Ready is "True" */
+	bool not_ready; /* the condition Ready is "False" or "Unknown" */
+	/* The condition Ready quotes the CRI status NetworkReady=false. */
+	bool runtime_lacks_network;
+	bool admits_only_critical; /* the condition DiskPressure or PIDPressure is "True" */
+	bool has_no_canary_label;  /* the Node has the label KUBE_NO_CANARY_LABEL */
+	uint32_t max_pods;	   /* status.allocatable.pods; 0 = unknown */
 	/* status.addresses: the first InternalIP of each family, IPv4 and IPv6; unset = none. */
 	struct ip internal_ip[2];
-	struct ip external_ip[2]; /* the same for ExternalIP */
+	struct ip external_ip[2]; /* the first ExternalIP of each IP family; unset = none */
 };
 
-/* Returns whether `version` is older than `than`, and false if one is not a number. Resource
+/* Returns whether `version` is older than `than`, and false if either is not a number. Resource
  * versions of one server are growing numbers (KEP-5504). */
 bool kube_version_is_older(const char *version, const char *than);
 
@@ -128,7 +138,9 @@ void kube_keep_first_ip(struct ip ips[IPV__COUNT], const char *text);
 /* Returns a stable number for a UID; never 0. */
 uint64_t kube_uid_id(const char *uid);
 
-#define KUBE_PREFIX_SIZE 297 /* 253, a slash, a name of 63 less the longest suffix, a terminator */
+/* The buffer size for an annotation prefix: a domain of 253 bytes, a slash, a name of 63 bytes
+ * minus the longest suffix, and a NUL. */
+#define KUBE_PREFIX_SIZE 297
 
 /* Reads --kube-annotation-prefix as flannel does: "flannel.alpha.coreos.com" becomes
  * "flannel.alpha.coreos.com/", "org.com/x" becomes "org.com/x-". Returns 0, or -EINVAL with

@@ -88,7 +88,8 @@ static int check_half(const struct lease_half *h, bool v6, const struct cidr *ne
 	if (ip_is_v4(&h->public_ip) == v6 || !ip_is_global_unicast(&h->public_ip))
 		return err_set(err, -EINVAL, "%s: not the %s address of a node: %s", key,
 			       v6 ? "IPv6" : "IPv4", ip_format(&h->public_ip, ip));
-	/* Packets to the node would enter the overlay again. */
+	/* Refuse an address inside the subnet, because the overlay's outer packets to that address
+	 * would enter the overlay again. */
 	if (cidr_contains(&h->subnet, &h->public_ip))
 		return err_set(err, -EINVAL, "%s: inside the lease's own subnet %s: %s", key,
 			       cidr_format(&h->subnet, subnet), ip_format(&h->public_ip, ip));

@@ -34,7 +34,7 @@ const char *devmap_name(const struct devmap *m, enum dev dev)
 
 struct comparison {
 	enum link_change change;
-	struct text *why; /* NULL = not needed */
+	struct text *why; /* receives the differences; may be NULL */
 };
 
 static void differs(struct comparison *c, enum link_change change, const char *what,

@@ -22,19 +22,19 @@ enum _packed_ dev {
 	DEV_UPLINK,   /* carries packets between nodes; we never change it */
 	DEV_OVERLAY,  /* flannel.<VNI>, flannel-wg, …; it may carry both families */
 	DEV_OVERLAY6, /* flannel-v6.<VNI>, flannel-wg-v6 */
-	/* The same two roles for the second transport (core/change/change.h). While there is no
-	 * second transport, they are the links that it has left behind. */
+	/* The overlay interfaces of the second transport (core/change/change.h), for IPv4 and IPv6.
+	 * Without a second transport, these roles name leftover interfaces of an earlier one. */
 	DEV_SECOND,
 	DEV_SECOND6,
 	DEV_BRIDGE, /* cni0 */
 	DEV_SPARE,  /* our earlier bridge, after the CNI configuration has named another one */
-	DEV_LOOP,   /* lo; it keeps the address of an overlay that is gone */
+	DEV_LOOP,   /* lo, which keeps the address of a removed overlay interface */
 	DEV__COUNT,
 };
 
 extern const char *const dev_names[DEV__COUNT]; /* "none", "uplink", "overlay", "overlay6", … */
 
-/* The link of the overlay, for IPv4 or IPv6. */
+/* Returns the role of the overlay interface for IPv4 or IPv6. */
 static inline enum dev dev_overlay(bool v6)
 {
 	return v6 ? DEV_OVERLAY6 : DEV_OVERLAY;
@@ -45,7 +45,8 @@ static inline enum dev dev_second(bool v6)
 	return v6 ? DEV_SECOND6 : DEV_SECOND;
 }
 
-/* Returns whether the role is an overlay of either transport. These enum values are consecutive. */
+/* Returns whether the role is an overlay of either transport. The range check relies on the order
+ * of enum dev. */
 static inline bool dev_is_overlay(enum dev dev)
 {
 	return dev >= DEV_OVERLAY && dev <= DEV_SECOND6;
@@ -73,7 +74,7 @@ enum dev devmap_find(const struct devmap *m, uint32_t ifindex);
 const char *devmap_name(const struct devmap *m, enum dev dev);
 
 enum link_kind {
-	LINK_OTHER, /* another kind of link that has the name of ours: it is recreated */
+	LINK_OTHER, /* any other kind; such a link is recreated if it has one of Loden's names */
 	LINK_VXLAN,
 	LINK_BRIDGE,
 	LINK_WIREGUARD,
@@ -101,54 +102,55 @@ struct link_ports {
  * range has at most `n`. */
 struct link_ports link_source_ports(uint16_t n, struct link_ports ephemeral);
 
-/* Most of this cannot be changed after the link was created. */
+/* The settings of a VXLAN interface. Most of them cannot be changed after its creation. */
 struct link_vxlan {
 	uint32_t vni;
 	uint16_t port; /* never 0 */
-	/* None = all of net.ipv4.ip_local_port_range. It is not compared, so it never causes a link
-	 * to be recreated. */
+	/* The UDP source ports. An empty range means all of net.ipv4.ip_local_port_range. This
+	 * field is not compared, so it never causes an interface to be recreated. */
 	struct link_ports source_ports;
 	struct ip local;
-	enum dev lower; /* the link that carries its packets; DEV_NONE = it has no role */
-	bool learning;	/* can be changed */
+	/* The interface that carries the outer packets; DEV_NONE = it has no role. */
+	enum dev lower;
+	bool learning; /* can be changed without recreating the interface */
 	bool gbp;
-	bool l2miss, l3miss, proxy, rsc, external, group; /* want: all false */
+	bool l2miss, l3miss, proxy, rsc, external, group; /* all false in the desired state */
 };
 
 struct link_ipip {
 	struct ip local;
-	struct ip remote; /* want: unset, which means any */
-	bool external;	  /* want: false */
+	struct ip remote; /* unset in the desired state, which allows any remote address */
+	bool external;	  /* false in the desired state */
 };
 
 /* The settings of a tun link, whose packets a process forwards. */
 struct link_tunnel {
-	struct ip local; /* unset = not known: the process is not ours */
+	struct ip local; /* unset = unknown, because the forwarding process is not Loden's */
 	uint16_t port;
 };
 
 struct link_wireguard {
 	uint16_t port;
-	bool keyed;		  /* it has the node's private key; want: true */
-	struct wg_key public_key; /* have only */
+	bool keyed; /* the interface has the node's private key; true in the desired state */
+	struct wg_key public_key; /* only in links read from the kernel */
 };
 
 /* Where the checksums of the packets that a link sends are computed. */
 enum link_sums {
-	LINK_SUMS_ANY, /* want: keep the link's current setting */
+	LINK_SUMS_ANY, /* in the desired state: keep the interface's current setting */
 	LINK_SUMS_SOFTWARE,
 	LINK_SUMS_CARD, /* offloaded to the NIC */
 };
 
 struct link {
-	enum dev dev; /* key */
+	enum dev dev; /* the link's role, which identifies it */
 	enum link_kind kind;
 	char name[LINK_NAME_SIZE];
 	struct mac mac;
 	uint32_t mtu_bytes;
 	bool up; /* IFF_UP */
 	enum link_sums sums;
-	bool has_ports;		     /* only known of DEV_SPARE */
+	bool has_ports;		     /* the bridge has ports; set only for DEV_SPARE */
 	char alias[LINK_ALIAS_SIZE]; /* our mark, "loden:<instance>" */
 	struct link_vxlan vxlan;     /* if kind is LINK_VXLAN */
 	struct link_ipip ipip;	     /* if kind is LINK_IPIP */
@@ -159,8 +161,11 @@ struct link {
 /* The smallest change that turns `have` into `want`. */
 enum link_change {
 	LINK_SAME,
-	LINK_SET,      /* change name, MTU, MAC address, up, alias, learning, key or its port */
-	LINK_RECREATE, /* delete and create: another kind, VNI, port, local, lower, flag */
+	/* Change in place: name, MTU, MAC address, up, alias, learning, WireGuard key or port. */
+	LINK_SET,
+	/* Delete and create the link, because its kind, VNI, port, local address, lower link or a
+	 * flag differs. */
+	LINK_RECREATE,
 };
 /* Compares two links. An unset MAC address or an MTU of 0 in `want` matches any value. If `why` is
  * not NULL, the differences are appended to it: "vni 2 -> 1, mtu 1500 -> 1450". */

@@ -14,17 +14,18 @@
 /* The shadow of an address is that address with its first bytes replaced: 0.x.y.z, or ff00:…. Linux
  * never accepts such an address. */
 #define LIVENESS_ROUTE_HEAD_BYTES(v6) ((v6) ? 2u : 1u)
-#define LIVENESS_ROUTE_HEAD(v6)	      ((v6) ? 0xff : 0) /* the first byte; the second is 0 */
+/* The first byte of a shadow address. In IPv6, the second byte is 0. */
+#define LIVENESS_ROUTE_HEAD(v6)	      ((v6) ? 0xff : 0)
 /* The marker's route type: RTN_PROHIBIT in IPv6, RTN_MULTICAST in IPv4. In IPv4, rules cannot see
  * RTN_PROHIBIT. */
 #define LIVENESS_ROUTE_GONE(v6)	      ((v6) ? 8u : 5u)
 
 struct liveness_route {
-	struct ip shadow; /* key */
-	uint32_t ifindex; /* of the pod's link; 0 = it has none, so there is only the marker */
-	/* Have only: */
+	struct ip shadow; /* the shadow of the pod's address; identifies the liveness route */
+	uint32_t ifindex; /* the pod's interface; 0 = none, so only the marker route exists */
+	/* The following fields are set only in routes read from the kernel. */
 	bool gone;   /* the pod's link no longer exists */
-	bool broken; /* a route is missing, or one too many is there */
+	bool broken; /* one of the two routes is missing, or there is an extra route */
 };
 
 struct ip liveness_route_shadow(const struct ip *ip);

@@ -5,11 +5,12 @@
 
 /* Distributions that have some modules in a separate package. The first matching row is used. */
 static const struct {
-	const char *release, *version; /* substrings of those in kernel_build; "" = any */
-	const char *tool, *package;    /* a package that ends in "-" gets the release appended */
-	bool backport;		       /* it backports WireGuard to kernels before 5.6 */
+	/* Substrings of the kernel's release and version; "" = any. */
+	const char *release, *version;
+	const char *tool, *package; /* a package that ends in "-" gets the release appended */
+	bool backport;		    /* the package backports WireGuard to kernels before 5.6 */
 	const char *repository;
-	const char *modules[7]; /* prefixes of the modules that it has; none = all */
+	const char *modules[7]; /* name prefixes of the package's modules; empty = all modules */
 } packages[] = {
 	{"", "Ubuntu", "apt", "wireguard-dkms", true},
 	{"", "Debian", "apt", "wireguard-dkms", true, "buster-backports"},
@@ -26,7 +27,8 @@ static const struct {
 	{".el", "", "dnf", "kernel-modules-"},
 };
 
-/* Returns whether the module is wireguard, and the kernel is older than 5.6, which added it. */
+/* Returns whether the module is wireguard, and the kernel is older than 5.6, the first version with
+ * WireGuard. */
 static bool needs_backport(const struct kernel_build *k, const char *module)
 {
 	const char *at = k->release;
@@ -38,7 +40,8 @@ static bool needs_backport(const struct kernel_build *k, const char *module)
 	return strcmp(module, "wireguard") == 0 && (major < 5 || (major == 5 && minor < 6));
 }
 
-/* Returns whether it is Oracle's or ELRepo's kernel for RHEL, with its own packages and patches. */
+/* Returns whether the kernel is Oracle's or ELRepo's for RHEL. These have their own packages and
+ * patches. */
 static bool is_third_party(const struct kernel_build *k)
 {
 	return strstr(k->release, "uek.") || strstr(k->release, ".elrepo.");
@@ -53,7 +56,8 @@ static bool is_listed(const char *const beginnings[], const char *module)
 	return !beginnings[0];
 }
 
-/* Red Hat patches wg_mod_init() in drivers/net/wireguard/main.c. */
+/* Red Hat's kernels refuse WireGuard in FIPS mode, by a patch to wg_mod_init() in
+ * drivers/net/wireguard/main.c. */
 bool module_fips_forbids(const struct kernel_build *k, const char *module)
 {
 	return k->fips && strstr(k->release, ".el") && !is_third_party(k) &&

@@ -11,7 +11,7 @@ struct kernel_build {
 	char version[65]; /* "#15-Ubuntu SMP …", with the name of the distribution */
 	bool upgraded;	  /* /lib/modules has only modules of other kernels */
 	bool locked;	  /* kernel.modules_disabled: no module can be loaded until a reboot */
-	bool fips;	  /* it runs in FIPS mode */
+	bool fips;	  /* the kernel runs in FIPS mode */
 };
 
 /* Writes the fix, such as "run: apt install linux-modules-extra-raspi". */
@@ -22,7 +22,7 @@ void module_explain(const struct kernel_build *k, const char *module, struct tex
 /* The package that has modules which the distribution leaves out. */
 struct module_package {
 	const char *tool;	/* "apt" */
-	const char *repository; /* which the user must add first: "ELRepo"; or NULL */
+	const char *repository; /* a repository to add first, such as "ELRepo"; or NULL */
 	char name[96];		/* "linux-modules-extra-raspi" */
 };
 

@@ -7,7 +7,7 @@ struct netconf netconf_defaults(void)
 {
 	struct netconf c = {
 		.enabled = {true},
-		.backend_text = "vxlan", /* what flannel takes when Backend is missing */
+		.backend_text = "vxlan", /* flannel's default if Backend is missing */
 	};
 
 	return c;
@@ -18,14 +18,15 @@ static const struct family {
 	const char *network_key, *len_key, *min_key, *max_key;
 	const char *example;
 	unsigned longest_subnet, longest_network;
-	unsigned default_len; /* if Network is at least two bits shorter */
+	/* The default SubnetLen, if Network's prefix is at least 2 bits shorter. */
+	unsigned default_len;
 } families[IPV__COUNT] = {
 	[IPV4] = {"Network", "SubnetLen", "SubnetMin", "SubnetMax", "10.244.0.0/16", 30, 28, 24},
 	[IPV6] = {"IPv6Network", "IPv6SubnetLen", "IPv6SubnetMin", "IPv6SubnetMax",
 		  "fd00:10:244::/56", 126, 124, 64},
 };
 
-/* The order of the checks is flannel's. */
+/* Checks Network or IPv6Network, with the same order of checks as flannel. */
 static int check_network(struct netconf *c, bool v6, struct text *complaints)
 {
 	struct cidr *network = &c->network[v6];
@@ -110,7 +111,7 @@ static int derive_bounds(struct netconf *c, bool v6, struct text *complaints)
 		*max = cidr_masked(&last).ip;
 	n = check_bound(c, v6, f->min_key, min, complaints) +
 	    check_bound(c, v6, f->max_key, max, complaints);
-	/* flannel accepts this, and then never finds a subnet. */
+	/* flannel accepts a SubnetMin above SubnetMax, and then never finds a subnet. */
 	if (n == 0 && ip_cmp(min, max) > 0) {
 		text_add(complaints, "%s: below %s %s: %s\n", f->max_key, f->min_key,
 			 ip_format(min, min_text), ip_format(max, max_text));

@@ -11,7 +11,7 @@
 #include "model/ip.h"
 
 #define NETCONF_FROM_IPV4   "LodenIPv6FromIPv4"
-#define NETCONF_DERIVED_LEN 64 /* of an IPv6 subnet that is derived from an IPv4 subnet */
+#define NETCONF_DERIVED_LEN 64 /* the prefix length of an IPv6 subnet derived from an IPv4 subnet */
 
 #define NETCONF_TEXT_SIZE  512
 #define BACKEND_CONF_BYTES (4 * NETCONF_TEXT_SIZE) /* room for the configuration of any backend */
@@ -21,15 +21,17 @@ struct netconf {
 	bool ipv6_from_ipv4; /* LodenIPv6FromIPv4; see netconf_derives_ipv6() */
 	bool nftables;	     /* EnableNFTables; no effect, because Loden always uses nf_tables */
 	struct cidr network[IPV__COUNT];
-	uint32_t subnet_len[IPV__COUNT];			  /* 0 = derive */
-	struct ip subnet_min[IPV__COUNT], subnet_max[IPV__COUNT]; /* unset = derive */
-	bool given; /* Kubernetes assigns the subnets, so the three fields above are unset */
-	/* BACKEND_… (backend/backend.h); 0 = it is missing, or this build does not have it. */
+	uint32_t subnet_len[IPV__COUNT];			  /* 0 = use the default */
+	struct ip subnet_min[IPV__COUNT], subnet_max[IPV__COUNT]; /* unset = use the default */
+	/* Kubernetes assigns the subnets, so subnet_len, subnet_min and subnet_max are unset. */
+	bool given;
+	/* A BACKEND_… of backend/backend.h; 0 = the backend is missing, or unknown to this
+	 * build. */
 	uint8_t backend;
-	bool backend_unnamed;  /* there is no key Backend (core/planner/default_backend.h) */
-	bool second;	       /* it describes a node's second transport (core/change/change.h) */
+	bool backend_unnamed; /* there is no key Backend (core/planner/default_backend.h) */
+	bool second; /* this struct describes the second transport (core/change/change.h) */
 	char backend_text[32]; /* Backend.Type as written, for error messages */
-	/* The values of the backend's keys; the rest is zero. */
+	/* The values of the backend's keys. Unused bytes are zero. */
 	_Alignas(uint64_t) uint8_t backend_conf[BACKEND_CONF_BYTES];
 };
 
@@ -46,17 +48,19 @@ enum netconf_type {
 	NETCONF__COUNT,
 };
 
-/* A key of the JSON, and the member for its value. */
+/* A key of net-conf.json, and the struct member that stores its value. */
 struct netconf_key {
 	const char *key;
 	enum netconf_type type;
-	size_t offset;	      /* of a struct netconf, or of its backend_conf for a key of Backend */
-	const char *fallback; /* the default, as JSON; NULL = see `help` */
-	const char *help;     /* for the man page; without full stop */
-	const char *values;   /* for the man page; NULL = all values of its type */
+	/* The member's offset in struct netconf, or in netconf.backend_conf for a key of
+	 * Backend. */
+	size_t offset;
+	const char *fallback; /* the default, as JSON; NULL = `help` describes the default */
+	const char *help;     /* a description for the man page, without a full stop */
+	const char *values;   /* the valid values, for the man page; NULL = any value of the type */
 };
 
-/* flannel's defaults. */
+/* Returns a configuration with flannel's defaults. */
 struct netconf netconf_defaults(void);
 
 /* Checks `c` and fills in what is missing. Adds a line to `complaints` for each wrong value,
@@ -81,8 +85,8 @@ static inline bool netconf_derives_ipv6(const struct netconf *c)
 }
 
 /* Derives a node's IPv6 subnet: IPv6Network, followed by the last bits of the IPv4 subnet's prefix.
- * The result does not depend on Network, so Network can grow. It is unset if `subnet4` is unset, or
- * if IPv6Network leaves no bits for subnets. */
+ * The result does not depend on Network, so Network can grow. The result is unset if `subnet4` is
+ * unset, or if IPv6Network leaves no bits for subnets. */
 struct cidr netconf_ipv6_subnet(const struct netconf *c, const struct cidr *subnet4);
 
 #endif

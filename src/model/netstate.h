@@ -24,32 +24,34 @@
 #include "model/port.h"
 #include "model/wg_peer.h"
 
-#define ROUTE_PROTO_LODEN   102	 /* our mark; not used in iproute2's rt_protos */
-#define ROUTE_PROTO_FLANNEL 77	 /* flannel's, since 0.29 */
-#define NEIGH_PROTO_PROXY   103	 /* of the agent's proxy entries; the plugin's have 102 */
+#define ROUTE_PROTO_LODEN   102	 /* marks Loden's routes; unused in iproute2's rt_protos */
+#define ROUTE_PROTO_FLANNEL 77	 /* marks flannel's routes, since flannel 0.29 */
+#define NEIGH_PROTO_PROXY   103	 /* marks the agent's proxy entries; the CNI plugin's have 102 */
 #define ROUTE_METRIC6	    1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
 
 struct addr {
-	enum dev dev;	  /* key with cidr */
-	struct cidr cidr; /* prefix length as on the link */
+	enum dev dev;	  /* `dev` and `cidr` together identify the address */
+	struct cidr cidr; /* the address, with the prefix length that it has on the interface */
 };
 
 /* Permanent neighbour entry (ARP or ND). On DEV_BRIDGE it is a proxy entry, without a MAC address:
  * the node answers for `ip` there (core/want/proxies.h). */
 struct neigh {
-	enum dev dev; /* key with ip */
+	enum dev dev; /* `dev` and `ip` together identify the entry */
 	struct ip ip;
 	struct mac mac;
-	bool permanent; /* want: true */
-	bool ours;	/* have only, of a proxy entry: it has NEIGH_PROTO_PROXY; not compared */
+	bool permanent; /* always true in the desired state */
+	bool ours;	/* the kernel's proxy entry has NEIGH_PROTO_PROXY; not compared */
 };
 
 /* FDB entry of a VXLAN link: inner MAC → outer address. */
 struct fdb {
-	enum dev dev; /* key with mac */
+	enum dev dev; /* `dev` and `mac` together identify the entry */
 	struct mac mac;
 	struct ip dst;
-	bool permanent; /* want: true; and no foreign port, VNI or interface set */
+	/* The entry is permanent, and sets no port, VNI or interface of its own. Always true in the
+	 * desired state. */
+	bool permanent;
 };
 
 enum _packed_ route_type {
@@ -66,29 +68,31 @@ extern const char *const route_type_names[ROUTE__COUNT];
  * that route. */
 #define ROUTE_METRIC_STANDBY 4000
 
-/* Route of table main. Key: dst and metric, the slot. The kernel can hold several routes in one
- * slot, and uses the first one; only the wanted one may stay. */
+/* A route in the main table. Its slot, that is `dst` and `metric`, identifies it. The kernel can
+ * hold several routes in one slot, and uses the first. Only the desired route may stay. */
 struct route {
 	struct cidr dst;
 	enum route_type type;
 	uint8_t proto;
 	bool onlink;
-	enum dev dev;	    /* DEV_NONE for routes that lead nowhere, or have nhid */
-	uint8_t rtn;	    /* have only: the kernel's type, for deletions; not compared */
-	uint8_t scope;	    /* of an IPv4 route with a gateway, else 0 */
-	uint32_t metric;    /* if none is given: 0 for IPv4, ROUTE_METRIC6 for IPv6 */
-	uint32_t nhid;	    /* have only: id of a nexthop object, in place of via and dev */
-	uint32_t mtu_bytes; /* 0 = the link's */
-	bool any_mtu;	    /* want only: it stays as it is */
+	enum dev dev;	 /* DEV_NONE if the route has no interface, or has `nhid` */
+	uint8_t rtn;	 /* the kernel's RTN_… type, read only to delete the route; not compared */
+	uint8_t scope;	 /* used only for an IPv4 route with a gateway, else 0 */
+	uint32_t metric; /* the default is 0 for IPv4, and ROUTE_METRIC6 for IPv6 */
+	uint32_t nhid;	 /* only from the kernel: a nexthop object that replaces `via` and `dev` */
+	uint32_t mtu_bytes; /* 0 = the interface's MTU applies */
+	bool any_mtu;	    /* only in the desired state: keep the MTU that the route has */
 	struct ip via;
-	uint32_t oif; /* have only, for deletions: its (first) link, if that has no role */
+	/* The index of the route's first interface, if that interface has no role. It is read from
+	 * the kernel, to delete the route. */
+	uint32_t oif;
 };
 
 /* A file under /proc/sys. Sorted by the last part of the path: accept_ra must be written before
  * forwarding, or the kernel removes routes that routers have advertised. */
 struct sysctl {
-	char path[48];	/* key: "net/ipv4/ip_forward" */
-	char value[12]; /* without newline; "" = it cannot be read */
+	char path[48];	/* identifies the sysctl, such as "net/ipv4/ip_forward" */
+	char value[12]; /* without a newline; "" = the file cannot be read */
 };
 
 /* Returns whether the sysctl is accept_ra = 2. With that value, a link keeps its advertised routes
@@ -100,20 +104,23 @@ bool sysctl_is_rp_filter(const struct sysctl *s);
 
 /* Our lines of subnet.env, which CNI plugins read. */
 struct envfile {
-	char text[512]; /* "" = absent */
+	char text[512]; /* "" = the file is absent */
 };
 
-/* In the order in which they are created. They are deleted in reverse (core/reconcile/order.h). */
+/* The kinds of kernel objects, in the order of creation. Objects are deleted in the reverse order
+ * (core/reconcile/order.h). */
 enum object_kind {
 	OBJECT_LINK,
 	OBJECT_SYSCTL,
 	OBJECT_ADDR,
-	OBJECT_PORT,	       /* never in the wanted state: ports are put back as they were */
-	OBJECT_LIVENESS_ROUTE, /* before sets: a stale marker exempts a new pod from policies */
+	OBJECT_PORT, /* never in the desired state; ports are restored to their last settings */
+	/* Created before the sets, because a stale marker route would exempt a new pod from
+	 * policies. */
+	OBJECT_LIVENESS_ROUTE,
 	OBJECT_NFT_TABLE,
 	OBJECT_NFT_SET,
-	OBJECT_NFT_ELEMENT, /* early: the port guard must know a peer before we send to it */
-	OBJECT_NFT_CHAIN,   /* its rules may drop what is not yet in a set */
+	OBJECT_NFT_ELEMENT, /* before routes, so that the port guard accepts a new peer's replies */
+	OBJECT_NFT_CHAIN, /* after elements, because rules may drop what a set does not list yet */
 	OBJECT_NEIGH,
 	OBJECT_FDB,
 	OBJECT_WG_PEER,
@@ -133,7 +140,7 @@ enum object_kind {
 	(OBJECT_BIT(OBJECT_NFT_ELEMENT) | OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | \
 	 OBJECT_BIT(OBJECT_WG_PEER) | OBJECT_BIT(OBJECT_ROUTE))
 
-/* One object, borrowed. */
+/* A borrowed pointer to one kernel object of any kind. */
 struct object {
 	enum object_kind kind;
 
@@ -159,7 +166,7 @@ struct object {
 
 /* The family whose packets need an object. A fault in one family never affects the other. */
 enum ip_family {
-	FAMILY_BOTH, /* the bridge, subnet.env */
+	FAMILY_BOTH, /* both families need the object, such as the bridge or subnet.env */
 	FAMILY_V4,
 	FAMILY_V6,
 	FAMILY__COUNT,
@@ -167,9 +174,9 @@ enum ip_family {
 
 enum ip_family object_family(const struct object *o);
 
-/* "link", "route", … */
+/* Returns the kind's name, such as "link" or "route". */
 const char *object_kind_name(enum object_kind kind);
-/* See struct object_row in model/object/row.h. */
+/* These return the kind's `several` and `may_be_absent` (model/object/row.h). */
 bool object_can_be_several(enum object_kind kind);
 bool object_may_be_absent(enum object_kind kind);
 
@@ -179,7 +186,7 @@ extern const char *const object_labels[OBJECT_LABELS];
 /* Returns the index of the object's label. */
 size_t object_label(const struct object *o);
 
-/* The size of the value that object.any points to. */
+/* Returns the size of the value that object.any points to. */
 size_t object_size(enum object_kind kind);
 /* Returns the role of the link that the object is, or belongs to; DEV_NONE = none. */
 enum dev object_dev(const struct object *o);
@@ -206,10 +213,10 @@ void object_format_value(const struct object *o, const struct devmap *m, struct 
 void object_format_change(const struct object *want, const struct object *have,
 			  const struct devmap *m, struct text *t);
 
-/* A hash of kind and key, the same in every run. */
+/* Returns a hash of the object's kind and key. The hash is the same in every run of the agent. */
 uint64_t object_key_hash(const struct object *o);
 
-/* A whole state. The arrays are in an arena. */
+/* A complete set of kernel objects, by kind. The arrays are allocated in an arena. */
 struct netstate {
 	struct {
 		void *items; /* n values of object_size(kind), sorted by key, each key once */
@@ -217,9 +224,9 @@ struct netstate {
 	} of[OBJECT__COUNT];
 };
 
-/* The i-th object of a kind. */
+/* Returns the i-th object of a kind. */
 struct object netstate_at(const struct netstate *s, enum object_kind kind, size_t i);
-/* Index of the object with the key of `o`, or -1. O(log n). */
+/* Returns the index of the object with the same key as `o`, or -1. The cost is O(log n). */
 ptrdiff_t netstate_find(const struct netstate *s, const struct object *o);
 /* Appends n zeroed objects of `kind`, and returns the first. The existing objects are copied to a
  * new array. */

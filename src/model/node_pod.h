@@ -8,13 +8,15 @@
 #include "model/link.h"
 
 #define NODE_POD_NAME_SIZE  100
-#define NODE_POD_HOST_PORTS 4 /* only the first are kept; a pod seldom loses just some rules */
+/* The most host ports that are kept for one pod. That is enough, because a pod seldom loses only
+ * some of its rules. */
+#define NODE_POD_HOST_PORTS 4
 
 enum node_pod_state {
-	NODE_POD_OTHER, /* it uses the host's network, is new to kubelet, or terminates */
+	NODE_POD_OTHER, /* the pod uses hostNetwork, is new to kubelet, or is terminating */
 	NODE_POD_KUBE_PROXY,
-	NODE_POD_WAITING, /* its status shows no sandbox */
-	NODE_POD_STARTED, /* it has a sandbox */
+	NODE_POD_WAITING, /* the pod's status shows no sandbox yet */
+	NODE_POD_STARTED, /* the pod has a sandbox */
 };
 
 struct node_pod_port {
@@ -27,15 +29,19 @@ struct node_pod {
 	uint64_t id; /* kube_uid_id() */
 	enum node_pod_state state;
 	bool is_ready;
-	bool is_dns_server; /* of the cluster */
-	bool is_canary;	    /* it has the label; core/outcome/node_pods.h checks the namespace */
+	bool is_dns_server; /* the pod is one of the cluster's DNS servers */
+	/* The pod has the canary's label. core/outcome/node_pods.h checks the namespace. */
+	bool is_canary;
 	bool uses_cluster_dns;
-	/* The runtime or a meta plugin may refuse its annotations before any interface is made. */
+	/* The pod has an annotation that the runtime or a meta plugin may reject before any
+	 * interface is created. */
 	bool has_network_annotation;
 	struct ip ip, host_ip;
 	struct canary_keys keys;
-	char link[LINK_NAME_SIZE]; /* of the node's route to `ip`; the decoder leaves it empty */
-	char name[NODE_POD_NAME_SIZE]; /* "shop/web", perhaps cut; to be escaped */
+	/* The interface of the node's route to `ip`. The Pod decoder leaves this field empty. */
+	char link[LINK_NAME_SIZE];
+	/* Such as "shop/web"; may be truncated, and is not escaped. */
+	char name[NODE_POD_NAME_SIZE];
 	struct node_pod_port host_ports[NODE_POD_HOST_PORTS];
 	uint8_t n_host_ports;
 };

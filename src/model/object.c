@@ -22,7 +22,8 @@ static const struct object_row *const rows[OBJECT__COUNT] = {
 	[OBJECT_LIVENESS_ROUTE] = &object_liveness_route_row,
 };
 
-/* No object has the label "nexthop". It stays because release 0.1.0 has these metric series. */
+/* No object has the label "nexthop". The label remains because release 0.1.0 has these metric
+ * series. */
 const char *const object_labels[OBJECT_LABELS] = {
 	"link",	    "sysctl",	"addr",	 "port",    "guard_peer", "neigh",   "fdb",	"route",
 	"fw_table", "fw_chain", "guard", "envfile", "hostport",	  "nexthop", "wg_peer", "policy",
@@ -75,7 +76,8 @@ const struct nft_table *object_nft_table(const struct object *o)
 {
 	if (o->kind == OBJECT_NFT_ELEMENT)
 		return &o->nft_element->set->table;
-	return OBJECT_BIT(o->kind) & OBJECT_NFT_KINDS ? o->nft_table : NULL; /* the first member */
+	/* A table is the first member of the structs for sets and chains. */
+	return OBJECT_BIT(o->kind) & OBJECT_NFT_KINDS ? o->nft_table : NULL;
 }
 
 bool object_is_for_peer(const struct object *o)

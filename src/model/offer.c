@@ -5,7 +5,7 @@
 
 #include "base/base64.h"
 
-#define KEY_TEXT_MAX 128 /* with white space */
+#define KEY_TEXT_MAX 128 /* the longest text of a key, including white space */
 
 bool wg_key_is_set(const struct wg_key *k)
 {

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 
-/* In the order of enum other_network_id. */
+/* The rows are in the order of enum other_network_id. */
 const struct other_network other_network_table[OTHER_NETWORK__COUNT] = {
 	{
 		.name = "Cilium",

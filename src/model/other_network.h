@@ -17,24 +17,25 @@ enum other_network_id {
 	OTHER_NETWORK__COUNT,
 };
 
-/* Arrays end with NULL. A member that is NULL or 0 does not apply. */
+/* The names that identify another pod network. The arrays end with NULL. A member that is NULL or 0
+ * does not apply to that network. */
 struct other_network {
-	const char *name, *id; /* for messages; for facts */
+	const char *name, *id; /* `name` is used in messages, and `id` in facts */
 
 	const char *daemon_sets[3];
-	const char *container; /* of its agent */
+	const char *container; /* the name of the container that runs the network's agent */
 	const char *taint;
 	const char *programs[4]; /* one of these runs if the network is in use */
-	uint16_t health_port;	 /* on which its agent listens by default */
+	uint16_t health_port;	 /* the default health check port of the network's agent */
 
-	const char *plugin;	  /* occurs in its CNI configuration, or in that file's name */
-	const char *links;	  /* the names of its interfaces, one per line */
-	const char *pod_links;	  /* prefix of its pod interfaces; hex digits follow */
-	const char *chains[4];	  /* prefixes of its iptables chains */
-	const char *tables;	  /* its own nf_tables tables, one per line */
-	const char *pins;	  /* the directory of its pinned eBPF links */
-	const char *bpf_programs; /* the prefix of their names */
-	uint8_t route_protocol;	  /* that only this network uses */
+	const char *plugin; /* occurs in the content or name of the network's CNI configuration */
+	const char *links;  /* the names of the network's interfaces, one per line */
+	const char *pod_links;	  /* the name prefix of pod interfaces, followed by hex digits */
+	const char *chains[4];	  /* the name prefixes of the network's iptables chains */
+	const char *tables;	  /* the network's own nf_tables tables, one per line */
+	const char *pins;	  /* the directory of the network's pinned eBPF links */
+	const char *bpf_programs; /* the name prefix of the network's eBPF programs */
+	uint8_t route_protocol;	  /* the route protocol number that only this network uses */
 };
 
 extern const struct other_network other_network_table[OTHER_NETWORK__COUNT];

@@ -10,10 +10,10 @@
 #include "model/netstate.h"
 
 enum op_verb {
-	OP_ADD,	     /* does not exist */
-	OP_SET,	     /* exists and differs: replace or change in place */
-	OP_RECREATE, /* links only: delete and create */
-	OP_DEL,	     /* exists and should not */
+	OP_ADD,	     /* the object does not exist yet */
+	OP_SET,	     /* the object differs, and is replaced or changed in place */
+	OP_RECREATE, /* the object is deleted and created again; only for links */
+	OP_DEL,	     /* the object exists, but is not desired */
 	OP__COUNT,
 };
 

@@ -71,7 +71,8 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 		p->place = PORT_PTP;
 	if (p->place == PORT_ON || p->place == PORT_PTP)
 		return true;
-	/* Leave other interfaces detached: the administrator who added one may have removed it. */
+	/* Reattach only pod interfaces without VLANs. An administrator may have detached any other
+	 * interface on purpose. */
 	if (!p->pod || has_vlans(alias))
 		return false;
 	if (known)

@@ -38,30 +38,30 @@
 /* VLANs of a port. */
 struct port_vlans {
 	uint16_t first, last; /* IDs, 1 to PORT_VLAN_MAX */
-	bool native;	      /* it is the VLAN of untagged packets; needs first == last */
+	bool native;	      /* `first` is the VLAN of untagged packets, and must equal `last` */
 };
 
 enum port_place {
-	PORT_OFF, /* it has no master */
+	PORT_OFF, /* the interface has no master */
 	PORT_ON,
-	PORT_ELSEWHERE, /* it has another master, so it is no longer ours */
-	PORT_PTP,	/* it has no master, and the node routes for it */
+	PORT_ELSEWHERE, /* the interface has another master, so Loden no longer manages it */
+	PORT_PTP,	/* the interface belongs to a ptp pod, so it is routed and has no master */
 };
 
 struct port {
-	uint32_t ifindex; /* key */
+	uint32_t ifindex; /* identifies the port */
 	char name[LINK_NAME_SIZE];
 	uint32_t mtu_bytes;
 	enum port_place place;
-	bool pod;		/* a veth whose other end is in another namespace */
-	bool down;		/* somebody has set it down, or its plugin has not set it up yet */
+	bool pod;  /* a veth whose other end is in another namespace */
+	bool down; /* somebody has set the port down, or the CNI plugin has not set it up yet */
 	bool hairpin, isolated; /* for a detached port: its last settings on the bridge */
-	bool routed;		/* it was isolated only to route local traffic */
+	bool routed;		/* the port was isolated only so that local traffic is routed */
 	bool filtered;		/* br_netfilter is on for an IP family of the pods */
-	bool stranded;		/* its pod has an address of a foreign or earlier subnet */
-	/* Set only while policies exist. `ip` is also set for ptp pods, and with
-	 * LodenIPv6FromIPv4. */
-	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
+	bool stranded;		/* the pod has an address from a foreign or earlier subnet */
+	/* The remaining fields are set only while policies exist. The exception is `ip`, which is
+	 * also set for ptp pods, and with LodenIPv6FromIPv4. */
+	struct ip ip[IPV__COUNT]; /* the pod's first addresses seen within this node's subnets */
 	uint64_t owner;		  /* netpol_id() of the pod, as reported by the plugin; else 0 */
 	uint32_t netns;		  /* the id of the pod's network namespace, plus 1; 0 = unknown */
 };
@@ -74,39 +74,42 @@ uint64_t port_older_owner(const struct port *ports, size_t n, const struct port 
 bool port_is_ptp_gateway(const struct cidr *address, const struct cidr subnets[IPV__COUNT]);
 
 struct port_mtu {
-	uint32_t bytes; /* the smallest; 0 = there is no such interface */
-	uint32_t n;	/* interfaces that have it */
+	uint32_t bytes; /* the smallest MTU among the interfaces; 0 = there are none */
+	uint32_t n;	/* the number of interfaces with the MTU `bytes` */
 };
 
 /* A summary of all ports on the bridge, and of the interfaces of ptp pods. */
 struct port_summary {
 	struct port_mtu bridged, ptp;
-	uint32_t n_bridged, n_ptp; /* pods */
+	uint32_t n_bridged, n_ptp; /* the numbers of bridged pods and of ptp pods */
 	uint32_t n_down;	   /* bridged pods whose port is down */
-	char down[LINK_NAME_SIZE]; /* the name of one such port */
+	char down[LINK_NAME_SIZE]; /* the name of one port that is down */
 	bool any_isolated;
 	uint32_t n_stranded;
 	uint32_t n_ipv4_only;	/* pods without IPv6; counted only where port.ip is set */
-	uint32_t max_mtu_bytes; /* of pods on the bridge */
+	uint32_t max_mtu_bytes; /* the largest MTU among the pods on the bridge */
 };
 
 /* Returns the MTU of the node's pods. Bridged pods decide, because a bridge cannot have two
  * MTUs. */
 struct port_mtu port_pods_mtu(const struct port_summary *all);
 
-/* Adds the mark to an alias, or to a line of the file that os/ports.c keeps. */
+/* Appends the port's mark (its bridge and settings) to an interface alias, or to a line of the file
+ * that os/ports.c keeps. */
 void port_mark(const struct port *p, const char *bridge, struct text *t);
-/* Returns whether the text ends in a mark for this bridge. If so, sets place, hairpin, isolated. */
+/* Returns whether the text ends in a port's mark for this bridge. If so, sets `place`, `hairpin`
+ * and `isolated` in *ret. */
 bool port_read_mark(const char *text, const char *bridge, struct port *ret);
 bool port_is_routed(const char *alias);
 /* Returns whether the alias says that Loden's plugin has isolated the port. */
 bool port_is_marked_isolated(const char *alias, const char *bridge);
 
-/* Hashes a container's id of n characters. Only the first PORT_ID_CHARS count, because a comment in
- * nf_tables may lack the last ones. */
+/* Hashes a container's id of n characters. Only the first PORT_ID_CHARS characters count, because
+ * an nf_tables comment may truncate the id. */
 #define PORT_ID_CHARS 32
 uint64_t port_hash_id(const char *id, size_t n);
-/* Returns that hash for the container in a pod interface's alias; 0 = it is no such alias. */
+/* Returns port_hash_id() of the container named in a pod interface's alias; 0 = the alias names no
+ * container. */
 uint64_t port_container(const char *alias);
 
 /* Returns whether the interface is or was on our bridge, or belongs to a ptp pod. For a detached

@@ -6,8 +6,8 @@
 
 #include "model/ip.h"
 
-#define PROBES_MAX	  8	 /* for one path; the first is the one that the user requested */
-#define PROBE_PACKETS_MAX 32	 /* of one probe */
+#define PROBES_MAX	  8	 /* the most probes for one path; the first is the user's own */
+#define PROBE_PACKETS_MAX 32	 /* the most packets in one probe */
 #define PROBE_PORT_MIN	  0xf000 /* the lowest source port; ephemeral ports are lower */
 
 /* The packet numbers of the follow-up pairs. The first packets may pass where later or larger ones
@@ -18,7 +18,7 @@ enum {
 	PROBE_LATER = 24,
 	PROBE_LATER_FULL = 26, /* as large as both ends allow */
 	PROBE_PING_FULL = 28,
-	PROBE_PING_SMALL = 30, /* sent right after the full ones, to reveal a limit on pings */
+	PROBE_PING_SMALL = 30, /* sent right after the full-size pings, to reveal a rate limit */
 };
 
 #define PROBE_PAIR(number) (3u << (number))
@@ -30,29 +30,31 @@ enum {
 #define PROBE_PINGS	   (PROBE_PAIR(PROBE_PING_FULL) | PROBE_PAIR(PROBE_PING_SMALL))
 
 struct probe {
-	const char *name; /* of the fact about it: "probe/node" */
+	const char *name; /* the name of the fact with the probe's result, such as "probe/node" */
 	struct ip to;
-	struct ip from;	     /* unset = the kernel chooses it */
-	uint8_t protocol;    /* IPPROTO_TCP or IPPROTO_UDP; 0 = an ICMP echo request */
-	uint16_t port;	     /* only for TCP and UDP */
-	uint32_t size_bytes; /* of the whole packet, which is not fragmented; 0 = small */
+	struct ip from;	  /* unset = the kernel chooses the source */
+	uint8_t protocol; /* IPPROTO_TCP or IPPROTO_UDP; 0 = an ICMP echo request */
+	uint16_t port;	  /* only for TCP and UDP */
+	/* The size of the whole packet, which is never fragmented; 0 = small. */
+	uint32_t size_bytes;
 	unsigned n_packets;
-	/* A bit for each packet number; size_bytes then applies to the full pairs. */
+	/* The follow-up pairs to send, with a bit for each packet number (PROBE_PAIR()). If any is
+	 * set, size_bytes applies to the full-size pairs. */
 	uint32_t pairs;
-	bool inside; /* sent on the sending pod's path; else this node sends it */
-	bool beside; /* sent by the default route's interface, whatever other routes exist */
-	bool bare;   /* sent directly on the interface, so that no NAT changes its source */
+	bool inside; /* the probe takes the sending pod's path; if false, the node sends it */
+	bool beside; /* the probe leaves by the default route's interface, ignoring other routes */
+	bool bare;   /* the probe is sent directly on the interface, so no NAT changes its source */
 	bool mute;   /* no answer is expected, even if the path works */
 };
 
-/* What all packets on one path have in common. The nodes at both ends can compute it. */
+/* What all packets on one path have in common. The nodes at both ends can compute these values. */
 struct probe_path {
 	struct ip from, to;
 	uint8_t protocol; /* as in struct probe */
 	uint16_t port;
 
-	/* The overlay's encapsulation; bytes 0 = there is none, or the inner packet is
-	 * unreadable. */
+	/* The overlay's encapsulation. `bytes` is 0 if there is no encapsulation, or if the inner
+	 * packet cannot be read. */
 	struct {
 		uint8_t protocol, bytes;
 		uint16_t port;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define REQUEST_RECENT_MS 30000 /* longer than the interval between a node's requests */
+#define REQUEST_RECENT_MS 30000 /* longer than the interval between a peer's echo requests */
 
 const char *const reach_state_names[] = {"unknown", "yes", "small only", "NO"};
 static_assert(ARRAY_SIZE(reach_state_names) == REACH__COUNT, "a state without a name");
@@ -108,7 +108,7 @@ void reach_handshakes_add(struct reach_handshakes *all, const struct cidr *subne
 	all->of[all->n++] = (struct reach_handshake_of){*subnet, last};
 }
 
-/* Compares subnets. It also works for struct reach_handshake_of, which begins with its subnet. */
+/* Compares subnets. This also works for struct reach_handshake_of, which begins with its subnet. */
 static int by_subnet(const void *a, const void *b)
 {
 	return cidr_cmp(a, b);

@@ -8,22 +8,27 @@
 #include "model/link.h"
 #include "model/route_lookup.h"
 
-#define REACH_PEERS		 10 /* paths that one node probes; each IP family has its own */
-#define REACH_LOST		 3  /* rounds without an answer that make a peer silent */
-#define REACH_OFFLOAD_LOST	 4  /* rounds that prove that offload corrupts checksums */
-#define REACH_OFFLOAD_STILL_LOST 6  /* the same, although the overlay's offload is off by then */
+#define REACH_PEERS		 10 /* the most peers that a node probes, counting each IP family */
+#define REACH_LOST		 3  /* a peer is silent after this many unanswered probe rounds */
+/* Checksum offload counts as broken after this many rounds in which only probes with software
+ * checksums arrive. */
+#define REACH_OFFLOAD_LOST	 4
+/* The NIC is at fault (REACH_NIC) after this many rounds in which only probes with software
+ * checksums arrive. By then, the overlay interface's offload has been turned off. */
+#define REACH_OFFLOAD_STILL_LOST 6
 
 #define REACH_PORT 33434 /* traceroute's first port; no program listens there */
 
-#define REACH_VERSION_SIZE 16 /* of Loden, "0.2.0" */
-#define REACH_NAME_SIZE	   64 /* as a host's name; a longer one is cut */
+#define REACH_VERSION_SIZE 16 /* bytes for a Loden version such as "0.2.0" */
+/* Bytes for a node's name, as for a host name; longer names are cut. */
+#define REACH_NAME_SIZE	   64
 
 /* core/reach/reach.h describes these states. */
 enum reach_state {
-	REACH_UNKNOWN, /* it has never answered; it may ignore echo requests */
+	REACH_UNKNOWN, /* the peer has never answered, and may ignore echo requests */
 	REACH_ANSWERS,
 	REACH_SMALL,  /* only small packets get there and back */
-	REACH_SILENT, /* it has answered before, or `is_blocked` */
+	REACH_SILENT, /* the peer has stopped answering, or reach_peer.is_blocked is set */
 	REACH__COUNT,
 };
 
@@ -32,23 +37,23 @@ extern const char *const reach_state_names[REACH__COUNT];
 /* Why packets do not arrive, as far as this node can measure. `loden why` can find out more. */
 enum reach_cause {
 	REACH_FINE,
-	REACH_NARROW,	 /* packets larger than mtu_bytes get lost; its route has that MTU */
+	REACH_NARROW,	 /* packets above mtu_bytes get lost, so the peer's route has that MTU */
 	REACH_LARGE,	 /* large packets get lost, and no size was found that arrives */
 	REACH_CHECKSUM,	 /* packets whose checksums are left to the NIC get lost */
-	REACH_NIC,	 /* the same, and no setting of our interfaces can help */
-	REACH_PINGS,	 /* echo requests arrive, UDP for its pods no longer does */
-	REACH_ONE_WAY,	 /* its packets arrive here, ours do not arrive there */
-	REACH_OVERLAY,	 /* the node answers, but not the pods' network on it */
-	REACH_BLOCKED,	 /* the same from the start, and UDP for its pods is lost, too */
-	REACH_NODE,	 /* the node itself does not answer, either */
-	REACH_NEVER,	 /* no answer yet */
-	REACH_NOT_LINUX, /* it gets no probes */
+	REACH_NIC,	 /* offloaded checksums are corrupted, and no Loden setting can help */
+	REACH_PINGS,	 /* echo requests arrive, but UDP to the peer's pods no longer does */
+	REACH_ONE_WAY,	 /* the peer's packets arrive here, but this node's do not arrive there */
+	REACH_OVERLAY,	 /* the peer answers at its node address, but not in the pod network */
+	REACH_BLOCKED,	 /* like REACH_OVERLAY, but since the start, and UDP to pods is lost */
+	REACH_NODE,	 /* the peer answers neither in the pod network nor at its node address */
+	REACH_NEVER,	 /* the peer has not answered yet */
+	REACH_NOT_LINUX, /* the peer does not run Linux, so it gets no probes */
 	REACH_CAUSE__COUNT,
 };
 
 /* The Ready condition of a silent peer's Node. */
 enum reach_readiness {
-	REACH_READINESS_UNKNOWN, /* also if it is True, but older than the silence */
+	REACH_READINESS_UNKNOWN, /* unknown, or True but last updated before the silence began */
 	REACH_READY,
 	REACH_NOT_READY,
 };
@@ -56,7 +61,7 @@ enum reach_readiness {
 /* The last WireGuard handshake with a peer. */
 struct reach_handshake {
 	enum _packed_ {
-		REACH_HANDSHAKE_UNKNOWN, /* also with other backends */
+		REACH_HANDSHAKE_UNKNOWN, /* also the value if the backend is not WireGuard */
 		REACH_HANDSHAKE_NEVER,
 		REACH_HANDSHAKE_MADE,
 	} state;
@@ -74,36 +79,38 @@ struct reach_arp_reply {
 
 struct reach_peer {
 	struct cidr subnet;
-	struct ip node; /* its public address */
-	uint64_t id;	/* its lease.node */
+	struct ip node; /* the peer's public address */
+	uint64_t id;	/* lease.node of the peer's lease */
 	struct ip to;	/* the address that answers through the overlay */
-	bool not_linux; /* it is listed, but gets no probes */
+	bool not_linux; /* the peer does not run Linux, so it is listed but gets no probes */
 	enum reach_state state;
-	uint64_t since_ms;   /* of this state; 0 = since the start */
-	uint64_t request_ms; /* when its last echo request arrived; 0 = never */
-	uint64_t lost_ms;    /* when the first answer was missing */
+	uint64_t since_ms;   /* when `state` began; 0 = at the agent's start */
+	uint64_t request_ms; /* when the peer's last echo request arrived; 0 = never */
+	uint64_t lost_ms;    /* when the current series of unanswered rounds began */
 	uint32_t took_us;    /* the last round trip of a small packet; 0 = unknown */
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
-	/* The peer's Loden version; "" = unknown, as with flannel. It needs no escaping. */
+	/* The peer's Loden version; "" = unknown, as with flannel. The text needs no escaping. */
 	char version[REACH_VERSION_SIZE];
-	char name[REACH_NAME_SIZE]; /* of its Node, to be escaped; "" = unknown, as with etcd */
+	char name[REACH_NAME_SIZE]; /* the Node's name, not escaped; "" = unknown, as with etcd */
 	struct reach_handshake handshake;
-	struct route_lookup node_route, pod_route; /* to `node` and `to`, while probes get lost */
+	/* The kernel's routes to `node` and to `to`. They are looked up only while probes get
+	 * lost. */
+	struct route_lookup node_route, pod_route;
 	/* The path MTU, if it is lower than the interface MTU; else 0. */
 	uint32_t mtu_bytes;
 	/* The range of an MTU search: the largest packet that has arrived, and the smallest that
 	 * was lost. 0 = there is no search. */
 	uint32_t passed_bytes, lost_bytes;
-	/* Rounds in a row without any answer, and without an answer to large probes. */
+	/* The number of consecutive rounds with no answer, and with no answer to large probes. */
 	uint8_t n_lost, n_large_lost;
 	uint8_t n_offload_lost; /* rounds in a row in which only software checksums passed */
 	bool offload_passed;	/* the last probe with an offloaded checksum was answered */
-	bool node_answers;	/* at `node`, which is probed only while `to` does not answer */
-	bool answers_only_udp;	/* it answers UDP probes, but no echo requests */
-	bool answers_ttl;	/* it has answered a TTL probe */
-	uint8_t n_ttl_lost;	/* TTL probes lost in a row, although other probes pass */
-	bool is_blocked;	/* it has only ever answered at `node`, and loses TTL probes */
-	/* In this round. */
+	bool node_answers; /* the address `node` answers; it is probed only while `to` is silent */
+	bool answers_only_udp; /* the peer answers UDP probes, but no echo requests */
+	bool answers_ttl;      /* the peer has answered a TTL probe */
+	uint8_t n_ttl_lost;    /* TTL probes lost in a row, although other probes pass */
+	bool is_blocked; /* the peer has only ever answered at `node`, and TTL probes get lost */
+	/* The remaining fields describe the current probe round. */
 	bool sent_ttl, got_ttl;
 	uint32_t got_bytes; /* the largest packet with an answer; 0 = none */
 	bool got_node, got_echo, got_offloaded, got_software;
@@ -124,8 +131,8 @@ enum {
 	REACH_FOR_STATUS = 2,	  /* names the nodes, and leaves the next command to the status */
 };
 
-/* Write the table's head, and a peer's line. With now_ms 0, all was measured right now, so there is
- * no column SINCE. */
+/* Write the header of the peer table, and the line for one peer. If now_ms is 0, everything was
+ * measured just now, so the column SINCE is omitted. */
 void reach_format_head(uint64_t now_ms, unsigned flags, struct text *t);
 void reach_format(const struct reach_peer *p, uint64_t now_ms, unsigned flags, struct text *t);
 /* Writes "12 s ago", "never", or "-". */
@@ -155,13 +162,14 @@ struct reach_syn {
 struct reach_seen {
 	enum {
 		REACH_SEEN_SYN,
-		REACH_SEEN_IPSEC,	 /* it has no port */
-		REACH_SEEN_SOLICITATION, /* an ARP request or neighbour solicitation for `to` */
+		REACH_SEEN_IPSEC,	 /* an IPsec packet, for which syn.port is not set */
+		REACH_SEEN_SOLICITATION, /* an ARP request or neighbour solicitation for syn.to */
 	} kind;
 
 	struct reach_syn syn;
 	uint32_t link;
-	bool leaves, on_bridge; /* the node sends it; the interface is the pod bridge */
+	/* `leaves`: the node sends the packet. `on_bridge`: the interface is the pod bridge. */
+	bool leaves, on_bridge;
 };
 
 enum reach_forward_probe {
@@ -179,13 +187,13 @@ static inline bool reach_is_cut_off(enum reach_forward_probe is)
 /* What the forward probes have shown, for each IP family. */
 struct reach_pods {
 	enum reach_forward_probe forward_probe[IPV__COUNT];
-	char link[IPV__COUNT][LINK_NAME_SIZE]; /* to the other nodes */
+	char link[IPV__COUNT][LINK_NAME_SIZE]; /* the interface that leads to other nodes */
 };
 
-/* Echo requests of a change of backend (core/change/change.h) have numbers from this one on. */
+/* The first number of the echo requests that a backend change sends (core/change/change.h). */
 #define CHANGE_NUMBERS 0xf000
-#define CHANGE_SMALL   0x800 /* in the number: the probe is not of full size */
-#define CHANGE_RECEIPT 0x400 /* in the number: it confirms that the receiver's probe arrived */
+#define CHANGE_SMALL   0x800 /* a flag in an echo's number: the probe is not of full size */
+#define CHANGE_RECEIPT 0x400 /* a flag in an echo's number: the receiver's own probe has arrived */
 
 /* An echo request that is to be sent for a change of backend. */
 struct change_ask {
@@ -193,10 +201,11 @@ struct change_ask {
 	uint32_t ifindex; /* 0 = the route decides */
 	uint32_t size_bytes;
 	uint16_t number;
-	struct ip from; /* only with `ifindex`, in IPv4; unset = the kernel chooses */
+	struct ip from; /* the IPv4 source, used only with `ifindex`; unset = the kernel chooses */
 };
 
-/* The answer to a struct change_ask, or another node's request of that kind. */
+/* An echo packet received during a backend change: the reply to a struct change_ask, or another
+ * node's request. */
 struct change_echo {
 	struct ip from;
 	uint16_t number;
@@ -205,8 +214,10 @@ struct change_echo {
 
 /* What the measurements require of the routes and of the overlay interface. */
 struct reach_needs {
-	bool measured;			     /* false = keep the results of an earlier run */
-	uint32_t link_mtu_bytes[IPV__COUNT]; /* of the transport that was measured; 0 = any */
+	bool measured; /* false = keep the results of an earlier run */
+	/* The interface MTU of the transport that was measured; 0 = the results apply to any
+	 * MTU. */
+	uint32_t link_mtu_bytes[IPV__COUNT];
 
 	struct {
 		struct cidr subnet;
@@ -214,14 +225,15 @@ struct reach_needs {
 	} narrow[REACH_PEERS];
 
 	size_t n;
-	/* The MTU of a family's other routes: the largest measured. 0 = the interface's. */
+	/* The MTU for routes to peers that are not in `narrow`. It is the largest MTU that was
+	 * measured; 0 = the interface's MTU. */
 	uint32_t rest_mtu_bytes[IPV__COUNT];
-	enum link_sums sums; /* of the overlay interface */
+	enum link_sums sums; /* where the overlay interface must compute checksums */
 };
 
 bool reach_needs_eq(const struct reach_needs *a, const struct reach_needs *b);
 /* Returns the MTU of the route to a subnet, by an interface whose MTU is `link_bytes`; 0 = the
- * interface's. */
+ * interface's MTU applies. */
 uint32_t reach_mtu(const struct reach_needs *n, const struct cidr *subnet, uint32_t link_bytes);
 
 #endif

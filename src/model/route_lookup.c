@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-/* linux/rtnetlink.h. The main table lies between them. */
+/* Routing table numbers from linux/rtnetlink.h. The main table, 254, lies between these two. */
 #define TABLE_DEFAULT 253
 #define TABLE_LOCAL   255
 
@@ -110,7 +110,7 @@ struct route_lookup route_lookup_parse(const struct fact *f)
 	cidr_parse(fact_after(f, r.local ? "local" : "unicast", word), &r.dst);
 	cidr_parse(fact_after(f, "main", word), &r.main.dst);
 	if (!*fact_after(f, "dev", word))
-		fact_after(f, "by", word); /* as doctor wrote it up to 0.6.0 */
+		fact_after(f, "by", word); /* doctor up to 0.6.0 wrote "by" for "dev" */
 	text_copy(r.dev, sizeof(r.dev), word);
 	return r;
 }

@@ -20,7 +20,7 @@ struct routing_rule {
 	bool rejects, more_selectors;
 };
 
-/* Zero = unknown. */
+/* The result of a route lookup. A zeroed struct means that the route is unknown. */
 struct route_lookup {
 	bool known;
 	bool none; /* the kernel does not send the packet, because of `error` */
@@ -30,7 +30,7 @@ struct route_lookup {
 	struct ip via, src;
 	char dev[4 * LINK_NAME_SIZE]; /* escaped as in facts */
 	bool tunnel;		      /* `dev` is a tunnel */
-	unsigned mtu, configured_mtu; /* `mtu` may be learned from ICMP; 0 = that of `dev` */
+	unsigned mtu, configured_mtu; /* `mtu` may be learned from ICMP; 0 = the MTU of `dev` */
 	bool has_rule;		      /* a rule has rejected the packet, or has chosen `table` */
 	unsigned rule_priority;
 

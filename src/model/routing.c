@@ -5,12 +5,14 @@
 
 #include "model/netstate.h"
 
-/* The tables of nm-cloud-setup. */
+/* The range of routing tables that NetworkManager's nm-cloud-setup uses. */
 #define CLOUD_FIRST 30200
 #define CLOUD_LAST  30799
 
-#define PROTO_KERNEL	 2  /* linux/rtnetlink.h: the route of an interface's address */
-#define GUESSED_PRIORITY 10 /* of an exemption from an unknown rule */
+#define PROTO_KERNEL	 2 /* linux/rtnetlink.h: the route of an interface's address */
+/* The priority that a fix gives to an exemption rule, if the priority of the offending rule is
+ * unknown. */
+#define GUESSED_PRIORITY 10
 
 static bool is_for_node(const struct routed_packet *p)
 {
@@ -28,7 +30,7 @@ static bool is_inside_subnet(const struct routed_packet *p, const struct cidr *d
 }
 
 /* Returns whether somebody has added a route for a part of the pod's subnet, and the node does not
- * need it to reach its peer. Only such a route may be deleted. */
+ * need that route to reach its peer. Only such a route may be deleted. */
 static bool hides_pods(const struct routed_packet *p)
 {
 	const struct main_route *m = &p->route.main;
@@ -65,7 +67,7 @@ static bool is_rejected(const struct routed_packet *p)
 
 /* Returns whether another table takes the packets for an on-link node. Other cases may be intended:
  * the main table may use a second NIC, a tunnel may lead to a node behind a router, and a VPN may
- * encrypt the traffic between nodes. Tailscale does that only at its own addresses. */
+ * encrypt the traffic between nodes. Tailscale encrypts only traffic to its own addresses. */
 static bool is_node_diverted(const struct routed_packet *p)
 {
 	const struct route_lookup *r = &p->route;
@@ -95,7 +97,7 @@ enum fault routing_fault(const struct routed_packet *p)
 }
 
 /* Returns the destinations to exempt from a rule. That is the whole pod network or node network
- * where possible, because its other pods or nodes have the same problem. */
+ * where possible, because the other pods or nodes in that network have the same problem. */
 static const char *exempt_network(const struct routed_packet *p, char buf[CIDR_STRLEN])
 {
 	if (cidr_is_set(&p->network))

@@ -13,19 +13,22 @@ struct routed_packet {
 	struct ip to;
 	struct ip peer; /* the other node; unset = `to` is on this node */
 	struct cidr network,
-		subnet; /* of the cluster and of the pod's node; unset = it is no pod */
+		/* The cluster's pod network, and the subnet of the pod's node; unset = `to` is not
+		 * a pod. */
+		subnet;
 	struct route_lookup route;
-	/* The route's interface is one of Loden's for a pod, or the uplink for a node. */
+	/* The route uses the expected interface: one of Loden's for a pod, or the uplink for a
+	 * node. */
 	bool is_link_expected;
 	bool is_lost; /* such packets were seen to get lost */
 };
 
 /* Returns the fault that the route proves, or FAULT_NONE. A missing route alone is no fault. */
 enum fault routing_fault(const struct routed_packet *p);
-/* Returns the fault of the rule or route that decides about the packet. It is for callers that have
- * other proof that the route is wrong, such as a trace. */
+/* Returns the fault of the rule or route that decides about the packet. This function is for
+ * callers that have other proof that the route is wrong, such as a trace. */
 enum fault routing_blame(const struct routed_packet *p);
-/* Sets the placeholders in the texts of these faults. */
+/* Sets the placeholder values for the texts of the routing faults. */
 void routing_fill(const struct routed_packet *p, struct template_values *ret);
 
 #endif

@@ -6,20 +6,21 @@
 #include "model/ip.h"
 
 #define SERVICE_DNS_NAMESPACE "kube-system"
-#define SERVICE_DNS_LABEL     "k8s-app" /* of the Service and its pods */
+#define SERVICE_DNS_LABEL     "k8s-app" /* the label key of the DNS Service and its pods */
 #define SERVICE_DNS_APP	      "kube-dns"
 #define SERVICE_DNS_PORT      53
-#define SERVICE_NAME_SIZE     64 /* a DNS label; also of a namespace */
+#define SERVICE_NAME_SIZE     64 /* bytes for a Service or namespace name, which is a DNS label */
 
-#define SERVICE_DNS_CACHE_LINK "nodelocaldns"  /* of NodeLocal DNSCache */
-#define SERVICE_DNS_DOMAIN     "cluster.local" /* the default one */
+#define SERVICE_DNS_CACHE_LINK "nodelocaldns"  /* the interface of NodeLocal DNSCache */
+#define SERVICE_DNS_DOMAIN     "cluster.local" /* the default cluster domain */
 #define SERVICE_DNS_OUTSIDE    "example.com"   /* the default name that tests upstream servers */
-#define SERVICE_API_NAME       "kubernetes.default.svc." /* before the cluster's domain */
+/* The cluster domain follows this prefix. */
+#define SERVICE_API_NAME       "kubernetes.default.svc."
 
 enum service_id {
 	SERVICE_API, /* default/kubernetes */
 	SERVICE_DNS,
-	SERVICE_SUSPECT, /* one whose rules may be missing (core/outcome/service_suspect.h) */
+	SERVICE_SUSPECT, /* a Service whose rules may be missing (core/outcome/service_suspect.h) */
 	SERVICE__COUNT,
 };
 
@@ -40,7 +41,7 @@ struct service_query {
 	bool is_routine; /* nothing is known to be wrong, so an older answer is enough */
 };
 
-/* What the API server reports about one of these Services. */
+/* What the API server reports about a Service that the agent probes. */
 struct probed_service {
 	enum {
 		SERVICE_UNANSWERED,
@@ -55,8 +56,10 @@ struct probed_service {
 	bool knows_endpoints;
 	size_t n_ready;
 	bool is_udp;
-	uint16_t target_port; /* the first port of its endpoints with that protocol; 0 = unknown */
-	struct ip endpoint;   /* the first one; unset = unknown */
+	/* The first port of the Service's endpoints that has the Service port's protocol; 0 =
+	 * unknown. */
+	uint16_t target_port;
+	struct ip endpoint; /* the Service's first endpoint; unset = unknown */
 };
 
 enum service_reply {
@@ -66,8 +69,8 @@ enum service_reply {
 	SERVICE_REPLY_NO_NAME,	   /* DNS answers, but has no such record */
 	SERVICE_REPLY_ERROR,	   /* the server reports that it has failed */
 	SERVICE_REPLY_NO_LISTENER, /* the destination has refused the connection */
-	SERVICE_REPLY_BLOCKED,	   /* a firewall in the sender's network namespace has dropped it */
-	/* Only the agent finds these. */
+	SERVICE_REPLY_BLOCKED, /* a firewall in the sender's network namespace dropped the probe */
+	/* Only the agent reports the following results. The canary does not. */
 	SERVICE_REPLY_DENIED,  /* no reply, and a policy may deny the probe */
 	SERVICE_REPLY_NO_DNAT, /* the probe has left with the ClusterIP as its destination */
 };

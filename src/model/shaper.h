@@ -6,9 +6,9 @@
 #include "base/base.h"
 
 struct shaper {
-	uint64_t rate_bytes;  /* per second; 0 = no limit */
-	uint32_t burst_bytes; /* may be sent at once after an idle time */
-	uint32_t queue_bytes; /* that may wait; the rest is dropped */
+	uint64_t rate_bytes;  /* bytes per second; 0 = no limit */
+	uint32_t burst_bytes; /* how much may be sent at once after an idle time */
+	uint32_t queue_bytes; /* how much may wait in the queue before packets are dropped */
 };
 
 #endif

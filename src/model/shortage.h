@@ -6,11 +6,11 @@
 #include "model/faults/fault.h"
 #include "model/faults/template.h"
 
-/* How much of a table is used. Zero = unknown. */
+/* How much of a kernel table is used. A field that is 0 is unknown. */
 struct shortage {
 	enum fault fault; /* FAULT_CONNTRACK_FULL or FAULT_NEIGHBOURS_FULL */
 	uint64_t n_entries, limit;
-	uint64_t n_overflows; /* of the neighbour table */
+	uint64_t n_overflows; /* how often the neighbour table has overflowed */
 };
 
 /* Returns whether the table is nearly full. */

@@ -54,7 +54,8 @@ bool segment_sample(const struct segment *s, size_t i, struct ip *ip)
 	const struct cidr *dst = &s->routes[i].dst;
 	const struct ip last = cidr_last(dst);
 	struct ip at = ip_is_set(ip) ? *ip : dst->ip;
-	bool is_taken = ip_is_set(ip) || dst->len + 1 < cidr_max_len(dst); /* network address */
+	/* Skip the network address. */
+	bool is_taken = ip_is_set(ip) || dst->len + 1 < cidr_max_len(dst);
 
 	for (;;) {
 		size_t narrower = 0;
