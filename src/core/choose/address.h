@@ -20,10 +20,10 @@
 
 #define ADDRESS_KNOWN_MAX 4
 
-/* Addresses to prefer, of one family; unset = none. */
+/* The addresses of one IP family that address_choose() prefers; unset = none. */
 struct address_hints {
-	struct cidr last;		    /* in use on this link until now, with its network */
-	struct ip known[ADDRESS_KNOWN_MAX]; /* published before, the most certain first */
+	struct cidr last; /* the address used until now on this link, with its prefix length */
+	struct ip known[ADDRESS_KNOWN_MAX]; /* addresses published earlier, most reliable first */
 	struct ip source;		    /* the preferred source of the default route */
 	struct ip internal;		    /* the Node's InternalIP */
 };

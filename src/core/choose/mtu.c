@@ -17,7 +17,7 @@ static uint32_t least(uint32_t mtu_bytes, uint32_t other_bytes)
 	return !mtu_bytes || (other_bytes && other_bytes < mtu_bytes) ? other_bytes : mtu_bytes;
 }
 
-/* The route with the shortest prefix, usually the default route. */
+/* Returns the route with the shortest prefix, usually the default route. */
 static const struct host_route *widest(const struct ifaces *f, bool v4)
 {
 	const struct host_route *best = NULL;

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/choose/rival.h"
 
-#define QUICK_MS     15000 /* an agent writes its address back within that time */
+#define QUICK_MS     15000 /* an agent restores its overwritten address within this time */
 #define FORGOTTEN_MS (RIVAL_RETRY_MS + 2 * QUICK_MS)
-#define PROVEN_AT    4 /* fewer changes may be an operator's, or a restored backup */
+/* A rival is proven after this many address changes. Fewer may come from an operator or a restored
+ * backup. */
+#define PROVEN_AT    4
 #define YIELD_AT     5
 
 void rival_see(struct rival *r, const struct ip *published, uint64_t now_ms)

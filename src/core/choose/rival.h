@@ -15,14 +15,14 @@
 /* A zeroed struct is ready to use. */
 struct rival {
 	struct ip ours, theirs;
-	bool is_published; /* the Node has `theirs` now */
+	bool is_published; /* the Node object currently has the address `theirs` */
 	bool is_proven;
-	unsigned n_found;  /* how often `theirs` was found in quick succession */
-	uint64_t found_ms; /* the last time */
+	unsigned n_found;  /* how often the Node had `theirs` in quick succession */
+	uint64_t found_ms; /* when `theirs` was last found */
 };
 
-/* Records the address that the Node has. Call it for each version of the Node, and when `ours`
- * changes. */
+/* Records the address that the Node object has. Call this for each version of the Node, and when
+ * r->ours changes. */
 void rival_see(struct rival *r, const struct ip *published, uint64_t now_ms);
 /* Returns the time until which this agent must not write to the Node; 0 = it may write. */
 uint64_t rival_yields_until_ms(const struct rival *r);

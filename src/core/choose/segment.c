@@ -84,8 +84,8 @@ static void add_other(struct segment *s, const struct cidr *dst, bool has_near)
 	add(s, dst, s->of_pods || (outer < s->n && s->routes[outer].on_link), has_near);
 }
 
-/* Adds the routes that lie inside a destination with `has_near`. They lead elsewhere, so they are
- * not on-link. */
+/* Adds the routes that lie inside a destination with `has_near`. These routes lead elsewhere, so
+ * they are not on-link. */
 static void add_narrower(struct segment *s, const struct ifaces *f)
 {
 	for (size_t i = 0; i < f->n_routes && !s->cut; i++) {

@@ -19,8 +19,8 @@
 #include "model/uplink.h"
 
 /* Computes the segment of `link`, and sets `on_link` according to the main table. Of several routes
- * to one destination, the first with the lowest metric counts. It takes
- * O(n * SEGMENT_ROUTES_MAX). */
+ * to one destination, the first with the lowest metric counts. The cost is O(n *
+ * SEGMENT_ROUTES_MAX). */
 void segment_find(const struct ifaces *f, const struct iface *link, struct segment *ret);
 
 #endif

@@ -12,7 +12,7 @@ const char *const subnets_verdict_names[SUBNETS__COUNT] = {
 };
 static_assert(SUBNETS__COUNT == 5, "name the new verdict");
 
-#define CANDIDATES_MAX 100 /* flannel, too, chooses one of the first 100 free subnets */
+#define CANDIDATES_MAX 100 /* like flannel, choose among the first 100 free subnets */
 #define WINDOW_BITS    65536
 
 #define NO_ENTRY SIZE_MAX
@@ -32,8 +32,8 @@ static bool wants6(const struct subnets_input *in)
 	return in->net->enabled[IPV6] && ip_is_set(&in->public_ip[IPV6]);
 }
 
-/* Returns whether the key fits the configuration. It may have no IPv6 subnet if this node has no
- * IPv6 address now, or if the key is a reservation. */
+/* Returns whether the entry's etcd key fits the configuration. The key may omit the IPv6 subnet if
+ * this node has no IPv6 address now, or if the key is a reservation. */
 static bool fits(const struct subnets_input *in, const struct subnets_entry *e)
 {
 	if (!fits_net(in->net, &e->lease.half[IPV4].subnet, false))
@@ -50,8 +50,8 @@ static bool has_our_address(const struct subnets_input *in, size_t i)
 }
 
 /* Returns whether this node wrote the key last. Every agent writes under its own etcd lease, so the
- * lease id proves that even after an address change. A MAC address would not, because machines with
- * the same IP address share it. */
+ * lease id identifies the writer even after an address change. A MAC address would not, because
+ * machines with the same IP address have the same MAC address. */
 static bool is_written_by_us(const struct subnets_input *in, size_t i)
 {
 	const struct subnets_entry *e = &in->entries[i];
@@ -65,7 +65,7 @@ static bool is_ours(const struct subnets_input *in, size_t i)
 	return has_our_address(in, i) || is_written_by_us(in, i);
 }
 
-/* The first entry, other than `except`, that overlaps `subnet`. */
+/* Returns the first entry, other than `except`, that overlaps `subnet`; NO_ENTRY = none. */
 static size_t find_holder(const struct subnets_input *in, const struct cidr *subnet, size_t except)
 {
 	bool v6 = !ip_is_v4(&subnet->ip);
@@ -98,8 +98,8 @@ static void exchange(const struct subnets_input *in, size_t i, struct subnets_ch
 	ret->stale = i;
 }
 
-/* Returns whether the lease needs a new IPv6 subnet: it has none although this node could use one,
- * or it has another one than the pods use. */
+/* Returns whether the lease needs a new IPv6 subnet. It does if it has no IPv6 subnet although this
+ * node could use one, or if the pods use a different IPv6 subnet. */
 static bool lacks6(const struct subnets_input *in, const struct lease *l)
 {
 	if (!wants6(in))
@@ -151,9 +151,9 @@ static void choose_held(const struct subnets_input *in, struct subnets_choice *r
 		 cidr_format(&l->half[IPV4].subnet, other));
 }
 
-/* Chooses an existing lease of this node, and returns false if there is none. Of several that fit,
- * it prefers the previous one. A lease that does not fit is deleted, unless it is a reservation. If
- * its IPv4 subnet fits, the new key keeps that subnet. */
+/* Chooses an existing lease of this node, and returns false if there is none. If several leases fit
+ * the configuration, the previously used one is preferred. A lease that does not fit is deleted,
+ * unless it is a reservation. If its IPv4 subnet fits, the new key keeps that subnet. */
 static bool choose_ours(const struct subnets_input *in, struct subnets_choice *ret)
 {
 	char subnet[CIDR_STRLEN], subnet6[CIDR_STRLEN], ip[IP_STRLEN];
@@ -216,7 +216,7 @@ struct pool {
 	unsigned len, shift;
 	struct ip min_ip, max_ip;
 	struct u128 min; /* min_ip as a number */
-	struct u128 n;	 /* subnets */
+	struct u128 n;	 /* the number of subnets */
 };
 
 static struct u128 to_number(const struct ip *ip)
@@ -269,7 +269,7 @@ static struct pool pool_of(const struct netconf *net, bool v6)
 /* A part of the pool, and which of its subnets are taken. */
 struct window {
 	struct u128 first, end; /* indexes; `end` is the first one after the window */
-	struct u128 next;	/* where to go on if nothing is free here */
+	struct u128 next; /* the index at which to continue if the window has no free subnet */
 	uint8_t taken[WINDOW_BITS / 8];
 };
 
@@ -280,7 +280,8 @@ static struct window window_at(const struct pool *p, struct u128 first, size_t n
 	return (struct window){.first = first, .end = end, .next = end};
 }
 
-/* The position of an index in `taken`. An index outside of the window gives the nearer edge. */
+/* Returns the bit position of a subnet index in w->taken. An index outside the window gives the
+ * window's nearer edge. */
 static size_t position_of(const struct window *w, struct u128 index)
 {
 	const struct u128 inside = u128_min(u128_max(index, w->first), w->end);
@@ -334,7 +335,7 @@ static void mark_entries(const struct subnets_input *in, const struct pool *p, s
 	mark_ip(p, w, &in->public_ip[p->v6]);
 }
 
-/* The first free subnets. Returns how many. */
+/* Collects the indexes of the first free subnets in `ret`, and returns their number. */
 static size_t find_free(const struct subnets_input *in, const struct pool *p, size_t stale,
 			struct u128 ret[CANDIDATES_MAX])
 {
@@ -354,7 +355,8 @@ static size_t find_free(const struct subnets_input *in, const struct pool *p, si
 	return n;
 }
 
-/* Chooses one of the first free subnets; unset = none is free. Adds to `why`. */
+/* Returns one of the first free subnets, or an unset subnet if none is free. Appends the reason to
+ * `why`. */
 static struct cidr pick(const struct subnets_input *in, bool v6, size_t stale, struct text *why)
 {
 	const struct pool p = pool_of(in->net, v6);

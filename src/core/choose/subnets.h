@@ -19,29 +19,33 @@
 /* A lease in etcd. */
 struct subnets_entry {
 	struct lease lease;
-	bool reservation; /* has no TTL */
+	bool reservation; /* the lease's etcd key has no TTL */
 	int64_t etcd_lease_id;
 };
 
 struct subnets_input {
 	const struct netconf *net;
-	const struct subnets_entry *entries; /* all, also of other backends */
+	const struct subnets_entry *entries; /* all leases in etcd, of any backend */
 	size_t n_entries;
-	struct ip public_ip[IPV__COUNT]; /* IPv6 unset: choose no IPv6 subnet */
+	/* This node's; without an IPv6 address, no IPv6 subnet is chosen. */
+	struct ip public_ip[IPV__COUNT];
 	/* The subnets that running pods use. If one is set, no other subnet can be chosen. */
 	struct cidr held[IPV__COUNT];
-	struct cidr previous[IPV__COUNT]; /* preferred if free, from subnet.env; unset = none */
-	int64_t previous_etcd_lease_id;	  /* that this node held before; 0 = unknown */
-	uint64_t seed;			  /* for the random choice; a new one for each try */
+	/* The subnets in subnet.env, preferred if free; unset = none. */
+	struct cidr previous[IPV__COUNT];
+	int64_t previous_etcd_lease_id; /* the etcd lease that this node held before; 0 = unknown */
+	uint64_t seed; /* for the random choice of a subnet; must differ in each attempt */
 };
 
 enum subnets_verdict {
-	SUBNETS_REUSE,	/* entry `index` is ours: write it again */
+	SUBNETS_REUSE,	/* entry `index` is this node's lease, and must be written again */
 	SUBNETS_CREATE, /* create a key for `subnet`, if nobody else has done so */
-	SUBNETS_TAKEN,	/* pods use `held`, but entry `index` of another node has it: wait */
-	SUBNETS_FULL,	/* no subnet is free */
-	/* Pods use `held`, which is not in Network, and no node has leased it. This may be another
-	 * cluster's etcd: write nothing. */
+	/* Local pods use the subnet `held`, but another node's entry `index` has it. The caller
+	 * must wait. */
+	SUBNETS_TAKEN,
+	SUBNETS_FULL, /* no subnet is free */
+	/* Local pods use the subnet `held`, which is outside Network, and which no node has leased.
+	 * The etcd may belong to another cluster, so the caller must write nothing. */
 	SUBNETS_FOREIGN,
 	SUBNETS__COUNT,
 };
@@ -51,10 +55,12 @@ extern const char *const subnets_verdict_names[SUBNETS__COUNT];
 struct subnets_choice {
 	enum subnets_verdict verdict;
 	size_t index;
-	/* IPv6 unset: none is needed, or none is free (see `why`). */
+	/* The chosen subnets. The IPv6 subnet is unset if none is needed, or if none is free. */
 	struct cidr subnet[IPV__COUNT];
-	bool reservation; /* SUBNETS_REUSE: write it without TTL */
-	bool drop_stale;  /* first delete entry `stale`: it is ours, but no longer fits */
+	bool reservation; /* with SUBNETS_REUSE: write the key without a TTL */
+	/* The caller must first delete entry `stale`. That is a lease of this node that no longer
+	 * fits the configuration. */
+	bool drop_stale;
 	size_t stale;
 	char why[240]; /* the reason, for log and status */
 };

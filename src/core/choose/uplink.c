@@ -6,17 +6,18 @@
 #include "core/choose/mtu.h"
 #include "core/choose/segment.h"
 
-/* One attempt. Each try_ function writes into `why` why it failed. */
+/* One attempt to find the uplink. Each try_*() function writes the reason for a failure to
+ * `why`. */
 struct lookup {
 	const struct uplink_flags *flags;
 	const struct ifaces *ifaces;
 	bool wanted[IPV__COUNT]; /* families that the interface must have */
 	struct text *why;
 	const struct iface *found;
-	const struct iface *routed;   /* the choice of the routes; NULL = none */
-	bool by_default;	      /* no flag has chosen it */
-	struct ip ip[IPV__COUNT];     /* given by a flag; unset = choose one */
-	struct ip source[IPV__COUNT]; /* preferred by the default route */
+	const struct iface *routed;   /* the interface that the routes select; NULL = none */
+	bool by_default;	      /* the interface was chosen without any flag */
+	struct ip ip[IPV__COUNT];     /* the address that a flag gives; unset = choose an address */
+	struct ip source[IPV__COUNT]; /* the preferred source address of the default route */
 };
 
 static const struct iface *find_by_index(const struct ifaces *f, uint32_t ifindex)
@@ -89,8 +90,8 @@ static bool matches(void *arg, const struct ip *ip)
 	return pattern->flags->match(pattern->flags->match_arg, pattern->i, ip_format(ip, text));
 }
 
-/* Chooses an address of the interface. Unless `regex` is SIZE_MAX, it must match that
- * expression. */
+/* Chooses an address of the interface. The address must match the --iface-regex with the index
+ * `regex`, unless that is SIZE_MAX. */
 static const struct iface_addr *best_addr(const struct lookup *l, const struct iface *iface,
 					  bool v4, size_t regex)
 {
@@ -256,7 +257,7 @@ static bool try_default_route(struct lookup *l)
 }
 
 /* Returns whether the address is usable. Every interface has a link-local IPv6 address, but peers
- * refuse that, because it is not valid on their links. */
+ * refuse such an address, because it is not valid on their links. */
 static bool will_do(const struct lookup *l, const struct iface_addr *best, bool v4)
 {
 	return best && (v4 || ip_is_global_unicast(&best->cidr.ip) ||
@@ -378,7 +379,7 @@ static bool try_method(struct lookup *l, enum method method, size_t i)
 		text_add(l->why, "--public-ip %s: ", ip_format(public_ip, ip));
 		if (try_iface(l, ip))
 			return complete(l);
-		/* As with flannel, it must be an address of this host. */
+		/* As with flannel, --public-ip must be an address of this host. */
 		text_add(l->why,
 			 "; if it is an address behind NAT, also name the interface with --iface");
 		return false;
@@ -482,7 +483,8 @@ static bool try_all(struct lookup *l)
 
 static bool try_half(const struct lookup *whole, struct uplink *ret)
 {
-	char buf[sizeof(((struct err *)0)->text)] = ""; /* unused: `whole` has the reason */
+	/* Never read, because `whole` has the error message. */
+	char buf[sizeof(((struct err *)0)->text)] = "";
 	struct text why = TEXT(buf);
 	struct lookup l = *whole;
 

@@ -24,30 +24,30 @@ typedef bool uplink_match_fn(void *arg, size_t i, const char *text);
 struct uplink_flags {
 	const char *const *ifaces; /* --iface values: names or addresses */
 	size_t n_ifaces;
-	size_t n_regexes;	    /* --iface-regex */
-	const char *const *regexes; /* for messages */
+	size_t n_regexes;	    /* the number of --iface-regex values */
+	const char *const *regexes; /* the --iface-regex values, only for messages */
 	uplink_match_fn *match;
 	void *match_arg;
-	/* Addresses and subnets; unset = none. */
+	/* In the following addresses and subnets, unset means none. */
 	struct ip can_reach;		       /* --iface-can-reach */
 	struct ip public_ip[IPV__COUNT];       /* --public-ip, --public-ipv6 */
 	struct ip known[2][ADDRESS_KNOWN_MAX]; /* see struct address_hints */
 	struct ip internal[2];
 	struct cidr pods[2];	   /* this node's subnets */
-	const struct uplink *last; /* in use until now; NULL = none */
-	const struct uplink *stay; /* NULL = follow the routes */
+	const struct uplink *last; /* the uplink in use until now; NULL = none */
+	/* An uplink to keep although the routes change; NULL = follow the routes. */
+	const struct uplink *stay;
 	bool enabled[IPV__COUNT];
-	bool direct_routing; /* also find out which nodes it reaches without a router */
+	bool direct_routing; /* also find out which nodes the uplink reaches without a router */
 	bool no_overlay;     /* only direct routes lead to other nodes */
 };
 
 /* The outcomes of uplink_choose(). One interface carries both IP families. If no interface has
  * both, one with IPv4 is chosen, or else one with IPv6. */
 enum {
-	/* There is no suitable interface. `err` says what was looked for, and what there is. */
+	/* There is no suitable interface. `err` lists what was searched for, and what was found. */
 	UPLINK_NONE = 1,
-	/* The chosen interface has only one IP family. `err` says why it does not have the
-	 * other. */
+	/* The chosen interface has only one IP family. `err` explains why the other is missing. */
 	UPLINK_HALF = 2,
 };
 
