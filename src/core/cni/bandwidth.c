@@ -8,10 +8,11 @@
 
 #define HASH_BYTES	   6
 #define TICK_NS		   64
-#define QUEUE_PER_SECOND   40 /* a queue holds what is sent in 25 ms, as the reference plugin's */
+/* As in the reference plugin, the queue holds 1/40 s (25 ms) of traffic. */
+#define QUEUE_PER_SECOND   40
 /* Limits how much of a burst may wait in the queue. Runtimes request bursts of 512 MB (containerd)
- * and 4 GB (CRI-O). The reference plugin queues that much, so anybody who sends to the pod could
- * fill the host's memory. */
+ * and 4 GB (CRI-O). The reference plugin queues a whole burst, so anybody who sends to the pod
+ * could fill the host's memory. */
 #define LIMIT_QUEUED_BURST (1u << 20)
 
 void bandwidth_ifb(const char *network, const char *container_id, struct bandwidth_ifb *ret)
@@ -47,7 +48,8 @@ bool bandwidth_same_burst(const struct shaper *s, uint32_t ticks)
 {
 	/* The product is less than 2^62, so it cannot overflow. */
 	const uint64_t want = s->burst_bytes * UINT64_C(1000000000) / s->rate_bytes / TICK_NS;
-	const uint32_t tolerance = 1 + (uint32_t)(want >> 30); /* the kernel's factor has 31 bits */
+	/* Allow for rounding: the kernel converts the rate with a multiplier of 31 bits. */
+	const uint32_t tolerance = 1 + (uint32_t)(want >> 30);
 
 	return (uint32_t)want - ticks + tolerance <= 2 * tolerance;
 }

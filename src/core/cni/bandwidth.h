@@ -16,14 +16,16 @@
 #define BANDWIDTH_ALIAS_SIZE 256 /* IFALIASZ */
 
 struct bandwidth_ifb {
-	char name[LINK_NAME_SIZE]; /* "bwp", and 12 digits of a hash of network and container */
-	struct mac mac;		   /* fixed, so that udev leaves it alone */
+	/* "bwp", then 12 digits of a hash of the network name and container id. */
+	char name[LINK_NAME_SIZE];
+	struct mac mac;			  /* set explicitly, so that udev does not change it */
 	char alias[BANDWIDTH_ALIAS_SIZE]; /* "loden:network/container" */
 };
 
 void bandwidth_ifb(const char *network, const char *container_id, struct bandwidth_ifb *ret);
 
-/* The shaper for a rate and a burst in bits. The burst must be less than 4 GB. */
+/* Returns the shaper for a rate in bits per second and a burst in bits. The burst must be less than
+ * 4 GB. */
 struct shaper bandwidth_shaper(uint64_t rate_bits, uint64_t burst_bits);
 /* Returns whether `ticks` is the burst of `s`, apart from the kernel's rounding. The kernel reports
  * a burst as the time that sending it takes, in units of 64 ns, modulo 2^32. */

@@ -10,7 +10,7 @@
 #define STAGE_1 "CNI-ISOLATION-STAGE-1"
 #define STAGE_2 "CNI-ISOLATION-STAGE-2"
 
-/* The reference plugin finds the rules by these comments, too. */
+/* The comments of the shared rules. The reference plugin finds its rules by the same texts. */
 #define COMMENT	       "CNI firewall plugin rules"
 #define COMMENT_ADMIN  "CNI firewall plugin admin overrides"
 #define COMMENT_POLICY COMMENT " (ingressPolicy: same-bridge|isolated)"
@@ -45,8 +45,8 @@ static void add(struct nft_rules *to, const char *chain, struct nft_rule rule, s
 #define JUMP(to, why) .action = NFT_DO_JUMP, .chain = (to), .comment = (why)
 #define DROP(why)     .action = NFT_DO_DROP, .comment = (why)
 
-/* Lists the rules that all pods share, or all pods of a bridge. Each is inserted before the earlier
- * ones. */
+/* Lists the rules that all pods share, or all pods of a bridge. Each rule is inserted before the
+ * rules listed earlier. */
 static struct nft_rules list_shared(const struct firewall_pod *pod, struct arena *a)
 {
 	const char *why = pod->policy == FIREWALL_ISOLATED ? COMMENT " (ingressPolicy: isolated)"
@@ -113,7 +113,7 @@ static bool is_accept(const struct nft_listed *have)
 }
 
 /* Returns whether `have` is the wanted rule. Accept rules are compared only by their address: the
- * reference plugin's have no comment, and nft may have translated their other matches. */
+ * reference plugin's rules have no comment, and nft may have translated their other matches. */
 static bool is_same(const struct nft_listed *want, const struct nft_listed *have)
 {
 	const bool source = want->rule.n_matches == 1;
@@ -166,7 +166,7 @@ static void add_gone(struct firewall_change *ret, const struct nft_listed *r)
 	const struct cidr from = host_of(&r->rule, true);
 
 	ret->gone[ret->n_gone++] = r->rule.handle;
-	if (cidr_is_set(&from)) /* the pair's other rule has the same address */
+	if (cidr_is_set(&from)) /* count each address once, although it has two rules */
 		ret->addrs[ret->n_addrs++] = from;
 }
 
@@ -208,7 +208,7 @@ void firewall_plan_del(const struct firewall_pod *pod, const struct nft_rules *h
 	begin(have, pod->n_addrs, a, ret);
 	for (size_t i = 0; i < have->n; i++) {
 		const struct nft_listed *r = &have->v[i];
-		/* The reference plugin's rules have no comment. A rule with one may belong to
+		/* The reference plugin's rules have no comment. A rule with a comment may belong to
 		 * another pod that has the address now. */
 		const bool theirs = !r->rule.comment && is_about(r, pod->addrs, pod->n_addrs);
 

@@ -22,8 +22,8 @@
 #include "core/cni/plan.h"
 #include "model/firewall/nft.h"
 
-/* The chains to read before planning. DEL and GC need only the first. Other verbs need the first
- * two, or all of them with an ingress policy. */
+/* The iptables chains to read before planning. DEL and GC need only the first chain. Other verbs
+ * need the first two, or all four if an ingress policy is set. */
 #define FIREWALL_CHAINS 4
 extern const char *const firewall_chains[FIREWALL_CHAINS];
 
@@ -38,37 +38,42 @@ extern const char *const firewall_policy_names[FIREWALL_POLICY__COUNT];
 bool firewall_policy_parse(const char *name, enum firewall_policy *ret);
 
 struct firewall_pod {
-	const char *key, *comment; /* of core/cni/owner.h */
+	const char *key, *comment; /* these identify the pod's attachment (core/cni/owner.h) */
 	const struct cidr *addrs;  /* all known addresses of one IP family */
 	size_t n_addrs;
 	const char *admin_chain;
 	enum firewall_policy policy;
-	const char *bridge; /* if there is a policy */
+	const char *bridge; /* the pod's bridge; needed only with an ingress policy */
 };
 
 struct firewall_change {
-	struct nft_rules add; /* in this order; accepts are appended, other rules are prepended */
-	uint64_t *gone;	      /* handles of rules in CNI-FORWARD */
+	/* The rules to add, in this order. Accept rules are appended, and other rules are
+	 * prepended. */
+	struct nft_rules add;
+	uint64_t *gone; /* the handles of the rules to delete from CNI-FORWARD */
 	size_t n_gone;
-	bool shared; /* `add` has rules that all pods share; nobody else may add them meanwhile */
-	struct cidr *addrs; /* DEL and GC: what the attachments had, as single addresses */
+	/* `add` has rules that all pods share, so no other process may add rules meanwhile. */
+	bool shared;
+	struct cidr *addrs; /* for DEL and GC: the removed attachments' addresses, as /32 or /128 */
 	size_t n_addrs;
 };
 
-/* For ADD. Replaces rules of the same attachment, and of earlier ones with the same address. */
+/* Plans the rules for ADD. They replace existing rules of the same attachment, and rules of earlier
+ * attachments with the same address. */
 void firewall_plan_add(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
-/* For DEL. It also deletes the reference plugin's rules for the addresses in `pod`. */
+/* Plans DEL: deletes the attachment's rules, and the reference plugin's rules for the addresses in
+ * `pod`. */
 void firewall_plan_del(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
-/* For GC: deletes the rules of a network's attachments that are not among `keys`. */
+/* Plans GC: deletes the rules of a network's attachments that are not among `keys`. */
 void firewall_plan_gc(const char *network, const char *const *keys, size_t n_keys,
 		      const struct nft_rules *have, struct arena *a, struct firewall_change *ret);
 
-/* For CHECK. Returns the first rule that is missing, or NULL. */
+/* Returns the first rule of the pod that is missing from `have`, or NULL. CHECK uses this. */
 const struct nft_listed *firewall_missing(const struct firewall_pod *pod,
 					  const struct nft_rules *have, struct arena *a);
-/* As iptables shows it: "-s 10.1.2.3/32 -j ACCEPT". */
+/* Writes the rule as iptables shows it: "-s 10.1.2.3/32 -j ACCEPT". */
 void firewall_format(const struct nft_rule *r, struct text *t);
 
 #endif

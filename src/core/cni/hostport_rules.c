@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#define PRIORITY_DNAT	  (-99) /* kube-proxy has -100 */
-#define PRIORITY_SNAT	  99	/* kube-proxy has 100 */
+#define PRIORITY_DNAT	  (-99) /* just after kube-proxy's priority, -100 */
+#define PRIORITY_SNAT	  99	/* just before kube-proxy's priority, 100 */
 #define PRIORITY_LOOPBACK (-300)
 #define ROUTE_LOCAL	  2	    /* linux/rtnetlink.h: RTN_LOCAL */
 #define STATUS_DNAT	  (1u << 5) /* linux/netfilter/nf_conntrack_common.h: IPS_DST_NAT */

@@ -33,17 +33,17 @@
 
 #define HOSTPORT_RULES_CHAINS 5
 
-/* The table for these conditions, without elements. */
+/* Returns an empty host port table whose rules have the conditions `c`. */
 struct hostport_table hostport_rules_table(const struct hostport_conditions *c, bool v6,
 					   struct arena *a);
-/* Learns `entry` and `guards_all` from one of the table's rules. */
+/* Updates t->entry and t->guards_all from a rule that the kernel has in this table. */
 void hostport_rules_learn(struct hostport_table *t, const char *chain, const struct nft_rule *rule,
 			  struct arena *a);
 /* Lists the chains that the table needs, and returns their number. The chains with conditions are
  * omitted if the conditions are unknown. A chain comes before those that jump to it. */
 size_t hostport_rules_chains(const struct hostport_table *t, struct arena *a,
 			     struct nft_chain ret[HOSTPORT_RULES_CHAINS]);
-/* Returns whether t->rules has exactly the rules of `c` in that chain. */
+/* Returns whether the chain `c` has exactly the same rules in t->rules, which the kernel lists. */
 bool hostport_rules_stand(const struct hostport_table *t, const struct nft_chain *c);
 
 #endif

@@ -35,7 +35,7 @@ struct hostports hostports_want(const struct portmap_conf *c, const struct ip *p
 		const struct portmap_port *port = &c->ports[i];
 
 		if ((port->only_v6 && !v6) || (ip_is_set(&port->at) && ip_is_v4(&port->at) == v6))
-			continue; /* for the other family */
+			continue; /* the port is for the other IP family */
 		p = base;
 		p.set = ip_is_any(&port->at) ? HOSTPORT_ANY : HOSTPORT_AT;
 		if (p.set == HOSTPORT_AT)
@@ -143,7 +143,8 @@ struct hostport hostports_own_guard(const char *link)
 }
 
 /* Returns the guards of all links whose route_localnet Loden has set, or is about to set. Release
- * 0.2.0 did not record that, so with its tables the links of all their pods count. */
+ * 0.2.0 did not record which links these are, so with a table of 0.2.0, the links of all pods
+ * count. */
 static struct hostports find_own(const struct hostport_table *tables, size_t n_tables,
 				 const struct hostports_route *routes, size_t n_routes,
 				 struct arena *a)

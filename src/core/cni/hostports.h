@@ -16,7 +16,7 @@
 #define HOSTPORTS_IPVS_LINK "kube-ipvs0"
 
 /* Finds the pod's addresses for host ports: the first one of each family in the result; unset =
- * none. It skips addresses that belong to another interface than the pod's `ifname`. */
+ * none. Addresses of interfaces other than `ifname` are skipped. */
 void hostports_pod(const struct cni_result *r, const char *ifname, struct cidr ret[IPV__COUNT]);
 
 /* Returns the elements of one family for a pod with the address `pod`. `owner` is borrowed.
@@ -42,18 +42,18 @@ void hostports_follow(struct hostport_table *t, const struct ifaces *node, struc
  * route_localnet, and therefore a guard: an element of HOSTPORT_GUARDED. */
 bool hostports_needs_localnet(const struct hostport *p);
 
-/* The node's route to a pod that needs route_localnet. Without `pod`, it describes a link that has
- * a guard. */
+/* The node's route to a pod that needs route_localnet. If `pod` is unset, the struct only describes
+ * an interface that has a guard (HOSTPORT_GUARDED). */
 struct hostports_route {
 	struct ip pod;
 	char link[LINK_NAME_SIZE];
-	bool direct;   /* without a gateway */
+	bool direct;   /* the route has no gateway */
 	bool localnet; /* the link has route_localnet */
 	bool added;    /* the caller adds this pod, and sets route_localnet afterwards */
 	uint32_t ifindex;
 };
 
-/* The guard of a link whose route_localnet Loden has set. */
+/* Returns the HOSTPORT_GUARDED element for an interface on which Loden has set route_localnet. */
 struct hostport hostports_own_guard(const char *link);
 
 /* Updates the tables' guards to those that their pods need now. `routes` also has the routes of

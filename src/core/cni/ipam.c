@@ -23,7 +23,7 @@ const char *ipam_set_format(const struct ipam_set *s, struct arena *a)
 	return text;
 }
 
-/* An end that is not set does not limit the range. */
+/* Returns whether the range contains `ip`. An unset start or end does not limit the range. */
 static bool range_contains(const struct ipam_range *r, const struct ip *ip)
 {
 	return cidr_contains(&r->subnet, ip) &&
@@ -51,7 +51,7 @@ bool ipam_set_contains(const struct ipam_set *s, const struct ip *ip)
 	return range_of(s, ip) != NULL;
 }
 
-/* In IPv4 the last address is the broadcast address. */
+/* Returns the subnet's last host address. In IPv4 this is the one before the broadcast address. */
 static struct ip last_host(const struct cidr *subnet)
 {
 	struct ip last = cidr_last(subnet);

@@ -13,22 +13,22 @@
 #include "base/err.h"
 #include "model/cni.h"
 
-/* Checks all ranges, and completes them: gateway and start are the first host, the end is the last
- * host. Returns 0 or -EINVAL. */
+/* Checks all ranges, and fills in unset fields. The gateway and the start default to the subnet's
+ * first host address, and the end to its last. Returns 0 or -EINVAL. */
 int ipam_check(struct ipam_conf *c, enum cni_version version, struct err *err);
 
 bool ipam_set_contains(const struct ipam_set *s, const struct ip *ip);
-/* "10.0.0.1-10.0.0.9,10.1.0.1-10.1.0.9" */
+/* Formats the set's ranges as "10.0.0.1-10.0.0.9,10.1.0.1-10.1.0.9". */
 const char *ipam_set_format(const struct ipam_set *s, struct arena *a);
 
-/* The first requested address that `s` contains, or NULL. The caller must remove this address from
- * the list of requested ones. */
+/* Returns the first requested address that `s` contains, or NULL. The caller must remove this
+ * address from the list of requested ones. */
 const struct ip *ipam_requested(const struct ipam_conf *c, const struct ipam_set *s);
 
-/* The state of one set. */
+/* The allocation state of one set of address ranges. */
 struct ipam_facts {
-	struct ip last;		/* the last one that was given out; unset = unknown */
-	const struct ip *taken; /* sorted by ip_cmp */
+	struct ip last;		/* the address that was allocated last; unset = unknown */
+	const struct ip *taken; /* the allocated addresses, sorted by ip_cmp() */
 	size_t n_taken;
 	const struct ip *wanted; /* a requested address; NULL = any */
 };
@@ -40,8 +40,9 @@ bool ipam_has_ended(const struct ipam_origin *o, const char *now, const uint64_t
 
 #define IPAM_NONE 1 /* no address is free, or the requested one is taken */
 
-/* The next free address of the set, with the prefix length of its subnet; never a gateway. Returns
- * 0, IPAM_NONE or -EINVAL. At worst O(addresses in the set + taken). */
+/* Chooses the next free address of the set, with the prefix length of its subnet. It never chooses
+ * a gateway. Returns 0, IPAM_NONE or -EINVAL. The worst cost is O(addresses in the set + taken
+ * addresses). */
 int ipam_choose(const struct ipam_set *s, const struct ipam_facts *f, struct arena *a,
 		struct cni_ip *ret, struct err *err);
 

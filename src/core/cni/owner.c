@@ -7,9 +7,9 @@
 #include "base/sha512.h"
 
 #define HASH_DIGITS 16
-#define NETWORK_LEN (HASH_DIGITS + 1) /* with the "-" */
+#define NETWORK_LEN (HASH_DIGITS + 1) /* the length of the key's network part, with the "-" */
 
-/* The first digits of a hash of `a` followed by `b`. */
+/* Writes the first HASH_DIGITS hex digits of the SHA-512 of `a` followed by `b`. */
 static void hash(const char *a, const char *b, char ret[HASH_DIGITS + 1])
 {
 	uint8_t sum[SHA512_BYTES];
@@ -64,7 +64,7 @@ void cni_owner_comment(const struct cni_plan_owner *o, char ret[CNI_OWNER_COMMEN
 
 	cni_owner_key(o, key);
 	text_add(&t, "%s, net: %s, if: %s, id: %s", key, o->network, o->ifname, o->container_id);
-	/* nft cannot read a comment with a quote. */
+	/* Remove quotes, because nft cannot read a comment that has one. */
 	for (size_t i = 0; i < t.len; i++) {
 		if (ret[i] != '"')
 			ret[kept++] = ret[i];

@@ -10,11 +10,12 @@
 #define CNI_OWNER_KEY_SIZE     34  /* 16 + 1 + 16 hex digits, and the terminator */
 #define CNI_OWNER_COMMENT_SIZE 129 /* nftables: 128 bytes at most (NFTNL_UDATA_COMMENT_MAXLEN) */
 
-/* hex(sha512(network))[16] - hex(sha512(interface:container))[16] */
+/* Writes the attachment's key: 16 hex digits of the SHA-512 of the network's name, "-", and 16 hex
+ * digits of the SHA-512 of "interface:container". */
 void cni_owner_key(const struct cni_plan_owner *o, char ret[CNI_OWNER_KEY_SIZE]);
-/* The part of the key, with the "-", that all attachments of a network have. */
+/* Writes the prefix that the keys of all attachments of a network share, including the "-". */
 void cni_owner_network_key(const char *network, char ret[CNI_OWNER_KEY_SIZE]);
-/* "<key>, net: <network>, if: <interface>, id: <container>"; cut if longer. */
+/* Writes "<key>, net: <network>, if: <interface>, id: <container>", cut to fit `ret`. */
 void cni_owner_comment(const struct cni_plan_owner *o, char ret[CNI_OWNER_COMMENT_SIZE]);
 /* Returns whether the comment belongs to the attachment or network with this key. For an
  * attachment, only container and interface are compared, because the network may have been

@@ -149,7 +149,7 @@ void cni_plan_forwarding(struct cni_plan *p, enum cni_plan_link link)
 		cni_plan_sysctl(p, link, CNI_OP_MUST, "1", "net/ipv6/conf/all/forwarding");
 }
 
-/* Returns the route's gateway. A route without one uses the first gateway of its family. */
+/* Returns the route's gateway. A route without a gateway uses the first gateway of its family. */
 static struct ip route_gateway(const struct cni_result *r, const struct cni_route *route)
 {
 	if (ip_is_set(&route->gw))
@@ -249,7 +249,7 @@ static void plan_sysctls(struct cni_plan *p, const struct cni_plan_pod *how)
 		cni_plan_sysctl(p, pod, CNI_OP_TRY, "1", "net/ipv6/conf/%s/enhanced_dad", ifname);
 		cni_plan_sysctl(p, pod, CNI_OP_TRY, "1", "net/ipv6/conf/%s/accept_dad", ifname);
 	}
-	/* In IPv4 redirects are off only if they are off for all links and for this one. */
+	/* The pod ignores IPv4 redirects only if both conf/all and its interface turn them off. */
 	if (how->no_redirects && p->v4) {
 		cni_plan_sysctl(p, pod, CNI_OP_IF_READABLE, "0",
 				"net/ipv4/conf/all/accept_redirects");

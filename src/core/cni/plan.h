@@ -19,27 +19,28 @@
 
 #define CNI_PLAN_ALIAS_SIZE 256 /* IFALIASZ */
 
-/* The links of an attachment, in the order of the result. Not all plugins have the first two. */
+/* The interfaces of an attachment, in the order of the CNI result. Some plugins have no bridge, or
+ * no interface on the host. */
 enum cni_plan_link {
 	CNI_PLAN_BRIDGE,
 	CNI_PLAN_HOST, /* the veth's end on the host */
-	CNI_PLAN_POD,  /* its end in the pod */
+	CNI_PLAN_POD,  /* the veth's end in the pod */
 	/* With a VLAN, the bridge plugin has a second veth pair, on the host. */
 	CNI_PLAN_GATEWAY,      /* the end with the gateway's address */
 	CNI_PLAN_GATEWAY_PORT, /* the end on the bridge */
 	CNI_PLAN_LINK__COUNT,
 };
 
-/* These identify a veth pair. They may be all that a DEL is given. */
+/* The names that identify a pod's veth pair. DEL may get no other information. */
 struct cni_plan_owner {
 	const char *network, *container_id, *ifname;
 };
 
-/* Derives the name of the host's end from a hash. If that name is in use, another `attempt` gives
- * another one. */
+/* Derives the name of the veth's host end from a hash. If that name is in use, call again with a
+ * different `attempt`. */
 void cni_plan_veth_name(const struct cni_plan_owner *o, unsigned attempt, char ret[LINK_NAME_SIZE]);
-/* Writes the alias of the host's end: "loden:network/container/interface", cut if it is too long.
- * The mark of a port follows it (model/port.h). */
+/* Writes the alias of the veth's host end: "loden:network/container/interface", cut if it is too
+ * long. The port's mark is appended later (model/port.h). */
 void cni_plan_alias(const struct cni_plan_owner *o, char ret[CNI_PLAN_ALIAS_SIZE]);
 /* Returns whether a link with the alias `have` belongs to the owner whose alias is `alias`. */
 bool cni_plan_owns(const char *alias, const char *have);
@@ -51,20 +52,21 @@ bool cni_plan_is_of(const char *network, const char *have);
 struct mac cni_plan_mark_mac(const char *network, const char *name, struct mac mac);
 
 enum cni_op_type {
-	CNI_OP_BRIDGE_ADD, /* mac, mtu_bytes, filter_vlans */
-	CNI_OP_BRIDGE_SET, /* up; promisc if true, mac if set */
-	CNI_OP_ADDR_DEL,   /* cidr, on the bridge */
-	CNI_OP_ADDR_ADD,   /* cidr, no_prefix_route, dad, on `link` */
-	CNI_OP_SYSCTL,	   /* path, value, must; in the namespace of `link` */
-	CNI_OP_VETH,	   /* mac, peer_mac, mtu_bytes */
-	CNI_OP_PORT,	   /* hairpin, isolated, routed, has_vlans; and the alias */
-	CNI_OP_GATEWAY,	   /* mac, peer_mac, mtu_bytes: creates or reattaches its veth pair */
-	CNI_OP_VLAN_DEL,   /* vlans, of the port `link` */
-	CNI_OP_VLAN_ADD,   /* vlans, of the port `link` */
-	CNI_OP_MAC_CHECK,  /* mac: drops packets of the pod with another one */
-	CNI_OP_ARP_NOTIFY, /* of the pod's link */
-	CNI_OP_UP,	   /* of the pod's link, or the gateway */
-	CNI_OP_ROUTE,	   /* route, in the pod */
+	CNI_OP_BRIDGE_ADD, /* creates the bridge with mac, mtu_bytes and filter_vlans */
+	CNI_OP_BRIDGE_SET, /* sets the bridge up, and applies promisc and mac if they are set */
+	CNI_OP_ADDR_DEL,   /* deletes the address `cidr` from the bridge */
+	CNI_OP_ADDR_ADD,   /* adds the address `cidr` to `link`, with no_prefix_route and dad */
+	CNI_OP_SYSCTL,	   /* writes `value` to `path`, in the namespace of `link`; see `must` */
+	CNI_OP_VETH,	   /* creates the pod's veth pair with mac, peer_mac and mtu_bytes */
+	CNI_OP_PORT, /* sets the bridge port's alias, and hairpin, isolated, routed, has_vlans */
+	/* Creates or reattaches the gateway's veth pair, with mac, peer_mac and mtu_bytes. */
+	CNI_OP_GATEWAY,
+	CNI_OP_VLAN_DEL,   /* removes the port `link` from `vlans` */
+	CNI_OP_VLAN_ADD,   /* adds the port `link` to `vlans` */
+	CNI_OP_MAC_CHECK,  /* drops the pod's packets whose source MAC address is not `mac` */
+	CNI_OP_ARP_NOTIFY, /* turns on arp_notify for the pod's interface */
+	CNI_OP_UP,	   /* sets `link` up: the pod's interface, or the gateway's */
+	CNI_OP_ROUTE,	   /* adds `route` in the pod */
 	CNI_OP__COUNT,
 };
 
@@ -72,9 +74,9 @@ extern const char *const cni_op_names[CNI_OP__COUNT];
 
 /* What to do if a sysctl cannot be written. */
 enum cni_op_must {
-	CNI_OP_TRY,	    /* ignore it */
-	CNI_OP_IF_READABLE, /* an error, unless it has its value already or cannot even be read */
-	CNI_OP_MUST,	    /* an error, unless it has its value already */
+	CNI_OP_TRY,	    /* ignore the failure */
+	CNI_OP_IF_READABLE, /* fail, unless the sysctl already has the value or is unreadable */
+	CNI_OP_MUST,	    /* fail, unless the sysctl already has the value */
 };
 
 struct cni_op {
@@ -83,14 +85,14 @@ struct cni_op {
 	bool promisc, hairpin, isolated, routed;
 	bool filter_vlans, has_vlans;
 	struct port_vlans vlans;
-	bool no_prefix_route; /* of an address: the kernel adds no route to its subnet */
-	bool dad;	      /* of an IPv6 address: the kernel looks for a duplicate first */
+	bool no_prefix_route; /* the kernel adds no route to the subnet of the new address */
+	bool dad;	      /* run duplicate address detection for the new IPv6 address */
 	enum cni_op_must must;
 	uint32_t mtu_bytes;
 	struct mac mac, peer_mac;
 	struct cidr cidr;
-	struct cni_route route; /* gw filled in; unset = on the link */
-	char path[64];		/* below /proc/sys */
+	struct cni_route route; /* `gw` is already resolved; unset = the route is on-link */
+	char path[64];		/* the sysctl's path below /proc/sys */
 	const char *value;
 };
 
@@ -98,24 +100,25 @@ struct cni_plan {
 	struct arena *a;
 	struct cni_op *ops;
 	size_t n, room;
-	struct cni_result result; /* names and MACs of links are for the caller to fill in */
-	bool v4, v6;		  /* families of the pod's addresses */
+	struct cni_result result; /* the caller fills in the interface names and MAC addresses */
+	bool v4, v6;		  /* whether the pod has IPv4 and IPv6 addresses */
 };
 
 /* Begins a plan. Its result gets the addresses, routes and DNS settings of `ipam` (NULL = none),
- * and `n_ifaces` links, of which the last is the pod's. It has room for two more routes and one
- * more link. The plan is in `a`, and borrows the strings. */
+ * and `n_ifaces` links, of which the last is the pod's. The result has room for two more routes and
+ * one more link. The plan is allocated in `a`, and borrows the strings. */
 void cni_plan_begin(struct cni_plan *p, struct arena *a, const struct cni_result *ipam,
 		    size_t n_ifaces, const char *sandbox);
-/* Adds an op. The caller fills it in before it adds another one. */
+/* Appends an op to the plan, and returns it. Fill it in before adding the next op. */
 struct cni_op *cni_plan_add(struct cni_plan *p, enum cni_op_type type, enum cni_plan_link link);
 /* Returns the first op of this type, or NULL. */
 const struct cni_op *cni_plan_find(const struct cni_plan *p, enum cni_op_type type);
-/* Adds a sysctl: its value, and the format of its path below /proc/sys. */
+/* Adds an op that writes `value` to a sysctl. `path` is a printf format, relative to /proc/sys. */
 void cni_plan_sysctl(struct cni_plan *p, enum cni_plan_link link, enum cni_op_must must,
 		     const char *value, const char *path, ...) _printf_(5, 6);
 
-/* Lets the host forward packets of the pod's families. `link` is one of the host's. */
+/* Adds the sysctls that turn on IP forwarding on the host, for the pod's IP families. `link` must
+ * be an interface of the host. */
 void cni_plan_forwarding(struct cni_plan *p, enum cni_plan_link link);
 
 /* Returns whether a route's next hop is in the pod's subnet, but is not the gateway. */
@@ -124,11 +127,11 @@ bool cni_plan_needs_neighbour(const struct cni_result *r);
 /* How to configure the pod's link. */
 struct cni_plan_pod {
 	const char *ifname;
-	bool no_dad;	   /* no duplicate address detection (DAD), not even for link-local */
-	bool dad;	   /* DAD also for the IPv6 addresses of the result */
+	bool no_dad; /* turn off duplicate address detection (DAD), also for link-local addresses */
+	bool dad;    /* run DAD for the IPv6 addresses of the CNI result */
 	bool no_redirects; /* ignore ICMP redirects */
 	bool arp_notify;   /* announce IPv4 addresses when the link goes up */
-	bool ndisc_notify; /* the same for IPv6 */
+	bool ndisc_notify; /* announce IPv6 addresses when the link goes up */
 	bool via_gateway;  /* route the pod's own subnet through the gateway */
 };
 

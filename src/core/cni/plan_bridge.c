@@ -90,7 +90,7 @@ static int add_gateway(struct planning *p, const struct cidr *gw, struct err *er
 	return 0;
 }
 
-#define VLAN_DEFAULT 1 /* of packets without a tag */
+#define VLAN_DEFAULT 1 /* the VLAN of untagged packets */
 
 /* Puts a port into the pod's VLANs: the native VLAN for untagged packets, and the first `n_trunk`
  * ranges of the trunk. */
@@ -123,7 +123,7 @@ static void plan_gateway_link(struct planning *p)
 	op->mac = p->in->random[CNI_PLAN_GATEWAY_PORT];
 	op->peer_mac = p->in->random[CNI_PLAN_GATEWAY];
 	plan_vlans(p, CNI_PLAN_GATEWAY_PORT, 0);
-	/* A pod could otherwise become the host's router. */
+	/* Ignore router advertisements, or a pod could become the host's router. */
 	cni_plan_sysctl(&p->plan, CNI_PLAN_GATEWAY, CNI_OP_TRY, "0", "net/ipv6/conf/%s/accept_ra",
 			conf->gateway);
 	cni_plan_add(&p->plan, CNI_OP_UP, CNI_PLAN_GATEWAY);
@@ -157,7 +157,7 @@ static void plan_routed(struct planning *p)
 	const bool is_own = p->in->subnet_file;
 	struct cni_plan *plan = &p->plan;
 
-	/* Redirects are off only if they are off for all links and for this one. */
+	/* The node sends no redirects only if both conf/all and the bridge turn them off. */
 	if (plan->v4) {
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
 				"net/ipv4/conf/all/send_redirects");
@@ -167,9 +167,9 @@ static void plan_routed(struct planning *p)
 	if (plan->v4 && (is_own || is_bridge_new(p->in)))
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv4/conf/%s/proxy_arp_pvlan", link);
-	/* Set proxy_ndp for all links, too: only then does the node answer a neighbour that checks
-	 * whether a pod is still reachable. Both sysctls apply only to addresses with a proxy entry
-	 * (cni/link/proxy.h). */
+	/* Set proxy_ndp in conf/all as well as on the bridge. Otherwise the node does not answer a
+	 * neighbour that checks whether a pod is still reachable. Both sysctls apply only to
+	 * addresses with a proxy entry (cni/link/proxy.h). */
 	if (plan->v6 && is_own) {
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv6/conf/all/proxy_ndp");
@@ -310,7 +310,8 @@ int cni_plan_bridge_attach(const struct cni_plan_input *in, struct arena *a, str
 	if (r < 0)
 		return r;
 	if (in->link_plan)
-		plan_port(&p); /* the addresses decide whether it is isolated */
+		/* Again, because the addresses decide whether the port is isolated. */
+		plan_port(&p);
 	else
 		plan_veth(&p);
 	/* The host cannot turn off IPv6 redirects, so the pod must ignore them. */

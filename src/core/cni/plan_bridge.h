@@ -26,34 +26,36 @@
 
 #include "core/cni/plan.h"
 
-/* The bridge as it is. */
+/* The current state of the bridge. */
 struct cni_plan_bridge {
 	bool exists, is_bridge, up, promisc;
-	struct mac mac; /* unset: the bridge has lost its last port */
+	struct mac mac; /* unset = the bridge has lost its last port */
 	uint32_t mtu_bytes;
-	bool has_gateway;	  /* conf->gateway is a link that works */
-	const struct cidr *addrs; /* of conf->gateway */
+	bool has_gateway; /* the interface named in bridge_conf.gateway exists and is usable */
+	const struct cidr *addrs; /* the addresses of the interface bridge_conf.gateway */
 	size_t n_addrs;
 };
 
 struct cni_plan_input {
 	const struct bridge_conf *conf;
 	struct cni_plan_owner owner;
-	const char *host_name;	       /* of the veth's end on the bridge */
-	const char *sandbox;	       /* CNI_NETNS as given */
-	const char *subnet_file;       /* set if the subnet is from it, and so is the node's own */
-	const struct cni_result *ipam; /* NULL = layer 2 only */
-	/* With a foreign IPAM plugin there are two plans, one before its call and one after. The
-	 * first has `awaits_ipam`, and leaves the pod's link down. The second has the first as
-	 * `link_plan`, which is NULL otherwise. */
+	const char *host_name; /* the name of the veth's end on the bridge */
+	const char *sandbox;   /* the unchanged value of CNI_NETNS */
+	/* Set only if the subnet comes from this file, and therefore is the node's own subnet. */
+	const char *subnet_file;
+	const struct cni_result *ipam; /* the IPAM plugin's result; NULL = layer 2 only */
+	/* With an external IPAM plugin there are two plans, one before and one after that plugin
+	 * runs. The first plan sets `awaits_ipam`, and leaves the pod's interface down. For the
+	 * second plan, `link_plan` points to the first. Otherwise `link_plan` is NULL. */
 	bool awaits_ipam;
 	const struct cni_plan *link_plan;
 	struct cni_plan_bridge bridge;
 	bool bridged_filtered, bridged_filtered6; /* br_netfilter is on, for IPv4 and IPv6 */
-	struct mac random[CNI_PLAN_LINK__COUNT];  /* for links that are created */
+	struct mac random[CNI_PLAN_LINK__COUNT];  /* MAC addresses for new interfaces */
 };
 
-/* Returns 0 or -EINVAL. The plan is in `a`, and borrows the strings of the input. */
+/* Plans the attachment. Returns 0 or -EINVAL. The plan is allocated in `a`, and borrows the strings
+ * of `in`. */
 int cni_plan_bridge_attach(const struct cni_plan_input *in, struct arena *a, struct cni_plan *ret,
 			   struct err *err);
 

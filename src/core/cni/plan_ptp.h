@@ -11,21 +11,22 @@
 
 struct cni_plan_ptp {
 	const char *ifname;
-	const char *host_name;	       /* of the veth's end on the host */
-	const char *sandbox;	       /* CNI_NETNS as given */
-	const struct cni_result *ipam; /* each address needs a gateway */
+	const char *host_name;	       /* the name of the veth's end on the host */
+	const char *sandbox;	       /* the unchanged value of CNI_NETNS */
+	const struct cni_result *ipam; /* the IPAM plugin's result; each address needs a gateway */
 	uint32_t mtu_bytes;
 	struct mac random[CNI_PLAN_LINK__COUNT];
 };
 
-/* The links of the result. */
+/* Indexes of the interfaces in the ptp plugin's CNI result. */
 enum {
 	CNI_PLAN_PTP_HOST,
 	CNI_PLAN_PTP_POD,
 	CNI_PLAN_PTP__COUNT,
 };
 
-/* Returns 0 or -EINVAL. The plan is in `a`, and borrows the strings of the input. */
+/* Plans the attachment. Returns 0 or -EINVAL. The plan is allocated in `a`, and borrows the strings
+ * of `in`. */
 int cni_plan_ptp_attach(const struct cni_plan_ptp *in, struct arena *a, struct cni_plan *ret,
 			struct err *err);
 

@@ -25,8 +25,8 @@ struct sbr_plan sbr_plan(const struct sbr_input *in, struct arena *a)
 	struct sbr_plan plan = {0};
 	uint32_t table = FIRST_TABLE;
 
-	/* At most: for each address a rule, a gateway, all routes and a hint; a deletion for each
-	 * route. */
+	/* Allocate for the worst case. Each address needs a rule, a gateway, a copy of each route
+	 * and a hint. Each route needs one deletion. */
 	plan.ops = arena_array(a, struct sbr_op, in->n_ips * (3 + in->n_routes) + in->n_routes);
 	for (size_t i = 0; i < in->n_ips; i++) {
 		const struct cni_ip *ip = &in->ips[i];

@@ -17,29 +17,30 @@
 /* A route of the interface in table main. */
 struct sbr_route {
 	struct ip src, gw; /* unset = none */
-	bool on_link;	   /* its scope is "link" */
+	bool on_link;	   /* the route's scope is "link" */
 };
 
 struct sbr_input {
 	const struct cni_ip *ips;
 	const struct sbr_route *routes;
-	const uint32_t *tables; /* in use; sorted or not */
+	const uint32_t *tables; /* the routing tables that are already in use, in any order */
 	size_t n_ips, n_routes, n_tables;
-	struct ip gateways[IPV__COUNT]; /* in place of those of `ips`; unset = none */
+	/* These override the gateways in `ips`; unset = no override. */
+	struct ip gateways[IPV__COUNT];
 	bool hints;
 };
 
 enum sbr_op_type {
-	SBR_RULE,    /* ips[i] → table */
-	SBR_GATEWAY, /* the default route of table, by gateway */
-	SBR_COPY,    /* routes[i] to table */
-	SBR_DELETE,  /* routes[i] from table main */
-	SBR_HINT,    /* the route to the subnet of ips[i], in table main */
+	SBR_RULE,    /* adds a rule that selects `table` for packets from ips[i] */
+	SBR_GATEWAY, /* adds a default route via `gateway` to `table` */
+	SBR_COPY,    /* copies routes[i] to `table` */
+	SBR_DELETE,  /* deletes routes[i] from the main table */
+	SBR_HINT,    /* sets the main table's route to the subnet of ips[i], with that source */
 };
 
 struct sbr_op {
 	enum sbr_op_type type;
-	bool optional; /* an error does not matter */
+	bool optional; /* a failure of this op is ignored */
 	uint32_t table;
 	size_t i;
 	struct ip gateway;
