@@ -14,13 +14,13 @@
 # define ASAN_UNPOISON_MEMORY_REGION(address, bytes) ((void)0)
 #endif
 
-/* One page less the allocator's own header: most passes never need a second chunk. */
+/* The size of a chunk: one page minus malloc's header. Most passes need only one chunk. */
 #define CHUNK_BYTES 4064
-#define ROOM_MIN    16 /* items in a new array */
+#define ROOM_MIN    16 /* the initial capacity of an array, in items */
 
 struct arena_chunk {
 	struct arena_chunk *older;
-	size_t size_bytes; /* of data[] */
+	size_t size_bytes; /* the size of data[] */
 	size_t used_bytes;
 	_Alignas(max_align_t) unsigned char data[];
 };
@@ -71,8 +71,8 @@ void *arena_calloc(struct arena *a, size_t n, size_t size)
 	return fresh ? p : memset(p, 0, n * size);
 }
 
-/* Doubles an array that has a chunk of its own. For a large one realloc() moves pages, not
- * bytes. */
+/* Doubles the size of an array that has its own chunk. For a large array, realloc() remaps pages
+ * and does not copy bytes. */
 static void *chunk_double(struct arena *a)
 {
 	struct arena_chunk *c = a->chunk;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/backoff.h"
 
-/* ms ± deviation_ms */
+/* Returns a random time within ms ± deviation_ms. */
 static uint64_t around(uint64_t ms, uint64_t deviation_ms, uint64_t random)
 {
 	return ms - deviation_ms + random % (2 * deviation_ms + 1);

@@ -16,15 +16,16 @@ struct backoff {
 	unsigned tries;
 };
 
-/* The next wait. `random` is 64 new random bits. */
+/* Returns how long to wait before the next retry. `random` must be 64 new random bits. */
 uint64_t backoff_next_ms(struct backoff *b, uint64_t random);
-/* After a success: the next wait is the first again. */
+/* Restarts the backoff at its shortest wait. Call it after a success. */
 void backoff_reset(struct backoff *b);
 
 /* Returns `ms` ± 20 %, for a periodic task. `random` is 64 new random bits. */
 uint64_t backoff_interval_ms(uint64_t ms, uint64_t random);
 
-/* The next number of a pseudo-random sequence. *state is the seed at first, and must not be 0. */
+/* Returns the next number of a pseudo-random sequence. *state is the seed at first, and must not be
+ * 0. */
 uint64_t backoff_random(uint64_t *state);
 
 #endif

@@ -15,7 +15,7 @@
 #define _cleanup_(fn)	   __attribute__((cleanup(fn)))
 #define _printf_(fmt, arg) __attribute__((format(printf, fmt, arg)))
 #define _unused_	   __attribute__((unused))
-/* `enum _packed_ x` takes one byte. For objects that are kept by the thousand. */
+/* Makes an enum take one byte: `enum _packed_ x`. This saves memory in large arrays. */
 #define _packed_	   __attribute__((packed))
 
 /* Hands over ownership: the result is the variable's value, and the variable is empty

@@ -6,14 +6,16 @@
 
 #include "base/base.h"
 
-/* Buffer sizes: for the bytes in n characters of base64, and for n bytes as base64, terminated. */
+/* Buffer sizes in bytes: for decoding n characters of base64, and for encoding n bytes as base64
+ * with a terminating NUL. */
 #define BASE64_DECODED_SIZE(n) ((n) / 4 * 3 + 3)
 #define BASE64_ENCODED_SIZE(n) (((n) + 2) / 3 * 4 + 1)
 
-/* Ignores white space. False: `text` is not base64, and the content of `ret` is undefined. */
+/* Decodes base64, and ignores white space. Returns false if `text` is not base64. The content of
+ * `ret` is then undefined. */
 bool base64_decode(const char *text, size_t n, uint8_t *ret, size_t *ret_n);
 
-/* Terminates `ret`. Returns its length without the terminator. */
+/* Writes `bytes` to `ret` as NUL-terminated base64. Returns the length without the NUL. */
 size_t base64_encode(const void *bytes, size_t n, char *ret);
 
 #endif

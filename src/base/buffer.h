@@ -6,17 +6,18 @@
 
 #include "base/base.h"
 
-/* All zero = empty. */
+/* A zeroed struct is an empty buffer. */
 struct buffer {
-	char *text; /* base/shared.h; NULL until something is added */
+	char *text; /* allocated by base/shared.h; NULL until something is added */
 	size_t len, room;
-	void (*on_line)(void *arg, const char *line); /* without its line feed; may be NULL */
+	/* Optional: receives each complete line, without its line feed. */
+	void (*on_line)(void *arg, const char *line);
 	void *arg;
 };
 
-/* Passes on an incomplete last line, and releases the text. The buffer can be used again. */
+/* Passes an incomplete last line to `on_line`, and frees the text. The buffer can be reused. */
 void buffer_fini(struct buffer *b);
-/* Forgets the text, and keeps its memory. */
+/* Empties the buffer, but keeps its memory. */
 void buffer_clear(struct buffer *b);
 /* Returns the text, never NULL. It is valid until the next change. */
 const char *buffer_text(const struct buffer *b);
@@ -27,8 +28,8 @@ void buffer_add_text(struct buffer *b, const char *text);
 void buffer_add_line(struct buffer *b, const char *line);
 void buffer_printf(struct buffer *b, const char *fmt, ...) _printf_(2, 3);
 
-/* Copies the line at *at into `copy`, and moves *at to the next one. The caller may change the
- * result, which has no line feed. NULL = the text has ended.
+/* Copies the line at *at into `copy`, and moves *at to the next line. Returns the copy without its
+ * line feed, or NULL at the end of the text. The caller may change the copy.
  *
  *	for (char *line; (line = buffer_next_line(&copy, &text));) */
 char *buffer_next_line(struct buffer *copy, const char **at);

@@ -31,7 +31,8 @@ static bool has_pattern(const char *text, size_t n, const char *pattern)
 	return true;
 }
 
-/* 0 = no character begins with this byte. */
+/* Returns the length of the UTF-8 character that begins with this byte; 0 = the byte cannot begin a
+ * character. */
 static size_t sequence_len(unsigned char first)
 {
 	if (first < 0x80)

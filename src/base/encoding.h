@@ -19,11 +19,12 @@
  * and the fix. */
 int encoding_utf8(const char **text, size_t *n, struct err *err);
 
-/* For files that kubectl reads, too: if the text is UTF-16 with a mark, replaces it with UTF-8. */
+/* Converts *text to UTF-8 if it is UTF-16 with a byte-order mark. Use this for files that kubectl
+ * also reads. */
 void encoding_from_utf16(const char **text, size_t *n, struct arena *a);
 
-/* Length in bytes of the character at `s`, where n > 0 bytes are left. 0 = not valid UTF-8
- * (RFC 3629). */
+/* Returns the length in bytes of the UTF-8 character at `s`; 0 = not valid UTF-8 (RFC 3629). `n` is
+ * the number of bytes left, and must not be 0. */
 size_t encoding_utf8_len(const unsigned char *s, size_t n);
 
 #endif

@@ -14,7 +14,7 @@
 #include "base/base.h"
 
 struct err {
-	char text[400]; /* always terminated; "" = none */
+	char text[400]; /* always NUL-terminated; "" = no error text */
 };
 
 /* err_set() replaces the text, err_wrap() puts "<new text>: " in front of it. Both return `code`,

@@ -20,7 +20,7 @@ static inline uint64_t hash_bytes(uint64_t h, const void *bytes, size_t n)
 	return h;
 }
 
-/* Includes the terminator, so that "a", "bc" and "ab", "c" have different hashes. */
+/* Hashes a string with its terminator, so that "a", "bc" and "ab", "c" have different hashes. */
 static inline uint64_t hash_text(uint64_t h, const char *s)
 {
 	return hash_bytes(h, s, strlen(s) + 1);

@@ -12,7 +12,7 @@ void index_seed(uint64_t seed)
 	hash_seed = seed;
 }
 
-/* The constants are those of SplitMix64. */
+/* Mixes the bits of a hash. The constants are those of SplitMix64. */
 static uint64_t mix(uint64_t h)
 {
 	h = (h ^ h >> 30) * 0xbf58476d1ce4e5b9u;
@@ -34,7 +34,7 @@ uint64_t index_hash(uint64_t before, const void *bytes, size_t n)
 	return mix(h ^ word);
 }
 
-/* Fibonacci hashing: each bit of the hash has an effect on the upper half. */
+/* Reduces a hash to 32 bits by Fibonacci hashing, so that every input bit affects the result. */
 static uint32_t shorten(uint64_t hash)
 {
 	return (uint32_t)(hash * 0x9e3779b97f4a7c15u >> 32);
@@ -78,7 +78,8 @@ void index_remove(struct index *ix, uint64_t hash, size_t number)
 		assert(ix->slots[hole].number);
 		hole = (hole + 1) & mask;
 	}
-	/* A search ends at a free slot, so slots that were pushed past this one move back. */
+	/* Fill the hole with entries that collisions had pushed past it, because a search stops at
+	 * the first free slot. */
 	for (size_t at = (hole + 1) & mask; ix->slots[at].number; at = (at + 1) & mask) {
 		const size_t pushed_by = (at - ix->slots[at].hash) & mask;
 

@@ -9,10 +9,10 @@
 
 #include "base/shared.h"
 
-/* All zero = empty. */
+/* A zeroed struct is an empty index. */
 struct index {
 	struct index_slot {
-		uint32_t hash, number; /* number + 1; 0 = free */
+		uint32_t hash, number; /* `number` is stored plus 1, so 0 = the slot is free */
 	} *slots;
 
 	size_t n, room;
@@ -29,8 +29,8 @@ void index_add(struct index *ix, uint64_t hash, size_t number);
 void index_remove(struct index *ix, uint64_t hash, size_t number);
 void index_fini(struct index *ix);
 
-/* Hashes a key that tenants may choose. They cannot force collisions without the seed. A program
- * sets the seed once with index_seed(), before it has any index. */
+/* index_hash() hashes a key that tenants may choose. Tenants cannot force collisions, because they
+ * do not know the seed. A program calls index_seed() once, before it has any index. */
 uint64_t index_hash(uint64_t before, const void *bytes, size_t n);
 void index_seed(uint64_t seed);
 

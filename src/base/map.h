@@ -10,7 +10,7 @@
 
 #include "base/index.h"
 
-/* All zero = empty. */
+/* A zeroed struct is an empty map. */
 struct map {
 	uint8_t *records;
 	size_t n, room;
@@ -21,15 +21,16 @@ struct map {
 void map_fini(struct map *m);
 size_t map_bytes(const struct map *m);
 
-/* NULL = there is none. */
+/* Returns the record with this key, or NULL. */
 void *map_find(const struct map *m, const void *key);
-/* Finds the record, or adds one that is zero but for its key. */
+/* Returns the record with this key. A missing record is added, zeroed except for its key. */
 void *map_get(struct map *m, const void *key, size_t key_bytes, size_t record_bytes);
 void map_remove(struct map *m, void *record);
 
-/* Variants for a key that is used in several maps. `hash` is its map_hash(). */
+/* The *_hashed() functions take the key's map_hash(), so that a key that is used in several maps is
+ * hashed only once. */
 void *map_find_hashed(const struct map *m, const void *key, uint64_t hash);
-/* The key must be new. The caller fills the record. */
+/* Adds a record for a key that the map does not have yet. The caller fills in the record. */
 void *map_add_hashed(struct map *m, uint64_t hash, size_t key_bytes, size_t record_bytes);
 void map_remove_hashed(struct map *m, void *record, uint64_t hash);
 
@@ -53,7 +54,8 @@ static inline size_t map_place(const struct map *m, const void *record)
 	return (size_t)((const uint8_t *)record - m->records) / m->record_bytes;
 }
 
-/* One step of a walk from the end. *at begins as MAP_END. NULL = the walk is over. */
+/* Returns the next record of a walk from last to first; NULL = the walk is over. Start with *at =
+ * MAP_END. */
 #define MAP_END SIZE_MAX
 
 static inline void *map_previous(const struct map *m, size_t *at)

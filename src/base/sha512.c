@@ -43,7 +43,7 @@ static uint64_t rotate(uint64_t x, unsigned n)
 	return x >> n | x << (64 - n);
 }
 
-/* FIPS 180-4, 6.4.2; the letters are the standard's. */
+/* Hashes one block (FIPS 180-4, 6.4.2). The variable names are those of the standard. */
 static void block(uint64_t sum[8], const uint8_t *p)
 {
 	uint64_t a = sum[0], b = sum[1], c = sum[2], d = sum[3];

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#define OVERHEAD_BYTES 24 /* our head, that of malloc(), and its padding */
+#define OVERHEAD_BYTES 24 /* the block's header, malloc's header, and padding */
 
 struct head {
 	uint32_t refs, bytes;

@@ -6,12 +6,13 @@
 
 #include "base/base.h"
 
-/* Zeroed, with one reference. Never NULL. */
+/* Returns a zeroed block with one reference; never NULL. */
 void *shared_new(size_t bytes);
-/* Like realloc(), for a block with one reference or NULL. New bytes are not zeroed. */
+/* Resizes a block like realloc(). `block` must have exactly one reference, or be NULL. New bytes
+ * are not zeroed. */
 void *shared_resize(void *block, size_t bytes);
 
-/* These accept NULL. */
+/* Add or drop a reference. `block` may be NULL. */
 void shared_ref(const void *block);
 void shared_unref(const void *block);
 size_t shared_refs(const void *block);

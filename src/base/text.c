@@ -321,7 +321,7 @@ bool text_has_line(const char *text, const char *line, size_t n)
 
 /* ---- misspelt names ---- */
 
-#define NAME_BYTES 128 /* a longer name is not compared */
+#define NAME_BYTES 128 /* longer names are not compared */
 
 /* Ignores case, and reads '_' as '-', because people write FLANNELD_ETCD-PREFIX. */
 static char plain(char c)

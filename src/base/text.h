@@ -7,14 +7,14 @@
 #include "base/base.h"
 
 struct text {
-	char *buf;	   /* borrowed; terminated after every call */
-	size_t size_bytes; /* of buf, with the terminator; > 0 */
-	size_t len;	   /* without the terminator */
+	char *buf;	   /* borrowed from the caller; NUL-terminated after every call */
+	size_t size_bytes; /* the size of `buf`, including the NUL; at least 1 */
+	size_t len;	   /* the text's length, without the NUL */
 	bool cut;	   /* something did not fit */
 };
 
 #define TEXT(array)	 ((struct text){.buf = (array), .size_bytes = sizeof(array)})
-/* The same for an array that has a text already: more is appended. */
+/* Like TEXT(), but appends to the text that is already in the array. */
 #define TEXT_MORE(array) text_more((array), sizeof(array))
 
 struct text text_more(char *buf, size_t size_bytes);
@@ -34,8 +34,8 @@ void text_add_duration(struct text *t, uint64_t ms);
 const char *text_time(char buf[TEXT_TIME_SIZE], int64_t unix_s);
 
 /* Appends the `n` bytes at `s`. Control bytes, quotes, backslashes and all that is not printable
- * ASCII become \xNN. For strings that peers, pods or other programs control: they cannot forge
- * another log line or move the cursor of a terminal. */
+ * ASCII become \xNN. Use this for strings that peers, pods or other programs control, so that these
+ * strings cannot forge another log line or move the cursor of a terminal. */
 void text_add_escaped(struct text *t, const char *s, size_t n);
 
 /* Appends a path or another value that may contain non-ASCII letters. `s` is quoted and escaped
@@ -49,7 +49,7 @@ void text_add_shell(struct text *t, const char *s);
 /* Returns the length of the character at `text` if it can be shown as it is. 0 = a blank, a quote,
  * a backslash, a control character, or not UTF-8. */
 size_t text_plain_len(const char *text);
-/* The same, but a space, a quote and a backslash can be shown, too. */
+/* Like text_plain_len(), but accepts a space, a quote and a backslash. */
 size_t text_visible_len(const char *text);
 
 /* These macros escape or quote a string as an argument of functions like printf(). The result is
@@ -76,12 +76,14 @@ int text_headline(const char *message, const char **ret_rest);
 bool text_begins(const char *s, const char *with);
 bool text_ends(const char *s, const char *with);
 
-/* Ends the word at *line, and moves *line to the next one. Returns that word; "" = none is left. */
+/* Returns the word at *line, NUL-terminated in place; "" = no word is left. Moves *line to the next
+ * word. */
 char *text_take_word(char **line);
 
 /* Returns the decimal number with which `s` begins; 0 if there is none, UINT64_MAX on overflow. */
 uint64_t text_number(const char *s);
-/* Parses such a number, and moves *s past it. Returns false without a digit, or above `max`. */
+/* Parses the decimal number at *s, and moves *s past it. Returns false if there is no digit, or if
+ * the number exceeds `max`. */
 bool text_take_number(const char **s, uint32_t max, uint32_t *ret);
 /* Converts "7d", "90s" or "1h30m" to seconds; 0 = it is not a duration. */
 uint64_t text_duration_s(const char *text);
