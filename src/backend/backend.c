@@ -102,7 +102,7 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 	case NETCONF_TEXT:
 	case NETCONF_SECRET:
 	case NETCONF__COUNT:
-		abort(); /* no number */
+		abort(); /* the key's type is not a number */
 	}
 }
 

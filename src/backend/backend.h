@@ -20,7 +20,7 @@
 
 /* Numbers of backends, in struct lease and in the saved state. Never reuse one. */
 enum {
-	BACKEND_NONE, /* one that this build does not have */
+	BACKEND_NONE, /* a backend that this build does not have */
 	BACKEND_VXLAN,
 	BACKEND_HOST_GW,
 	BACKEND_IPIP,
@@ -33,8 +33,8 @@ enum {
 
 static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
 
-/* The backend of the configurations that ship with Loden, and of a new cluster whose configuration
- * has no Backend (core/planner/default_backend.h). */
+/* The default backend. The configurations that ship with Loden name it, and a new cluster uses it
+ * if its configuration has no Backend (core/planner/default_backend.h). */
 #define BACKEND_USUAL BACKEND_VXLAN
 
 #define TRANSPORT_IPIP 4
@@ -42,88 +42,103 @@ static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
 
 /* What other modules need to know about the path between nodes. All zero: plain routes. */
 struct transport {
-	/* The kind of the overlay's links, and the name of their module; LINK_OTHER = none. */
+	/* The kind of the overlay interfaces, which also names their kernel module. LINK_OTHER =
+	 * the backend has no interface. */
 	enum link_kind kind;
-	/* The link that carries each family; "" = none. Both may have the same. */
+	/* The interface that carries each IP family; "" = none. Both families may share one. */
 	char link[IPV__COUNT][LINK_NAME_SIZE];
-	enum dev dev[IPV__COUNT];	     /* its role; backend_transport() sets it */
+	enum dev dev[IPV__COUNT];	     /* each link's role, set by backend_transport() */
 	uint32_t overhead_bytes[IPV__COUNT]; /* what the overlay adds to a packet */
-	uint32_t mtu_bytes;		     /* between nodes, as configured; 0 = the uplink's */
+	uint32_t mtu_bytes; /* the configured MTU between nodes; 0 = the uplink's MTU */
 	uint32_t vni;
 	bool gbp;		   /* VXLAN links can share a port only if their GBP is the same */
-	uint8_t protocol;	   /* the IP protocol of the outer packets; 0 = there are none */
+	uint8_t protocol;	   /* the IP protocol of the outer packets; 0 = no encapsulation */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
-	const struct wg_key *psk;  /* in the configuration; NULL = none */
-	struct ip relay;    /* the public address of the node that relays; unset = none does */
-	bool encrypted;	    /* pod traffic between nodes may take no other path */
-	bool guarded;	    /* needs the port guard: any sender to the port reaches pods */
-	bool by_routes;	    /* needs uplink.segment, to know which nodes have plain routes */
-	bool may_be_direct; /* it has the key DirectRouting, which sets `by_routes` */
+	/* WireGuard's pre-shared key, borrowed from the configuration; NULL = none. */
+	const struct wg_key *psk;
+	struct ip relay; /* the public address of the relay node; unset = there is no relay */
+	bool encrypted;	 /* pod traffic between nodes must never bypass the encrypted transport */
+	/* The transport needs the port guard, because anybody who can send to its port reaches
+	 * pods. */
+	bool guarded;
+	/* The transport needs uplink.segment, to find the nodes that a plain route reaches. */
+	bool by_routes;
+	bool may_be_direct; /* the backend has the key DirectRouting, which sets `by_routes` */
 	bool unrouted;	    /* other programs route to peers, by means unknown to Loden */
-	bool own_address;   /* the interface's address is published, whatever --public-ip says */
+	bool own_address; /* The node publishes the uplink's own address, and ignores --public-ip */
 };
 
-/* What a backend builds the wanted objects from. Borrowed. */
+/* The input from which a backend builds its desired kernel objects. Pointers are borrowed. */
 struct backend_input {
-	/* The families that are enabled have an uplink and a subnet. */
+	/* The network's configuration. Each enabled IP family has an uplink and a subnet. */
 	const struct netconf *net;
 	const struct transport *transport;
 	const struct uplink *uplink;
-	const struct lease *own; /* NULL = none yet: only links are wanted then */
+	const struct lease *own; /* this node's lease; NULL = none yet, so only links are wanted */
 	struct ip published;	 /* the IPv4 address that other nodes send to */
-	/* The whole lease table. peer_is_on() says which halves are wanted. */
+	/* The whole lease table. peer_is_on() selects the halves that need kernel objects. */
 	const struct peer *peers;
 	size_t n_peers;
-	const struct offers *offers; /* of the peers */
-	/* Of the overlay's links; the alias marks them as ours. */
+	const struct offers *offers; /* the peers' offers */
+	/* The MAC address, MTU and alias of the overlay interfaces. The alias marks them as
+	 * Loden's. */
 	struct mac mac[IPV__COUNT];
 	uint32_t mtu_bytes[IPV__COUNT];
 	const char *alias;
-	struct reach_needs needs;	/* what probes have shown */
-	struct link_ports source_ports; /* of a new VXLAN link */
-	bool spread;			/* there are many peers: spread their routes over scopes */
-	bool key_is_taken;		/* another node published our WireGuard key first */
-	bool changes; /* a backend change is running, so another transport exists */
+	/* The MTUs and checksum setting that probes have found necessary. */
+	struct reach_needs needs;
+	struct link_ports source_ports; /* the UDP source ports for a new VXLAN interface */
+	/* There are many peers, so their routes are spread over several route scopes for speed. */
+	bool spread;
+	bool key_is_taken; /* another node published our WireGuard key first */
+	bool changes;	   /* a backend change is running, so another transport exists */
 };
 
-/* One member of BackendData: what other nodes need beside the public address. */
+/* One member of the JSON object BackendData. That object has the values that other nodes need in
+ * addition to a node's public address. */
 struct backend_member {
 	const char *name;
 
 	enum {
-		BACKEND_DATA_MAC,   /* lease_half.mac */
-		BACKEND_DATA_VNI,   /* uint32_t of the configuration; lease_half.vni_mark */
-		BACKEND_DATA_KEY,   /* offer_half.key */
-		BACKEND_DATA_PORT,  /* offer_half.port */
-		BACKEND_DATA_LOCAL, /* offer_half.local; left out if it is unset */
+		BACKEND_DATA_MAC, /* stored in lease_half.mac */
+		/* The configured VNI; a peer's is stored in lease_half.vni_mark. */
+		BACKEND_DATA_VNI,
+		BACKEND_DATA_KEY,   /* stored in offer_half.key */
+		BACKEND_DATA_PORT,  /* stored in offer_half.port */
+		BACKEND_DATA_LOCAL, /* stored in offer_half.local; not published if unset */
 	} type;
 
-	size_t offset; /* in netconf.backend_conf */
+	size_t offset; /* of the configured value in netconf.backend_conf, in bytes */
 };
 
 struct backend {
-	const char *name; /* Backend.Type and BackendType */
-	const char *help; /* for the man page; without full stop */
-	/* Keys of Backend, as members of the configuration in netconf.backend_conf. */
+	const char *name; /* the value of Backend.Type and of a lease's BackendType */
+	const char *help; /* a description for the man page, without a full stop */
+	/* The keys that this backend accepts in Backend. Their values are in
+	 * netconf.backend_conf. */
 	const struct netconf_key *keys;
 	size_t n_keys;
 	const struct backend_member *data;
 	size_t n_data;
-	bool untyped; /* its leases have no BackendType */
+	bool untyped; /* this backend's leases have no BackendType */
 	bool ipv4_only;
-	/* Its keys are the commands of enum command_kind, and its data is a text: offer.text. */
+	/* The backend's keys are shell commands (enum command_kind). Its BackendData is the free
+	 * text in offer.text. */
 	bool commands;
 	void (*transport)(const struct netconf *net, struct transport *ret);
-	/* Adds a line for each bad value, "Backend.<key>: <what is wrong>: <value>\n"; returns how
-	 * many. NULL: all values are good. */
+	/* Checks the backend's keys, and returns the number of bad values. For each it adds a line
+	 * "Backend.<key>: <what is wrong>: <value>\n". NULL = all values are valid. */
 	int (*check_conf)(const struct netconf *net, struct text *complaints);
-	/* Checks that this node can reach another by this half of its lease, which has passed
-	 * lease_check(). Returns 0, or -EINVAL with the reason. NULL: complete data is enough. */
+	/* Checks that this node can reach a peer by this half of the peer's lease. The half has
+	 * passed lease_check(). Returns 0, or -EINVAL with the reason. NULL = any half with
+	 * complete BackendData is accepted. */
 	int (*check_peer)(const struct uplink *uplink, const struct lease_half *half, bool v6,
 			  struct err *err);
-	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. NULL: none. */
+	/* Appends the desired kernel objects to `ret`, in any order, and allocates from `a`. NULL =
+	 * the backend needs no objects. */
 	void (*want)(const struct backend_input *in, struct arena *a, struct netstate *ret);
-	/* Adds a condition for each thing that an operator should know. NULL: there are none. */
+	/* Adds the backend's warnings for the status to `ret`. NULL = the backend has no
+	 * warnings. */
 	void (*conditions)(const struct netconf *net, const struct uplink *uplink,
 			   struct conditions *ret);
 };
@@ -141,12 +156,13 @@ uint8_t backend_of_type(const char *type);
 bool backend_is_alike(uint8_t a, uint8_t b);
 /* Returns what to use instead of a flannel backend that Loden does not have, or else NULL. */
 const char *backend_instead(const char *name);
-/* For a backend with commands, these return a command's text ("" = none), and its key. */
+/* These return the text of a backend's command ("" = none), and the name of the key that configures
+ * the command. The backend must have commands. */
 const char *backend_command(const struct netconf *net, enum command_kind kind);
 const char *backend_command_key(const struct netconf *net, enum command_kind kind);
 /* Sets the backend of a configuration, with the defaults of its keys. */
 void backend_choose(struct netconf *net, uint8_t number);
-/* Sets one of its keys to a number, or to a boolean. */
+/* Sets a key of the configuration's backend to a number or a boolean. */
 void backend_configure(struct netconf *net, const struct netconf_key *key, uint32_t value);
 /* Calls check_conf() of the backend, which must exist. It also refuses IPv6 for a backend that has
  * only IPv4. */
@@ -159,16 +175,17 @@ enum link_kind backend_kind(uint8_t number);
 struct transport backend_transport(const struct netconf *net);
 /* Returns lease_vni_mark() of the configured VNI; 0 = the backend has none. */
 uint8_t backend_vni_mark(const struct netconf *net);
-/* Returns whether the lease has this backend, and no other VNI. */
+/* Returns whether the lease names the backend of `net`, and does not have a different VNI. */
 bool backend_is_named(const struct netconf *net, const struct lease *l);
-/* Returns whether the lease has this backend, or its node also accepts traffic on it. */
+/* Returns whether the lease's node accepts traffic on the backend of `net`: as its main backend, or
+ * as its second one during a backend change. */
 bool backend_is_heard(const struct netconf *net, const struct lease *l);
 /* Returns the backend and backend_vni_mark() as one number of 11 bits. */
 uint16_t backend_path(const struct netconf *net);
 /* Returns whether a node can run both transports at once, and can decide from a peer's lease which
  * one reaches that peer. */
 bool backend_runs_beside(const struct netconf *net, const struct netconf *second);
-/* Returns whether a running node can also migrate from one to the other, peer by peer. */
+/* Returns whether a running node can migrate between the two transports, peer by peer. */
 bool backend_moves(const struct netconf *net, const struct netconf *second);
 /* Checks that this transport can reach this half of a lease. Returns 0, or -EINVAL with the
  * reason. */
@@ -176,7 +193,8 @@ int backend_check_peer(const struct netconf *net, const struct uplink *uplink,
 		       const struct lease_half *half, const struct offer_half *offer, bool v6,
 		       struct err *err);
 
-/* Returns whether a half has all members of the backend's data, which it needs to be published. */
+/* Returns whether a lease half has all members of the backend's BackendData. Only a complete half
+ * can be published. */
 bool backend_is_complete(const struct backend *b, const struct lease_half *half,
 			 const struct offer_half *offer);
 
@@ -191,25 +209,27 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backend_udp,
 	backend_alloc, backend_extension, backend_wireguard;
 
-/* Checks that transport.mtu_bytes leaves room for pod packets. Returns as check_conf() does. */
+/* Checks that transport.mtu_bytes leaves room for pod packets. Adds a line to `complaints` if not,
+ * and returns the number of lines added. */
 int backend_check_mtu(const struct netconf *net, struct text *complaints);
-/* Adds the link that carries a family, and returns it. The caller sets the attributes of its
- * kind. */
+/* Adds the overlay interface of an IP family to `ret`, and returns the interface. The caller sets
+ * the attributes that depend on its kind, such as the VNI. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret);
-/* Adds that link's address, the first one of this node's subnet. */
+/* Adds the overlay interface's address, which is the first address of this node's subnet. */
 void backend_addr(const struct backend_input *in, bool v6, struct arena *a, struct netstate *ret);
 /* Returns the route to the pods of a peer on the uplink's segment, via its public address. */
 struct route backend_route(const struct backend_input *in, const struct peer *p, bool v6);
 
 /* How a backend with DirectRouting reaches a peer. */
 struct backend_paths {
-	bool direct;  /* its packets take a plain route */
-	bool standby; /* probes try the other path, by a second route */
+	bool direct;  /* packets to the peer take a plain route, not the overlay */
+	bool standby; /* a second route lets probes test the path that is not in use */
 };
 
 struct backend_paths backend_paths(const struct backend_input *in, const struct peer *p, bool v6);
-/* Adds the routes for these paths of all peers. `tunnel` turns a plain route into the overlay's. */
+/* Adds the routes to all peers, as backend_paths() decides. The callback `tunnel` turns a plain
+ * route into a route through the overlay. */
 void backend_routes(const struct backend_input *in, bool v6,
 		    void (*tunnel)(const struct lease_half *half, struct route *route),
 		    struct arena *a, struct netstate *ret);

@@ -20,7 +20,7 @@
 #include "model/netconf.h"
 #include "model/uplink.h"
 
-#define NODE_OF_PEERS	   2048 /* more are not listed */
+#define NODE_OF_PEERS	   2048 /* the most peers that the facts list */
 #define NODE_OF_FACTS_SIZE (4096 + NODE_OF_PEERS * 140)
 
 /* Returns whether `ip` is the public address of the lease's node, or is in its pod subnet. */
@@ -31,9 +31,9 @@ void node_of_fact(const struct ip *ip, const struct lease *l, enum peer_state st
 /* Writes the fact that the second transport leads to this address, instead of the main transport of
  * its network (core/change/change.h). */
 void node_of_second(const struct ip *ip, const struct netconf *second, struct text *facts);
-/* Returns the address that a node has in its subnet, and that answers echo requests. With an
- * overlay that is the first address, on the overlay link. Otherwise it is the address of the pod
- * bridge. */
+/* Returns the address that a node itself has in its pod subnet, and that answers echo requests.
+ * With an overlay, this is the subnet's first address, on the overlay interface. Otherwise it is
+ * the address of the pod bridge. */
 struct ip node_of_gateway(const struct cidr *subnet, bool overlay);
 /* Writes the facts about the pod networks. `own` and `uplink` may be NULL. */
 void node_of_network(const struct netconf *net, const struct lease *own,

@@ -12,19 +12,19 @@
 
 #include "backend/backend.h"
 
-/* Outer IPv4 20 or IPv6 40, UDP 8, VXLAN 8, inner Ethernet 14. flannel subtracts 50 for IPv6, too,
- * and the kernel then lowers the link's MTU by itself. */
+/* The encapsulation overhead in bytes: outer IPv4 20 or IPv6 40, UDP 8, VXLAN 8, inner Ethernet 14.
+ * flannel subtracts 50 even for IPv6, and the kernel then lowers the MTU itself. */
 #define OVERHEAD_BYTES	50
 #define OVERHEAD6_BYTES 70
-#define PORT_DEFAULT	8472	/* the kernel's (drivers/net/vxlan), and flannel's */
-#define VNI_MAX		9999999 /* "flannel.<VNI>" must fit IFNAMSIZ - 1 = 15 */
-#define VNI_MAX6	9999	/* "flannel-v6.<VNI>" */
+#define PORT_DEFAULT	8472	/* the default of both Linux (drivers/net/vxlan) and flannel */
+#define VNI_MAX		9999999 /* "flannel.<VNI>" must fit an interface name of 15 characters */
+#define VNI_MAX6	9999	/* "flannel-v6.<VNI>" must fit an interface name of 15 characters */
 
 /* ---- configuration ---- */
 
 struct conf {
 	uint32_t vni;	    /* 0 is valid */
-	uint32_t mtu_bytes; /* 0 = the uplink's */
+	uint32_t mtu_bytes; /* 0 = use the uplink's MTU */
 	uint16_t port;	    /* 0 = PORT_DEFAULT */
 	bool gbp;
 	bool learning;
@@ -58,7 +58,8 @@ static const struct netconf_key keys[] = {
 	 "Send packets to nodes in the same network segment without VXLAN, which is faster"},
 };
 
-/* Byte for byte as flannel writes it: {"VNI":1,"VtepMAC":"aa:bb:cc:dd:ee:ff"}. */
+/* The members of BackendData. The result must equal flannel's byte for byte:
+ * {"VNI":1,"VtepMAC":"aa:bb:cc:dd:ee:ff"}. */
 static const struct backend_member data[] = {
 	{"VNI", BACKEND_DATA_VNI, offsetof(struct conf, vni)},
 	{"VtepMAC", BACKEND_DATA_MAC, 0},
@@ -188,8 +189,8 @@ static struct ip gateway(const struct lease_half *half)
 }
 
 /* Adds a neighbour entry for each peer. Until its earlier lease expires, a node can have two
- * subnets with one MAC address. Their entries can be equal, here and in the FDB; netstate_sort()
- * then keeps one of them. */
+ * subnets with one MAC address. Their neighbour and FDB entries can then be equal, and
+ * netstate_sort() removes the duplicates. */
 static void want_neighs(const struct side *s, struct arena *a, struct netstate *ret)
 {
 	struct neigh *neigh = netstate_append(ret, OBJECT_NEIGH, s->n_overlaid, a);

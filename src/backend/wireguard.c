@@ -10,8 +10,8 @@
 
 #include "backend/backend.h"
 
-/* Outer IPv6 40, UDP 8, WireGuard 32. As in flannel, IPv4 uses the same value, although it needs 20
- * bytes less. */
+/* The encapsulation overhead in bytes: outer IPv6 40, UDP 8, WireGuard 32. As in flannel, IPv4 uses
+ * the same value, although it needs 20 bytes less. */
 #define OVERHEAD_BYTES 80
 #define KEEPALIVE_S    25 /* routers forget a UDP flow after 30 s at the earliest */
 
@@ -19,7 +19,7 @@
 
 struct conf {
 	struct wg_key psk;
-	uint32_t mtu_bytes; /* 0 = the uplink's */
+	uint32_t mtu_bytes; /* 0 = use the uplink's MTU */
 	uint16_t port[IPV__COUNT];
 	uint16_t keepalive_s;
 	struct ip relay;
@@ -41,7 +41,7 @@ enum mode {
 	MODE__COUNT,
 };
 
-/* MODE__COUNT = there is no such mode. */
+/* Returns the configured Mode, or MODE__COUNT if its value is invalid. */
 static enum mode mode_of(const struct netconf *net)
 {
 	static const char *const names[MODE__COUNT] = {"separate", "auto", "ipv4", "ipv6"};
@@ -79,7 +79,8 @@ static const struct netconf_key keys[] = {
 	 .values = "\"separate\", \"auto\", \"ipv4\" or \"ipv6\""},
 };
 
-/* As flannel writes it: {"PublicKey":"…","Port":51820}. flannel ignores LodenLocalIP. */
+/* The members of BackendData, in flannel's format: {"PublicKey":"…","Port":51820}. flannel ignores
+ * LodenLocalIP. */
 static const struct backend_member data[] = {
 	{"PublicKey", BACKEND_DATA_KEY, 0},
 	{"Port", BACKEND_DATA_PORT, 0},
@@ -146,7 +147,8 @@ static bool is_private(const struct ip *ip)
 	return v4 >> 24 == 10 || v4 >> 20 == 0xac1 || v4 >> 16 == 0xc0a8;
 }
 
-/* Returns the family of the outer packets to the peer's pods of the family `v6`; true = IPv6. */
+/* Returns whether the outer packets to this peer use IPv6. `v6` is the IP family of the pod traffic
+ * inside them. */
 static bool outer_family(const struct backend_input *in, const struct peer *p, enum mode mode,
 			 bool v6)
 {
@@ -291,7 +293,7 @@ static void want_routes(const struct backend_input *in, bool v6, struct arena *a
 }
 
 /* Adds this node's relay address. The kernel then adds the route to the other relay addresses, with
- * this one as its source. */
+ * this node's relay address as the source. */
 static void want_relay_address(const struct backend_input *in, struct arena *a,
 			       struct netstate *ret)
 {
@@ -317,7 +319,8 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 			want_relay_address(in, a, ret);
 		want_routes(in, v6, a, ret);
 	}
-	/* Add no peers if another node has our key: a handshake would take over its session. */
+	/* Add no peers if another node has our key: a handshake would take over that node's
+	 * session. */
 	if (in->own && !in->key_is_taken)
 		want_peers(in, a, ret);
 }
