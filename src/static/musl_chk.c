@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The functions that the macros of static/musl_fortify.h call. GCC defines their names and
- * parameters (GCC manual, "Object Size Checking"). Debian's libjansson.a calls them, too, because
- * it is compiled with _FORTIFY_SOURCE. It also calls glibc's strtoll() for C23, because it is
- * compiled with glibc 2.38 or newer. */
+ * parameters (GCC manual, "Object Size Checking"). Debian's libjansson.a also calls these
+ * functions, because it is compiled with _FORTIFY_SOURCE. That library further calls glibc's
+ * strtoll() for C23, because it is compiled with glibc 2.38 or newer. */
 #include <stdlib.h>
 
 #include "static/musl_fortify.h"

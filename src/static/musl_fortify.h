@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Size of the object, or of the member, that p points to. SIZE_MAX = unknown. */
+/* The size in bytes of the object, or of the member, that p points to. SIZE_MAX = unknown. */
 #define FORTIFY_OBJECT(p) __builtin_object_size((p), 0)
 #define FORTIFY_MEMBER(p) __builtin_object_size((p), 1)
 

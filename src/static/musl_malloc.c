@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 
 #define ALIGN	    16
-#define PIECE_BYTES (1u << 20) /* pages that nobody writes to take no memory */
+#define PIECE_BYTES (1u << 20) /* the size of one mapping; untouched pages use no memory */
 
 /* The header before each block. */
 struct head {
