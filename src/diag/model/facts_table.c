@@ -8,7 +8,7 @@
 	"rule main proto rejects on-link"
 
 const struct facts_row facts_table[] = {
-	/* The agent, or its saved state. */
+	/* Facts from the agent, or from its saved state. */
 	{"network/ transport/",
 	 "link port protocol encrypted direct unrouted overhead module subnet node uplink bridge",
 	 "backend/node_of"},
@@ -28,7 +28,7 @@ const struct facts_row facts_table[] = {
 	 "agent/guard/pods agent/guard/pods/age agent/seal agent/seal/in agent/seal/in/age "
 	 "agent/source/unreached agent/no-masq/",
 	 "expired no nf_tables address port", "core/status/facts"},
-	/* The kernel. */
+	/* Facts about the kernel. */
 	{"/proc/sys/", "none", "diag/os/doctor/kernel diag/os/node/collect"},
 	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
 	 "diag/os/doctor/kernel"},
@@ -41,7 +41,7 @@ const struct facts_row facts_table[] = {
 	 "killed-in-pod/ clock/",
 	 "used up on its own none last limit", "diag/os/doctor/load"},
 	{"process/", "for", "diag/os/doctor/process"},
-	/* Interfaces and routes. */
+	/* Facts about interfaces and routes. */
 	{"link/", "up down running mtu mac port external tunnel on", "diag/os/node/link_list"},
 	{"networkd/", "by", "diag/os/doctor/links", true},
 	{"handshake/ endpoint-of/to", "session unanswered at none",
@@ -56,7 +56,7 @@ const struct facts_row facts_table[] = {
 	{"other/program/ other/lower/", "program id on hook passes by unused",
 	 "diag/os/doctor/bpf_programs"},
 	{"k3s/policies", "none agent enabled disabled edited in", "diag/os/doctor/k3s", true},
-	/* Firewalls. */
+	/* Facts about firewalls. */
 	{"firewall/",
 	 "port from to network chain rule of zone packets hook handle selective text may "
 	 "divert and",
@@ -69,7 +69,7 @@ const struct facts_row facts_table[] = {
 	 "enabled no loaded-by flush-ruleset kubernetes tables input forward output",
 	 "diag/os/node/firewall_files", true},
 	{"host-port-left/", "protocol port at family table set", "diag/os/doctor/host_ports"},
-	/* What a new pod needs. */
+	/* Facts about the disk space, addresses and CNI files that a new pod needs. */
 	{"disk/", "ro rw free inodes", "diag/os/doctor/pod_needs", true},
 	{"cni/reserved/ cni/untraced/ runtime/wrong-group", "", "diag/os/doctor/pod_needs", true},
 	{"cni/pods-bridge cni/subnet cni/bridge/", "", "diag/os/doctor/pod_needs"},
@@ -79,7 +79,7 @@ const struct facts_row facts_table[] = {
 	 "cni/read-only /etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
 	 "in default but-in only-there loden loopback disabled silent missing",
 	 "diag/os/doctor/cni diag/os/doctor/runtime"},
-	/* kubelet, its API server, and Services. */
+	/* Facts about kubelet, the API server and Services. */
 	{"kubelet/kubeconfig", "server", "diag/os/doctor/cluster", true},
 	{"kubelet/ clock /proc/swaps /run/systemd/resolve/resolv.conf",
 	 "from until of true is there",
@@ -90,7 +90,7 @@ const struct facts_row facts_table[] = {
 	{"service/ kube-proxy/healthz", "port", "diag/os/doctor/service"},
 	{"service/dns dns/", "rcode address search silent refused ingress",
 	 "diag/os/doctor/dns diag/os/node/lookup diag/cmd/doctor_dns"},
-	/* The path of one packet. */
+	/* Facts about the path of one packet, for `loden why`. */
 	{"way/from way/to way/port way/turned way/service way/inlet way/talos way/fast "
 	 "connect/fast pod/from pod/to pod/unseen",
 	 "mtu link port udp flows packets", "diag/cmd/path"},
@@ -124,7 +124,7 @@ const struct facts_row facts_table[] = {
 	 "diag/os/why/connect diag/os/node/lookup diag/os/node/client diag/cmd/path"},
 	{"arp/ far/", "on silent node", "diag/os/why/neighbours diag/cmd/path"},
 	{"lookup/", "server domain rcode address tcp", "diag/os/node/lookup"},
-	/* Names in the cluster. */
+	/* Facts about Pods, Nodes and Services, from the Kubernetes API. */
 	{"pod/ node/ svc/ port/ endpoint/ door/ env/",
 	 "ready ip4 ip6 node why zone name target protocol alias traffic proxy selector dns "
 	 "ended internal host hostname subdomain pod deployment terminating sidecar",

@@ -13,11 +13,13 @@ struct facts_row {
 	/* The names of the facts, separated by spaces. A name that ends with "/" is a list, and
 	 * stands for its members. */
 	const char *names;
-	/* The words that checks may search for in a value. "*" allows any word, because other
-	 * programs choose them. */
+	/* The words that checks may search for in the values of these facts. "*" allows any word,
+	 * for values that other programs choose. */
 	const char *words;
-	const char *collector; /* the files that write it, below src and without ".c" */
-	bool of_node_files;    /* it needs the node's files, which Loden's pods do not mount */
+	/* The source files that collect the facts, relative to src and without ".c". */
+	const char *collector;
+	/* The collector needs the node's files, which Loden's pods do not mount. */
+	bool of_node_files;
 };
 
 extern const struct facts_row facts_table[];

@@ -6,11 +6,11 @@
 #include "base/arena.h"
 #include "model/flows/flow_history.h"
 
-/* "shop/web", "node/a", "203.0.113.7" */
+/* Returns a flow's source or target as text, such as "shop/web", "node/a" or "203.0.113.7". */
 const char *flow_words_end(const struct flow_end *e, struct arena *a);
-/* "80/tcp", "icmp", "many ports" */
+/* Returns a flow's port as text, such as "80/tcp", "icmp" or "many ports". */
 const char *flow_words_port(const struct flow_record *r, struct arena *a);
-/* Returns a sentence that describes the gap. */
+/* Returns a sentence that describes a gap in the flow history. */
 const char *flow_words_gap(const struct flow_gap *g, struct arena *a);
 
 /* Compares two struct flow_record by source, target, port and verdict, for qsort(). */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_MODEL_KUBE_FACTS_H
 #define DIAG_MODEL_KUBE_FACTS_H
-/* The facts of diag/wire/kube/kube_objects.h, parsed. An absent string is "". */
+/* The parsed form of the facts about Kubernetes objects (diag/wire/kube/kube_objects.h). An absent
+ * string is "". */
 
 #include "base/arena.h"
 #include "diag/model/kube_ref.h"
@@ -9,10 +10,12 @@
 /* A Pod, a Node or a Service. */
 struct kube_object {
 	const struct kube_object *next;
-	const char *id, *fact; /* "pod/shop/cart-1", and the unparsed value */
-	bool exists, missing;  /* both false: it was not requested, or there is an `error` */
-	const char *error;     /* NULL = none */
-	const char *state;     /* a Pod's phase, or a Service's type */
+	/* The fact's name, such as "pod/shop/cart-1", and its unparsed value. */
+	const char *id, *fact;
+	/* Both are false if the object was not requested, or if `error` is set. */
+	bool exists, missing;
+	const char *error; /* NULL = none */
+	const char *state; /* a Pod's phase, or a Service's type */
 	struct ip ip[IPV__COUNT], internal;
 	bool ready, host_network, local_traffic, terminating, sidecar;
 	const char *node, *waiting, *ended, *hostname, *subdomain, *dns_policy, *deployment;
@@ -28,7 +31,7 @@ struct kube_port {
 enum kube_endpoint_state {
 	KUBE_ENDPOINT_UNREADY,
 	KUBE_ENDPOINT_READY,
-	KUBE_ENDPOINT_TERMINATING, /* and still serving */
+	KUBE_ENDPOINT_TERMINATING, /* terminating, but still serving */
 };
 
 struct kube_slice_entry {
@@ -56,12 +59,13 @@ struct kube_facts {
 	const char **listed; /* objects of which only the id is known */
 	size_t n_listed;
 	const char *endpoints_error, *pods_error; /* NULL = none */
-	const char *node, *zone;		  /* of the client */
+	const char *node, *zone;		  /* the name and the zone of the client's node */
 	bool unselected;			  /* the Service does not select the pod */
 };
 
 const struct kube_facts *kube_facts_parse(const char *facts, struct arena *a);
-/* Returns the object, and never NULL. Its strings are valid only if it exists. */
+/* Returns the object for `ref`, and never NULL. The object's strings are valid only if its `exists`
+ * is set. */
 const struct kube_object *kube_facts_find(const struct kube_facts *k, const struct kube_ref *ref);
 bool kube_object_has_ip(const struct kube_object *o);
 

@@ -5,12 +5,12 @@
 #include <string.h>
 
 #define DEFAULT_SPACE NULL
-#define LABELS_MAX    4 /* the DNS labels that decide what a name means */
+#define LABELS_MAX    4 /* at most the first four labels of a DNS name decide its meaning */
 
 const char *const kube_ref_kind_names[] = {"pod", "node", "Service"};
 static_assert(ARRAY_SIZE(kube_ref_kind_names) == KUBE_REF__COUNT, "a kind without a name");
 
-/* The prefixes that kubectl accepts for each kind. kube_ref_format() writes the first. */
+/* The prefixes that kubectl accepts for each kind. kube_ref_format() writes the first prefix. */
 static const char *const prefixes[KUBE_REF__COUNT][4] = {
 	[KUBE_REF_POD] = {"pod", "pods", "po"},
 	[KUBE_REF_NODE] = {"node", "nodes", "no"},
@@ -107,7 +107,8 @@ bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_p
 	space = n > 2 ? label[2] : space;
 	if (n < 2 || !*space || (n > 3 && strcmp(label[3], "svc") != 0))
 		return false;
-	if (n == 3 && strcmp(space, "svc") == 0) /* the name of a Service */
+	/* "NAME.NAMESPACE.svc" names a Service, not a pod. */
+	if (n == 3 && strcmp(space, "svc") == 0)
 		return false;
 	if (!add(&w, KUBE_REF_POD, space, label[0]) || !add(&w, KUBE_REF_SERVICE, space, label[1]))
 		return false;
@@ -116,8 +117,9 @@ bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_p
 	return true;
 }
 
-/* Adds the meanings of a name with dots, such as "cart.shop", "cart.shop.svc.cluster.local" or
- * "db-0.db.shop.svc". The name of a Node often has dots, too. */
+/* Adds the objects that a name with dots can mean, such as "cart.shop",
+ * "cart.shop.svc.cluster.local" or "db-0.db.shop.svc". Such a name can mean a Node as well, because
+ * Node names often have dots. */
 static bool read_dns(struct kube_ref_word *w, const char *name, bool only_service)
 {
 	char copy[KUBE_REF_NAME_SIZE], *label[LABELS_MAX];
@@ -172,7 +174,8 @@ bool kube_ref_parse(const char *text, struct kube_ref *ret)
 	return true;
 }
 
-/* "10.0.0.1", "10.0.0.1:80", "fd00::1", "[fd00::1]:80" */
+/* Parses an address with an optional port: "10.0.0.1", "10.0.0.1:80", "fd00::1" or
+ * "[fd00::1]:80". */
 static bool read_ip(struct kube_ref_word *w, char *text)
 {
 	char *port;
@@ -209,7 +212,8 @@ int kube_ref_read(const char *word, struct kube_ref_word *ret, struct err *err)
 	if (!read_ip(&w, address)) {
 		w = (struct kube_ref_word){.n = 0};
 		port = cut(text, ':');
-		if (text[0] && text[strlen(text) - 1] == '.') /* the root of DNS */
+		/* A fully qualified DNS name ends with a dot. */
+		if (text[0] && text[strlen(text) - 1] == '.')
 			text[strlen(text) - 1] = '\0';
 		if (!read_name(&w, text) || (port && !text_copy(w.port, sizeof(w.port), port)))
 			return err_set(err, -EINVAL,

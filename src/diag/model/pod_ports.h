@@ -5,9 +5,10 @@
 /* The ports in a Pod's spec. Each text has a line for each port. */
 
 struct pod_ports {
-	const char *declared; /* of its containers: "8080/6\n", with the number of the protocol */
-	const char *probed;   /* those that kubelet connects to, in the same form */
-	const char *named;    /* sorted, as in model/netpol/netpol.h */
+	/* The container ports, as "PORT/PROTOCOL-NUMBER\n", such as "8080/6\n". */
+	const char *declared;
+	const char *probed; /* the ports that kubelet connects to, in the form of `declared` */
+	const char *named;  /* the named ports, sorted, in the form of model/netpol/netpol.h */
 };
 
 #endif

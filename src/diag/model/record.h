@@ -36,12 +36,14 @@ enum record_type {
 };
 
 struct record_field {
-	const char *key; /* NULL = positional; such rows come first */
+	/* NULL for a positional field; positional fields must come first in a table. */
+	const char *key;
 	enum record_type type;
 	size_t offset;
-	const char *const *names; /* indexed by an enum, whose 0 means absent or unknown */
+	/* The words for an enum, indexed by its values; 0 means absent or unknown. */
+	const char *const *names;
 	size_t n_names;
-	unsigned position; /* of RECORD_AT */
+	unsigned position; /* for RECORD_AT: the number of the word to read, counted from 1 */
 };
 
 #define RECORD_TYPE_OF(member)                  \
@@ -54,16 +56,16 @@ struct record_field {
 		struct ip: RECORD_TYPE_IP,      \
 		struct cidr: RECORD_TYPE_CIDR)
 
-/* The member's type selects the parser. */
+/* Declares a member that is read from `key`. The member's type selects the parser. */
 #define RECORD_KEY(tag, member, key) \
 	{key, RECORD_TYPE_OF(((struct tag *)0)->member), offsetof(struct tag, member)}
-/* The key has the member's name. */
+/* Like RECORD_KEY, with the member's name as the key. */
 #define RECORD_FIELD(tag, member)     RECORD_KEY(tag, member, #member)
-/* The rest of the line, with its blanks. */
+/* Declares a member that gets the rest of the line after `key`, including spaces. */
 #define RECORD_REST(tag, member, key) {key, RECORD_TYPE_REST, offsetof(struct tag, member)}
 #define RECORD_ENUM(tag, member, key, names) \
 	{key, RECORD_TYPE_ENUM, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
-/* An enum whose names appear as flags, without a key. */
+/* Declares an enum member whose value appears as a single word, without a key. */
 #define RECORD_CHOICE(tag, member, names) \
 	{"", RECORD_TYPE_CHOICE, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
 #define RECORD_HEX(tag, member, key) {key, RECORD_TYPE_HEX, offsetof(struct tag, member)}
@@ -80,7 +82,8 @@ struct record_field {
  * escapes; absent ones are "". Returns false, with all fields absent, if the value says that the
  * fact could not be read. */
 bool record_parse(const char *value, const struct record_field *fields, struct arena *a, void *ret);
-/* Parses the fact with this name like record_parse(). Also returns false if there is none. */
+/* Finds the fact with this name, and parses it like record_parse(). Returns false if the fact is
+ * missing or could not be read. */
 bool record_find(const char *facts, const char *name, const struct record_field *fields,
 		 struct arena *a, void *ret);
 /* Returns the index in `names` of the `len` bytes at `word`, or 0 if they are not found. */

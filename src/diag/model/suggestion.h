@@ -2,8 +2,8 @@
 #ifndef DIAG_MODEL_SUGGESTION_H
 #define DIAG_MODEL_SUGGESTION_H
 /* The NetworkPolicies that `policy suggest` or `policy allow` prints for one namespace. Selectors
- * are those of model/netpol/netpol.h, with one value in each term. Each `comment` has one statement
- * on each line. */
+ * have the form of model/netpol/netpol.h, with one value in each term. Each `comment` has one
+ * statement on each line. */
 
 #include "model/netpol/netpol.h"
 
@@ -21,14 +21,15 @@ struct suggestion_policy {
 	struct suggestion_rule *rules[NETPOL_DIRECTION__COUNT];
 	size_t n_rules[NETPOL_DIRECTION__COUNT];
 	bool isolates[NETPOL_DIRECTION__COUNT];
-	/* The cluster has a policy of this name, which keeps its selector and its rules. The caller
-	 * sets `existing` to the JSON of a list with that policy. */
+	/* `extends` is set if the cluster already has a policy of this name, which keeps its
+	 * selector and its rules. The caller sets `existing` to the JSON of a list with the
+	 * existing policy. */
 	bool extends;
 	const char *existing;
 };
 
 enum suggestion_topic {
-	SUGGESTION_SOURCE, /* the period and the nodes */
+	SUGGESTION_SOURCE, /* the period of the recording, and the nodes that recorded */
 	SUGGESTION_WARNINGS,
 	SUGGESTION_GAPS,
 	SUGGESTION_SCANS,
@@ -39,26 +40,27 @@ enum suggestion_topic {
 	SUGGESTION_TOPIC__COUNT,
 };
 
-#define LIMIT_SUGGESTION_NOTES 200 /* of one topic; more are only counted */
+#define LIMIT_SUGGESTION_NOTES 200 /* the most notes that a topic keeps; more are only counted */
 
 /* The ports to which no policy admits any client. */
 struct suggestion_closed {
 	struct suggestion_closed_port {
 		const char *kind, *workload, *port; /* "Deployment", "db", "9187/tcp" */
-		const char *service;		    /* that leads to it; NULL = none */
+		const char *service; /* the Service that leads to the port; NULL = none */
 	} *v;
 
 	size_t n, room;
-	const char *warning; /* one line that names them; NULL = there are none */
+	const char *warning; /* one line that lists the closed ports; NULL if no port is closed */
 };
 
 struct suggestion {
 	const char *namespace;
-	struct suggestion_policy *policies; /* of `policy suggest`, the default deny is the last */
+	/* For `policy suggest`, the default-deny policy is the last. */
+	struct suggestion_policy *policies;
 	size_t n_policies;
 	struct suggestion_closed closed;
-	/* Set for the advice of `why`. Its policies omit the label by which --prune would delete
-	 * them. */
+	/* The suggestion is the advice of `why`. Its policies omit the label by which `kubectl
+	 * apply --prune` would delete them. */
 	bool is_advice;
 
 	struct suggestion_notes {
@@ -67,8 +69,8 @@ struct suggestion {
 	} notes[SUGGESTION_TOPIC__COUNT];
 };
 
-/* What `why` prints for a denied connection: a policy for each end that denies it. Their comments
- * have the warnings. */
+/* The advice that `why` prints for a denied connection. It has one policy for each end that denies
+ * the connection. Warnings are in the comments of the policies. */
 struct suggestion_advice {
 	const struct suggestion *v[NETPOL_DIRECTION__COUNT];
 	size_t n;
