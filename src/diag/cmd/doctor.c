@@ -47,7 +47,8 @@ static void print_more(const char *arguments)
 	target_print_debug(arguments);
 }
 
-/* Prints the tag of a cause and its symptoms. The key leaves out what differs by node. */
+/* Prints the tagged line for a cause and its symptoms. The line's key leaves out the details that
+ * differ between nodes. */
 static void print_tag(const struct finding *v, size_t n)
 {
 	static const enum tags_rank ranks[SEVERITY__COUNT] = {TAGS_RISK, TAGS_FAULT, TAGS_BROKEN};
@@ -136,7 +137,8 @@ void doctor_bundle(const struct opts *o)
 	arena_fini(&arena);
 }
 
-/* Prints a command that reaches the same agent, and works where `loden` is not in the PATH. */
+/* Prints a doctor command for the user to run next. The command reaches the same agent, and works
+ * even if `loden` is not in the PATH. */
 static void print_hint(const char *lead, const char *same_flags, const char *flags)
 {
 	if (tags_node())

@@ -38,7 +38,8 @@ static bool add_denial(struct review *r, const char *client, const struct ip *to
 	struct review_verdict v;
 	const char *side;
 
-	ip_parse(client, &f.flow.from); /* the client "node" keeps the node's address */
+	/* Fails for the client "node", which so keeps the node's address. */
+	ip_parse(client, &f.flow.from);
 	v = review_judge(r, &f);
 	side = judge_denies(&v.reason[NETPOL_OUT]) ? "egress" : "ingress";
 	review_summarize(r, &f, &TEXT(headline), &TEXT(reason));
@@ -48,7 +49,8 @@ static bool add_denial(struct review *r, const char *client, const struct ip *to
 	return headline[0];
 }
 
-/* Judges each client that got no answer, also if another program may enforce the policies. */
+/* Adds a fact for each DNS client that got no answer because a policy denies its queries. The
+ * policies are judged even if a program other than Loden may enforce them. */
 static void add_denials(const char *facts, const struct ip *server, bool has_api,
 			const struct opts *o, struct text *more)
 {
@@ -71,7 +73,8 @@ static void add_denials(const char *facts, const struct ip *server, bool has_api
 	for (struct fact f; facts_next(&facts, INSIDE, &f);) {
 		const char *client = f.name + strlen(INSIDE);
 
-		/* Loden drops denied packets, so it causes no refusal. Other programs may. */
+		/* Loden drops denied packets, so its policies cause no refusal. Other policy
+		 * engines may reject packets. */
 		if (fact_has(&f, "rcode") || (is_enforced && fact_has(&f, "refused")))
 			continue;
 		if (!is_loaded && is_enforced)

@@ -21,7 +21,7 @@
 static const struct change {
 	const char *name, *words;
 	int n_words;
-	bool more; /* words may follow */
+	bool more; /* the change accepts more than `n_words` arguments */
 	edit_fn *make;
 } changes[] = {
 	{"nft-rule", "FAMILY TABLE CHAIN RULE...", 4, true, edit_nft_rule},
@@ -42,7 +42,8 @@ const char *edit_splice(const struct edit *e, const char *at, size_t n, const ch
 
 /* ---- the check ---- */
 
-/* Runs the check on `path`, and returns its exit code. Its error messages go to the user. */
+/* Runs the validation command e->check on `path`, and returns the exit code. The command's error
+ * messages go to the user. */
 static int run_check(const struct edit *e, const char *path)
 {
 	const int status =
@@ -56,8 +57,8 @@ static bool write_text(int fd, const char *text)
 	return dprintf(fd, "%s", text) == (int)strlen(text);
 }
 
-/* Writes the changed text to a temporary copy, and checks that. The copy is in the file's
- * directory, because a file can refer to others by relative paths. */
+/* Writes the changed text to a temporary copy, and validates the copy. The copy is in the file's
+ * directory, because a file can refer to other files by relative paths. */
 static int check_copy(struct edit *e, const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -83,7 +84,8 @@ static int check_copy(struct edit *e, const char *path)
 /* Copies the extended attributes, which include ACLs and the SELinux label. */
 static int copy_attributes(const char *path, int fd)
 {
-	static char names[1 << 16], value[1 << 16]; /* the kernel's limits */
+	/* The kernel's limits for extended attributes. */
+	static char names[1 << 16], value[1 << 16];
 	const ssize_t n = listxattr(path, names, sizeof(names));
 
 	for (const char *name = names; n > 0 && name < names + n; name += strlen(name) + 1) {
@@ -133,8 +135,8 @@ static int replace(const char *path, const char *text, struct err *err)
 	return r == -EBUSY ? overwrite(path, text, err) : r;
 }
 
-/* Returns whether the first lines say that a program generates the file, as those of k3s, k0s and
- * Ansible do. That program would overwrite the change. */
+/* Returns whether the file's first lines mark it as generated, as k3s, k0s and Ansible do. The
+ * generating program would overwrite any change. */
 static bool is_generated(const char *text)
 {
 	char top[200];

@@ -12,27 +12,27 @@
 
 int edit_main(int argc, char *argv[]);
 
-/* ---- for the changes ---- */
+/* ---- for the functions that implement a CHANGE ---- */
 
 struct edit {
 	struct arena *a;
-	const char *text; /* the file's content; a change replaces it unless it is already right */
+	const char *text; /* the file's content; an edit_fn replaces it with the edited content */
 	char **words;	  /* the arguments after the name of the change */
-	/* Set by the change: */
+	/* The edit_fn sets the following fields. */
 	const char *wish;  /* describes the change to the user: "add … to …" */
-	const char *check; /* a shell command that checks the file "$1"; NULL = there is none */
+	const char *check; /* a shell command that validates the file "$1"; NULL = no validation */
 	struct err err;
 };
 
-/* Makes a change. Returns 0, or -EINVAL with the reason in `err` if the change is not safe. */
+/* Edits e->text. Returns 0, or -EINVAL with the reason in e->err if the change is not safe. */
 typedef int edit_fn(struct edit *e);
 
-/* Returns the text with `with` in place of the `n` bytes at `at`. */
+/* Returns a copy of e->text in which `with` replaces the `n` bytes at `at`. */
 const char *edit_splice(const struct edit *e, const char *at, size_t n, const char *with);
 
-/* edit_rules.c */
+/* Defined in edit_rules.c. */
 edit_fn edit_nft_rule, edit_nft_own_tables, edit_iptables_rule, edit_comment_out;
-/* edit_settings.c */
+/* Defined in edit_settings.c. */
 edit_fn edit_enable_cri, edit_systemd_cgroup, edit_cni_conf_dir, edit_cni_bin_dir, edit_kubelet;
 
 #endif

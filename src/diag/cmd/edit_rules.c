@@ -10,20 +10,21 @@
 #include "diag/cmd/edit.h"
 
 #define NFT_CHECK  "nft -c -f \"$1\""
-#define TABLES_MAX 4096 /* bytes of their names */
+#define TABLES_MAX 4096 /* the buffer for the commands that delete the file's tables, in bytes */
 
 /* ---- nftables.conf ---- */
 
-/* A statement, or the head of a block. */
+/* A statement in nftables.conf, or the head of a block. */
 struct statement {
-	const char *at, *end; /* `end`: the ";", line break, brace or comment that ends it */
-	int depth;	      /* blocks around it */
-	char words[4][256];   /* the first ones */
+	/* `end` points to the ";", line break, brace or comment after the statement. */
+	const char *at, *end;
+	int depth;	    /* the number of blocks that enclose the statement */
+	char words[4][256]; /* the first four words of the statement */
 };
 
 /* Advances to the next statement, and returns false at the end of the text. Before the first call,
- * set `end` to the start of the text. The "}" that ends a block is a statement, too. Elements of a
- * set count as statements in a block. */
+ * set s->end to the start of the text. The "}" that ends a block counts as a statement. Elements of
+ * a set count as statements in a block. */
 static bool next_statement(struct statement *s)
 {
 	const char *c = s->end;
@@ -76,7 +77,7 @@ static bool is_declaration(const struct statement *s)
 	return is(s, 0, "}") || is(s, 0, "define") || is(s, 0, "table") || is(s, 1, "table");
 }
 
-/* Moves to the chain's first rule, or to its end. */
+/* Moves `s` to the chain's first rule, or to the end of the chain if it has no rule. */
 static bool find_chain(struct edit *e, const char *table, const char *chain, struct statement *s)
 {
 	const char *in = NULL;
@@ -88,7 +89,8 @@ static bool find_chain(struct edit *e, const char *table, const char *chain, str
 	} while (!in || strcmp(in, table) != 0 || !opens_chain(s, chain));
 	while (next_statement(s) &&
 	       (is(s, 0, "type") || is(s, 0, "policy") || is(s, 0, "comment"))) {
-		while (*s->end == '{' && next_statement(s)) { /* devices = { … } priority 0 */
+		/* Skips a set, as in "devices = { … } priority 0". */
+		while (*s->end == '{' && next_statement(s)) {
 			while (*s->at != '}' && next_statement(s))
 				;
 			next_statement(s);

@@ -14,7 +14,7 @@
 #include "wire/yaml_tree.h"
 
 #define LIMIT_SETTINGS_BYTES (256 << 10)
-#define LIMIT_TRIES	     32 /* places in the text that look like the setting */
+#define LIMIT_TRIES	     32 /* the most occurrences of a value in the text that an edit tries */
 
 #define CONTAINERD_CHECK "containerd --config \"$1\" config dump"
 #define CRIO_CHECK	 "crio --config \"$1\" config"
@@ -48,8 +48,9 @@ static int read_values(struct edit *e, const char *text, struct values *ret)
 	return toml_read(text, strlen(text), on_value, ret, &e->err);
 }
 
-/* Returns the first value whose path is `end`, or ends with it if `end` begins with "/". Unless
- * `text` is NULL, the value must equal it. Returns NULL if there is none. */
+/* Returns the first value whose path equals `end`. If `end` begins with "/", the path only needs to
+ * end with `end`. If `text` is not NULL, the value must equal `text`. Returns NULL if no value
+ * matches. */
 static const struct value *find(const struct values *all, const char *end, const char *text)
 {
 	for (size_t i = 0; i < all->n; i++) {
@@ -94,7 +95,7 @@ static const char *without_item(const struct edit *e, const char *at, size_t n)
 	return edit_splice(e, from, (size_t)(end - from), "");
 }
 
-/* Replaces the value `v` by `new`. If `new` is NULL, it removes the value from its array. */
+/* Replaces the value `v` by `new`. If `new` is NULL, `v` is removed from its array. */
 static int change(struct edit *e, const struct values *all, const struct value *v, const char *new)
 {
 	const char *key = strrchr(v->path, '/'), *at = strstr(e->text, key ? key + 1 : v->path);
@@ -143,8 +144,8 @@ static bool has_below(const struct values *all, const char *part)
 	return false;
 }
 
-/* Adds SystemdCgroup = true to the options of runc. In containerd 1, a table for runc replaces the
- * default one, so a new table also needs runtime_type. */
+/* Adds SystemdCgroup = true to the options of runc. In containerd 1, a TOML table for runc replaces
+ * the default table, so a new table must set runtime_type as well. */
 static int add_systemd_cgroup(struct edit *e, const struct values *all)
 {
 	const struct value *version = find(all, "version", NULL);
@@ -193,7 +194,8 @@ int edit_systemd_cgroup(struct edit *e)
 		       : err_set(&e->err, -EINVAL, "its place in this file is not certain");
 }
 
-/* Returns whether `text` has the values of `old`, and also `new` after the array item `last`. */
+/* Returns whether `text` has exactly the values of `old`, plus `new` after the array item
+ * `last`. */
 static bool adds_only(struct edit *e, const char *text, const struct values *old,
 		      const struct value *last, const char *new)
 {
@@ -231,8 +233,8 @@ static int append_to_array(struct edit *e, const struct values *all, const struc
 	return err_set(&e->err, -EINVAL, "it has %s in an unusual form", TEXT_VALUE(v->path));
 }
 
-/* Sets the directory in the first of `keys` that the file has, or appends it if that key is a list.
- * `keys` ends with NULL. */
+/* Sets the first of `keys` that the file has to the directory e->words[0]. If the key is a list,
+ * the directory is appended instead. `keys` ends with NULL. */
 static int set_dir(struct edit *e, const char *const *keys)
 {
 	const struct value *v = NULL;
@@ -268,7 +270,7 @@ int edit_cni_bin_dir(struct edit *e)
 					   "crio/network/plugin_dirs", NULL});
 }
 
-/* ---- kubelet: YAML or JSON. It has no command that checks a file ---- */
+/* ---- kubelet's YAML or JSON configuration, which no command can validate ---- */
 
 static json_t *read_yaml(struct edit *e, const char *text)
 {
@@ -282,7 +284,8 @@ static json_t *read_yaml(struct edit *e, const char *text)
 	return NULL;
 }
 
-/* Returns the text with `line` in place of the line that has this key, or else at the end. */
+/* Returns the text with `line` in place of the line that has this key. If no line has the key,
+ * `line` is appended. */
 static const char *with_line(struct edit *e, const char *key, const char *line)
 {
 	const char *newline = strstr(e->text, "\r\n") ? "\r\n" : "\n", *at = e->text;

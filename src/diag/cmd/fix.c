@@ -35,10 +35,10 @@ static bool has_command(const char *remedy)
 	return *remedy;
 }
 
-/* ---- running a remedy ---- */
+/* ---- running a fix ---- */
 
-/* Runs one line of a fix in a shell. There, `loden` runs this program, because a node whose agent
- * is a pod has no `loden` in its PATH. */
+/* Runs one line of a fix in a shell. The shell function `loden` runs this program, because a node
+ * whose agent is a pod has no `loden` in its PATH. */
 static bool run_line(const char *line, size_t n)
 {
 	char *script;
@@ -64,7 +64,8 @@ static bool run_line(const char *line, size_t n)
 	return status == 0;
 }
 
-/* Prints each line, and with `yes` runs it. Stops at the first one that fails. */
+/* Prints each line of the finding's fix, and runs the line if `yes` is set. Stops at the first line
+ * that fails. */
 static bool run(const struct finding *f, bool yes)
 {
 	const char *line = f->remedy;
@@ -100,8 +101,8 @@ static const struct finding *find(const struct node *node, const char *id)
 	return NULL;
 }
 
-/* Repeats the checks until the finding is gone or has another fix, and returns whether that
- * happened. It tries several times, because services reload in the background. */
+/* Repeats the checks until the finding is gone or has a different fix. Returns false if the finding
+ * stays unchanged. Several tries are needed, because services reload in the background. */
 static bool has_changed(struct node *node, const struct finding *was)
 {
 	for (int i = 0; i < N_LOOKS; i++) {
@@ -141,8 +142,9 @@ static bool is_gone(const struct node *node, const char *id)
 	return true;
 }
 
-/* Fixes one finding, and returns whether it is gone. An earlier fix may have removed it already. It
- * may also need several fixes, such as one for each chain that drops a packet. */
+/* Fixes one finding, and returns whether the finding is gone. An earlier fix may have removed the
+ * finding already. A finding may need several fixes, such as one for each chain that drops a
+ * packet. */
 static bool fix_one(struct node *node, const char *id)
 {
 	const struct finding *f;
@@ -245,7 +247,8 @@ bool fix_run(const struct findings *all, const char *allowed, fix_check_fn *agai
 	n_other = print_rest(&node.now);
 	if (n_failed || n_refused)
 		return false;
-	/* After a fix, the agent reports lost packets until its next probes get answers. */
+	/* Ignore the remaining findings if a fix has run, because the agent reports lost packets
+	 * until its next probes get answers. */
 	return n_tried || !n_other;
 }
 

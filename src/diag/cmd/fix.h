@@ -14,14 +14,14 @@ typedef void fix_check_fn(void *arg, struct findings *ret);
 /* Returns whether the finding has a fix that this module may run, possibly only with --allow. */
 bool fix_is_possible(const struct finding *f);
 /* Prints the fixes that would run. `allowed` is the comma-separated value of --allow. `ret_flags`
- * gets the flags that run all fixes, and stays empty if there are none. */
+ * gets the command-line flags that would run all fixes. It stays empty if there is no fix. */
 void fix_preview(const struct findings *all, const char *allowed, struct text *ret_flags);
-/* Runs the allowed fixes. Returns false if a finding with an automatic fix remains, or if there is
- * a fault and no finding has such a fix. `ret_flags` gets the flags for the fixes that were not
- * allowed. */
+/* Runs the allowed fixes. Returns false if a finding with an automatic fix remains, or if the node
+ * has a fault and no finding has an automatic fix. `ret_flags` gets the command-line flags that
+ * would allow the skipped fixes. */
 bool fix_run(const struct findings *all, const char *allowed, fix_check_fn *again, void *arg,
 	     struct text *ret_flags);
-/* Deletes the files that fixes have written, and prints their names. `loden uninstall` calls it. */
+/* Deletes the files that fixes have written, and prints their names, for `loden uninstall`. */
 void fix_remove_files(void);
 
 #endif

@@ -44,8 +44,8 @@ static int keep(struct why *w, struct review_flow flow, struct follow *r)
 	return follow_exit(w);
 }
 
-/* Reads what `loden why --watch` has printed on other nodes. It stops at a line "end", because some
- * proxies lose the end of the input. */
+/* Reads from standard input what `loden why --watch` has printed on other nodes. Stops at a line
+ * "end", because some proxies do not pass on the end of file. */
 static const char *read_far(struct follow *r)
 {
 	struct text all = {.buf = arena_array(&r->arena, char, FAR_SIZE), .size_bytes = FAR_SIZE};
@@ -91,7 +91,8 @@ static struct review_flow flow_of(const struct why *w, const struct path *path)
 
 /* ---- to a Service ---- */
 
-/* Returns whether the endpoint may see another source through the Service than directly. */
+/* Returns whether the endpoint may see a different source address through the Service than in a
+ * direct connection. */
 static bool has_other_source(const struct why *through, const struct path *frontend)
 {
 	return ip_is_set(&through->nat) && (frontend || ip_is_set(&through->snat));
@@ -112,7 +113,8 @@ static bool is_here(const struct ip *ip, struct arena *a)
 	return path_is_here(ip, &facts);
 }
 
-/* Completes a path, and begins its facts. Returns false if the client is not on this node. */
+/* Fills in the missing fields of a path, and writes its initial facts. Returns false if the client
+ * is not on this node. */
 static bool add_path(struct path path, struct follow *r, struct path *ret, struct text *ret_facts)
 {
 	/* An endpoint can connect to its own Service. */
@@ -159,8 +161,8 @@ static void trace(const struct path *path, struct follow *r, struct why *ret)
 	judge(path, &facts, read_far(r), r, ret);
 }
 
-/* Returns whether a local endpoint fails for all clients, as when it does not listen. This node can
- * check that even if the client is on another one. */
+/* Returns whether a local endpoint fails for all clients, for example because nothing listens. This
+ * check works even if the client is on another node. */
 static bool find_closed_endpoint(const struct service_paths *paths, const char *namespace,
 				 struct follow *r, struct why *ret)
 {
@@ -178,8 +180,9 @@ static bool find_closed_endpoint(const struct service_paths *paths, const char *
 	return false;
 }
 
-/* Traces the paths to a Service and its endpoints. `frontend` is the path to its NodePort or the
- * like, if the user asked about that; NULL = to the Service's own address. */
+/* Traces the paths to a Service and its endpoints. `frontend` is the path to the NodePort, load
+ * balancer or external IP that the user gave. If it is NULL, the Service's own address is
+ * traced. */
 static int follow_service(const struct names_end *sender, struct names_end *service,
 			  const struct path *frontend, struct follow *r)
 {
@@ -228,7 +231,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		if (!add_path(path, r, &all[i], &facts[i]))
 			return ask_elsewhere(&all[i], facts[i].buf, r);
 	}
-	/* Does the Service's own address lead to the endpoints? */
+	/* Check whether the Service's own address leads to the endpoints. */
 	own = frontend ? *frontend
 		       : (struct path){
 				 .from = from[!ip_is_v4(&paths.ip)],
@@ -373,7 +376,7 @@ static int follow(struct path path, struct follow *r)
 	return code == EXIT_ARRIVES && outside && !r->raw ? EXIT_UNKNOWN : code;
 }
 
-/* Returns this node's address if `to` is in the pod network; else an unset one. */
+/* Returns this node's address if `to` is in the pod network, or else an unset address. */
 static struct ip own_address(const struct ip *to)
 {
 	const struct pod_network_family *f = &pod_network()->of[!ip_is_v4(to)];
@@ -382,8 +385,8 @@ static struct ip own_address(const struct ip *to)
 									  : (struct ip){{0}};
 }
 
-/* Returns the name of the given Node if it is another Node whose address this node has; else
- * NULL. */
+/* Returns the name of the Node `e` if it is not this node, although `ip` is an address of this
+ * node. Otherwise returns NULL. */
 static const char *twin_of(const struct names_end *e, const struct ip *ip)
 {
 	if (e->kube_ref.kind != KUBE_REF_NODE || !route_link_with(ip) || !*names_own_node())
@@ -438,7 +441,8 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 		path.from = n == 1 ? tables_source(&path.to) : choose_source(ends, &path, r);
 	else if (r->watch || (!ends[0].node[0] && !r->second))
 		return follow_usage("one address is IPv4 and the other IPv6", NULL);
-	if (!ip_is_set(&path.from)) /* the hops say why a pod has no route */
+	/* Without a route to a pod, use this node's address. The trace then shows the cause. */
+	if (!ip_is_set(&path.from))
 		path.from = own_address(&path.to);
 	if (n == 2 && ip_eq(&path.from, &path.to) && !path.port)
 		return follow_usage("the two addresses are the same", NULL);
@@ -458,9 +462,10 @@ static bool is_dual(const struct names_end *e)
 	       ip_is_set(&e->object.ip[IPV6]);
 }
 
-/* ---- other paths that programs need: each function changes the ends, and returns a reason ---- */
+/* ---- further paths to test: each function changes `ends`, and returns the reason ---- */
 
-/* Switches to the InternalIP, which a node's clients use, or to IPv6, which programs prefer. */
+/* Changes the destination to the node's InternalIP, which clients of a node use, or to the IPv6
+ * address, which programs prefer. */
 static const char *to_other_address(struct names_end ends[2], struct follow *r)
 {
 	const struct ip internal = r->behind ? (struct ip){{0}} : names_internal(&ends[1]);

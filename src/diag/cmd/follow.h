@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_FOLLOW_H
 #define DIAG_CMD_FOLLOW_H
-/* Follows the paths between the two ends of `loden why`, and keeps the result. A Service has a path
- * for each endpoint, and one to its own address. */
+/* Traces the paths between the client and the destination of `loden why`, and keeps the result. For
+ * a Service, one path leads to each endpoint, and one path to the Service's own address. */
 
 #include "core/netpol/review.h"
 #include "diag/cmd/names.h"
@@ -15,23 +15,27 @@ enum {
 };
 
 struct follow {
-	bool raw;	      /* --facts */
-	bool watch;	      /* --watch */
-	bool json;	      /* --json */
-	bool far;	      /* --far */
-	const char *typed;    /* B without its port, if it could be a DNS name; else NULL */
-	const char *next;     /* "A B": a path to trace next from other nodes; NULL = none */
-	const char *endpoint; /* the first pod of the last Service; NULL = none */
-	bool has_read;	      /* the traces of the other nodes have been read */
-	bool is_untrusted;    /* as in struct path, for the paths after a lookup */
+	bool raw;   /* --facts */
+	bool watch; /* --watch */
+	bool json;  /* --json */
+	bool far;   /* --far */
+	/* The destination argument without its port; NULL if it is no DNS name. */
+	const char *typed;
+	const char *next; /* "FROM TO": a path to trace next from another node; NULL = none */
+	/* The first endpoint pod of the Service that was traced last; NULL = none. */
+	const char *endpoint;
+	bool has_read;	   /* the traces of the other nodes have been read */
+	bool is_untrusted; /* the destination comes from the client pod's DNS; see struct path */
 
 	const struct opts *opts;
-	char *const *words; /* A and B, or B */
+	char *const *words; /* the command's arguments: the client (optional) and the destination */
 	int n_words;
 	struct names *names;
-	struct names_end *behind;    /* the Service behind B, if B is a NodePort or the like */
-	const char *named, *display; /* facts: diag/cmd/names.h */
-	const char *second; /* why this further path is traced; NULL = it is the first path */
+	/* The Service, if the destination is its NodePort, load balancer or external IP. */
+	struct names_end *behind;
+	const char *named, *display; /* the facts of names_describe() and names_display() */
+	/* The reason for tracing an additional path; NULL during the first path. */
+	const char *second;
 	enum why_need need;
 	struct why *result;	 /* the result of all paths so far; NULL = none */
 	struct review_flow flow; /* the flow to judge by the policies; protocol 0 = none */
@@ -41,8 +45,9 @@ struct follow {
 /* Traces the path between two ends, and returns the exit code. */
 typedef int follow_fn(struct names_end ends[2], struct follow *r);
 follow_fn follow_one;
-/* Runs `first`. If its packets arrive and `goes_on` is set, it also traces the other paths that
- * programs need, such as over IPv6. Afterwards it restores `ends`. Returns the exit code. */
+/* Traces the first path with `first`. If the packets arrive and `goes_on` is set, it then traces
+ * the other paths that programs need, such as over IPv6. Restores `ends`, and returns the exit
+ * code. */
 int follow_all(struct names_end ends[2], follow_fn *first, bool goes_on, struct follow *r);
 int follow_exit(const struct why *w);
 /* Prints a usage error, and returns EXIT_USAGE. `word` may be NULL. */

@@ -12,9 +12,9 @@
 #include "diag/cmd/target.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define PLUGIN_MS   20	 /* between two checks whether a credential plugin has ended */
-#define PAGES	    1000 /* the most pages that are read of one list */
-#define NAME_PAGES  64	 /* the same for lists of names, which serve only as suggestions */
+#define PLUGIN_MS   20	 /* the interval for checking whether a credential plugin has exited */
+#define PAGES	    1000 /* the most pages that are read from one API list */
+#define NAME_PAGES  64	 /* the most pages of a list that is read only to suggest similar names */
 #define TABLE	    "application/json;as=Table;g=meta.k8s.io;v=v1"
 #define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
@@ -24,14 +24,14 @@ struct kube_ask {
 	struct loop *loop;
 	struct loop_watch *limit;
 	struct opts opts;
-	bool as_agent;	       /* it logs in as the agent does */
+	bool as_agent;	       /* the client uses the agent's credentials */
 	const char *node_name; /* the agent's NODE_NAME; NULL = not known */
 	struct kube_exec *exec;
 	struct kube_access access;
 	struct kube_client *client;
 	char prefix[KUBE_PREFIX_SIZE];
-	/* The answer. */
-	char *json; /* owned */
+	/* The response to the current request. */
+	char *json; /* the response body, which this struct must free */
 	size_t n, room;
 	bool too_long;
 	kube_ask_node_fn *node;
@@ -52,7 +52,7 @@ static bool names_server(const struct opts *o)
 static int load(struct kube_ask *a, struct err *err)
 {
 	static const char *const no_kubelets[] = {NULL};
-	static char dir[64]; /* it lives as long as the command */
+	static char dir[64]; /* static, because it is used until the command exits */
 	struct kube_host host = {.account_dir = dir, .kubelet_configs = no_kubelets};
 	struct opts o;
 	int pid;
@@ -152,10 +152,11 @@ static int wait_for_server(struct kube_ask *a, struct err *err)
 
 static void on_certificate(void *arg)
 {
-	(void)arg; /* nothing is connected yet */
+	(void)arg; /* no connection exists yet that would need the new certificate */
 }
 
-/* Runs the credential plugin once, if there is one. A person may have to log in there. */
+/* Runs the kubeconfig's credential plugin once, if there is one. The plugin may ask the user to log
+ * in. */
 static void log_in(struct kube_ask *a)
 {
 	kube_access_start(&a->access, a->exec, a->loop, on_certificate, a);
@@ -248,7 +249,7 @@ int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct 
 	const struct text before = *facts;
 	const int r = get_pages(a, what, t, selector, facts, err);
 
-	if (r != 0) { /* a part of a list proves nothing */
+	if (r != 0) { /* discard a partial list, because it proves nothing */
 		*facts = before;
 		facts->buf[facts->len] = '\0';
 	}

@@ -23,7 +23,7 @@
 struct names {
 	struct opts opts;
 	struct arena arena;
-	struct kube_ask *ask; /* NULL = no name was looked up yet */
+	struct kube_ask *ask; /* the API client; NULL until the first name is looked up */
 };
 
 struct names *names_new(const struct opts *o)
@@ -56,7 +56,7 @@ static const struct kube_facts *parse(struct names *n, struct names_end *e)
 
 /* ---- names ---- */
 
-/* Looks up everything that the name can mean. */
+/* Requests each object that the name in e->word can mean from the API server. */
 static void ask_all(struct names *n, struct names_end *e)
 {
 	struct text facts = facts_of(e);
@@ -67,7 +67,8 @@ static void ask_all(struct names *n, struct names_end *e)
 		const struct kube_ref *t = &e->word.of[i];
 		char name[KUBE_REF_SIZE];
 
-		if (r >= 0 || r == -EACCES) /* after other errors the server is unreachable */
+		/* Other errors mean that the API server is unreachable. */
+		if (r >= 0 || r == -EACCES)
 			r = kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, t, "", &facts, &err);
 		if (r == KUBE_ASK_NOTHING)
 			facts_add(&facts, kube_ref_format(t, name), "none");
@@ -78,8 +79,8 @@ static void ask_all(struct names *n, struct names_end *e)
 	parse(n, e);
 }
 
-/* Writes suggestions of similar names, and returns whether there are any. Without the RBAC
- * permission to list objects, there are none. */
+/* Writes similar names as suggestions, and returns whether any were found. No names are found
+ * without the RBAC permission to list objects. */
 static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 {
 	struct text facts = facts_of(e);
@@ -108,7 +109,7 @@ static struct {
 	struct names *names;
 	struct ip ip;
 	const struct names_end *frontend;
-	struct names_end *room; /* for all frontends */
+	struct names_end *room; /* storage for the list of all Service frontends */
 } wanted;
 
 static void ask_service_at(struct text *facts)
@@ -171,7 +172,8 @@ static const struct kube_frontend *find_host_port(struct kube_ask *ask, const st
 	return find_frontend(parse(wanted.names, wanted.room), "host", &e->word);
 }
 
-/* Runs in a child process. Writes the fact of the frontend, or else a hint. */
+/* Writes the fact about the NodePort, load balancer, external IP or hostPort at the wanted address.
+ * If none matches, it may suggest a NodePort instead. Runs in a child process. */
 static void ask_frontend(struct text *facts)
 {
 	const struct names_end *e = wanted.frontend;
@@ -283,7 +285,7 @@ bool names_has_sidecar(struct names *n, const struct names_end *e)
 	return facts_find(found, "pod/", &f) && fact_has(&f, "sidecar");
 }
 
-/* ---- */
+/* ---- resolving an argument ---- */
 
 static void ask_node(struct names *n, struct names_end *e)
 {
@@ -348,8 +350,8 @@ struct ip names_service_ip(const struct names_end *e, bool v6)
 	return e->object.ip[ip_is_set(&e->object.ip[v6]) ? v6 : !v6];
 }
 
-/* NO_PROXY is compared with the Service's address if the user gave that address. It is also
- * compared for the Service "kubernetes", which programs always reach by address. */
+/* NO_PROXY is compared with the Service's address instead of its name in two cases: if the user
+ * gave the address, and for the Service "kubernetes", which programs always reach by address. */
 const char *names_proxy(const struct names_end ends[2], const char *typed, struct arena *a,
 			const char **ret_host)
 {
@@ -384,8 +386,8 @@ struct ip names_internal(const struct names_end *e)
 }
 
 /* Sets `outside` and `alias` for an ExternalName Service. The alias gets a final dot, because DNS
- * adds no search domain to it. An externalName that is an IP address is left to
- * diag/core/why/service.c, which reports it. */
+ * adds no search domain to an externalName. An externalName that is an IP address is skipped here,
+ * because diag/core/why/service.c reports that mistake. */
 static void find_alias(struct names_end *e)
 {
 	const char *alias = e->object.alias;

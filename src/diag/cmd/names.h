@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_NAMES_H
 #define DIAG_CMD_NAMES_H
-/* Resolves the arguments of `loden why` to objects and addresses. Only names need the Kubernetes
- * API. */
+/* Resolves the arguments of `loden why` to Kubernetes objects and addresses. An argument that is an
+ * IP address works without the Kubernetes API. */
 
 #include "agent/options/opts.h"
 #include "diag/core/why/service.h"
@@ -11,20 +11,23 @@
 
 struct names_end {
 	struct kube_ref_word word;
-	struct kube_ref kube_ref; /* if it was a name */
-	struct ip ip[IPV__COUNT]; /* unset = it has none of this family; a Service has none */
-	struct ip address;	  /* set if a Service was given by its address */
-	bool no_service;	  /* no Service has this address; its fact is then "none" */
-	bool timed_out;		  /* the API server did not answer */
-	bool for_pings; /* a load balancer was given without a port, so its first port is used */
-	bool outside;	/* no object has this name, so DNS must resolve it */
-	/* With `outside`: the externalName of the Service that was named, with a final dot. "" = no
-	 * Service was named. */
+	struct kube_ref kube_ref; /* the object, if the argument is a name */
+	/* The address in each IP family; unset if there is none, and for a Service. */
+	struct ip ip[IPV__COUNT];
+	struct ip address; /* set if a Service was given by its address */
+	/* No Service has this address, so the address's fact has the value "none". */
+	bool no_service;
+	bool timed_out; /* the API server did not answer */
+	/* The user gave a load balancer without a port, so its first port is probed. */
+	bool for_pings;
+	bool outside; /* no Kubernetes object has the given name, so DNS must resolve the name */
+	/* If the argument names an ExternalName Service, this is the externalName with a final dot,
+	 * and `outside` is set. Otherwise it is "". */
 	char alias[KUBE_REF_NAME_SIZE + 1];
-	char node[KUBE_REF_NAME_SIZE];	/* of a pod; "" = not known */
-	char frontend[FACT_VALUE_SIZE]; /* its fact, if names_find_frontend() has found one */
-	struct kube_facts api;		/* `facts`, parsed */
-	struct kube_object object;	/* of `kube_ref` */
+	char node[KUBE_REF_NAME_SIZE];	/* the name of the pod's Node; "" = not known */
+	char frontend[FACT_VALUE_SIZE]; /* the fact that names_find_frontend() has found, if any */
+	struct kube_facts api;		/* the parsed form of `facts` */
+	struct kube_object object;	/* the object that `kube_ref` names */
 	char facts[2 << 20];		/* the API server's answers */
 };
 
@@ -38,30 +41,31 @@ void names_free(struct names *n);
  * in one or more lines. */
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why);
 
-/* Replaces the word's only meaning with a pod. For a Service it chooses one of its pods. For a pod
- * name it chooses a pod of the Deployment with that name. It fails like names_find(). */
+/* Replaces the Service or Deployment in end->word with one of its pods. The word must have only one
+ * meaning. A pod's name in the word is taken as the name of a Deployment. Returns the same errors
+ * as names_find(). */
 int names_pick_pod(struct names *n, struct names_end *end, struct text *ret_why);
 
-/* Returns whether the address and port are a NodePort, a load balancer or an external IP. If so,
- * `ret` is that Service, with its own port. For a hostPort it only sets end->frontend. It does the
- * same for the own port of a Service that has a NodePort: "instead 30080 of shop/cart". The lookup
- * has a short timeout. */
+/* Returns whether the end's address and port are a NodePort, load balancer or external IP of a
+ * Service. If so, `ret` gets the Service and its Service port. Two other cases only set
+ * end->frontend: a hostPort, and a Service port given in place of its NodePort ("instead 30080 of
+ * shop/cart"). The lookup has a short timeout. */
 bool names_find_frontend(struct names *n, struct names_end *end, struct names_end *ret);
 
-/* Adds a fact about a pod that was given by name, with its Node and that Node's details:
+/* Adds a fact about a pod that was given by name, and about its Node. For example:
  *	named/to pod/shop/cart-1 on b known published ip4 192.168.0.2 cidr4 10.244.2.0/24 */
 void names_describe(const struct names_end *e, const char *name, struct text *facts);
 
-/* Adds the facts "display/" for its addresses, and for those of its node. */
+/* Adds the "display/" facts, which map the addresses of this end and of its node to names. */
 void names_display(const struct names_end *e, struct text *facts);
 
-/* Returns the facts of names_describe(), as "named/to", and of names_display() for an endpoint.
- * Returns NULL if the endpoint is no pod. */
+/* Returns the facts about a Service endpoint's pod: the fact "named/to" of names_describe(), and
+ * the facts of names_display(). Returns NULL if the endpoint is not a pod. */
 const char *names_describe_endpoint(struct names *n, const char *space,
 				    const struct service_endpoint *e, struct arena *a);
 
-/* Returns the InternalIP of a node that was named with a port, if its agent publishes another
- * address. Otherwise the result is unset. */
+/* Returns a node's InternalIP, if the user gave the node's name with a port, and the node's agent
+ * publishes a different address. Otherwise the result is unset. */
 struct ip names_internal(const struct names_end *e);
 
 /* Fetches the objects that member_explain() needs (diag/core/why/member.h). */
@@ -71,18 +75,19 @@ const struct kube_facts *names_member(struct names *n, const struct kube_ref *po
 /* Returns a sentence about the Service's externalName, or NULL if it has none. */
 const char *names_alias(const struct names_end *e, struct arena *a);
 
-/* Returns the pod's dnsPolicy if that keeps the pod from using the cluster DNS, or else "". */
+/* Returns the pod's dnsPolicy if it keeps the pod from using the cluster DNS. Otherwise returns
+ * "". */
 const char *names_dns_policy(const struct names_end *e);
 /* Returns the Service's cluster IP, of the family `v6` if it is dual-stack. The result is unset for
  * a headless Service. */
 struct ip names_service_ip(const struct names_end *e, bool v6);
 /* Returns this node's name, from the agent's NODE_NAME, or "" if it is not known. */
 const char *names_own_node(void);
-/* Returns whether this end is a pod that seems to have a sidecar proxy. An address is looked up
- * among the pods of this node, with a short timeout. */
+/* Returns whether `e` is a pod that seems to have a sidecar proxy. If `e` was given as an address,
+ * the pods of this node are searched for it, with a short timeout. */
 bool names_has_sidecar(struct names *n, const struct names_end *e);
-/* Returns the environment variable in the client's spec that sets an HTTP proxy for the other end,
- * or NULL. */
+/* Returns the environment variable in the client pod's spec that sets an HTTP proxy for the
+ * destination. Returns NULL if no proxy applies. */
 const char *names_proxy(const struct names_end ends[2], const char *typed, struct arena *a,
 			const char **ret_host);
 

@@ -58,14 +58,15 @@ bool path_is_here(const struct ip *ip, const struct text *facts)
 	return why_ask_is_here(facts->buf, ip_format(ip, buf));
 }
 
-/* ---- what both ends read ---- */
+/* ---- facts that both the sending and the receiving node collect ---- */
 
 struct ends {
 	struct tables_ends tables;
 	struct pod_netns from, to;
 	bool service, frontend;
 	uint16_t sealed_port;
-	uint32_t from_bridge, to_bridge; /* of a pod on this node that was not found; else 0 */
+	/* The bridge's ifindex if a local pod's network namespace was not found, or else 0. */
+	uint32_t from_bridge, to_bridge;
 };
 
 static void close_ends(struct ends *e)
@@ -74,8 +75,8 @@ static void close_ends(struct ends *e)
 	pod_netns_close(&e->to);
 }
 
-/* Finds a pod, and adds its facts. Returns the bridge, or with ptp the veth, of a pod on this node
- * that was not found; else 0. */
+/* Finds the pod with this address, and adds its facts. If the pod is on this node but its network
+ * namespace was not found, returns the ifindex of its bridge or ptp veth. Otherwise returns 0. */
 static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns *pod,
 			struct text *facts)
 {
@@ -101,8 +102,8 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 	return ptp_pods_link(ip) ?: route_to(ip).oif;
 }
 
-/* Returns the interface on which an external client's packets for path->to arrive. It is never lo
- * or the dummy kube-ipvs0, which receive no packets. */
+/* Returns the interface on which an external client's packets for path->to arrive. The result is
+ * never lo or the dummy interface kube-ipvs0, because these receive no external packets. */
 static uint32_t find_inlet(const struct path *path, struct text *facts)
 {
 	const uint32_t own = route_link_with(&path->to);
@@ -152,8 +153,8 @@ static void add_fast(const struct path *path, struct text *facts)
 		facts_add(facts, "connect/fast", "flows %zu packets %llu", n, n_packets);
 }
 
-/* Makes the agent check for packet captures. The fast path then pauses if one has just begun, or
- * resumes if it has ended. */
+/* Makes the agent check for packet captures. The agent pauses the fast path if a capture has begun,
+ * and resumes the fast path if the capture has ended. */
 static void announce_capture(void)
 {
 	FILE *told = agent_socket_ask(agent_place.run_dir, "captures\n", &(int){0}, NULL);
@@ -221,8 +222,8 @@ static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
 	return ask;
 }
 
-/* Returns the ARP query for a local pod. Two pods can have one address, and the kernel remembers
- * the MAC address of a pod that is gone. */
+/* Returns the ARP query for a local pod. The query detects two pods with the same address, and a
+ * cached MAC address of a pod that is gone. */
 static struct watch_arp_query ask_pod(const char *name, const struct ip *ip, struct text *facts)
 {
 	const struct pod_network_family *net = &pod_network()->of[!ip_is_v4(ip)];
@@ -237,7 +238,7 @@ static struct watch_arp_query ask_pod(const char *name, const struct ip *ip, str
 	return (struct watch_arp_query){asks ? name : NULL, *ip, link};
 }
 
-/* Returns the ARP query for the next machine on the path, or for this one if the client is
+/* Returns the ARP query for the next machine on the path, or for this node if the client is
  * external. */
 static struct watch_arp_query ask_machine(const struct tables_ends *e)
 {
@@ -262,7 +263,7 @@ static void add_cni(const struct path *path, struct text *facts)
 		collect_within(collect_cni, CNI_MS, facts);
 }
 
-/* ---- the end that sends ---- */
+/* ---- the sending node ---- */
 
 static void send_probes(const struct ends *e, const struct probe *probes, size_t n, bool unseen,
 			struct text *facts)
@@ -294,14 +295,15 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 	w = watch_begin(&ask);
 	announce_capture();
 	all = probe_run(w, &ask.path, probes, n, &sender, facts);
-	/* A rule may divert the packets from a program that listens on this node. */
+	/* For a port of this node, collect details even if all probes were answered: a rule may
+	 * divert the packets from a listening program. */
 	all &= !ask.path.port || !route_link_with(&e->tables.to);
 	watch_end(w, !all || (unseen && !sender.bridge), facts);
 	announce_capture();
 }
 
-/* Opens the namespace of the pod behind a hostPort, which only the packets reveal. Returns whether
- * that pod can be watched from now on. */
+/* Opens the network namespace of the pod behind a hostPort. Only the traced DNAT reveals which pod
+ * that is. Returns whether the pod can be traced from now on. */
 static bool enter_target(struct ends *e, const struct text *facts)
 {
 	const struct ip target = why_ask_next(facts->buf).target;
@@ -326,8 +328,8 @@ static void ask_more(const struct ends *e, uint16_t port, struct text *facts)
 	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
 }
 
-/* Reads the kernel's tables, and sends probes if the tables lead to the destination. Then it reads
- * the tables again, because the probes have made the kernel resolve its neighbours. */
+/* Reads the kernel's tables, and sends probes if the tables lead to the destination. Afterwards the
+ * tables are read again, because the probes have made the kernel resolve its neighbours. */
 void path_gather(const struct path *path, struct text *facts)
 {
 	_cleanup_(close_ends) struct ends e;
@@ -345,7 +347,8 @@ void path_gather(const struct path *path, struct text *facts)
 	tables_read(&e.tables, facts);
 	n = why_ask_probes(facts->buf, !path->is_untrusted, probes);
 	n_all = path->is_untrusted ? why_ask_probes(facts->buf, true, all) : 0;
-	if (path->is_untrusted && e.from.fd < 0) /* the node would send in the pod's place */
+	/* The probes would come from the node, and bypass the pod's policies. */
+	if (path->is_untrusted && e.from.fd < 0)
 		n = 0;
 	if (n) {
 		facts->len = before;
@@ -413,8 +416,8 @@ static const char *peers(struct arena *a)
 	return t.buf;
 }
 
-/* Returns the finding to trace, or NULL, and fills in where its packets go. DNS comes last, because
- * it depends on the others. */
+/* Returns the finding to trace, or NULL, and sets the destination in `p`. A DNS failure is chosen
+ * last, because DNS depends on Services and on other nodes. */
 static struct finding *choose_silence(const char *facts, const struct findings *found,
 				      struct arena *a, struct path *p)
 {
@@ -459,7 +462,7 @@ void path_explain_silence(const char *facts, struct findings *found, struct aren
 	why_explain_finding(&w, found, f, a);
 }
 
-/* ---- the other end ---- */
+/* ---- the receiving node ---- */
 
 static const char *head_of(const struct path *path, char ret[FACT_NAME_SIZE])
 {
@@ -519,7 +522,8 @@ void path_watch(const struct path *path, struct arena *a)
 	add_cni(path, &facts);
 	if (why_sees_firewall_drop(facts.buf))
 		add_doctor_firewall(&facts, a);
-	/* A watch that has ended too early proves nothing. */
+	/* Print the facts only if the trace did not time out. A trace that ends before the probes
+	 * do proves nothing. */
 	if (clock_ms() < end_ms)
 		printf("%s%swatched all\n", head_of(path, line), facts.buf);
 }

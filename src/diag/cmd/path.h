@@ -13,32 +13,35 @@
 
 struct path {
 	struct ip from, to;
-	uint16_t port; /* 0 = none: pings */
+	uint16_t port; /* the destination port; 0 = probe with pings */
 	bool udp, service;
-	bool frontend;	   /* `to` is a NodePort or the like; its endpoints are traced meanwhile */
-	bool turned;	   /* the user asked about the other direction; `port` belongs to `from` */
-	const char *named; /* facts of the API about its ends; NULL = none */
-	/* The client pod has chosen `to`, through its DNS. So the node must not send probes there
-	 * that bypass the pod's policies. */
+	/* `to` is a NodePort, load balancer or external IP, whose endpoints are traced in
+	 * parallel. */
+	bool frontend;
+	/* This is the return path of the user's connection, so `port` belongs to `from`. */
+	bool turned;
+	const char *named; /* facts from the Kubernetes API about `from` and `to`; NULL = none */
+	/* `to` comes from a DNS answer that the client pod controls. So the node must not send
+	 * probes to `to` that bypass the pod's NetworkPolicies. */
 	bool is_untrusted;
 };
 
-/* Returns the first facts, which say where the two addresses are. */
+/* Returns the initial facts about a path, which describe where its two addresses are. */
 struct text path_begin(const struct path *path, struct arena *a);
 bool path_is_here(const struct ip *ip, const struct text *facts);
 /* Gathers the facts about the path. path->from must be on this node. */
 void path_gather(const struct path *path, struct text *facts);
 
-/* Does the same for several paths in parallel. */
+/* Gathers the facts like path_gather(), for `n` paths in parallel. */
 void path_gather_all(const struct path *paths, struct text *facts, size_t n);
 /* For `loden doctor`: follows a packet to a Service, node or server that does not answer. */
 void path_explain_silence(const char *facts, struct findings *found, struct arena *a);
 
-/* Traces the path on the node of path->to. It prints "watching", traces until standard input has a
- * line or ends, and then prints the facts. */
+/* Traces the path's packets on the node that has path->to. Prints "watching", traces until standard
+ * input delivers a line or is closed, and then prints the facts. */
 void path_watch(const struct path *path, struct arena *a);
-/* Adds the other node's facts about this path, from `outputs` of path_watch(), with the prefix
- * "far/". */
+/* Adds the facts that the other node has traced for this path, with the prefix "far/". `outputs` is
+ * what path_watch() has printed on the other nodes. */
 void path_add_far(const struct path *path, const char *outputs, struct text *facts);
 
 #endif

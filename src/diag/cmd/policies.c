@@ -23,7 +23,8 @@
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define NEEDED_BITS    (1u << 23) /* 500,000 addresses set 6 % of these bits */
+/* The size of the Bloom filter; 500,000 addresses set 6 % of its bits. */
+#define NEEDED_BITS    (1u << 23)
 #define DETAILS_SIZE   20000
 #define ENDPOINTS_SIZE 8192
 
@@ -34,10 +35,10 @@
 struct loading {
 	struct policies *p;
 	struct templates *templates;
-	struct arena arena; /* for one object */
+	struct arena arena; /* temporary memory for decoding one object */
 	enum netpol_kind kind;
 	struct index profiles; /* the hashes of the profiles seen so far */
-	int code;	       /* of memory_limit_check() */
+	int code;	       /* the result of memory_limit_check() */
 	struct err err;
 };
 
@@ -197,7 +198,7 @@ static int list(struct kube_ask *ask, struct loading *l, enum netpol_kind kind, 
 		       ?: l->code;
 }
 
-/* Lists the pods at both ends of the connection. The API server can select them only by their first
+/* Lists the pods at both ends of the connection. The API server can select pods only by their first
  * address, so *ret_found is false if a dual-stack pod may have been missed. */
 static int list_ends(struct kube_ask *ask, struct loading *l, bool *ret_found, struct err *err)
 {
@@ -219,7 +220,7 @@ static int list_ends(struct kube_ask *ask, struct loading *l, bool *ret_found, s
 	return r;
 }
 
-/* Returns the next Pod whose address a younger Pod has, too, or NULL. Start with *at = 0. */
+/* Returns the next Pod that shares an address with a newer Pod, or NULL. Start with *at = 0. */
 static const struct netpol_item *next_duplicate(const struct store *s, size_t *at,
 						const struct ip **ret_ip)
 {
@@ -291,7 +292,8 @@ static json_t *ask_status(const struct opts *o)
 	return about;
 }
 
-/* Returns the mode in `about`. With `any`, it is NETPOL_OFF if there are no policies. */
+/* Returns the policy mode in `about`, a part of the agent's status. Returns NETPOL_OFF if `any` is
+ * set and the agent has no policies. */
 static enum netpol_mode mode_of(const json_t *about, bool any)
 {
 	const char *name = json_string_value(json_object_get(about, "mode"));
@@ -317,9 +319,9 @@ static void list_api_servers(struct kube_ask *ask, struct policies *p)
 			.to = e->ip, .protocol = IPPROTO_TCP, .port = (uint16_t)e->port};
 }
 
-/* Lists the ClusterNetworkPolicies, and the Nodes and API servers that judging them needs. It
- * requests the policies only if the agent reports some, and so never in a cluster without the
- * CRD. */
+/* Lists the ClusterNetworkPolicies, and the Nodes and API servers that are needed to judge them.
+ * The policies are requested only if the agent reports some, so a cluster without the CRD gets no
+ * request. */
 static int list_tiers(struct kube_ask *ask, struct loading *l, const struct opts *o,
 		      struct err *err)
 {
@@ -340,7 +342,7 @@ static int list_tiers(struct kube_ask *ask, struct loading *l, const struct opts
 	policies_need_namespace(l->p, NETPOL_CLUSTER);
 	if (mode != NETPOL_OFF)
 		r = list(ask, l, NETPOL_CLUSTER_POLICY, "", err);
-	if (r == -EACCES) /* also for 404 */
+	if (r == -EACCES) /* -EACCES includes HTTP 404, so try the older API path */
 		r = kube_ask_objects(ask, KUBE_NETPOL_CLUSTER_OLD_PATH "?resourceVersion=0",
 				     "ClusterNetworkPolicy", on_item, l, err);
 	if (r == 0 && s->n_need_nodes)
@@ -374,7 +376,8 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 				     &l, err);
 	if (r == 0 && p->profiles)
 		r = kube_ask_objects(ask, HOST_PODS_PATH, "Pod", on_host_pod, &l, err);
-	if (r == 0 && p->profiles) /* optional: only two kinds of mistakes need them */
+	/* Ignore errors, because only two kinds of mistakes need the Services. */
+	if (r == 0 && p->profiles)
 		kube_ask_objects(ask, "/api/v1/services?resourceVersion=0", "Service", on_service,
 				 &l, NULL);
 	kube_ask_free(ask);
@@ -504,7 +507,8 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 {
 	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->flow.to)];
 	const enum netpol_mode mode = policies_mode(o, true);
-	/* Through a Service the packets leave the pod, and policies apply. */
+	/* A pod's packets to itself bypass policies, unless they leave the pod through a
+	 * Service. */
 	const bool stays_in_pod = ip_eq(&flow->flow.from, &flow->flow.to) && !ip_is_set(&w->nat) &&
 				  w->result == HOP_OK;
 	struct review_flow f = *flow;
@@ -566,7 +570,7 @@ static void add_unchecked(struct findings *found, const char *why, struct arena 
 	found->unchecked = all;
 }
 
-/* Returns whether the new finding `f` belongs before the cause `other`. */
+/* Returns whether the new finding `f` must be listed before the finding `other`. */
 static bool comes_before(const struct finding *f, const struct finding *other)
 {
 	if (other->hint)
@@ -574,8 +578,8 @@ static bool comes_before(const struct finding *f, const struct finding *other)
 	return f->is_dropping && !other->is_dropping && other->severity == SEVERITY_RISK;
 }
 
-/* Inserts a finding. One that drops traffic becomes the first of the risks, and hints stay at the
- * end. */
+/* Inserts a finding in report order. A finding that shows dropped traffic goes before the other
+ * risks, and hints stay at the end. */
 static void add_finding(struct findings *found, struct finding f, struct arena *a)
 {
 	struct finding *all = arena_array(a, struct finding, found->n + 1);
@@ -661,7 +665,8 @@ static bool check_mistakes(const struct opts *o, const struct policies_scope *sc
 	for (size_t i = 0; i < review.policies.n; i++) {
 		const struct netpol_item *policy = review.policies.v[i];
 
-		/* A terminating namespace loses its pods and its policies in any order. */
+		/* Skip the policies of a terminating namespace, because its pods and policies are
+		 * deleted in any order. */
 		if (!has(&p.terminating, hash_text(HASH_SEED, policy->profile->namespace)))
 			mistakes_find(&m, policy);
 	}

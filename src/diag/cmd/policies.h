@@ -18,34 +18,41 @@ struct policies {
 	struct cidr subnet[IPV__COUNT];
 	char routers[NETPOL_ROUTERS_SIZE];
 	struct traffic_packets packets;
-	bool any_policy; /* in the cluster */
-	uint8_t *needed; /* a Bloom filter of addresses and namespaces */
-	/* The endpoints of the Service "kubernetes". They are loaded only with `profiles`, and only
-	 * if a check needs them. */
+	bool any_policy; /* the cluster has at least one policy */
+	/* A Bloom filter of the addresses and namespaces whose objects are loaded. */
+	uint8_t *needed;
+	/* The endpoints of the Service "kubernetes". They are loaded only if `profiles` is set and
+	 * a check needs them. */
 	struct netpol_flow api_servers[LIMIT_MISTAKES_API_SERVERS];
 	size_t n_api_servers;
-	struct index terminating; /* with `profiles`: hashes of namespaces that are being deleted */
-	/* policies_load() sets `cluster_mode`. The caller sets the other three before that call. */
-	enum netpol_mode cluster_mode;	/* the agent's effective mode */
-	bool enforces_tiers;		/* ClusterNetworkPolicies are judged as in the mode on */
-	const struct netpol_flow *only; /* no other connection is judged; may be NULL */
-	bool profiles; /* also load all policies and Services, a pod of each profile, host_pods */
+	/* Hashes of the namespaces that are being deleted; needs `profiles`. */
+	struct index terminating;
+	/* policies_load() sets `cluster_mode`. The caller sets `enforces_tiers`, `only` and
+	 * `profiles` before calling it. */
+	enum netpol_mode cluster_mode; /* the agent's effective mode */
+	/* Judge ClusterNetworkPolicies as enforced, even if the agent only audits them. */
+	bool enforces_tiers;
+	const struct netpol_flow *only; /* the only connection that will be judged; NULL = any */
+	/* In addition, load all policies, all Services, one pod of each profile, and
+	 * `host_pods`. */
+	bool profiles;
 };
 
 /* Reads this node's subnets, and gets the denied packets from the agent. */
 void policies_begin(struct policies *p, const struct opts *o);
-/* Makes policies_load() keep the pods at the ends of this flow, in addition to those of this node.
- * It also keeps their namespaces, and the policies there. */
+/* Makes policies_load() keep the source pod and the destination pod of this flow, with their
+ * namespaces and the policies of those namespaces. The pods of this node are always kept. */
 void policies_need(struct policies *p, const struct netpol_flow *f);
 void policies_need_namespace(struct policies *p, const char *name);
 bool policies_can_judge(const struct policies *p, const struct netpol_flow *f);
 /* Lists the needed objects from the API server into the store. Returns 0 or -errno. */
 int policies_load(struct policies *p, const struct opts *o, struct err *err);
-/* Lists all Pods, also those that have ended, and fills `t` with them. 0 or -errno. */
+/* Lists all Pods, including terminated ones, and adds them to `t`. Returns 0 or -errno. */
 int policies_load_templates(struct templates *t, struct flow_history *h, const struct opts *o,
 			    struct err *err);
-/* Returns -EADDRINUSE if two Pods have the address of an end of `f`, and their Node's annotation
- * does not show which one owns it. If `f` is NULL, it checks all addresses. */
+/* Returns -EADDRINUSE if two Pods have the source or destination address of `f`, and their Node's
+ * annotation does not show which Pod owns the address. If `f` is NULL, all addresses are
+ * checked. */
 int policies_check_addresses(const struct policies *p, const struct netpol_flow *f,
 			     struct err *err);
 void policies_fini(struct policies *p);
@@ -55,7 +62,8 @@ struct review policies_review_in(const struct policies *p, struct arena *a);
 /* Returns the input for mistakes_find(). `p` must have been loaded with `profiles`. */
 struct mistakes policies_mistakes(const struct policies *p, struct review *r);
 
-/* Returns the agent's mode; NETPOL_OFF if no agent answers or, with `any`, if it has no policy. */
+/* Returns the agent's policy mode. Returns NETPOL_OFF if no agent answers, or if `any` is set and
+ * the agent has no policy. */
 enum netpol_mode policies_mode(const struct opts *o, bool any);
 
 /* Returns the flow between two addresses. Port 0 means a ping. */
@@ -68,11 +76,11 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 
 struct policies_scope {
 	const char *namespace; /* NULL = all */
-	bool all;	       /* more than the ten most important risks and hints */
+	bool all;	       /* report more than only the ten most important risks and hints */
 };
 
-/* For `loden doctor`: appends the mistakes in policies, the kinds that Loden ignores, and a hint
- * if no admission policy confines the agent. */
+/* Appends the findings of `loden doctor` about policies: mistakes in policies, policy kinds that
+ * Loden ignores, and a hint if no admission policy confines the agent. */
 void policies_check(const struct opts *o, const struct policies_scope *scope,
 		    struct findings *found, struct arena *a);
 

@@ -12,7 +12,8 @@
 #include "wire/kube/netpol.h"
 
 #define ENDPOINTS_SIZE (64u << 10)
-#define ADVICE_SIZE    (256u << 10) /* enough for the ipBlocks of all nodes that a rule lists */
+/* Bytes for the advice, enough for a rule with the ipBlocks of all nodes. */
+#define ADVICE_SIZE    (256u << 10)
 
 /* ---- the cluster ---- */
 
@@ -75,7 +76,7 @@ struct advising {
 	struct advice advice;
 	struct netpol_service *services;
 	size_t n_services, room_services;
-	int code; /* of memory_limit_check() */
+	int code; /* the result of memory_limit_check() */
 	struct err err;
 };
 
@@ -111,8 +112,8 @@ static void on_service(void *arg, struct pb_bytes object)
 	}
 }
 
-/* Lists the Pods and Services of one namespace. A failure to list the Services is ignored: they
- * only refine a rule, and flannel's RBAC permissions do not include them. */
+/* Lists the Pods and Services of one namespace. A failure to list the Services is ignored, because
+ * Services only refine a rule, and flannel's RBAC permissions do not cover Services. */
 static int ask_namespace(struct kube_ask *ask, const char *name, struct advising *all,
 			 struct err *err)
 {
@@ -139,7 +140,8 @@ static int ask_cluster(const struct opts *o, struct advising *all, struct sugges
 
 	for (const char *name; r == 0 && *(name = strsep(&namespaces, "\n"));)
 		r = ask_namespace(ask, name, all, err);
-	if (r == 0 && !all->advice.verdict.pod[NETPOL_IN]) /* else it counts as a node */
+	/* The destination may be an API server, which would otherwise count as a node. */
+	if (r == 0 && !all->advice.verdict.pod[NETPOL_IN])
 		suggesting_ask_api_servers(ask, c, all->a, &(struct err){""});
 	kube_ask_free(ask);
 	c->services = all->services;

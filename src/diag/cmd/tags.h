@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_TAGS_H
 #define DIAG_CMD_TAGS_H
-/* Whether a command writes tagged lines. */
+/* Finds out whether a command must write tagged lines, which `kubectl loden` parses. */
 
 #include <stdlib.h>
 

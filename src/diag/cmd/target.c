@@ -17,7 +17,7 @@
 /* The PATH for fixes on the node. The image's own PATH does not find the node's programs. */
 #define NODE_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-static struct arena arena; /* for the texts of agents' flags */
+static struct arena arena; /* holds the strings of the agents' flags */
 
 /* ---- which agent ---- */
 
@@ -26,8 +26,8 @@ static void read_variables(char *const environment[], struct opts *o)
 	opts_env(environment, o, &(struct text){.buf = (char[1]){""}, .size_bytes = 1});
 }
 
-/* Reads the flags and variables of a process such as "loden agent --flag" or "flanneld --flag".
- * Returns false if it is no agent. */
+/* Reads the flags and environment variables of a process such as "loden agent --flag" or "flanneld
+ * --flag". Returns false if the process is not an agent. */
 static bool read_agent(const struct program *p, struct opts *ret)
 {
 	char **words = p->args;
@@ -95,7 +95,7 @@ void target_choose(struct opts *o)
 		o->run_dir = its.run_dir;
 	agent_place = (struct agent_place){o->run_dir, o->state_dir, o->subnet_file};
 	if (target_agent(&its, &environment, &pid)) {
-		/* Without a name, an agent's instance is made from its --run-dir. */
+		/* An agent without --instance derives its instance name from its --run-dir. */
 		agent_place.is_another = *o->instance && strcmp(o->instance, its.instance) != 0 &&
 					 (*its.instance || !opts_is_given(o, "run-dir"));
 		if (!*o->instance)
@@ -129,7 +129,7 @@ const char *target_name_node(const struct opts *o, const struct ip *ip, char ret
 	return ret;
 }
 
-/* ---- out of the agent's pod ---- */
+/* ---- commands to run outside the agent's pod ---- */
 
 /* Returns `name` if it has only the characters that Kubernetes allows in names, or else `other`. */
 static const char *name_or(const char *name, const char *other)
@@ -139,7 +139,7 @@ static const char *name_or(const char *name, const char *other)
 		       : other;
 }
 
-/* Returns the jsonpath index of this container in its pod. The name comes from the path
+/* Returns the jsonpath index of this container in its pod. The container's name comes from the path
  * …/pods/UID/containers/NAME/NUMBER, which kubelet mounts at /dev/termination-log. */
 static const char *own_container(void)
 {
@@ -158,8 +158,9 @@ static const char *own_container(void)
 	return name_or(name, NULL) ? arena_printf(&arena, "?(@.name==\"%s\")", name) : "0";
 }
 
-/* The pod starts in the agent's namespace, where Pod Security allows it. The commands read its
- * output from the log, because kubectl loses what a pod writes before kubectl has attached. */
+/* The debug pod starts in the agent's namespace, where Pod Security allows privileged pods. The
+ * printed commands read the pod's output from its log, because kubectl loses what a pod writes
+ * before kubectl has attached. */
 void target_print_debug(const char *arguments)
 {
 	const char *space = name_or(getenv("POD_NAMESPACE"), "kube-flannel");

@@ -6,16 +6,17 @@
 #include "agent/options/opts.h"
 #include "model/kube.h"
 
-/* Enters the node, if this is a pod of `kubectl debug`. Then it chooses the agent by --run-dir or
- * --instance. It copies that agent's directories and --probe-name into `o` and into agent_place
- * (diag/os/node/agent.h), unless flags or variables give other values. */
+/* Chooses the agent to examine, by --run-dir or --instance. In a pod of `kubectl debug`, it first
+ * enters the node. The agent's directories and --probe-name are copied into `o` and into
+ * agent_place (diag/os/node/agent.h), unless flags or environment variables give other values. */
 void target_choose(struct opts *o);
 
-/* Reads the flags, environment and PID of the running agent. Returns false if no agent runs, or if
- * it is not visible. The texts stay valid until the command exits. */
+/* Reads the flags, environment and PID of the running agent. Returns false if no agent process is
+ * visible. The strings stay valid until the command exits. */
 bool target_agent(struct opts *ret, char *const **ret_environment, int *ret_pid);
 
-/* Asks the agent for the name of the node with this address; "" = not known. Returns `ret`. */
+/* Queries the agent for the name of the node with this address. Returns `ret`, which is "" if the
+ * name is not known. */
 const char *target_name_node(const struct opts *o, const struct ip *ip, char ret[KUBE_NAME_SIZE]);
 
 /* Prints the kubectl commands that run `loden ARGUMENTS` on this node in a privileged pod. */

@@ -24,16 +24,18 @@ struct places {
 	struct place {
 		struct ip ip;
 		char port[KUBE_REF_PORT_SIZE + sizeof("/udp")];
-		char node[KUBE_NAME_SIZE]; /* "" = no Node has it */
-		struct ip twin;		   /* a node that answers ARP with the same MAC address */
-		bool named;		   /* `node` comes from an API object */
-		struct ip at;		   /* that node's address */
+		/* The name of the Node that has the address; "" = none. */
+		char node[KUBE_NAME_SIZE];
+		struct ip twin; /* a node that answers ARP with the same MAC address as `ip` */
+		bool named;	/* `node` comes from an API object */
+		struct ip at;	/* the address of `node` */
 	} of[2 + SERVICE_ENDPOINTS_MAX];
 
 	size_t n;
 	struct place service; /* the address and port that lead to the endpoints; unset = none */
-	const struct kube_slice_entry *endpoints; /* also those that are not ready */
-	char unready[KUBE_NAME_SIZE];		  /* an involved Node that is not Ready, or "" */
+	/* The Service's endpoints, including those that are not ready. */
+	const struct kube_slice_entry *endpoints;
+	char unready[KUBE_NAME_SIZE]; /* an involved Node that is not Ready, or "" */
 };
 
 /* ---- addresses to Nodes ---- */
@@ -83,7 +85,8 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 	return found;
 }
 
-/* Writes the name of the place's node as the agent reports it, or "". Returns `ret`. */
+/* Writes the name that the agent reports for the node with the address p->ip, or "". Returns
+ * `ret`. */
 static const char *guess_node(const struct opts *o, const struct place *p, char ret[KUBE_NAME_SIZE])
 {
 	const struct pod_network_family *own = &pod_network()->of[!ip_is_v4(&p->ip)];
@@ -98,8 +101,8 @@ static int read_node(struct kube_ask *ask, const char *name, struct places *all,
 	return kube_is_name(name) ? kube_ask_node(ask, name, on_node, all, err) : 0;
 }
 
-/* Reads the Nodes that probably have these addresses, and the Nodes of some endpoints that are not
- * ready. It lists all Nodes only if an address is on none of them. */
+/* Reads the Nodes that probably have the addresses in `all`, and the Nodes of some endpoints that
+ * are not ready. All Nodes are listed only if an address is on none of these Nodes. */
 static int read_nodes(const struct opts *o, struct kube_ask *ask, struct places *all,
 		      struct err *err)
 {
@@ -108,7 +111,7 @@ static int read_nodes(const struct opts *o, struct kube_ask *ask, struct places 
 	int r = 0;
 
 	for (struct place *p = all->of; r == 0 && p < all->of + all->n; p++) {
-		if (ip_is_set(&p->at)) /* an earlier place is on the same Node */
+		if (ip_is_set(&p->at)) /* the Node was already read for an earlier address */
 			continue;
 		r = read_node(ask, p->named ? p->node : guess_node(o, p, name), all, err);
 		if (r == 0 && !*p->node)
@@ -134,7 +137,8 @@ static int find_nodes(const struct opts *o, struct places *all, struct err *err)
 
 /* ---- on the wrong node ---- */
 
-/* Assumes that another node sends from the address of its overlay interface if this node does. */
+/* If this node sends to pods from its overlay interface's address, the other node is assumed to do
+ * the same. */
 struct ip where_source(const struct opts *o, const struct ip *ip)
 {
 	const struct survey_node peer = peer_with(o->run_dir, ip);
@@ -239,7 +243,7 @@ static int find_end(struct names *names, const char *space, const char *word, bo
 		r = find_workload(names, word, ret, sends, &TEXT(complaint));
 	else
 		r = names_find(names, ret, sends, &TEXT(complaint));
-	/* "deploy" may also be a namespace. */
+	/* If there is no such Deployment, try "deploy" as the name of a namespace. */
 	if (r == -EINVAL && deployment && kube_ref_read(word, &ret->word, &(struct err){""}) == 0 &&
 	    names_find(names, ret, sends, &TEXT((char[8]){""})) == 0)
 		r = 0;
@@ -341,8 +345,8 @@ static void print_watch(const struct place *from, const struct place *to)
 		       brackets ? "]" : "", *to->port ? ":" : "", to->port);
 }
 
-/* Prints the path to the Service's own address. The node of one endpoint watches it, to see the
- * packets that NAT on the sender's node sends there. */
+/* Prints the path to the Service's own address. The node of one endpoint traces this path, to see
+ * the packets that arrive after NAT on the sender's node. */
 static void print_service(struct places *all, const struct ip *sender)
 {
 	const bool frontend = ip_eq(&all->service.ip, &all->of[1].ip);
@@ -367,7 +371,8 @@ static bool is_pending(const struct names_end *service)
 	return service_is_pending(&service->api, &service->kube_ref, &arena, &(struct why){.n = 0});
 }
 
-/* Finds where an external client reaches a Service: at its load balancer, or else at a NodePort. */
+/* Finds the address at which an external client reaches a Service: the load balancer, or else a
+ * NodePort. */
 static bool find_frontend(const struct names_end *service, char ret[FACT_VALUE_SIZE])
 {
 	const uint64_t port = text_number(service->word.port);
@@ -404,7 +409,7 @@ static int locate(const struct opts *o, struct names *names, const char *space,
 	if (code != 0)
 		return code;
 	list_places(names, ends, &all);
-	/* A load balancer's address, or a virtual one, is on the node that announces it. */
+	/* A load balancer's address or a virtual IP belongs to the node that answers ARP for it. */
 	if (!names_is_service(&ends[1]) && all.n > 1 && ends[1].no_service)
 		all.of[1].twin = tables_twin(&all.of[1].ip);
 	if (find_nodes(o, &all, &err) < 0) {

@@ -7,8 +7,9 @@
 #include "diag/core/why/outcome.h"
 #include "model/kube.h"
 
-/* Returns a hop that tells which node has `ip` and what to run next, for `loden why` on another
- * node than the client's. `words` are the `n` names or addresses that the user gave. */
+/* Returns a hop that names the client's node and the command to run next. `loden why` prints this
+ * hop if the client, `ip`, is on another node. `words` are the `n` names or addresses that the user
+ * gave. */
 struct hop where_is_client(const struct opts *o, const struct ip *ip, char *const words[], int n,
 			   struct arena *a);
 /* Returns the source address that local pods see for a client on another node. */

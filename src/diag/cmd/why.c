@@ -139,8 +139,8 @@ static int follow_found(struct names_end ends[2], const struct ip *ip, const cha
 		       : follow_one(ends, r);
 }
 
-/* Returns the DNS name by which a program would connect to B; `name` is NULL if there is none.
- * Nodes do not use the cluster DNS. */
+/* Returns the DNS name by which a program would connect to the destination. The result's `name` is
+ * NULL if there is no such name. Nodes do not use the cluster DNS. */
 static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct follow *r)
 {
 	const struct names_end *to = &ends[1];
@@ -170,8 +170,8 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 }
 
 /* Returns the path to trace next, or NULL. If the queries for an external name reach the cluster
- * DNS, the path starts at the DNS pod. If the queries are lost without a known cause, it is the
- * path to the DNS server. */
+ * DNS, the next path starts at the DNS pod. If the queries are lost without a known cause, the next
+ * path leads to the DNS server. */
 static const char *next_path(const struct lookup_name *n, const struct ip *server, bool udp,
 			     const char *port, struct follow *r)
 {
@@ -188,8 +188,9 @@ static const char *next_path(const struct lookup_name *n, const struct ip *serve
 				      udp ? "/udp" : "");
 }
 
-/* Resolves B's name as the client would, and returns the exit code. An external name is resolved
- * before the probes are sent. Any other name is resolved after the probes have arrived. */
+/* Resolves the destination's name as the client would, and returns the exit code. An external name
+ * is resolved before the probes are sent. Any other name is resolved after the probes have
+ * arrived. */
 static int look_up(struct names_end ends[2], struct follow *r)
 {
 	const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
@@ -260,8 +261,8 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	return code;
 }
 
-/* Returns whether to test name resolution. An uncertain reply must not hide that the name which the
- * user typed does not resolve. */
+/* Returns whether to test name resolution. A name that the user typed is tested even after an
+ * uncertain reply, because the reply must not hide a DNS failure. */
 static bool needs_lookup(int code, bool udp, const struct follow *r)
 {
 	return code == EXIT_ARRIVES ||
@@ -280,7 +281,7 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 	if (names_is_service(&ends[1]) && r->watch)
 		return follow_usage("--watch needs the address of an endpoint", NULL);
 	code = follow_all(ends, ends[1].outside ? look_up : follow_one, goes_on, r);
-	if (ends[1].alias[0]) /* programs resolve the Service's own name */
+	if (ends[1].alias[0]) /* programs look up the Service's name, not its externalName */
 		ends[1].outside = false, r->typed = NULL;
 	if (r->result && (goes_on || ends[1].alias[0]) && needs_lookup(code, ends[1].word.udp, r))
 		code = look_up(ends, r);
@@ -395,7 +396,8 @@ int why_main(int argc, char *argv[])
 			return follow_usage(err.text, NULL);
 		if (!ip_is_set(&w->ip) || (i == n - 1 && ip_is_loopback(&w->ip)))
 			continue;
-		/* NodeLocal DNSCache listens in 169.254.0.0/16. */
+		/* Accept IPv4 link-local addresses, because NodeLocal DNSCache listens in
+		 * 169.254.0.0/16. */
 		if (!ip_is_global_unicast(&w->ip) &&
 		    !(ip_is_v4(&w->ip) && ip_is_link_local(&w->ip)))
 			return follow_usage("not a unicast address of a pod or host: ",
