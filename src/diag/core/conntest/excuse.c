@@ -14,8 +14,8 @@ static bool is_intended(const struct conntest_cause *cause)
 }
 
 /* Returns the policy verdict that explains all failures of a group, or NULL. `why` traces only a
- * few failures, but the checks differ only in their nodes. So a policy explains the others, too, if
- * none has passed and no trace has found another cause. */
+ * few failures, but the checks of a group differ only in their nodes. So a policy explains the
+ * untraced failures as well, if no check has passed and no trace has found another cause. */
 static const struct conntest_cause *common_cause(struct group g)
 {
 	const struct conntest_cause *cause = NULL;
@@ -53,8 +53,8 @@ static void excuse_group(struct group g, struct arena *a)
 	}
 }
 
-/* Skips a denial check if the check of the allowed port of the same pod was skipped. Without that
- * check, a timeout proves no denial. */
+/* Skips the check of a pod's denied port if the check of its allowed port was skipped. A timeout
+ * proves a denial only if the allowed port works. */
 static void skip_if_allowed_is_skipped(const struct conntest *test, struct conntest_check *denial)
 {
 	for (const struct conntest_check *c = test->checks; c < denial; c++) {

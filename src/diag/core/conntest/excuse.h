@@ -6,8 +6,8 @@
 #include "base/arena.h"
 #include "diag/model/conntest.h"
 
-/* Marks the checks that have failed because of such a policy as skipped. The pod-to-pod checks
- * become unknown instead, because without them the test shows nothing. */
+/* Marks the checks that have failed because of a ClusterNetworkPolicy as skipped. Pod-to-pod checks
+ * become unknown instead, because the test proves nothing without them. */
 void conntest_excuse(struct conntest *test, struct arena *a);
 
 #endif

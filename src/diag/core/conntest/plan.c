@@ -26,8 +26,9 @@ static const struct kind {
 	enum conntest_probe probe;
 	enum scope scope;
 	enum via via;
-	const char *role; /* of the pod that answers */
-	bool needs_path;  /* it cannot work if pod to pod fails between these nodes */
+	const char *role; /* the role of the pod that answers, such as "server" */
+	/* The check cannot pass if the pod-to-pod check fails for the same nodes. */
+	bool needs_path;
 } kinds[] = {
 	{"pod-local", "pod to pod on one node", CONNTEST_PROBE_POD, SCOPE_OWN, VIA_POD, "server"},
 	{"pod-remote", "pod to pod across nodes", CONNTEST_PROBE_POD, SCOPE_OTHERS, VIA_POD,
@@ -75,8 +76,8 @@ static const struct conntest_item *agent_on(const struct planning *p, const char
 
 /* ---- the nodes ---- */
 
-/* Chooses nodes that are evenly spread over the list, and different ones in each run. It includes a
- * control plane node, because such a node often has a different firewall. */
+/* Chooses nodes that are evenly spread over the node list. Each run chooses different nodes. A
+ * control plane node is included, because such a node often has a different firewall. */
 static void choose_nodes(struct planning *p)
 {
 	const char **usable = arena_array(p->a, const char *, p->in->n_nodes);
@@ -119,7 +120,7 @@ static void read_agents(struct planning *p)
 	p->has_family[IPV4] |= !p->has_family[IPV6];
 }
 
-/* ---- whether a check can run: if not, each function sets the reason and returns false ---- */
+/* ---- preconditions: each function sets a reason and returns false if a check cannot run ---- */
 
 static bool cannot_run(struct conntest_check *c, enum conntest_result result, const char *reason)
 {
@@ -144,7 +145,7 @@ static bool exists(struct planning *p, const char *key, struct conntest_check *c
 		arena_printf(p->a, "an object of the test is missing: %s", *error ? error : key));
 }
 
-/* Sets the check's address to that of a pod or Service. */
+/* Sets the check's address to the address of the pod or Service that `key` names. */
 static bool use_object(struct planning *p, const char *key, struct conntest_check *c)
 {
 	const int version = c->family == IPV6 ? 6 : 4;
@@ -212,8 +213,8 @@ static bool find_destination(struct planning *p, enum via via, size_t to, struct
 
 /* ---- results ---- */
 
-/* Sets the cause for a connection that has succeeded although it should be denied. `why` can only
- * find out whether the tier Admin accepts it. */
+/* Sets the cause for a connection that has succeeded although it should be denied. For such a
+ * connection, `why` can only find out whether a policy of the Admin tier accepts it. */
 static void explain_open_port(struct planning *p, struct conntest_check *c)
 {
 	const struct conntest_item *agent = agent_on(p, c->to);
@@ -293,7 +294,7 @@ static void add_check(struct planning *p, const struct kind *k, int family, size
 	if (c->runnable)
 		read_result(p, c);
 	if (!*path)
-		*path = c; /* the pod-to-pod checks come first */
+		*path = c; /* the first check of two nodes is their pod-to-pod check */
 	if (k->needs_path && c->needs_why && (*path)->needs_why) {
 		c->needs_why = false;
 		c->cause = (*path)->cause;
@@ -349,7 +350,8 @@ static void add_untested_nodes(const struct conntest_input *in, struct conntest 
 	}
 }
 
-/* Chooses the failures for which `why` runs. The first of each kind and family has priority. */
+/* Chooses the failed checks for which `why` runs. The first failure of each kind of check and IP
+ * family has priority. */
 static void limit_whys(struct conntest *test, struct arena *a)
 {
 	bool *chosen = arena_array(a, bool, test->n_checks);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define LISTED_MAX 6 /* checks under one cause */
+#define LISTED_MAX 6 /* the most checks that the report lists under one cause */
 #define INDENT	   10
 
 static const char *const labels[CONNTEST__COUNT] = {"skipped", "ok", "UNKNOWN", "BROKEN"};
@@ -60,8 +60,8 @@ static void add_headline(const struct conntest_check *c, struct text *t)
 			 *cause->headline ? cause->headline : "`why` finds no fault on this path");
 }
 
-/* Writes the reason of one check, and lists the checks with the same reason. It marks them in
- * `done`. */
+/* Writes the reason of the check at index `first`, and lists all checks with the same reason. The
+ * listed checks are marked in `done`. */
 static void add_reason(const struct conntest *test, size_t first, bool *done, struct text *t)
 {
 	const struct conntest_check *head = &test->checks[first];

@@ -6,8 +6,8 @@
 #include "base/text.h"
 #include "diag/model/conntest.h"
 
-/* Writes a row for each kind of check. Then it writes each cause or reason once, with the checks
- * that it affects. */
+/* Writes the test's report: first a row for each kind of check, and then each cause or reason once,
+ * with the affected checks. */
 void conntest_report(const struct conntest *test, struct arena *a, struct text *t);
 
 #endif
