@@ -5,10 +5,11 @@
 
 #include "model/health/condition_facts.h"
 
-/* The facts that stand for conditions. Agents of 0.3.0 and earlier send nothing else. */
+/* The facts by which agents of version 0.3.0 and earlier report their conditions. These agents do
+ * not send the conditions themselves. */
 static const struct {
 	enum fault fault;
-	const char *name; /* with a final "/", that of a list */
+	const char *name; /* the fact's name; a final "/" means a list of facts */
 } condition_facts[] = {
 	{FAULT_AGENT_NOT_READY, "agent/problem"},
 	{FAULT_CONFIGURATION_REFUSED, "agent/bad-configuration"},
@@ -61,7 +62,8 @@ bool agent_read_conditions(struct ask *a, struct conditions *ret)
 
 	if (condition_facts_read(a->facts, ret))
 		return true;
-	/* Every agent that answers sends this fact. Some others exist only while they apply. */
+	/* Every agent that answers sends "agent/problem". Some other facts are sent only while
+	 * their condition applies. */
 	if (!ask_fact(a, "agent/problem", &f))
 		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(condition_facts); i++) {
@@ -75,7 +77,8 @@ bool agent_read_conditions(struct ask *a, struct conditions *ret)
 	return true;
 }
 
-/* Returns the general finding that reports a condition without an id of its own in doctor. */
+/* Returns the general fault under which doctor reports a condition that has no doctor id of its
+ * own. */
 static enum fault general_finding(const struct condition *c)
 {
 	if (c->severity == SEVERITY_BROKEN)
@@ -160,7 +163,8 @@ static bool agent_is_away(struct ask *a)
 	return true;
 }
 
-/* Returns whether the agent is down while policies are enforced. The CNI plugin then waits. */
+/* Returns whether the agent is down while policies are enforced. The CNI plugin then waits for the
+ * agent, so new pods do not start. */
 static bool pods_wait_for_agent(struct ask *a)
 {
 	struct fact f;

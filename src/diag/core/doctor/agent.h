@@ -7,7 +7,8 @@
 #include "diag/core/doctor/check.h"
 #include "model/health/condition.h"
 
-/* Returns false, and records the missing fact, if the agent has not answered. */
+/* Reads the agent's conditions from the facts. If the agent has not answered, it records a missing
+ * fact and returns false. */
 bool agent_read_conditions(struct ask *a, struct conditions *ret);
 /* Makes the finding for a condition, with its texts in `arena`. Returns false if doctor's own
  * checks cover the condition more exactly. */

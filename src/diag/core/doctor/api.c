@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The API server, as this node's kubelet reaches it. */
+/* Checks the connection from this node's kubelet to the API server. */
 #include <stdio.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 #define CLOCK_LIMIT_S 60
 
 /* Returns whether kubelet connects to the API server without a proxy. Only then do doctor's probes
- * take the same path. */
+ * take the same path as kubelet's requests. */
 static bool is_direct(struct ask *a)
 {
 	struct fact f;
@@ -105,8 +105,8 @@ static bool is_silent(struct ask *a)
 	return true;
 }
 
-/* Returns whether the clock is after (`sign` 1) or before (-1) the certificate's date `limit`.
- * These dates can be compared as text (diag/os/doctor/certificate.h). */
+/* Returns whether the node's clock is after (`sign` = 1) or before (`sign` = -1) the certificate's
+ * date named `limit`. The dates can be compared as text (diag/os/doctor/certificate.h). */
 static bool is_outside(struct ask *a, const char *limit, int sign)
 {
 	char date[FACT_VALUE_SIZE];
@@ -194,8 +194,8 @@ static bool node_was_deleted(struct ask *a)
 	return is_direct(a) && cluster_begins(a, "api/node", "404");
 }
 
-/* Returns whether kubelet uses a proxy although the API server answers directly. Some nodes can
- * reach it only through a proxy, which is no fault. */
+/* Returns whether kubelet uses a proxy although the API server answers directly. It is no fault if
+ * a node can reach the API server only through a proxy. */
 static bool proxy_is_needless(struct ask *a)
 {
 	struct fact f;

@@ -26,8 +26,8 @@ static void read_place(const char *path, struct chain_place *ret)
 	ret->iptables = fw_fix_iptables(ret->family, ret->table, ret->chain);
 }
 
-/* Skips the kind of packets in the name, except in the list "firewall/bridge/", which is named
- * after its family. */
+/* The second part of the fact's name is the kind of packets, which is skipped. Names that begin
+ * with "firewall/bridge/" have no such part, because "bridge" is already the chain's family. */
 struct chain_place chain_of(const struct fact *f)
 {
 	const char *path = strchr(f->name, '/') + 1;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_DOCTOR_CHECK_H
 #define DIAG_CORE_DOCTOR_CHECK_H
-/* The checks of `loden doctor`. A check tests facts for one fault of the catalogue, which has its
- * id, severity, texts and fix. ARCHITECTURE.md has the steps to add one. */
+/* The checks of `loden doctor`. Each check tests the facts for one fault. The fault catalogue has
+ * the fault's id, severity, texts and fix. ARCHITECTURE.md lists the steps to add a check. */
 
 #include "diag/core/doctor/ask.h"
 #include "model/health/finding.h"
@@ -17,12 +17,12 @@ struct check {
 	/* The check also runs with --pre, on a machine that has not joined a cluster yet. */
 	bool pre;
 	/* The check is about the configured overlay. During a backend change, pods still use the
-	 * old one. */
+	 * previous overlay. */
 	bool overlay;
 	/* Whether `loden doctor --fix` may run the fix. NULL = never. "" = always, because the fix
 	 * harms no other program, and writes only files with "loden" in their names
-	 * (diag/cmd/fix.h). Otherwise it is the word that --allow must have: "firewall",
-	 * "bridge-netfilter" or "leftovers". */
+	 * (diag/cmd/fix.h). Any other value is the word that the user must pass to --allow:
+	 * "firewall", "bridge-netfilter" or "leftovers". */
 	const char *fix;
 };
 

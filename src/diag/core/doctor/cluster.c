@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kubelet, and what can stop it on this node. */
+/* Checks kubelet, and the problems on this node that can stop kubelet. */
 #include "diag/core/doctor/cluster.h"
 
 #include <stdio.h>
@@ -93,8 +93,8 @@ static bool is_ill(struct ask *a)
 	return true;
 }
 
-/* Sets {in} to where a kubelet setting comes from ("file", "flag" or "none"), and {file} to the
- * path of that file. */
+/* Sets {in} to the origin of a kubelet setting: "file", "flag" or "none". For a file, {file} is its
+ * path. */
 static void name_place(struct ask *a, const char *setting)
 {
 	struct fact f = {.value = "none"};
@@ -118,7 +118,8 @@ static bool refuses_swap(struct ask *a)
 
 static bool swap_stops_it(struct ask *a)
 {
-	/* systemd keeps restarting kubelet, so its process may exist for a moment. */
+	/* Test the health endpoint instead of the process. systemd keeps restarting kubelet, so the
+	 * process may exist for a moment. */
 	return refuses_swap(a) && cluster_begins(a, "kubelet/healthz", "refused");
 }
 
@@ -142,7 +143,7 @@ static bool certificate_has_expired(struct ask *a)
 	return true;
 }
 
-/* ---- does it fit its surroundings? ---- */
+/* ---- does kubelet's configuration fit the node? ---- */
 
 static bool was_renamed(struct ask *a)
 {
@@ -185,7 +186,7 @@ static bool dns_asks_itself(struct ask *a)
 	return false;
 }
 
-/* ---- does this node learn of others? ---- */
+/* ---- does this node learn about other nodes? ---- */
 
 static bool source_is_silent(struct ask *a)
 {

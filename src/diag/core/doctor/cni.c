@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The container runtime, and the CNI configuration and plugins that it uses. */
+/* Checks the container runtime, and the CNI configuration and plugins that the runtime uses. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -74,8 +74,8 @@ static bool cgroup_drivers_differ(struct ask *a)
 
 /* ---- configurations ---- */
 
-/* Returns whether the program `loden` is installed on the node. If the agent runs as a pod, it
- * usually is not. */
+/* Returns whether the program `loden` is installed on the node. It is usually not installed if the
+ * agent runs as a pod. */
 static bool has_installer(const struct ask *a)
 {
 	struct fact f;
@@ -111,8 +111,9 @@ static bool crio_passes_over(const struct fact *conf)
 	return text_begins(conf->value, "invalid:") || text_begins(conf->value, "skipped:");
 }
 
-/* Finds the configuration that the runtime uses: the one whose name sorts first. CRI-O skips
- * unusable ones, or takes the one with its configured network. Returns false if there is none. */
+/* Finds the CNI configuration that the runtime uses, normally the file whose name sorts first.
+ * CRI-O skips unusable files, or takes the file with its configured network name. Returns false if
+ * the runtime has no configuration to use. */
 static bool ask_used(struct ask *a, struct fact *ret)
 {
 	const char *at = NULL;
@@ -145,7 +146,8 @@ static bool ask_ours(struct ask *a, struct fact *ret)
 	return false;
 }
 
-/* Finds the configuration with the plugin flannel, unless the runtime uses another one. */
+/* Finds the CNI configuration with the plugin flannel, unless the runtime uses another
+ * configuration. */
 static bool ask_ours_used(struct ask *a, struct fact *ret)
 {
 	return ask_used(a, ret) ? fact_has(ret, "flannel") : ask_ours(a, ret);
@@ -156,9 +158,9 @@ static bool has_no_conf(struct ask *a, struct fact *ret_n)
 	return ask_fact(a, "cni/conf/", ret_n) && strcmp(ret_n->value, "0") == 0;
 }
 
-/* Sets {dir}, {config} and {service} to a CNI directory, the file that sets it, and the runtime.
- * Returns false for a default, or if the file is recreated at each start, as by k3s and
- * MicroK8s. */
+/* Sets {dir} to a CNI directory, {config} to the file that configures it, and {service} to the
+ * runtime. Returns false if the directory is a default, or if the file is recreated at each start,
+ * as by k3s and MicroK8s. */
 static bool name_dir(struct ask *a, const char *name)
 {
 	char file[FACT_VALUE_SIZE];
@@ -228,7 +230,7 @@ static bool conf_invalid(struct ask *a)
 	struct fact used, kubelet;
 
 	if (facts_find(a->facts, "kubelet/runtime", &kubelet) && !strcmp(kubelet.value, "none"))
-		return false; /* without kubelet, perhaps no program reads it */
+		return false; /* without kubelet, the CNI configuration may be unused */
 	if (!ask_used(a, &used) || !text_begins(used.value, "invalid:"))
 		return false;
 	name_conf(a, &used);
@@ -236,8 +238,9 @@ static bool conf_invalid(struct ask *a)
 	return true;
 }
 
-/* Returns whether the configuration gives a pod its interface without flannel. Multus does not
- * count, as it calls the next configuration, nor does Canal, which uses the node's subnet. */
+/* Returns whether the CNI configuration gives a pod its interface without flannel. Multus does not
+ * count, because it calls the next configuration. Canal does not count, because it uses the node's
+ * subnet. */
 static bool is_other_network(const struct fact *conf)
 {
 	static const char *const types[] = {
@@ -295,7 +298,8 @@ static bool other_named(struct ask *a)
 
 /* ---- plugins ---- */
 
-/* Gets the directory in which a plugin is, or the first in which it is missing. */
+/* Returns the directory that has the plugin. For a missing plugin, returns the first directory that
+ * was searched. */
 static const char *dir_of(const struct fact *plugin, char ret[FACT_VALUE_SIZE])
 {
 	char *slash;
@@ -319,8 +323,9 @@ static bool is_needed(const struct ask *a, const struct fact *conf, const char *
 	       (facts_find(a->facts, "runtime/plugins", &own) && fact_has(&own, type));
 }
 
-/* Finds the plugins that Loden's CNI configuration needs, and whose fact begins with `state` and
- * has the word `also`, if given. It takes only those in one directory, `ret_dir`. */
+/* Finds the plugins that Loden's CNI configuration needs and whose fact begins with `state`. If
+ * `also` is not NULL, the fact must contain that word. Only the plugins of one directory are taken,
+ * and `ret_dir` gets this directory. */
 static bool find_in_dir(struct ask *a, const char *state, const char *also,
 			char ret_dir[FACT_VALUE_SIZE])
 {
@@ -357,7 +362,8 @@ static bool find_plugins(struct ask *a, const char *state)
 	return true;
 }
 
-/* Returns whether a plugin is only in the runtime's directory, which must then stay in use. */
+/* Returns whether some plugin exists only in the runtime's current plugin directory. The runtime
+ * must then keep using this directory. */
 static bool has_plugins_of_others(struct ask *a)
 {
 	const char *at = NULL;
@@ -370,8 +376,8 @@ static bool has_plugins_of_others(struct ask *a)
 	return false;
 }
 
-/* Returns whether plugins that the runtime misses are in the directory where Loden installs them.
- * The fix changes the runtime's setting, if it has one. */
+/* Returns whether plugins that the runtime cannot find are in the directory where Loden installs
+ * plugins. The fix changes the runtime's plugin directory, if that is configurable. */
 static bool plugins_elsewhere(struct ask *a)
 {
 	char dir[FACT_VALUE_SIZE];
@@ -451,7 +457,8 @@ static bool portmap_lacks_tools(struct ask *a)
 	return true;
 }
 
-/* Returns whether a CNI directory is read-only. That matters only if a file is missing. */
+/* Returns whether a CNI directory is read-only while a CNI configuration or plugin is missing.
+ * Otherwise a read-only directory is harmless. */
 static bool folder_read_only(struct ask *a)
 {
 	char proof[FACT_VALUE_SIZE], missing[FACT_VALUE_SIZE];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks whether pods resolve names. Tenants control their pods, so a pod's failure alone proves no
- * fault. The node's own lookup must fail, too, or a policy of the DNS pods must deny the query. One
- * pod that succeeds disproves the fault. */
+ * fault. In addition, the node's own lookup must fail, or a policy of the DNS pods must deny the
+ * query. A single pod that succeeds disproves the fault. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -10,12 +10,13 @@
 
 #define INSIDE "dns/inside/"
 
-/* ---- the cluster name ---- */
+/* ---- lookups of a name inside the cluster ---- */
 
 enum inside {
 	INSIDE_NO_FINDING,
-	INSIDE_DENIED,	  /* by the ingress policy of the DNS pods */
-	INSIDE_ONLY_PODS, /* pods fail, but the node's own lookup does not confirm it */
+	INSIDE_DENIED, /* the ingress policy of the DNS pods denies the queries */
+	/* Lookups fail in pods, but the node's own lookup does not confirm the failure. */
+	INSIDE_ONLY_PODS,
 	INSIDE_SILENT,
 	INSIDE_REFUSED,
 	INSIDE_NO_RECORD,
@@ -145,9 +146,10 @@ static bool only_pods_fail(struct ask *a)
 	return judge_inside(a) == INSIDE_ONLY_PODS;
 }
 
-/* ---- the external name ---- */
+/* ---- lookups of a name outside the cluster ---- */
 
-/* Returns whether the server has failed. NXDOMAIN and REFUSED are deliberate answers. */
+/* Returns whether the DNS server was silent or returned SERVFAIL. NXDOMAIN and REFUSED are
+ * deliberate answers, and so no failures. */
 static bool has_failed(const struct fact *lookup)
 {
 	return !fact_has(lookup, "rcode") || fact_says(lookup, "rcode", "2" /* SERVFAIL */);
@@ -158,7 +160,8 @@ static bool is_hijacked(const struct fact *lookup)
 	return fact_has(lookup, "address") && fact_has(lookup, "search");
 }
 
-/* Returns whether `holds` is true for all lookups of the external name, including the node's. */
+/* Returns whether `holds` is true for every client's lookup of the external name (--probe-name),
+ * including the node's own lookup. */
 static bool all_outside(struct ask *a, bool (*holds)(const struct fact *), struct fact *ret_of_node)
 {
 	bool found = false;

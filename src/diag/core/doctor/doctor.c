@@ -45,8 +45,9 @@ struct visit {
 	size_t findings_room, unchecked_room;
 };
 
-/* Returns whether the node runs Talos. The agent's pod sees only the kernel, and Talos in a
- * container has the kernel of its host, so either the kernel or kubelet counts. */
+/* Returns whether the node runs Talos, as shown by either the kernel's release or kubelet's
+ * service. Both are needed: the agent's pod sees only the kernel, and Talos in a container has the
+ * kernel of its host. */
 static bool is_talos(const char *facts)
 {
 	struct fact f;
@@ -120,7 +121,7 @@ static void make_check(struct visit *v, const struct check *c)
 	}
 }
 
-/* Adds a finding for each condition of the agent. Together they count as one check. */
+/* Adds a finding for each condition of the agent. All conditions together count as one check. */
 static void take_conditions(struct visit *v)
 {
 	_cleanup_(conditions_clear) struct conditions conditions = {0};
@@ -148,7 +149,8 @@ static bool explains(const struct finding *cause, const struct finding *f)
 
 	if (ip_is_set(&cause->peer) && ip_is_set(&f->peer) && !ip_eq(&cause->peer, &f->peer))
 		return false;
-	/* A check has more evidence than the agent's report of the same fault. */
+	/* For the same fault, doctor's own finding is the cause, because it has more evidence than
+	 * the agent's condition. */
 	if (cause->fault == f->fault)
 		return f->condition && !cause->condition;
 	if (is_one_fault && is_milder)
@@ -171,8 +173,8 @@ static int rank_of(const struct finding *f)
 	return f->hint ? -1 : (int)f->severity;
 }
 
-/* Links each finding to its root cause, and raises that cause's severity to the finding's. Then it
- * sorts the causes by severity, each followed by its symptoms. */
+/* Links each finding to its root cause, and raises the cause's severity to that of the finding.
+ * Then sorts the causes by severity, and puts the symptoms after their cause. */
 static void sort_by_cause(struct findings *all, struct arena *a)
 {
 	struct finding **causes = arena_array(a, struct finding *, all->n);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Firewalls that drop what pods and Kubernetes need. diag/os/node/firewall.h collects the facts:
- * it follows packets through the rules. */
+/* Checks for firewalls that drop traffic which pods and Kubernetes need. diag/os/node/firewall.h
+ * collects the facts, by evaluating the rules for sample packets. */
 #include <string.h>
 
 #include "diag/core/doctor/chain.h"
@@ -8,7 +8,7 @@
 #include "diag/core/doctor/cluster.h"
 #include "model/firewall/fw_fix.h"
 
-/* ---- which program drops, and the commands that make it accept ---- */
+/* ---- which firewall drops the packets, and the commands that allow them ---- */
 
 /* Returns the file from which the chain's rules are loaded at boot, or NULL if it is not known. */
 static const char *file_of(struct ask *a, bool nftables, bool v6, const char *hook)
@@ -30,7 +30,8 @@ static const char *file_of(struct ask *a, bool nftables, bool v6, const char *ho
 	return NULL;
 }
 
-/* Returns whether nftables.conf creates this table, although it is named like one of iptables. */
+/* Returns whether nftables.conf creates the chain's table, although the table has the name of an
+ * iptables table. */
 static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool v6,
 				const char *hook)
 {
@@ -46,7 +47,7 @@ static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool
 	return strstr(all, table);
 }
 
-/* What one firewall drops. Each IP family may have a network and a port of its own. */
+/* The traffic that one firewall drops. Each IP family may have a network and a port of its own. */
 struct dropped {
 	struct fact first;
 	struct cidr networks[IPV__COUNT];
@@ -111,7 +112,7 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
 			     .chain = c.chain,
 			     .iptables = c.iptables,
 			     .ufw = fact_says(f, "of", "UFW"),
-			     .no_reload = true /* --fix runs it */};
+			     .no_reload = true /* --fix must keep firewalld's runtime rules */};
 
 	x.v6 = strchr(fact_after(f, "to", word), ':');
 	if (!fact_after(f, "hook", hook)[0])
@@ -126,8 +127,9 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
 	ask_fill(a, "owner", owner);
 	if (fix.ufw || strcmp(owner, "firewalld") == 0) {
 		ask_fill(a, "kind", owner);
-		fix.table = fix.ufw ? c.table : owner; /* also with its iptables backend */
-		if (!x.state)			       /* their commands cannot match a state */
+		/* Firewalld, even with its iptables backend. */
+		fix.table = fix.ufw ? c.table : owner;
+		if (!x.state) /* ufw and firewalld commands cannot match a conntrack state */
 			add_commands(&fix, x, d, &a->commands);
 	} else if (strcmp(owner, "nftables") != 0 &&
 		   !(c.iptables && text_begins(owner, "iptables"))) {
@@ -142,8 +144,9 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
 	}
 }
 
-/* Returns whether a firewall drops these packets. All chains that do are proofs. The fix makes the
- * first one accept the traffic `x`, with the ports or networks of the facts. */
+/* Returns whether a firewall drops the packets of the fact list `packets`. Each dropping chain
+ * becomes a proof. The fix makes the first dropping chain accept the traffic `x`, with the ports or
+ * networks from the facts. */
 static bool drops(struct ask *a, const char *packets, struct fw_fix_traffic x)
 {
 	struct dropped d = {0};
@@ -228,8 +231,8 @@ static bool may_be_down(const char *facts, const char *address)
 	return any_down;
 }
 
-/* Returns whether a WireGuard peer has no handshake. Idle peers need none. So a peer counts only if
- * a handshake went unanswered, or if a firewall drops the overlay's packets. */
+/* Returns whether a WireGuard peer has no handshake. Idle peers need no handshake. So a peer counts
+ * only if a handshake went unanswered, or if a firewall drops the overlay's packets. */
 static bool handshake_is_missing(struct ask *a)
 {
 	const bool closed =

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Settings and modules of the kernel. */
+/* Checks the kernel's settings and modules. */
 #include <stdio.h>
 #include <string.h>
 
@@ -54,7 +54,8 @@ static bool file_is_not_read(struct ask *a)
 	return strcmp(read.value, "none") == 0 && text_begins(unread.value, "1 ");
 }
 
-/* Returns whether forwarding is off on the uplink. The ingress interface's setting decides. */
+/* Returns whether IPv4 forwarding is off on the uplink. The kernel uses the setting of the
+ * interface on which a packet arrives. */
 static bool uplink_does_not_forward(struct ask *a)
 {
 	struct fact uplink, all;
@@ -95,7 +96,7 @@ static bool modules_are_locked(struct ask *a)
 	       strcmp(module.value, "can be loaded") == 0;
 }
 
-/* Reads which kernel runs. Its release becomes a proof. */
+/* Reads the release and version of the running kernel. The release is kept as a proof. */
 static bool ask_kernel(struct ask *a, struct kernel_build *ret)
 {
 	struct fact release, version;
@@ -109,8 +110,8 @@ static bool ask_kernel(struct ask *a, struct kernel_build *ret)
 	return true;
 }
 
-/* Sets {tool} {verb} {package} to the command that installs the module, or else to one that shows
- * why it does not load. */
+/* Sets {tool}, {verb} and {package} to the words of a command that installs the module. If no
+ * package is known, the command shows why the module does not load. */
 static bool name_package(struct ask *a, const char *module)
 {
 	struct module_package p = {.tool = "modprobe"};
@@ -157,15 +158,15 @@ static bool module_is_forbidden(struct ask *a)
 
 	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by"))
 		return false;
-	ask_fill(a, "file", fact_rest(&f, "by")); /* it may have blanks */
+	ask_fill(a, "file", fact_rest(&f, "by")); /* the file's path may contain spaces */
 	return true;
 }
 
 /* ---- the modules of kube-proxy ---- */
 
-/* Finds the modules of kube-proxy whose fact begins with `state`. They become proofs and values of
- * {module}, each with the {file} that forbids it. It finds none if a Service works, because then no
- * module is missing. */
+/* Finds the kernel modules of kube-proxy whose fact begins with `state`. Each module becomes a
+ * proof and a value of {module}, and {file} gets the file that forbids the module. Finds nothing if
+ * a Service works, because then no module is missing. */
 static bool proxy_has_modules(struct ask *a, const char *state, struct fact *ret_first)
 {
 	const char *at = NULL;

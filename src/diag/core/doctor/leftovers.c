@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds what other pod networks have left behind. The fix may delete it only if the placeholder
- * {kind} is "uninstalled". */
+/* Finds the objects that other pod networks have left behind. A fix may delete them only if the
+ * placeholder {kind} is "uninstalled". */
 #include <string.h>
 
 #include "diag/core/doctor/chain.h"
@@ -12,26 +12,28 @@
 #define CILIUM	    (&other_network_table[OTHER_NETWORK_CILIUM])
 #define KUBE_ROUTER (&other_network_table[OTHER_NETWORK_KUBE_ROUTER])
 
-#define LOWER_DEPTH 4 /* such as a bridge on a VLAN on a bond on a NIC */
+#define LOWER_DEPTH 4 /* the most interfaces in a stack, such as bridge, VLAN, bond and NIC */
 
 /* ---- is a network still in use? ---- */
 
-/* Reads an optional fact. If that fact is missing, the check does not become unknown. */
+/* Reads an optional fact. Unlike with ask_fact(), a missing fact does not make the check
+ * unknown. */
 static bool is_known(const struct ask *a, const char *name, struct fact *ret)
 {
 	return facts_find(a->facts, name, ret) && ret->value[0] != '?';
 }
 
-/* The state of the network policy controller of kube-router that k3s contains. */
+/* The state of kube-router's NetworkPolicy controller, which is built into k3s. */
 enum embedded {
 	EMBEDDED_ABSENT, /* k3s does not run */
 	EMBEDDED_STOPPED,
-	EMBEDDED_DISABLED, /* it runs until k3s restarts, and no restart is proven */
+	/* The controller is disabled, but runs until k3s restarts, and no restart is proven. */
+	EMBEDDED_DISABLED,
 	EMBEDDED_MAY_RUN,
 };
 
-/* Returns the state of the k3s policy controller. The running k3s server is the best source. A k3s
- * agent has read the setting from the server only at its own start. */
+/* Returns the state of the k3s policy controller. The running k3s server is the most reliable
+ * source, because a k3s agent reads the setting from the server only when the agent starts. */
 static enum embedded find_embedded(struct ask *a, struct fact *ret_proof)
 {
 	struct fact own;
@@ -54,8 +56,8 @@ static enum embedded find_embedded(struct ask *a, struct fact *ret_proof)
 	return EMBEDDED_MAY_RUN;
 }
 
-/* Reads how many agent pods the network has on this node. Returns false if that is unknown, as
- * without kubelet. */
+/* Reads how many agent pods the other network has on this node. Returns false if the number is
+ * unknown, for example without kubelet. */
 static bool find_agent_pods(const struct ask *a, const struct other_network *n, uint64_t *ret)
 {
 	struct fact f;
@@ -66,8 +68,8 @@ static bool find_agent_pods(const struct ask *a, const struct other_network *n, 
 	return true;
 }
 
-/* Returns whether the network has neither a process nor a pod on this node. It may run beside
- * Loden, as a chained Cilium does. */
+/* Returns whether the other network has neither a process nor an agent pod on this node. Another
+ * network may still run beside Loden, as a chained Cilium does. */
 static bool is_stopped(struct ask *a, const struct other_network *n)
 {
 	struct fact k3s = {0};
@@ -98,7 +100,7 @@ static bool is_replaced(const struct ask *a, const struct other_network *n)
 
 static bool is_conf_of(const struct other_network *n, const struct fact *conf)
 {
-	if (n == KUBE_ROUTER) /* it has no plugin of its own */
+	if (n == KUBE_ROUTER) /* kube-router has no CNI plugin of its own */
 		return strstr(conf->name, n->plugin) && !fact_has(conf, "flannel");
 	return fact_has(conf, n->plugin);
 }
@@ -162,11 +164,13 @@ static const char *state_of(struct ask *a, const struct other_network *n)
 	return has_pods(a, n) || a->missing.len ? "still used" : gone;
 }
 
-/* Returns whether the network has one kind of object here, and sets the proofs and placeholders. */
+/* Returns whether the other network has objects of one kind on this node. If so, it sets the proofs
+ * and placeholders. */
 typedef bool has_objects_fn(struct ask *a, const struct other_network *n);
 
-/* Finds the stopped networks that have such objects, and sets {maker} and {kind}. One finding has
- * all networks of the same {kind}, so that one round of fixes removes them. */
+/* Finds the stopped networks for which `has_objects` is true, and sets {maker} and {kind}. All
+ * networks with the same {kind} share one finding, so that one round of fixes cleans up after all
+ * of them. */
 static bool find_left(struct ask *a, has_objects_fn *has_objects)
 {
 	const char *kind = NULL;
@@ -186,7 +190,7 @@ static bool find_left(struct ask *a, has_objects_fn *has_objects)
 	return kind;
 }
 
-/* ---- its objects ---- */
+/* ---- the objects of another network ---- */
 
 /* Finds the network's interfaces, and sets {link}. An interface that this node needs is no
  * leftover, whatever its name. */
@@ -249,12 +253,13 @@ static bool rules_are_left(struct ask *a)
 
 	if (find_left(a, has_rules))
 		return true;
-	ask_fact(a, "firewall/legacy-chains-of/", &list); /* the check is unknown without it */
+	/* Without this list, the check's result is unknown. */
+	ask_fact(a, "firewall/legacy-chains-of/", &list);
 	return false;
 }
 
-/* Adds the fact's table to {table}. Returns false if its name may be truncated, or cannot be used
- * in a command. */
+/* Adds the fact's table to {table}. Returns false if the table's name may be truncated, or cannot
+ * be used in a command. */
 static bool name_table(struct ask *a, const struct fact *f)
 {
 	char family[FACT_VALUE_SIZE], name[FACT_VALUE_SIZE], table[TEMPLATE_VALUE_SIZE];
@@ -311,7 +316,8 @@ static bool conf_is_left(struct ask *a)
 	return find_left(a, has_conf);
 }
 
-/* Finds eBPF programs that are left. Without kube-proxy, Services may still depend on them. */
+/* Finds leftover eBPF programs of other networks. If kube-proxy does not run, Services may still
+ * depend on these programs. */
 static bool find_programs_left(struct ask *a, has_objects_fn *has_programs)
 {
 	struct fact f;
@@ -336,8 +342,8 @@ static bool pins_are_left(struct ask *a)
 	return find_programs_left(a, has_pins);
 }
 
-/* Finds Cilium's tc filters. It skips those on Cilium's own interfaces and pod interfaces, because
- * they are deleted with the interface. */
+/* Finds Cilium's tc filters. Filters on Cilium's own interfaces and on pod interfaces are skipped,
+ * because they are deleted together with the interface. */
 static bool has_filters(struct ask *a, const struct other_network *n)
 {
 	char link[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
@@ -381,7 +387,7 @@ static bool pods_are_left(struct ask *a)
 
 /* ---- what no known network explains ---- */
 
-/* Returns whether a file of the administrator defines the table. */
+/* Returns whether the administrator's nftables.conf defines the table. */
 static bool is_saved(const struct ask *a, const struct fact *table)
 {
 	static const char *const files[] = {"/etc/nftables.conf", "/etc/sysconfig/nftables.conf"};
@@ -412,7 +418,7 @@ static bool rules_are_unrecognized(struct ask *a)
 	return a->proof.len;
 }
 
-/* Returns whether the interface is an uplink, or carries one as a port or as its parent. */
+/* Returns whether the interface is an uplink, or has an uplink as its port or stacked on it. */
 static bool carries_uplink(struct ask *a, const char *link, unsigned depth)
 {
 	char master[FACT_VALUE_SIZE];
@@ -428,14 +434,15 @@ static bool carries_uplink(struct ask *a, const char *link, unsigned depth)
 		    carries_uplink(a, f.name + strlen("other/lower/"), depth + 1))
 			return true;
 	}
-	/* A tap on the bridge leads to a virtual machine. */
+	/* Skip tunnels, because a tap interface on the bridge leads to a virtual machine. */
 	if (!facts_find(a->facts, FACT_NAME("link/%s", link), &f) || fact_has(&f, "tunnel"))
 		return false;
 	return *fact_after(&f, "on", master) && carries_uplink(a, master, depth + 1);
 }
 
 enum program_state {
-	PROGRAM_IGNORED, /* it is off the uplink, its network runs, or another check has it */
+	/* The program is not on the uplink, its network still runs, or another check reports it. */
+	PROGRAM_IGNORED,
 	PROGRAM_ABANDONED,
 	PROGRAM_UNRECOGNIZED,
 };
@@ -483,7 +490,8 @@ static bool find_programs(struct ask *a, enum program_state state)
 		ask_fill_once(a, "link", fact_after(&f, "on", word));
 		ask_fill(a, "number", fact_after(&f, "id", word));
 	}
-	/* An incomplete list makes the check unknown, but proves nothing about a network. */
+	/* Read the list's own fact last. An incomplete list makes the check unknown, but must not
+	 * affect whether a network counts as stopped. */
 	ask_fact(a, "other/program/", &f);
 	return a->values.n;
 }
@@ -520,8 +528,8 @@ static void name_route(struct ask *a, const struct fact *route)
 	ask_fill(a, "proto", fact_after(route, "proto", word));
 }
 
-/* Finds the network's routes. It skips routes through the network's own interfaces, because they
- * are deleted with the interface. */
+/* Finds the other network's routes. Routes through that network's own interfaces are skipped,
+ * because they are deleted together with the interface. */
 static bool has_routes(struct ask *a, const struct other_network *n)
 {
 	char link[FACT_VALUE_SIZE];
@@ -567,8 +575,8 @@ static bool routes_hide_pods(struct ask *a)
 
 /* ---- Loden's own objects ---- */
 
-/* Finds hostPort entries of pods that are gone. They remain if a runtime was removed with its pods,
- * so that no plugin has cleaned up. */
+/* Finds hostPort entries of pods that are gone. Such entries remain if a container runtime was
+ * removed together with its pods, because then no CNI plugin cleans up. */
 static bool host_ports_are_left(struct ask *a)
 {
 	char w[6][FACT_VALUE_SIZE];

@@ -105,8 +105,8 @@ static bool find_addr(struct ask *a, const char *link, const struct cidr *cidr, 
 	return false;
 }
 
-/* Finds an address on `link` whose neighbours are routed through `other`. One of the two must be
- * the uplink, because storage networks have such pairs on purpose. */
+/* Finds an address on `link` whose neighbours are routed through `other`. Either `link` or `other`
+ * must be the uplink, because storage networks have such pairs of interfaces on purpose. */
 static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[FACT_VALUE_SIZE])
 {
 	struct fact f, same, uplink;
@@ -140,8 +140,9 @@ static bool links_share_network(struct ask *a)
 	return find_crossing(a, link, other);
 }
 
-/* Returns whether rp_filter is strict (1) on the interface, which drops packets whose replies would
- * leave by another interface. The kernel uses the maximum of this setting and that of "all". */
+/* Returns whether rp_filter is strict (1) on the interface. Strict mode drops packets whose replies
+ * would leave by another interface. The kernel uses the maximum of the interface's setting and the
+ * setting for "all". */
 static bool is_strict(struct ask *a, const char *link)
 {
 	char name[FACT_NAME_SIZE];
@@ -164,7 +165,7 @@ static bool answers_are_dropped(struct ask *a)
 }
 
 /* Returns whether strict rp_filter drops a peer's packets. The peer may send to the interface that
- * this node replies on, so only a nonzero drop counter proves it. */
+ * this node replies on, so only a nonzero drop counter proves a drop. */
 static bool peer_is_dropped(struct ask *a)
 {
 	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];

@@ -11,7 +11,8 @@
 
 /* ---- tables ---- */
 
-/* Returns whether a table is nearly full. The facts with its use and limit become proofs. */
+/* Returns whether a kernel table is nearly full. If so, the facts `used` and `limit` become
+ * proofs. */
 static bool is_full(struct ask *a, struct shortage table, const char *used, const char *limit)
 {
 	struct fact n, max;
@@ -33,7 +34,7 @@ static void set_number(struct ask *a, const char *name, unsigned long long n)
 	ask_fill(a, name, FACT_NAME("%llu", n));
 }
 
-/* Returns whether the conntrack table is nearly full. A full one refuses new connections. */
+/* Returns whether the conntrack table is nearly full. A full table drops new connections. */
 static bool fills_conntrack(struct ask *a)
 {
 	return is_full(a, (struct shortage){FAULT_CONNTRACK_FULL},
@@ -101,7 +102,8 @@ static bool has_no_memory(struct ask *a)
 }
 
 /* Returns whether I/O stalls on a node with etcd, which writes each change to disk before it
- * answers. Elsewhere it is harmless: on an idle machine, a single backup causes such pressure. */
+ * answers. On other nodes I/O pressure is harmless, and a single backup on an idle machine can
+ * cause it. */
 static bool has_slow_disk(struct ask *a)
 {
 	return waits(a, "/proc/pressure/io", 60) &&
@@ -118,7 +120,8 @@ static const char *kind_of(const char *program, const struct fact *f)
 	return strcmp(program, "coredns") == 0 ? "DNS" : "service";
 }
 
-/* Returns whether the OOM killer has killed a program that the pod network needs, within a day. */
+/* Returns whether, within the last day, the OOM killer has killed a program that the pod network
+ * needs. */
 static bool killed_program(struct ask *a)
 {
 	static const char *const needed[] = {
@@ -126,8 +129,9 @@ static bool killed_program(struct ask *a)
 		"dockerd", "kube-proxy", "k3s-server",	   "k3s-agent",	 "rke2",
 		"k0s",	   "etcd",	 "kube-apiserver", "coredns",
 	};
-	/* A node that is a container has no kernel threads, and shares the kernel's log with its
-	 * host and with other nodes. There, only the UID of a pod proves whose process it was. */
+	/* A node that is a container has no kernel threads, and shares the kernel log with its host
+	 * and with other nodes. On such a node, only a pod UID in the log proves that the killed
+	 * process belonged to this node. */
 	const char *own = ask_runs(a, "kthreadd") ? "killed/" : "killed-in-pod/", *at = NULL;
 	bool found = false;
 	struct fact f;
@@ -152,9 +156,9 @@ static bool killed_program(struct ask *a)
 
 /* ---- the clock ---- */
 
-/* Returns whether nothing synchronizes the clock. Some programs synchronize it without marking that
- * in the kernel. A node that is a container has no kernel threads, and uses the clock of its
- * host. */
+/* Returns whether nothing synchronizes the clock. Some programs synchronize the clock without
+ * setting the kernel's flag, so they are searched by name. A node that is a container (no kernel
+ * threads) is skipped, because it uses the clock of its host. */
 static bool has_no_time(struct ask *a)
 {
 	static const char *const keepers[] = {
@@ -171,8 +175,8 @@ static bool has_no_time(struct ask *a)
 	return !a->missing.len;
 }
 
-/* Returns whether systemd-timesyncd has had no answer since boot. It creates the file at its first
- * answer, which normally takes seconds. */
+/* Returns whether systemd-timesyncd has had no answer since boot. It creates the file
+ * "synchronized" at its first answer, which normally takes seconds. */
 static bool gets_no_time(struct ask *a)
 {
 	struct fact up;

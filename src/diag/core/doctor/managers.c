@@ -26,14 +26,14 @@ static bool networkd_takes_links(struct ask *a)
 		ask_prove(a, &f);
 		ask_fill(a, "link", f.name + strlen("networkd/"));
 		ask_fill(a, "file", file);
-		return true; /* one interface is proof enough */
+		return true; /* one interface is enough to prove the fault */
 	}
 	return false;
 }
 
 /* Returns whether a DHCP client has given an address to an interface of the pod network. Loden's
- * addresses are permanent, and pod veths have none. So a dynamic address is a DHCP client's, as is
- * 169.254.x.x, which a client chooses if it finds no server. */
+ * addresses are permanent, and pod veths have no address. So a dynamic address comes from a DHCP
+ * client. So does 169.254.x.x, which a client chooses if it finds no server. */
 static bool has_leases(struct ask *a)
 {
 	const char *at = NULL;

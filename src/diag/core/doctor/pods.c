@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pods' addresses, their bridge, and the interfaces of ptp pods. */
+/* Checks the pods' addresses, the pod bridge, and the interfaces of ptp pods. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
 
-/* host-local never assigns a subnet's first address, its gateway and its last address. */
+/* The number of addresses in a subnet that host-local never assigns: the first address, the gateway
+ * and the last address. */
 #define UNUSED_ADDRS 3
 
-/* Reads this node's subnet. Returns false if it is not known, or has no IPv4. */
+/* Reads this node's pod subnet. Returns false if the subnet is not known, or the node has no IPv4
+ * subnet. */
 static bool ask_subnet(struct ask *a, struct fact *ret, struct cidr *ret_subnet)
 {
 	struct fact f;
@@ -106,7 +108,7 @@ static bool subnet_on_two_bridges(struct ask *a)
 
 /* ---- ptp pods ---- */
 
-/* Counts the ptp pods by their IPv4 addresses, of which each has one. */
+/* Returns the number of ptp pods. It counts IPv4 addresses, because each pod has exactly one. */
 static uint64_t count_ptp_pods(const struct ask *a)
 {
 	const char *at = a->facts;
@@ -118,8 +120,9 @@ static uint64_t count_ptp_pods(const struct ask *a)
 	return n;
 }
 
-/* Returns whether the pod's interface is down, or without `down`, whether it is up and has no
- * route. An IPv4 host route stays while its interface is down. */
+/* With `down`, returns whether the pod's interface is down. Without `down`, returns whether the
+ * interface is up but the pod has no route. An IPv4 host route stays while its interface is
+ * down. */
 static bool is_cut_off(const struct fact *pod, const struct fact *link, bool down)
 {
 	return fact_has(link, "down") ? down : !down && fact_has(pod, "unrouted");
@@ -221,8 +224,8 @@ static uint64_t n_lasting(struct ask *a, const struct reserved *r)
 	return ask_number(a, name);
 }
 
-/* Returns whether most of `n` reserved addresses belong to pods. Some are always reserved for pods
- * that are starting or terminating. */
+/* Returns whether most of `n` reserved addresses belong to pods. A few addresses are always
+ * reserved for pods that are starting or terminating. */
 static bool most_have_pods(const struct reserved *r, uint64_t n)
 {
 	return r->pods + r->room / 4 > n;

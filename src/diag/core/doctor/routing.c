@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Routes and routing rules of other programs, and the path MTU to other nodes. */
+/* Checks the routes and routing rules of other programs, and the path MTU to other nodes. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -7,7 +7,7 @@
 
 /* ---- rules and routes of other programs ---- */
 
-/* Reads the fact "way/TO" or "way/TO/from/FROM". */
+/* Parses a fact "way/TO" or "way/TO/from/FROM", which has the result of a route lookup. */
 static struct routed_packet packet_of(struct ask *a, const struct fact *way)
 {
 	struct routed_packet p = {.peer = fact_ip(way, "node"), .route = route_lookup_parse(way)};
@@ -41,7 +41,7 @@ static bool has_fault(struct ask *a, enum fault fault)
 		struct routed_packet p;
 
 		if (fact_number(&f, "table") == ROUTE_LOOKUP_TABLE_MAIN)
-			continue; /* the check for FAULT_ROUTE_HIDES_PODS reads that whole table */
+			continue; /* the check for FAULT_ROUTE_HIDES_PODS covers the main table */
 		p = packet_of(a, &f);
 		if (a->missing.len || routing_fault(&p) != fault)
 			continue;
@@ -52,9 +52,9 @@ static bool has_fault(struct ask *a, enum fault fault)
 	return false;
 }
 
-/* Returns whether Tailscale has a route to the pod or node network, which a VPN peer offers. The
- * node's own networks count even if no other node is known, because the agent may need them to
- * learn about other nodes. */
+/* Returns whether a VPN peer has given Tailscale a route to the pod network or the node network.
+ * This node's own networks count even if no other node is known, because the agent may need these
+ * networks to learn about other nodes. */
 static bool tailscale_takes_packets(struct ask *a)
 {
 	char by[FACT_VALUE_SIZE], on[FACT_VALUE_SIZE];
