@@ -69,7 +69,8 @@ enum answer_exit answer_log(answer_read_fn *read, void *arg, struct buffer *out)
 		explain_feed(&e, buf, n);
 	explain_end(&e);
 	if (!e.n_found && total < PIECE_BYTES) {
-		/* A terminal may have broken the lines. */
+		/* Search again with the whole input as one message, because a terminal may have
+		 * wrapped the lines. */
 		explain_begin(&e, true, &a);
 		explain_feed(&e, buf, total);
 		explain_end(&e);
@@ -95,7 +96,8 @@ enum answer_exit answer_words(char *const words[], struct buffer *out, struct bu
 		buffer_add_text(out, usage);
 		return ANSWER_EXPLAINED;
 	}
-	/* Refuse an unknown flag. A message may begin with a dash, too, but then it has spaces. */
+	/* Refuse empty input and unknown flags. An error message that begins with a dash differs
+	 * from a flag by having spaces. */
 	if (!first[strspn(first, " \t\n")] || (first[0] == '-' && !strpbrk(first, " \t\n"))) {
 		buffer_printf(errors,
 			      "loden explain: not a text: \"%s\"\nSee: loden explain --help\n",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_EXPLAIN_ANSWER_H
 #define DIAG_CORE_EXPLAIN_ANSWER_H
-/* The output of `explain`, on a node and in the kubectl plugin. */
+/* Writes the output of the `explain` command, both on a node and in the kubectl plugin. */
 
 #include "base/buffer.h"
 
@@ -16,7 +16,8 @@ typedef size_t answer_read_fn(void *arg, char *buf, size_t size_bytes);
 
 /* Explains each known message of a log once. */
 enum answer_exit answer_log(answer_read_fn *read, void *arg, struct buffer *out);
-/* Explains a message or an id; without words it lists all ids. `words` ends with NULL. */
+/* Explains the error message or fault id in `words`, which ends with NULL. If `words` is empty,
+ * lists all fault ids. */
 enum answer_exit answer_words(char *const words[], struct buffer *out, struct buffer *errors);
 
 #endif

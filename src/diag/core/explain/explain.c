@@ -13,7 +13,7 @@
 #define KEY_SIZE   6
 #define N_KEYS	   4096
 #define ANYTHING   " ... "
-/* How much of a long line is shown in front of the text. */
+/* The number of bytes of a long log line that are shown before the matched error text. */
 #define BEFORE	   120
 
 const struct explain_group *const explain_groups[] = {
@@ -21,16 +21,17 @@ const struct explain_group *const explain_groups[] = {
 	&explain_kernel,  &explain_kubectl, &explain_dns, &explain_loden,
 };
 
-/* One text of a row, reduced by squeeze(). */
+/* One known error text of a row, normalized by squeeze(). */
 struct known {
 	const struct explain_row *row;
 	const char *text;
 	const char **pieces;
 	size_t n_pieces, len;
-	struct known *next; /* with the same key */
+	struct known *next; /* the next known text in the same hash bucket */
 	struct explain_found *found;
 	size_t last_line;
-	size_t incomplete; /* the number of the last search that found only its beginning */
+	/* The number of the last search that matched only this text's first piece. */
+	size_t incomplete;
 };
 
 struct explain_index {
@@ -38,13 +39,13 @@ struct explain_index {
 	size_t n_known;
 	bool paste;
 	size_t n_lines, n_looks;
-	size_t n; /* bytes in `line` */
+	size_t n; /* the number of bytes in `line` */
 	char line[PART_SIZE];
 	char squeezed[PART_SIZE + 1];
-	uint32_t at[PART_SIZE + 1]; /* where in `line` each byte of `squeezed` was */
+	uint32_t at[PART_SIZE + 1]; /* for each byte of `squeezed`, its offset in `line` */
 };
 
-/* ---- reducing text to what counts ---- */
+/* ---- normalizing text ---- */
 
 /* Returns the length of the terminal colour sequence at `s`, or 0 if there is none. */
 static size_t colour_len(const char *s, size_t n)
@@ -65,9 +66,9 @@ static char fold(unsigned char c)
 	return (char)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
 }
 
-/* Copies `s` in lower case without spaces, quotes, backslashes and colours, and adds a NUL. Logs
- * quote a text several times, so any number of backslashes may precede a quote, or the n of a line
- * break. */
+/* Copies `s` in lower case without spaces, quotes, backslashes and colour sequences, and adds a
+ * NUL. Logs may quote a message several times, so any number of backslashes may precede a quote or
+ * the "n" of an escaped line break. */
 static size_t squeeze(const char *s, size_t n, char *ret_text, uint32_t *ret_at)
 {
 	size_t len = 0;
@@ -170,9 +171,9 @@ void explain_begin(struct explain *e, bool paste, struct arena *a)
 
 /* ---- finding texts ---- */
 
-/* Returns whether the known text begins at `text`. If its later pieces are missing once, they are
- * missing further on, too, so the result is remembered. Otherwise a line that repeats the beginning
- * would take very long. */
+/* Returns whether the known text `k` begins at `text`. If a later piece of `k` is missing, it is
+ * missing for the rest of the search, so that result is cached. Without the cache, a line that
+ * repeats the first piece would take very long. */
 static bool is_at(struct known *k, const char *text, size_t look)
 {
 	if (k->incomplete == look || !text_begins(text, k->pieces[0]))
@@ -211,8 +212,8 @@ static struct known *find(const struct explain_index *x, size_t n, size_t *ret_a
 	return best;
 }
 
-/* Returns the length of the UTF-8 character at x->line[i], or 1 if it is invalid. *ret_plain is set
- * if it can be printed unchanged. */
+/* Returns the length in bytes of the UTF-8 character at x->line[i], or 1 if the character is
+ * invalid. Sets *ret_plain to whether the character can be printed unchanged. */
 static size_t character(const struct explain_index *x, size_t i, bool *ret_plain)
 {
 	char c[5] = "";
@@ -231,7 +232,8 @@ static void cut_out(const struct explain_index *x, size_t at, char ret_line[EXPL
 
 	text_add(&t, "%s", i ? "..." : "");
 	while (i && i < at &&
-	       ((unsigned char)x->line[i] & 0xc0) == 0x80) /* inside of a character */
+	       /* Skips the continuation bytes of a UTF-8 character. */
+	       ((unsigned char)x->line[i] & 0xc0) == 0x80)
 		i++;
 	while (i < x->n && !t.cut) {
 		const char c = x->line[i];
@@ -314,9 +316,9 @@ void explain_end(struct explain *e)
 	e->index->n = 0;
 }
 
-/* ---- texts that are close ---- */
+/* ---- similar texts ---- */
 
-#define RARE 2 /* a word is rare if at most this many texts have it */
+#define RARE 2 /* a word is rare if at most this many known texts contain it */
 
 static size_t texts_with(const struct explain_index *x, const char *word)
 {

@@ -4,7 +4,7 @@
 /* Finds known error texts in lines of logs. The texts and their explanations are rows, in a file
  * for each program that prints them.
  *
- * To add one: a row in that file, and a real line that leads to it in
+ * To add an error text, add a row to its program's file, and a real log line that matches it to
  * tests/quick/doctor/explain/lines.txt.
  *
  *	explain_begin(&e, false, &arena);
@@ -25,20 +25,22 @@
  * text. */
 enum explain_vague {
 	EXPLAIN_EXACT,
-	EXPLAIN_GENERAL, /* may have any cause: "connection refused" */
-	EXPLAIN_WRAPPER, /* it only reports that something failed, and the cause follows it */
+	EXPLAIN_GENERAL, /* the message may have any cause, such as "connection refused" */
+	/* The message only reports a failure, and the cause follows later in the line. */
+	EXPLAIN_WRAPPER,
 };
 
 struct explain_row {
 	/* The messages that the program prints, one on each line. " ... " matches anything. Case,
 	 * spaces, quotes and backslashes are ignored. */
 	const char *texts;
-	/* The fault that the message shows, if the catalogue has it. If `means` or `next` is NULL,
-	 * the fault's meaning or fix is used instead. */
+	/* The fault that the message indicates, if the catalogue has one. If `means` or `next` is
+	 * NULL, the fault's meaning or fix is used instead. */
 	enum fault fault;
-	const char *means; /* whole sentences */
-	/* The usual causes and how to recognise them, one on each line and the likeliest first; or
-	 * NULL. A line that begins with {IPv6} is left out if the target is an IPv4 address. */
+	const char *means; /* what the message means, in whole sentences */
+	/* The usual causes and how to recognise them, or NULL. Each line has one cause, the
+	 * likeliest first. A line that begins with {IPv6} is left out if the target is an IPv4
+	 * address. */
 	const char *causes;
 	/* The commands to run next, one on each line; "#" begins a comment. A line that ends in
 	 * {target} is left out if the message names no target. */
@@ -67,17 +69,17 @@ struct explain_found {
 	const char *text;	      /* the line of row->texts that matched */
 	char line[EXPLAIN_LINE_SIZE]; /* the first matching line, without control characters */
 	size_t n;		      /* the number of matching lines */
-	struct target target;	      /* from the first matching line */
+	struct target target; /* the destination address that the first matching line names */
 };
 
 struct explain {
-	struct explain_found *found; /* in the order in which they appeared */
+	struct explain_found *found; /* the matched rows, in the order of their first match */
 	size_t n_found;
 	struct explain_index *index;
 };
 
-/* Begins a search. With `paste`, the whole input is one message, whose line breaks come from a
- * terminal or a web page. */
+/* Begins a search for known messages. With `paste`, the whole input counts as one message, because
+ * its line breaks come from a terminal or a web page. */
 void explain_begin(struct explain *e, bool paste, struct arena *a);
 /* Searches the next part of the input, which may have any bytes and any size. Memory use does not
  * grow with the input. */
@@ -89,8 +91,8 @@ void explain_end(struct explain *e);
 size_t explain_close(const char *paste, const char **ret_texts, size_t max, struct arena *a);
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a);
-/* Explains `paste` if it is an id, or else each id that it has in brackets. Returns false if it has
- * no id. */
+/* Explains `paste` if it is a fault id. Otherwise explains each id that appears in brackets in
+ * `paste`. Returns false if no id is found. */
 bool explain_ids(const char *paste, struct buffer *out, struct arena *a);
 
 #endif

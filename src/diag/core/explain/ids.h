@@ -16,14 +16,15 @@ enum ids_command {
 
 extern const char *const ids_commands[IDS__COUNT];
 
-/* Returns the id that the fault's own row has for a command, or NULL. */
+/* Returns the id by which `command` reports the fault, from the fault's own catalogue row, or
+ * NULL. */
 const char *ids_of(enum fault f, enum ids_command command);
-/* Returns a text of the row as a sentence. Placeholders get the row's example, or become names in
- * upper case. */
+/* Formats `text`, from the fault's catalogue row, as a sentence. Each placeholder is replaced by
+ * the row's example value, or else by its name in upper case. */
 const char *ids_sentence(enum fault f, const char *text, struct arena *a);
-/* Returns the usual alternative of the fault's fix, or else its advice. */
+/* Returns the fault's fix for the usual case. If the fault has no fix, returns its advice. */
 const char *ids_fix(enum fault f, struct arena *a);
-/* Writes the ids of each command by subject, with their meanings. */
+/* Writes the fault ids of each command with their meanings, grouped by subject. */
 void ids_list(struct buffer *out, struct arena *a);
 
 #endif

@@ -66,13 +66,13 @@ static bool has_id(const char *paste, const char *id, struct arena *a)
 	return strstr(paste, arena_printf(a, "[%s]", id)) != NULL;
 }
 
-/* Returns whether the row `f` is that of `fault`, or adds another id to it. */
+/* Returns whether `f` is `fault` itself, or a catalogue row that adds another id to `fault`. */
 static bool is_row_of(enum fault f, enum fault fault)
 {
 	return fault_name(f) == fault_name(fault);
 }
 
-/* Returns whether the text has one of the fault's ids. */
+/* Returns whether `paste` has one of the fault's ids. */
 static bool names_fault(const char *paste, enum fault fault, struct arena *a)
 {
 	for (enum fault f = FAULT_NONE + 1; f < FAULT__COUNT; f++) {
@@ -118,7 +118,8 @@ static bool causes(enum fault fault, enum fault other)
 	return fault_explains(fault, other) && !fault_is(fault, other) && !is_catch_all;
 }
 
-/* Writes a line with the names of the faults to which `fault` has this relation, if any. */
+/* Writes a line with `label` and the names of the faults for which `is_related` is true. Writes
+ * nothing if no fault is related. */
 static void add_related(struct text *t, const char *label, enum fault fault,
 			bool (*is_related)(enum fault fault, enum fault other))
 {
@@ -151,7 +152,8 @@ bool explain_ids(const char *paste, struct buffer *out, struct arena *a)
 	char buf[EXPLAIN_REPORT_SIZE];
 	bool found = false;
 
-	/* Faults that the text names come before those that only share an id with them. */
+	/* First explain the faults whose name is in `paste`, and then the faults that only have a
+	 * matching id. */
 	for (int by_name = 1; by_name >= 0; by_name--) {
 		for (enum fault f = FAULT_NONE + 1; f < FAULT__COUNT; f++) {
 			if (!fault_rows[f].name || has_id(paste, fault_name(f), a) != by_name ||

@@ -10,8 +10,8 @@
 /* The words that precede a destination in error messages, the most reliable first. */
 static const struct mark {
 	const char *before;
-	const char *port; /* what is between address and port; NULL = no port follows */
-	bool udp;	  /* it may be UDP, where `loden why` can probe only DNS */
+	const char *port; /* the text between address and port; NULL = no port follows */
+	bool udp;	  /* the protocol may be UDP, for which `loden why` can probe only DNS */
 } marks[] = {
 	{"dialtcp", ":"},	    /* Go */
 	{"dialudp", ":", true},	    /* Go */
@@ -24,8 +24,8 @@ static const struct mark {
 	{"remotehost(", NULL},	    /* busybox */
 	{"errorto", "#", true},	    /* dig */
 	{"gethttp://", ":"},	    /* Go, when the request times out */
-	{"gethttps://", ":"},	    /* the same */
-	{"posthttps://", ":"},	    /* the same */
+	{"gethttps://", ":"},	    /* Go, when the request times out */
+	{"posthttps://", ":"},	    /* Go, when the request times out */
 };
 
 /* Parses an IPv4 address, or an IPv6 address in brackets, and moves `at` past it. */

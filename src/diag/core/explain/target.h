@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_EXPLAIN_TARGET_H
 #define DIAG_CORE_EXPLAIN_TARGET_H
-/* Finds the address that a program could not reach, in its error text. */
+/* Extracts from a program's error message the address that the program could not reach. */
 
 #include "model/ip.h"
 
 #define TARGET_SIZE (IP_STRLEN + sizeof("'[]:65535/udp'"))
 
 struct target {
-	struct ip ip; /* unset = the line names none */
-	/* The address as a shell word for `loden why`. It is "" if there is none, or for
-	 * loopback. */
+	struct ip ip; /* unset if the message names no destination */
+	/* The address as a shell argument for `loden why`. It is "" if the message has no address
+	 * or a loopback address. */
 	char word[TARGET_SIZE];
 };
 
