@@ -93,7 +93,8 @@ bool inspection_matches(const struct inspection *p, const struct netpol_peer *pe
 	const struct store *s = p->m->review->store;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		/* Looking up the namespace's labels is slow, so do it only if they can matter. */
+		/* Looking up the namespace's labels is slow, so skip the lookup unless the labels
+		 * can matter. */
 		const struct judge_peer end =
 			peer->namespaces && netpol_selects(peer->pods, pod->profile->labels)
 				? judge_peer(s, &pod->ip[v6], pod)

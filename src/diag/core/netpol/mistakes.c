@@ -35,9 +35,9 @@ static const char *named_in(const struct store *s, const char *selector, struct 
 	return NULL;
 }
 
-/* Returns a denied packet that the rule would allow, if the peer selected the namespace of the
- * packet's pod. If the peer's podSelector is empty, only the namespace `named` counts, which may be
- * NULL. */
+/* Returns a denied packet that the rule would allow if `peer` selected the namespace of the
+ * packet's remote pod. If the peer's podSelector is empty, only pods in the namespace `named`
+ * count. `named` may be NULL. */
 static const struct policy_evidence *
 drop_from_elsewhere(const struct inspection *p, const struct netpol_peer *peer, const char *named)
 {
@@ -74,8 +74,8 @@ static bool nearly_selects(const char *selector, const char *labels, struct aren
 	return true;
 }
 
-/* Returns a denied packet that the rule would allow, if its pod's labels were slightly
- * different. */
+/* Returns a denied packet that the rule would allow if the labels of the packet's remote pod were
+ * slightly different. */
 static const struct policy_evidence *drop_of_similar(const struct inspection *p,
 						     const struct netpol_peer *peer)
 {
@@ -92,7 +92,8 @@ static const struct policy_evidence *drop_of_similar(const struct inspection *p,
 	return NULL;
 }
 
-/* Returns the fix if a port that the rule names was denied to a client that is no pod, or NULL. */
+/* Returns a fix if a client that is not a pod was denied on one of the rule's ports. Otherwise
+ * returns NULL. */
 static const char *fix_for_nodes(const struct inspection *p)
 {
 	char ip[IP_STRLEN];
@@ -161,8 +162,9 @@ static bool report_similar(struct inspection *p, const struct netpol_peer *peer)
 	return pod;
 }
 
-/* Reports a peer that matches no pod. A peer with a namespaceSelector may exclude a pod on purpose.
- * So a packet from another namespace counts only against a peer without a namespaceSelector. */
+/* Reports a policy peer that matches no pod. A packet from another namespace counts as evidence
+ * only if the peer has no namespaceSelector, because a namespaceSelector may exclude a pod on
+ * purpose. */
 static void report_unmatched(struct inspection *p, const struct netpol_peer *peer)
 {
 	const struct policy_evidence *drop =
@@ -231,8 +233,9 @@ static bool is_service_network(const struct inspection *p, const struct netpol_p
 	       !first_match(p, p->m->review->store, peer);
 }
 
-/* Returns the Service whose address or network the peer's ipBlock is, or NULL. An address other
- * than a ClusterIP may also be a node's, so it counts only if the rule names the Service's port. */
+/* Returns the Service whose address or network equals the peer's ipBlock, or NULL. An address other
+ * than a ClusterIP may belong to a node, so such an address counts only if the rule names the
+ * Service's port. */
 static const struct netpol_service *service_at(const struct inspection *p,
 					       const struct netpol_peer *peer)
 {
@@ -251,7 +254,8 @@ static const struct netpol_service *service_at(const struct inspection *p,
 	return NULL;
 }
 
-/* A rule for DNS is exempt if the node has a DNS cache, which itself answers at the ClusterIP. */
+/* Ignores a rule for DNS if the node has a DNS cache, because the cache itself answers at the
+ * ClusterIP. */
 const struct netpol_service *mistakes_service_at(struct mistakes *m,
 						 const struct netpol_item *policy,
 						 const struct netpol_rule *rule,
@@ -262,8 +266,8 @@ const struct netpol_service *mistakes_service_at(struct mistakes *m,
 	return service_at(&(struct inspection){m, policy, .rule = rule}, peer);
 }
 
-/* Reports a rule whose peers are all Service addresses. If the rule has other peers, too, they may
- * include the Service's pods. */
+/* Reports a rule whose peers are all Service addresses. A rule with further peers is not reported,
+ * because those peers may include the Service's pods. */
 static void check_addresses(struct inspection *p)
 {
 	const struct netpol_service *s = NULL;
@@ -359,7 +363,7 @@ static void check_rule(struct inspection *p)
 	port_mistakes_find(p);
 }
 
-/* ---- what most pods need ---- */
+/* ---- access to DNS and the API server ---- */
 
 static bool is_dns(const struct netpol_rule *r, const struct mistakes *m)
 {
@@ -417,7 +421,8 @@ static bool lacks_dns(const struct mistakes *m, const struct netpol_item *client
 			continue;
 		v = review_judge(m->review, &f);
 		if (dns->pod == client || !judge_denies(&v.reason[d]) ||
-		    v.reason[d].verdict == JUDGE_DENIED) /* not by a NetworkPolicy */
+		    /* A ClusterNetworkPolicy denies the query. */
+		    v.reason[d].verdict == JUDGE_DENIED)
 			return false;
 		denied = true;
 	}
@@ -471,7 +476,7 @@ static enum inspection_weight dns_weight(struct inspection *p)
 	return inspection_shown_by(p, denied_query(p, NETPOL_OUT, DNS_PORT), WEIGHT_HINT);
 }
 
-/* Reports a pod that no egress rule allows to query DNS. The mistake is reported only for the first
+/* Reports a pod whose DNS queries no egress rule allows. The mistake is reported only for the first
  * policy that isolates the pod. */
 static void check_dns(struct inspection *p, const struct netpol_item *item)
 {
@@ -526,10 +531,10 @@ static bool is_to_api_server(const struct mistakes *m, const struct netpol_flow 
 	return false;
 }
 
-/* Reports a denied packet to the API server. Without one nothing is reported, because most pods
- * need no API server. The denial may be intended, unless a rule of the pod has the port of the API
- * server or of its Service. The mistake is reported for the first policy with such a rule, or else
- * for the first that isolates the pod. */
+/* Reports a denied packet to the API server. Without a denied packet nothing is reported, because
+ * most pods need no API server. The denial may be intended, unless a rule of the pod has the port
+ * of the API server or of its Service. The mistake is reported for the first policy with such a
+ * rule, or else for the first policy that isolates the pod. */
 static void check_api_server(struct inspection *p, const struct policy_evidence *e)
 {
 	const struct judge_pod *pod = review_pod(p->m->review, e->verdict.pod[NETPOL_OUT]);
@@ -564,7 +569,8 @@ static void check_api_server(struct inspection *p, const struct policy_evidence 
 
 /* ---- a whole policy ---- */
 
-/* Returns whether a rule would allow a denied packet, if the policy selected its pod. */
+/* Returns whether one of the policy's rules would allow a denied packet, if the policy selected the
+ * pod at which the packet was denied. */
 static bool would_allow_a_drop(struct inspection p)
 {
 	for (const struct policy_evidence *e = p.m->drops; e < p.m->drops + p.m->n_drops; e++) {
@@ -669,7 +675,8 @@ void mistakes_find_foreign(struct mistakes *m)
 	for (size_t i = 0; i < m->n_drops; i++) {
 		const struct netpol_flow *flow = &m->drops[i].flow;
 		const struct review_verdict v = m->drops[i].verdict;
-		const bool hint = !ip_is_global_unicast(&v.foreign); /* as for service discovery */
+		/* Only a hint for link-local addresses, which service discovery uses. */
+		const bool hint = !ip_is_global_unicast(&v.foreign);
 		const char *cause;
 		struct finding *f;
 

@@ -6,7 +6,7 @@
 #include "core/netpol/say.h"
 
 #define END_SIZE      400
-#define SELECTOR_SIZE 120 /* the rest is cut off */
+#define SELECTOR_SIZE 120 /* bytes for a selector's text; a longer text is truncated */
 
 static bool is_in(const struct netpol_item *pod, const char *namespace)
 {

@@ -5,7 +5,7 @@
 
 #define PODS NETPOL_BIT(NETPOL_POD)
 
-/* Returns a denied packet of one of the rule's peers. */
+/* Returns a denied packet from or to one of the rule's peers, or NULL. */
 static const struct policy_evidence *drop_of_peers(const struct inspection *p)
 {
 	const struct policy_evidence *e = NULL;
@@ -42,7 +42,7 @@ static void check_name(struct inspection *p, const struct netpol_port *port)
 			NULL, NULL);
 }
 
-/* Returns the port of the pod to which the Service leads; 0 = the pod is not behind it. */
+/* Returns the pod's port to which the Service leads, or 0 if the pod is not behind the Service. */
 static uint16_t target_port(const struct netpol_service *s, const struct netpol_item *pod)
 {
 	struct netpol_port target;
@@ -54,7 +54,7 @@ static uint16_t target_port(const struct netpol_service *s, const struct netpol_
 	return target.first;
 }
 
-/* Returns whether a container names the port, or a Service leads to it. */
+/* Returns whether the port is a named container port of the pod, or the target of a Service. */
 static bool serves(const struct mistakes *m, const struct netpol_item *pod,
 		   const struct netpol_port *port)
 {
@@ -88,7 +88,8 @@ static bool has_rule_for(const struct inspection *p, const struct netpol_item *s
 	return false;
 }
 
-/* Returns a denied packet of one of the rule's peers to the Service's target. */
+/* Returns a denied packet to the Service's targetPort that matches one of the rule's peers, or
+ * NULL. */
 static const struct policy_evidence *drop_behind(const struct inspection *p,
 						 const struct netpol_service *s)
 {
@@ -103,7 +104,7 @@ static const struct policy_evidence *drop_behind(const struct inspection *p,
 	return NULL;
 }
 
-/* Returns whether the rule's ports also belong to other pods than the Service's. */
+/* Returns whether the rule has destination pods that are not behind the Service. */
 static bool has_other_targets(const struct inspection *p, const struct netpol_service *s)
 {
 	const struct netpol_item *pod;
@@ -115,7 +116,8 @@ static bool has_other_targets(const struct inspection *p, const struct netpol_se
 	return false;
 }
 
-/* Returns whether a target of the rule is known to serve the port, or is no pod. */
+/* Returns whether a destination pod of the rule is known to serve the port, or the rule has
+ * destinations that are not pods. */
 static bool is_port_used(const struct inspection *p, const struct netpol_port *port)
 {
 	const struct netpol_item *pod;
@@ -145,8 +147,8 @@ static const struct netpol_item *find_closed(const struct inspection *p,
 	return NULL;
 }
 
-/* Checks a port of the rule that is also the Service's. The rule may be right for other pods, and
- * another rule may allow the Service's target for fewer peers. */
+/* Checks whether the rule names the Service's port in place of its targetPort. The rule may still
+ * be right for other pods, and another rule may allow the targetPort for fewer peers. */
 static void check_service(struct inspection *p, const struct netpol_port *port,
 			  const struct netpol_service *s)
 {

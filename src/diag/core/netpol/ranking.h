@@ -6,7 +6,7 @@
 #include "base/arena.h"
 #include "model/health/finding.h"
 
-#define LIMIT_RANKING	  10 /* the most risks that are kept, and the most hints */
+#define LIMIT_RANKING	  10 /* at most this many risks are kept, and this many hints */
 #define LIMIT_RANKING_ALL 100
 
 /* The ranks, the most important first. "With drops" means that packets were denied at the policy's
@@ -20,17 +20,17 @@ enum ranking_rank {
 	RANKING_HINT,
 };
 
-/* All zero = empty. */
+/* The kept findings, the most important first. A zeroed struct is an empty ranking. */
 struct ranking {
-	bool keeps_all; /* up to LIMIT_RANKING_ALL */
+	bool keeps_all; /* keep up to LIMIT_RANKING_ALL findings instead of LIMIT_RANKING */
 	struct finding *v;
 	enum ranking_rank *ranks;
 	size_t n, n_hints, n_left_out;
 };
 
-/* Inserts a finding with the general texts of its fault, after those of the same rank. If the list
- * is full, that removes the last risk or hint. Returns NULL if the new finding ranks too low to be
- * kept. */
+/* Inserts a finding with the general texts of its fault, after the findings of the same rank. If
+ * the list is full, the last risk or hint is removed. Returns NULL if the new finding ranks too low
+ * to be kept. */
 struct finding *ranking_add(struct ranking *r, enum fault what, enum ranking_rank rank,
 			    struct arena *a);
 

@@ -6,7 +6,9 @@
 
 #define PODS NETPOL_BIT(NETPOL_POD)
 
-#define ENTRIES_OF_NAME 3 /* TCP, UDP and SCTP (wire/kube/netpol_cluster.c:read_protocol) */
+/* A named port is stored as three entries, for TCP, UDP and SCTP
+ * (wire/kube/netpol_cluster.c:read_protocol). */
+#define ENTRIES_OF_NAME 3
 
 struct place {
 	struct mistakes *m;
@@ -58,8 +60,8 @@ static void find(const struct place *p, enum fault what, bool hint, const char *
 
 /* ---- rules that never decide ---- */
 
-/* Returns whether `wide` selects all that `narrow` selects. It compares the terms as text, so it
- * misses some cases, but never returns true wrongly. */
+/* Returns whether the selector `wide` selects everything that `narrow` selects. The terms are
+ * compared as text, so the result may be wrongly false, but is never wrongly true. */
 static bool covers_selector(const char *wide, const char *narrow)
 {
 	for (const char *end; (end = strchr(wide, '\n')); wide = end + 1) {
@@ -186,7 +188,7 @@ static bool check_priority(const struct place *p, const struct netpol_item *earl
 	return false;
 }
 
-/* ---- what most pods need ---- */
+/* ---- access to DNS and the API server ---- */
 
 /* Returns the name of this policy's rule that blocks the pod from the targets, or NULL. All targets
  * in the pod's IP families must be denied. */
@@ -374,7 +376,9 @@ static bool check_matches(const struct place *p, const struct netpol_rule *r, co
 	for (const struct netpol_peer *peer = r->peers; peer < r->peers + r->n_peers; peer++) {
 		const struct netpol_service *s = mistakes_service_at(p->m, p->item, r, peer);
 
-		if (s) { /* beside other peers it is often only a precaution */
+		/* Only a hint if the rule has other peers, because the address is then often a
+		 * precaution. */
+		if (s) {
 			find(p, FAULT_CLUSTER_POLICY_SERVICE_ADDRESS, r->n_peers > 1,
 			     arena_printf(p->a, "%s has an address of Service %s/%s", name,
 					  s->namespace, s->name));

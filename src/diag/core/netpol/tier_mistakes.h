@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_NETPOL_TIER_MISTAKES_H
 #define DIAG_CORE_NETPOL_TIER_MISTAKES_H
-/* The usual mistakes in ClusterNetworkPolicies, also in those that are only audited. */
+/* Finds the usual mistakes in ClusterNetworkPolicies, including policies that are only audited. */
 
 #include "diag/core/netpol/mistakes.h"
 
