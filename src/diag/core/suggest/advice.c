@@ -27,7 +27,7 @@ bool advice_begin(struct advice *advice, struct review *r, const struct review_f
 	const char *namespaces = "";
 
 	*advice = (struct advice){*f};
-	advice->flow.back_port = 0; /* so that the verdict is about this direction */
+	advice->flow.back_port = 0; /* judge only the forward direction of the flow */
 	advice->verdict = review_judge(r, &advice->flow);
 	for (enum netpol_direction at = 0; at < NETPOL_DIRECTION__COUNT; at++) {
 		const char *name = v->pod[at] ? v->pod[at]->profile->namespace : NULL;
@@ -118,8 +118,9 @@ static struct flow_end end_of(struct draft *d, const struct advice *advice,
 	return end;
 }
 
-/* Adds the permits for one end. A masqueraded client needs one for each of its two source
- * addresses: it keeps its own address if the target runs on the node at which it enters. */
+/* Adds the permits for the client or the server, as `at` selects. A masqueraded client needs a
+ * permit for each of two source addresses, because it keeps its own address if it enters the
+ * cluster at the server's node. */
 static void permit(struct draft *d, const struct advice *advice, enum netpol_direction at)
 {
 	const struct review_flow *f = &advice->flow;
@@ -150,7 +151,8 @@ static uint64_t hash_rule(uint64_t hash, const struct suggestion_rule *r)
 	return hash;
 }
 
-/* Returns a name with a hash of the spec, so that applying the policy replaces no other. */
+/* Returns a policy name that contains a hash of the spec, so that applying the policy replaces no
+ * existing policy. */
 static const char *name_of(const struct suggestion_policy *p, enum netpol_direction at,
 			   struct arena *a)
 {
@@ -162,7 +164,7 @@ static const char *name_of(const struct suggestion_policy *p, enum netpol_direct
 			    (unsigned)(hash & NAME_HASH_MASK));
 }
 
-/* Returns the workload's name, and the warnings. */
+/* Returns the policy's comment, which has the workload's name and the warnings. */
 static const char *comment_of(struct draft *d, const struct workload *w)
 {
 	const struct suggestion_notes *warnings = &d->result->notes[SUGGESTION_WARNINGS];

@@ -19,7 +19,7 @@ struct search {
 struct target {
 	const struct workload *workload;
 	struct netpol_profile pod;
-	struct netpol_flow flow; /* without addresses */
+	struct netpol_flow flow; /* only the protocol and the port are set */
 };
 
 void closing_add_policy(struct closing_policies *all, const struct netpol_policy *p,
@@ -157,7 +157,8 @@ struct suggestion_closed closing_ports(const struct closing *c,
 
 /* ---- starts ---- */
 
-/* Returns the kind's name for `kubectl rollout restart`, or NULL if that cannot restart it. */
+/* Returns the name of a workload kind for `kubectl rollout restart`, or NULL if kubectl cannot
+ * restart this kind. */
 static const char *restartable_as(const char *kind)
 {
 	static const char *const resources[] = {"deployment", "statefulset", "daemonset"};

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_SUGGEST_CLOSING_H
 #define DIAG_CORE_SUGGEST_CLOSING_H
-/* Finds connections that policies would block in a namespace, but that no record shows. It serves
- * `policy suggest` and `policy try`. The results are in the arena of `templates`. */
+/* Finds connections that policies would block in a namespace, but that no flow record shows.
+ * `policy suggest` and `policy try` use this module. The results are in the arena of
+ * `templates`. */
 
 #include "core/netpol/judge.h"
 #include "diag/core/suggest/templates.h"
@@ -24,13 +25,13 @@ struct closing_policies {
 void closing_add_policy(struct closing_policies *all, const struct netpol_policy *p,
 			struct arena *a);
 
-/* Lists the Service ports and container ports of running pods to which `before` admits some
- * client, and `after` none. */
+/* Lists the Service ports and container ports of running pods that become closed. A port becomes
+ * closed if the policies `before` admit some client to it, and the policies `after` admit none. */
 struct suggestion_closed closing_ports(const struct closing *c,
 				       const struct closing_policies *before,
 				       const struct closing_policies *after);
-/* Returns one line that lists the workloads of which no pod has started since `from_s`, and how to
- * restart them. Returns NULL if there are none. */
+/* Returns one line that lists the workloads that have started no pod since the time `from_s`, and
+ * how to restart them. Returns NULL if there is no such workload. */
 const char *closing_starts(const struct closing *c, uint32_t from_s);
 
 #endif

@@ -6,9 +6,10 @@
 
 #include "core/netpol/say.h"
 
-#define RULE_SIZE 800 /* enough for the longest names of a policy and a rule */
+#define RULE_SIZE 800 /* bytes for the longest policy name and rule name together */
 
-/* Finds the selector and port of the cluster DNS. Its Service's name varies by distribution. */
+/* Finds the selector and port of the cluster DNS. The search is by port, because the DNS Service's
+ * name varies by distribution. */
 static bool find_service(struct draft *d)
 {
 	const struct netpol_service *found = NULL;
@@ -51,8 +52,8 @@ bool dns_find(struct draft *d)
 	return has_service;
 }
 
-/* Returns whether a Deny of the tier Admin matches the query, and writes its name to `rule`. `ends`
- * has the client at NETPOL_OUT, and the server at NETPOL_IN. */
+/* Returns whether a Deny rule of the Admin tier matches the DNS query. If so, the rule's name is
+ * written to `rule`. ends[NETPOL_OUT] is the client, and ends[NETPOL_IN] the server. */
 static bool is_query_denied(const struct draft *d, const struct judge_pod *const ends[],
 			    const struct netpol_flow *query, struct text *rule)
 {

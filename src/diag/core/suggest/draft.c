@@ -12,7 +12,7 @@
 #include "diag/core/suggest/notes.h"
 #include "diag/model/flow_words.h"
 
-#define NOTE_SIZE 1200 /* enough for two of the longest names */
+#define NOTE_SIZE 1200 /* bytes for a note, enough for two names of maximum length */
 
 static const char *const headings[DRAFT_LIST__COUNT] = {
 	[DRAFT_LOST_RULES] =

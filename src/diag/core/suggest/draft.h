@@ -8,16 +8,19 @@
 
 struct draft_workload {
 	const struct workload *of;
-	const char *labels;		      /* sorted */
-	const struct templates_entry *newest; /* NULL = it has no Pod */
-	bool seen; /* a record has it, not counting connections from its own node */
+	const char *labels; /* the workload's labels, sorted */
+	/* Describes the newest Pod; NULL = the workload has no Pod. */
+	const struct templates_entry *newest;
+	bool seen; /* a flow record has this workload; connections from its own node do not count */
 	const struct netpol_service **services; /* set by backends_services() */
 	/* Set by selectors_choose(): */
 	const char *selector;
-	struct draft_workload *leader; /* the first workload selected; usually itself */
-	const char *doubtful_label;    /* "key=value" of `selector` that may change; NULL = none */
+	/* The first workload that `selector` selects; usually this workload. */
+	struct draft_workload *leader;
+	/* A "key=value" in `selector` whose value may change; NULL = none. */
+	const char *doubtful_label;
 	bool has_only_shared;
-	bool is_warned_of; /* by selectors_warn() */
+	bool is_warned_of; /* selectors_warn() has already handled this workload */
 	/* Set by draft_pod(): */
 	const struct netpol_item *pod;
 	struct judge_pod judged;
@@ -32,18 +35,19 @@ enum draft_peer {
 	DRAFT_API_SERVERS,
 	DRAFT_NODES,
 	DRAFT_ADDRESS,
-	DRAFT_INTERNET, /* all but the private networks, the pods, the nodes and the API servers */
-	DRAFT_PUBLIC,	/* all but the private networks and the pods */
-	DRAFT_ANYWHERE, /* all but the pods */
+	DRAFT_INTERNET, /* all addresses except private networks, pods, nodes and API servers */
+	DRAFT_PUBLIC,	/* all addresses except private networks and pods */
+	DRAFT_ANYWHERE, /* all addresses except pods */
 };
 
 /* One peer and one port that a workload's policy allows. */
 struct draft_permit {
-	struct draft_workload *subject; /* NULL = the default deny */
+	/* Whose policy gets the rule; NULL = the default-deny policy. */
+	struct draft_workload *subject;
 	enum netpol_direction direction;
 	enum draft_peer peer;
-	struct draft_workload *workload; /* of DRAFT_WORKLOAD */
-	struct ip ip;			 /* of DRAFT_ADDRESS */
+	struct draft_workload *workload; /* the peer, if `peer` is DRAFT_WORKLOAD */
+	struct ip ip;			 /* the peer's address, if `peer` is DRAFT_ADDRESS */
 	uint8_t protocol;
 	uint16_t port;
 
@@ -82,18 +86,21 @@ struct draft {
 	const struct suggest_cluster *cluster;
 	struct arena *a;
 	struct suggestion *result;
-	struct draft_workload *workloads; /* by namespace, name and kind */
+	struct draft_workload *workloads; /* sorted by namespace, name and kind */
 	struct draft_permit *permits;
 	size_t n_workloads, n_permits, room_permits;
 	const struct flow_record *records; /* sorted; set by screen_records() */
 	size_t n_records;
-	const struct flow_record *last_allowed; /* the last record that has got a rule */
+	const struct flow_record *last_allowed; /* the last record for which a rule was added */
 	struct judge_policies policies;
-	const char *managed;  /* the argument of drops_allow() */
-	bool knows_clients;   /* a node as a source is known not to be a masqueraded client */
+	/* The names of policies that must not be extended; see drops_allow(). */
+	const char *managed;
+	/* A source that is a node is known to be that node, and not a masqueraded client. */
+	bool knows_clients;
 	const char *dns_pods; /* the selector of the DNS pods in DRAFT_DNS_NAMESPACE */
 	uint16_t dns_port;
-	struct judge_pod *dns_servers; /* only if the cluster has ClusterNetworkPolicies */
+	/* The DNS pods; set only if the cluster has ClusterNetworkPolicies. */
+	struct judge_pod *dns_servers;
 	size_t n_dns_servers;
 	struct suggestion_notes lists[DRAFT_LIST__COUNT];
 };
@@ -106,13 +113,13 @@ void draft_add_workloads(struct draft *d, const struct flow_history *h);
 struct draft_workload *draft_find(const struct draft *d, const struct flow_end *e);
 /* Returns whether the workload is in the namespace of the suggestion. `w` may be NULL. */
 bool draft_covers(const struct draft *d, const struct draft_workload *w);
-/* Returns a current pod of the workload, with its named ports, or else one with its recorded
- * labels. */
+/* Returns a current pod of the workload, with its named ports. If the workload has no pod, returns
+ * a stand-in pod with the recorded labels. */
 const struct netpol_item *draft_pod(struct draft *d, struct draft_workload *w);
 
-/* Adds a note, unless the topic has it already. */
+/* Adds a note to the topic, unless the topic already has the same note. */
 void draft_note(struct draft *d, enum suggestion_topic topic, const char *fmt, ...) _printf_(3, 4);
-/* Adds a note with the record's ends, port, count and age. `remark` may be NULL. */
+/* Adds a note with the flow record's source, target, port, count and age. `remark` may be NULL. */
 void draft_note_record(struct draft *d, enum suggestion_topic topic, const struct flow_record *r,
 		       const char *remark);
 void draft_list(struct draft *d, enum draft_list list, const char *fmt, ...) _printf_(3, 4);

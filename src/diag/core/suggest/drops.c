@@ -13,7 +13,7 @@
 #include "diag/core/suggest/selectors.h"
 #include "diag/core/suggest/verdicts.h"
 
-#define REASON_SIZE 800 /* enough for the longest names of a namespace and a policy */
+#define REASON_SIZE 800 /* bytes for a reason with a namespace and policy name of maximum length */
 
 /* ---- permits ---- */
 
@@ -26,7 +26,8 @@ static const char *reason_in_words(const struct judge_reason *r, enum netpol_dir
 	return t.buf;
 }
 
-/* Returns why no new rule would allow the record, or NULL if one would. */
+/* Returns the reason why no new rule would allow the recorded connection, or NULL if a rule
+ * would. */
 static const char *objection(struct draft *d, const struct flow_record *r)
 {
 	if (permits_obstacle(d, r))
@@ -43,7 +44,8 @@ static const char *objection(struct draft *d, const struct flow_record *r)
 	return verdicts_deny(d, r) ? NULL : "the policies allow it now";
 }
 
-/* Adds a permit at each end that denies the record. Returns false if none is in the namespace. */
+/* Adds a permit at each end whose policies deny the recorded connection. Returns false if no such
+ * end is in the draft's namespace. */
 static bool permit_denying_ends(struct draft *d, const struct flow_record *r,
 				enum draft_evidence evidence)
 {
@@ -87,15 +89,16 @@ static void allow(struct draft *d, const struct flow_record *r)
 		backends_visit_others(d, r, allow_backend);
 }
 
-/* ---- the policy that gets them ---- */
+/* ---- the policy that gets the new rules ---- */
 
 static bool is_in_namespace(const struct draft *d, const struct netpol_item *policy)
 {
 	return strcmp(policy->profile->namespace, d->result->namespace) == 0;
 }
 
-/* Returns whether rules for the leader may be added to this policy. They must apply to no other
- * workload, and a new policy type must not activate rules that are ignored now. */
+/* Returns whether rules for the workload `leader` may be added to this policy. The new rules must
+ * apply to no other workload, and a new policy type must not activate rules that are ignored
+ * now. */
 static bool can_extend(const struct draft *d, const struct netpol_item *policy,
 		       const struct draft_workload *leader)
 {
@@ -131,9 +134,9 @@ static const struct netpol_item *existing_named(const struct draft *d, const cha
 	return NULL;
 }
 
-/* Returns the name of the policy that gets the workload's rules: its first policy for this
- * direction that can be extended. Without one it is "allow-NAME", with a number if a policy for
- * other pods has that name. */
+/* Returns the name of the policy that gets the workload's rules. This is the workload's first
+ * policy for this direction that can be extended. Otherwise the name is "allow-NAME", with a number
+ * appended if a policy for other pods already has that name. */
 static const char *choose_name(const struct draft *d, const struct draft_workload *leader,
 			       enum netpol_direction at)
 {

@@ -7,10 +7,10 @@
 #include "core/flows/view.h"
 #include "diag/core/suggest/suggest.h"
 
-/* Returns the policies that allow the drops that `chosen` selects, in its namespace. There may be
- * none. Each policy has only the new rules, and `extends` is set if the cluster already has it.
- * `managed` has a line for each policy that must not be extended. The result is in `a`, and borrows
- * from the arguments. */
+/* Returns the policies, possibly none, that allow the dropped connections that the filter `chosen`
+ * selects in its namespace. Each policy has only the new rules. Its `extends` is set if the cluster
+ * already has the policy. `managed` has a line for each policy that must not be extended. The
+ * result is allocated in `a`, and borrows from the arguments. */
 struct suggestion *drops_allow(const struct flow_history *h, const struct suggest_cluster *c,
 			       const struct view_filter *chosen, const char *managed,
 			       struct arena *a);

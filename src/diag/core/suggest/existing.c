@@ -18,7 +18,7 @@ static bool is_same_selector(const char *a, const char *b)
 	return a && b ? has_all_terms(a, b) && has_all_terms(b, a) : a == b;
 }
 
-/* Returns whether `b` excepts every network that `a` does. */
+/* Returns whether every network in the `except` list of `a` is in the `except` list of `b`. */
 static bool has_all_exceptions(const struct netpol_peer *a, const struct netpol_peer *b)
 {
 	size_t n_found = 0;
@@ -78,8 +78,8 @@ static bool allows_all(const struct suggestion_policy *p, enum netpol_direction 
 	return p->n_rules[at] && !p->rules[at]->n_peers && !p->rules[at]->n_ports;
 }
 
-/* Returns whether the new policy still allows all that an old rule did. The default deny selects
- * all pods, so its rules count, too. */
+/* Returns whether the new policy still allows everything that an old rule allowed. The rules of the
+ * default-deny policy count as well, because that policy selects all pods. */
 static bool keeps_rule(const struct suggestion *s, const struct suggestion_policy *new,
 		       enum netpol_direction at, const struct netpol_rule *old)
 {

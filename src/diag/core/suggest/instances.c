@@ -8,8 +8,8 @@
 #include "diag/core/suggest/labels.h"
 
 struct instances {
-	uint64_t template;  /* template_of() */
-	const char *labels; /* the labels that they share; the others are marked as varying */
+	uint64_t template;  /* the hash from template_of() */
+	const char *labels; /* the instances' labels; labels that differ are marked as varying */
 };
 
 /* Returns a hash that is equal for instances of one template, or 0 if the workload is no such

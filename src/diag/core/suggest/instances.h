@@ -6,9 +6,9 @@
 
 #include "diag/core/suggest/draft.h"
 
-/* Marks the labels in which such pods differ as varying. Pods are instances of one template if they
- * have the same label keys, and the same values for keys such as "app" and "role". They must have
- * at least one such key. */
+/* Finds pods without a controller that are instances of one template, and marks the labels in which
+ * they differ as varying. Instances have the same label keys, and the same values for keys such as
+ * "app" and "role". They must have at least one key of that kind. */
 void instances_mark_labels(struct draft *d);
 
 #endif

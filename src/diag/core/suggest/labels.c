@@ -5,10 +5,11 @@
 
 #include "core/flows/workloads.h"
 
-#define DIGITS	   "0123456789"
-#define SEPARATORS "-._" /* of the words in a name */
-#define SUFFIX_MIN_LONG \
-	4 /* characters of a generated suffix; "-v2" and "-1" are chosen by people */
+#define DIGITS		"0123456789"
+#define SEPARATORS	"-._" /* the characters that separate the words in a name */
+/* The minimum length of a generated name suffix, in characters. Shorter suffixes such as "-v2" and
+ * "-1" are chosen by people. */
+#define SUFFIX_MIN_LONG 4
 
 static const char *const naming_keys[] = {
 	"app.kubernetes.io/name",     "app",	   "k8s-app", "app.kubernetes.io/component",
@@ -22,7 +23,8 @@ static const char *const shared_keys[] = {"app.kubernetes.io/part-of",
 static const char *const unstable_endings[] = {"version", "chart",     "hash",	     "revision",
 					       "commit",  "uid",       "run-id",     "run_id",
 					       "sha",	  "timestamp", "generation", "/rev"};
-/* Pods that differ in a key with such an ending have different roles. */
+/* Endings of label keys that name a role. Pods with different values for such a key have different
+ * roles. */
 static const char *const role_endings[] = {"component", "role", "tier"};
 static const char *const node_keys[] = {"node", "nodename", "node-name", "hostname"};
 static const char *const states[] = {"primary", "master",   "leader",  "active", "replica",
@@ -53,8 +55,8 @@ static bool ends_with_one(const char *const *endings, size_t n_endings, const ch
 	return false;
 }
 
-/* Returns whether the label identifies one run. Controllers number their runs, or end their names
- * with five random consonants and digits. */
+/* Returns whether the label identifies one run of a task. Controllers number their runs, or end the
+ * run names with five random consonants and digits. */
 static bool names_a_run(const struct workload *w, const char *key, const char *value)
 {
 	const bool lasts = workloads_is_lasting(w);
@@ -62,7 +64,8 @@ static bool names_a_run(const struct workload *w, const char *key, const char *v
 
 	while (suffix > value && !strchr("-_", suffix[-1]))
 		suffix--;
-	if (text_ends(key, LABELS_JOB_KEY) || text_ends(key, "Run")) /* as tekton.dev/taskRun */
+	/* For example tekton.dev/taskRun. */
+	if (text_ends(key, LABELS_JOB_KEY) || text_ends(key, "Run"))
 		return true;
 	if (suffix == value)
 		return !lasts && value[0] && !value[strspn(value, DIGITS)];
@@ -81,8 +84,8 @@ static bool has_release_number(const char *value)
 	return false;
 }
 
-/* Returns whether the value of the key "version" outlasts a rollout. It does if it is a word such
- * as "canary", or if each version has a workload of its own, as "reviews-v2" with Istio. */
+/* Returns whether the value of the label "version" survives a rollout. This is true for a word such
+ * as "canary", and if each version has its own workload, such as "reviews-v2" with Istio. */
 static bool is_lasting_version(const struct workload *w, const char *value)
 {
 	return !strpbrk(value, DIGITS) || strstr(w->name, value);
@@ -154,8 +157,8 @@ bool labels_is_role_key(const char *key, size_t n)
 	       ends_with_one(role_endings, ARRAY_SIZE(role_endings), key, n);
 }
 
-/* Returns whether the label's value is a node name. A key such as "node" also counts, because that
- * node may have left the cluster. */
+/* Returns whether the label's value is a node name. With a key such as "node", any value counts,
+ * because the named node may have left the cluster. */
 static bool names_a_node(const char *key, const char *value, const struct suggest_cluster *c)
 {
 	const char *slash = strrchr(key, '/');
@@ -204,7 +207,8 @@ static bool is_selected_by(const struct draft_workload *w, const struct labels_e
 	return text_has_line(w->selector, term, strlen(term));
 }
 
-/* Returns whether a value in the selector is a part of the workload's name, and has `part`. */
+/* Returns whether the selector has a label value that is a part of the workload's name. If `part`
+ * is not NULL, the value must contain `part`. */
 static bool selects_by_name(const struct draft_workload *w, const char *part, struct arena *a)
 {
 	for (const struct labels_entry *l = labels_ranked(w, a); l->key; l++) {
@@ -221,9 +225,9 @@ const struct labels_entry *labels_of_installation(const struct draft_workload *w
 	const struct labels_entry *best = NULL;
 	const char *name = w->of->name;
 
-	if (strcmp(w->of->kind, "Pod") == 0) /* its name may be that of one task or user */
+	if (strcmp(w->of->kind, "Pod") == 0) /* a bare Pod may be named after one task or user */
 		return NULL;
-	/* A value that is a part of the name lasts as long as the name. */
+	/* A label value that is a part of the workload's name is as stable as the name. */
 	for (const struct labels_entry *l = labels_ranked(w, a); l->key; l++) {
 		const char *at = l->class == LABELS_OWN ? find_words(name, l->value) : NULL;
 		const bool leads = at == name && (!is_named || strcmp(name, l->value) == 0);
@@ -258,8 +262,9 @@ bool labels_are_of_job(const struct draft_workload *w)
 	return netpol_selects(LABELS_JOB_KEY " Exists\n", w->labels);
 }
 
-/* Returns whether the term may hold for some pods of the workload, and not for others. The pods of
- * a CronJob always have a job's name, and never that of another Job. */
+/* Returns whether the selector term may match some pods of the workload and not others. Job labels
+ * are never undecided: a CronJob's pods always have a job name, and never the name of an unrelated
+ * Job. */
 static bool is_undecided(const struct netpol_term *term)
 {
 	if (text_begins(term->key, LABELS_JOB_KEY " ") ||

@@ -24,9 +24,9 @@ static bool has_address(const struct suggest_node *n, const struct ip *ip)
 }
 
 /* Returns a hostNetwork workload whose connections would look like kubelet's probes, or NULL. A
- * client with pods on several nodes is skipped: it is also recorded from another node, and so has a
- * rule. In a cluster of one node that cannot be known, so DaemonSets are skipped there, as they are
- * mostly infrastructure. */
+ * workload with pods on several nodes is skipped, because its connections from other nodes already
+ * have a rule. In a cluster of one node, DaemonSets are skipped instead, because they are mostly
+ * infrastructure. */
 static const char *hidden_client(const struct suggest_cluster *c, const struct ip *source)
 {
 	const struct suggest_node *node = node_of(c, source);

@@ -9,10 +9,15 @@
 #include "diag/core/suggest/selectors.h"
 #include "diag/core/suggest/verdicts.h"
 
-#define ADDRESSES_MAX 10  /* public addresses for one port; more suggest a CDN, or anyone */
-#define NODES_MAX     250 /* 6 ipBlocks each; kubectl apply keeps a copy of at most 256 KiB */
+/* The most public addresses that are listed for one port. More addresses suggest a CDN, or
+ * arbitrary peers. */
+#define ADDRESSES_MAX 10
+/* The most nodes that a rule lists. Each node needs up to 6 ipBlocks, and `kubectl apply` stores a
+ * copy of the policy that must fit in 256 KiB. */
+#define NODES_MAX     250
 
-/* RFC 1918, 6598 (shared), 3927 (link-local, with the clouds' metadata), 4193 and 4291 */
+/* The networks that are not public: RFC 1918, RFC 6598 (shared), RFC 3927 (link-local, which
+ * includes cloud metadata services), RFC 4193 and RFC 4291. */
 static const char *const private_networks[] = {
 	"10.0.0.0/8",	  "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
 	"192.168.0.0/16", "fc00::/7",	   "fe80::/10",
@@ -40,7 +45,7 @@ static bool is_private(const struct cidr *c)
 #define NODE_BLOCKS 3
 
 /* Returns the i-th ipBlock of a node: its public IP, its InternalIP, or the first two addresses of
- * its subnet, which are those of the overlay interface and the bridge. */
+ * its subnet. The overlay interface and the bridge have these two addresses. */
 static struct cidr node_block(const struct suggest_node *n, bool v6, size_t i)
 {
 	const struct ip *all[NODE_BLOCKS] = {&n->published[v6], &n->internal[v6],
@@ -89,7 +94,7 @@ static void add(struct draft *d, struct draft_permit p)
 	d->permits[d->n_permits++] = p;
 }
 
-/* Allows another peer on the port of `like`. */
+/* Adds a permit for `peer`, with the same subject, direction and port as the permit `like`. */
 static void add_implied(struct draft *d, const struct draft_permit *like, enum draft_peer peer)
 {
 	if (peer == DRAFT_NODES && d->cluster->n_nodes > NODES_MAX)
@@ -147,9 +152,9 @@ static const struct netpol_service *published_by(const struct suggest_cluster *c
 	return NULL;
 }
 
-/* Also allows the other source that a NodePort client can have. It keeps its address if it enters
- * at the pod's node, and otherwise gets that of the entry node. A rollout can change which
- * applies. */
+/* Allows the second source address that a NodePort client can have. The client keeps its address if
+ * it enters at the pod's node. Otherwise it gets the address of the entry node. A rollout can move
+ * the pod, and so change the source address. */
 static void add_other_entry(struct draft *d, struct draft_workload *target,
 			    const struct draft_permit *p, bool from_node)
 {
@@ -213,7 +218,7 @@ void permits_add_side(struct draft *d, const struct flow_record *r, enum netpol_
 
 void permits_add_record(struct draft *d, const struct flow_record *r, enum draft_evidence evidence)
 {
-	if (!is_dns_query(d, r)) /* permits_add_dns() allows these for the whole namespace */
+	if (!is_dns_query(d, r)) /* permits_add_dns() allows DNS queries for the whole namespace */
 		permits_add_side(d, r, NETPOL_OUT, evidence);
 	permits_add_side(d, r, NETPOL_IN, evidence);
 }
@@ -323,7 +328,7 @@ static bool is_public(const struct draft_permit *p)
 	return p->peer == DRAFT_ADDRESS && !is_private(&host);
 }
 
-/* Returns whether DRAFT_INTERNET stands for the permit's address. */
+/* Returns whether the permit's address is among those that the peer DRAFT_INTERNET covers. */
 static bool is_on_internet(const struct suggest_cluster *c, const struct draft_permit *p)
 {
 	for (size_t i = 0; i < c->n_api_servers; i++) {
@@ -333,8 +338,8 @@ static bool is_on_internet(const struct suggest_cluster *c, const struct draft_p
 	return is_public(p) && ip_is_global_unicast(&p->ip) && !permits_is_node(c, &p->ip);
 }
 
-/* Replaces the public targets in the permits of one port by the internet. A target in the cluster
- * keeps its own permit. */
+/* Replaces the public target addresses in the permits of one port by DRAFT_INTERNET. A target in
+ * the cluster keeps its own permit. */
 static void open_internet(struct draft *d, struct draft_permit *first,
 			  const struct draft_permit *end)
 {
@@ -356,7 +361,7 @@ static void open_internet(struct draft *d, struct draft_permit *first,
 }
 
 /* Replaces the addresses in the permits of one port by a range, if there are many. Addresses that
- * were not recorded count as public if all the recorded ones are public. */
+ * were not recorded count as public if all recorded addresses are public. */
 static void widen(struct draft *d, struct draft_permit *first, const struct draft_permit *end)
 {
 	size_t n_addresses = 0, n_public = 0;
@@ -430,14 +435,15 @@ static void append_pods(struct draft *d, struct suggestion_rule *r, const char *
 	append(d, r, peer);
 }
 
-/* The exceptions of an ipBlock of all addresses. */
+/* The `except` list of an ipBlock that covers all addresses. */
 struct exceptions {
 	bool v6;
 	struct cidr *v;
 	size_t n, room;
 };
 
-/* Adds a network, unless it is of the other IP family or excepted already. */
+/* Adds a network to the exceptions, unless the network is of the other IP family or is already
+ * covered. */
 static void except(struct exceptions *e, struct cidr network, struct arena *a)
 {
 	if (!cidr_is_set(&network) || ip_is_v4(&network.ip) == e->v6)
@@ -456,7 +462,7 @@ static void except_host(struct exceptions *e, const struct ip *ip, struct arena 
 		except(e, cidr_host(ip), a);
 }
 
-/* Excepts the nodes and API servers that have public addresses. */
+/* Adds the public addresses of nodes and API servers to the exceptions. */
 static void except_cluster(struct draft *d, struct exceptions *e)
 {
 	const struct suggest_cluster *c = d->cluster;

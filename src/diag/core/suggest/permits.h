@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_SUGGEST_PERMITS_H
 #define DIAG_CORE_SUGGEST_PERMITS_H
-/* Turns records into permits (struct draft_permit) that stay valid when pods move and addresses
- * change. */
+/* Turns flow records into permits (struct draft_permit), each of which allows one peer and port.
+ * The permits stay valid when pods move and addresses change. */
 
 #include "diag/core/suggest/draft.h"
 
-/* Returns whether the ipBlocks of the nodes have this address. */
+/* Returns whether the address is in one of the ipBlocks that rules use for the nodes. */
 bool permits_is_node(const struct suggest_cluster *c, const struct ip *ip);
-/* Returns why no NetworkPolicy can describe the record, or NULL if one can. */
+/* Returns the reason why no NetworkPolicy can describe the flow record, or NULL if a policy can. */
 const char *permits_obstacle(const struct draft *d, const struct flow_record *r);
-/* Adds permits for the source's egress or the target's ingress, if that end is in the namespace. */
+/* Adds permits for the source's egress or the target's ingress, as `direction` selects. Does
+ * nothing unless that source or target is in the draft's namespace. */
 void permits_add_side(struct draft *d, const struct flow_record *r, enum netpol_direction direction,
 		      enum draft_evidence evidence);
-/* Adds permits for each end of the record that is in the namespace. */
+/* Adds permits for the flow record's source and target, if they are in the draft's namespace. */
 void permits_add_record(struct draft *d, const struct flow_record *r, enum draft_evidence evidence);
-/* Adds permits to the default deny for queries to the cluster DNS, unless a ClusterNetworkPolicy
- * denies them to `w`. A NULL `w` means a pod without labels. If `w` is the DNS server, it also
- * permits queries to it from all pods and nodes. */
+/* Permits queries to the cluster DNS in the default-deny policy, unless a ClusterNetworkPolicy
+ * denies the queries of `w`. A NULL `w` means a pod without labels. If `w` is the DNS server,
+ * queries from all pods and nodes to `w` are permitted as well. */
 void permits_add_dns(struct draft *d, struct draft_workload *w);
-/* Replaces many addresses by ranges, removes duplicates, and sorts the permits by subject,
- * direction, peer and port. The permits of the default deny come last. */
+/* Replaces long lists of addresses by ranges, removes duplicates, and sorts the permits by subject,
+ * direction, peer and port. The permits of the default-deny policy come last. */
 void permits_finish(struct draft *d);
 
 /* Returns whether the permits let all nodes connect to this port of `w`. */

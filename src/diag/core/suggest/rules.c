@@ -7,8 +7,10 @@
 #include "diag/core/suggest/backends.h"
 #include "diag/core/suggest/permits.h"
 
-#define NAME_BYTES	     230   /* a name's 253 bytes, less the prefix and a hash */
-#define VARYING_PORTS	     3	   /* so many undeclared ports for one client count as varying */
+/* Bytes of the workload's name in a policy name: 253, minus the prefix and a hash. */
+#define NAME_BYTES	     230
+/* A target's ports count as varying if one client uses this many undeclared ports. */
+#define VARYING_PORTS	     3
 #define FIRST_EPHEMERAL_PORT 32768 /* the default of net.ipv4.ip_local_port_range */
 
 static const char *const evidence_words[] = {
@@ -45,7 +47,7 @@ static void note_varying_ports(struct draft *d, const struct draft_permit *p, si
 }
 
 /* Adds the `n` permits of one peer to the rule with the same ports, or to a new rule. A rule allows
- * each of its ports to each of its peers, so only peers with the same ports can share one. */
+ * each of its ports to each of its peers, so only peers with the same ports can share a rule. */
 static void add_peer(struct draft *d, struct suggestion_policy *policy,
 		     const struct draft_permit *p, size_t n)
 {
@@ -53,7 +55,8 @@ static void add_peer(struct draft *d, struct suggestion_policy *policy,
 	const struct suggestion_rule *end = rule + policy->n_rules[p->direction];
 	enum draft_evidence evidence = p->peer > DRAFT_ALL_PODS ? DRAFT_IMPLIED : DRAFT_SEEN;
 
-	if (!netpol_protocol_name(p->protocol)) /* a ping, which only `why` allows */
+	/* A ping has no port; only the advice of `why` allows pings. */
+	if (!netpol_protocol_name(p->protocol))
 		n = 0;
 	while (rule < end && !has_ports(rule, p, n))
 		rule++;

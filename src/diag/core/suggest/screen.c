@@ -15,8 +15,8 @@
 
 /* ---- scans ---- */
 
-/* The records of one source that never got a reply, and that the source has stopped trying. That
- * distinguishes a scan from a monitoring system, which keeps trying targets that are down. */
+/* The flow records of one source that never got a reply, and that the source has stopped retrying.
+ * A scan stops trying, whereas a monitoring system keeps trying targets that are down. */
 struct failures {
 	const struct flow_record **v;
 	size_t n;
@@ -66,10 +66,11 @@ static bool is_one_way_udp(struct draft *d, const struct flow_record *r)
 	       backends_declares(d, to, r->protocol, r->port);
 }
 
-/* Returns why the record gets no rule, or NULL if it gets one. */
+/* Returns the reason why the flow record gets no rule, or NULL if the record gets a rule. */
 static const char *objection(struct draft *d, const struct flow_record *r, bool is_scan)
 {
-	/* A rule has been added for this drop, and the client may not have tried again yet. */
+	/* Accept a dropped connection that a rule now allows. The client may not have retried since
+	 * the rule was added. */
 	if (r->verdict != FLOW_ALLOWED && !permits_obstacle(d, r) && verdicts_has_rule(d, r))
 		return NULL;
 	if (r->verdict != FLOW_ALLOWED)
@@ -84,7 +85,8 @@ static const char *objection(struct draft *d, const struct flow_record *r, bool 
 			       : "no reply";
 	if (permits_obstacle(d, r))
 		return permits_obstacle(d, r);
-	/* Policies are additive, so a new rule would reopen what they have closed since then. */
+	/* Policies are additive, so a new rule would reopen a connection that the policies have
+	 * closed since it was recorded. */
 	return verdicts_deny(d, r) ? "a policy of the cluster denies it now" : NULL;
 }
 
@@ -114,8 +116,8 @@ static void mark_seen(struct draft *d, struct draft_workload *w)
 	}
 }
 
-/* Returns whether another record of the same connection, with another verdict, has just got a rule.
- * Records of one connection are adjacent, and the allowed one comes first. */
+/* Returns whether another flow record of the same connection, with a different verdict, has just
+ * got a rule. Records of one connection are adjacent, and the allowed record comes first. */
 static bool is_last_allowed(const struct draft *d, const struct flow_record *r)
 {
 	struct flow_record same = *r;
@@ -143,7 +145,7 @@ static void screen(struct draft *d, const struct flow_record *r, const struct fa
 	why = objection(d, r, is_scan);
 	if (!why)
 		allow(d, r, &words);
-	else if (!is_last_allowed(d, r) && (!is_scan || r->answered)) /* a scan has too many */
+	else if (!is_last_allowed(d, r) && (!is_scan || r->answered)) /* omit unanswered scans */
 		draft_note_record(d, SUGGESTION_LEFT_OUT, r, why);
 }
 

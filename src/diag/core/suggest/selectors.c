@@ -5,7 +5,7 @@
 
 #include "diag/core/suggest/labels.h"
 
-#define TWINS_BYTES 600 /* of the names in a warning; further twins are counted */
+#define TWINS_BYTES 600 /* bytes for the workload names in one warning; further names are counted */
 
 /* The workloads of one namespace. */
 struct siblings {
@@ -40,8 +40,9 @@ static void add_label(struct draft_workload *w, const struct labels_entry *l, st
 		w->doubtful_label = arena_printf(a, "%s=%s", l->key, l->value);
 }
 
-/* Adds each label that excludes another workload from the selector. With `of_state` it uses only
- * labels of the class LABELS_STATE, and otherwise all other labels. */
+/* Adds to the selector each label of `w` that makes the selector match fewer workloads. With
+ * `of_state`, only labels of the class LABELS_STATE are tried. Without it, only the other labels
+ * are tried. */
 static void narrow_by_labels(struct siblings s, struct draft_workload *w, bool of_state,
 			     struct arena *a)
 {
@@ -59,8 +60,8 @@ static void narrow_by_labels(struct siblings s, struct draft_workload *w, bool o
 	}
 }
 
-/* Returns a term that holds for all pods of `w` and for none of `other`, or "". It may use a label
- * that `w` lacks, such as that of a canary. */
+/* Returns a selector term that matches all pods of `w` and no pod of `other`, or "". The term may
+ * use a label that `w` does not have, such as the label of a canary deployment. */
 static const char *without(const struct draft_workload *w, const struct draft_workload *other,
 			   struct arena *a)
 {
@@ -113,7 +114,8 @@ void selectors_choose(struct draft *d, struct draft_workload *w)
 		return;
 	s = siblings_of(d, w);
 	build_selector(s, w, d->a);
-	/* All workloads of which the selector selects every pod share one policy. */
+	/* If the selector selects every pod of another workload, both workloads share one
+	 * policy. */
 	for (struct draft_workload *twin = s.first; twin < s.end; twin++) {
 		if (twin != w && !labels_must_match(w->selector, twin))
 			continue;

@@ -17,7 +17,8 @@
 
 /* ---- policies ---- */
 
-/* Adds the policy for the `n` permits of one subject. Only the default deny can have none. */
+/* Adds the policy for the `n` permits of one subject. `n` can be 0 only for the default-deny
+ * policy. */
 static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
 {
 	struct suggestion_policy *policy = &d->result->policies[d->result->n_policies++];
@@ -42,8 +43,8 @@ static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
 	policy->isolates[NETPOL_OUT] = !w || policy->n_rules[NETPOL_OUT];
 }
 
-/* Allows all egress of the canary, if it runs in the namespace. Flow history leaves out its
- * connections, and their targets depend on the node and on the agent's flags. */
+/* Allows all egress of the canary, if the canary runs in the namespace. The flow history omits the
+ * canary's connections, and their targets depend on the node and on the agent's flags. */
 static void add_canary_policy(struct draft *d)
 {
 	const struct templates *t = d->cluster->templates;
@@ -87,8 +88,8 @@ static void note_period(struct draft *d, const struct flow_history *h)
 		draft_note(d, SUGGESTION_GAPS, "%s", flow_words_gap(&h->gaps[i], d->a));
 }
 
-/* Warns of each ClusterNetworkPolicy that selects the workload. A rule that allows more than was
- * seen may overlap with a Deny that no record has matched. */
+/* Warns about each ClusterNetworkPolicy that selects the workload. A suggested rule may allow more
+ * than was recorded, and so overlap with a Deny rule that no recorded flow has matched. */
 static void note_cluster_policies(struct draft *d, struct draft_workload *w)
 {
 	draft_pod(d, w);

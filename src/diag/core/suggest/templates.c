@@ -51,9 +51,9 @@ const char *templates_merge_labels(const char *kept, const char *other, struct a
 	return strcmp(merged, kept) == 0 ? kept : arena_strdup(a, merged);
 }
 
-/* Returns the current labels, in which each label that varied in the history is marked as varying,
- * because a release or a failover may change it again. A label that names the application is not
- * marked: it has only been added or corrected. */
+/* Returns the current labels. Each label that varied in the flow history is marked as varying,
+ * because a release or a failover may change the label again. A label that names the application is
+ * never marked, because such a label has only been added or corrected. */
 static const char *with_recorded_marks(const char *current, const char *recorded, struct arena *a)
 {
 	char marked[MERGED_SIZE] = "";
@@ -95,8 +95,8 @@ static struct templates_entry *entry_of(const struct templates *t, const struct 
 	return map_find(&t->by_id, &(uint64_t){flow_id_of_workload(w)});
 }
 
-/* Returns the workload of a pod. If the history has only the pod's app (apps_of()), it returns that
- * app. */
+/* Returns the workload of a pod. If the flow history has no such workload, but has the application
+ * that apps_of() derives from it, returns the application. */
 static struct workload workload_of(const struct templates *t, const struct flow_pod *pod,
 				   struct arena *a)
 {
@@ -106,7 +106,8 @@ static struct workload workload_of(const struct templates *t, const struct flow_
 	return !entry_of(t, &own) && apps_of(&own, a, &app) && entry_of(t, &app) ? app : own;
 }
 
-/* Adds an entry for the workload. Returns NULL if it is not wanted, or if there is no room. */
+/* Adds an entry for the workload. Returns NULL if the workload is neither in t->namespaces nor a
+ * CronJob, or if the table is full. */
 static struct templates_entry *add_entry(struct templates *t, const struct workload *w)
 {
 	const bool is_wanted = text_has_line(t->namespaces, w->namespace, strlen(w->namespace)) ||
@@ -122,7 +123,8 @@ static struct templates_entry *add_entry(struct templates *t, const struct workl
 	return e;
 }
 
-/* Copies the text unless *kept equals it. That saves memory, as replicas mostly agree. */
+/* Sets *kept to a copy of `text`, unless both are equal. Skipping the copy saves memory, because
+ * replicas mostly have the same texts. */
 static void replace(const char **kept, const char *text, struct arena *a)
 {
 	if (!*kept || strcmp(*kept, text) != 0)

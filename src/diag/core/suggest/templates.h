@@ -9,30 +9,32 @@
 #include "diag/model/pod_ports.h"
 
 struct templates_entry {
-	uint64_t id;		  /* flow_id_of_workload() */
-	struct workload workload; /* after templates_end(), with the labels for selectors */
-	/* The labels of its running pods, with those that vary marked; NULL = no pod runs. */
+	uint64_t id; /* the result of flow_id_of_workload() */
+	/* templates_end() sets its labels to those that selectors may use. */
+	struct workload workload;
+	/* The labels of the workload's running pods, or NULL if no pod runs. Labels that differ
+	 * between the pods are marked as varying. */
 	const char *running_labels;
-	/* Of its newest pod, which may have ended: */
-	const char *pod_labels; /* all, and sorted; NULL = it has no Pod */
+	/* The following fields describe the workload's newest pod, which may have terminated. */
+	const char *pod_labels; /* all labels, sorted; NULL = the workload has no Pod */
 	struct pod_ports ports;
 	uint32_t created_s;
 };
 
 /* A workload with hostNetwork. */
 struct templates_host_workload {
-	uint64_t id;		       /* flow_id_of_workload() */
-	const char *name;	       /* "ops/ingress" */
-	struct ip ip;		       /* of one of its pods, and so of a node */
+	uint64_t id;	  /* the result of flow_id_of_workload() */
+	const char *name; /* with the namespace, such as "ops/ingress" */
+	struct ip ip;	  /* the address of one of the pods, which is a node's address */
 	bool is_daemon_set, is_spread; /* is_spread: its pods run on several nodes */
 };
 
-/* The collected workloads: those of `namespaces`, those of the history, and all CronJobs. The
+/* The collected workloads: all in `namespaces`, all in the flow history, and all CronJobs. The
  * canary does not count as a workload. The caller sets the first three members. */
 struct templates {
 	struct arena *a;
-	const char *namespaces;	      /* a line for each */
-	const char *agents_namespace; /* NULL = it is not known */
+	const char *namespaces;	      /* the namespaces to collect, one on each line */
+	const char *agents_namespace; /* the namespace of Loden's agents; NULL = not known */
 	bool has_canary;
 	struct map by_id, host_workloads;
 };
@@ -46,14 +48,16 @@ void templates_put_host_pod(struct templates *t, const struct flow_pod *pod);
 /* Gives the workloads of `h` the labels of their current pods. Then `h` borrows from `t`. */
 void templates_end(struct templates *t, struct flow_history *h);
 
-/* Returns the workload's entry, or NULL if it has no Pod. */
+/* Returns the workload's entry, or NULL if the workload has no Pod. */
 const struct templates_entry *templates_find(const struct templates *t, const struct workload *w);
 /* Returns the namespace's entries that have a Pod, sorted by name. The list ends with NULL. */
 const struct templates_entry **templates_of(const struct templates *t, const char *namespace);
 
-/* Marks each label in which the two differ as varying. Returns `kept`, or a copy in `a`. */
+/* Returns `kept`, with each label that differs in `other` marked as varying. The result is `kept`
+ * itself, or a copy in `a`. */
 const char *templates_merge_labels(const char *kept, const char *other, struct arena *a);
-/* Returns whether `ports`, the declared or the probed ones of a pod, has this port. */
+/* Returns whether `ports` has this port. `ports` is `declared` or `probed` of a struct
+ * pod_ports. */
 bool templates_has_port(const char *ports, uint8_t protocol, uint16_t number);
 
 #endif

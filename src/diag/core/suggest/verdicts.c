@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/suggest/verdicts.h"
 
-/* Returns an end as policies see it. FLOW_END_MANY gets a documentation address (RFC 5737, RFC
- * 3849), which only a wide ipBlock contains. A workload without a pod gets an address of the pod
- * network, which a Deny may cover. */
+/* Returns a flow's source or target as policies see it. FLOW_END_MANY gets a documentation address
+ * (RFC 5737, RFC 3849), which only a wide ipBlock contains. A workload without a pod gets an
+ * address of the pod network, which a Deny rule may cover. */
 static struct judge_peer peer_of(struct draft *d, const struct flow_end *e, bool v6)
 {
 	struct draft_workload *w = draft_find(d, e);
