@@ -70,7 +70,7 @@ static enum hop_flow check_pod_address(struct walk *w, const struct api_pod *pod
 		return hop_fault(w, FAULT_POD_CIDR_OUTSIDE_NETWORK, FIX_OF_FAULT,
 				 "podCIDR %s of Node %s, where %s runs, is not routed",
 				 CIDR(w, *cidr), pod->node, pod->ref);
-	/* Of two Nodes with one podCIDR, the older one gets the packets. */
+	/* If two Nodes have the same podCIDR, the older Node gets the packets. */
 	if (place == PLACE_PEER_POD && pod->published && !is_node_address(pod, &lease->node))
 		return hop_fault(w, FAULT_POD_CIDR_OVERLAP, FIX_OF_FAULT,
 				 "%s runs on Node %s with podCIDR %s, but %s is routed to %s, "
@@ -144,7 +144,8 @@ static enum hop_flow check_server_address(struct walk *w)
 				     "%s uses hostNetwork, but %s is not an address of Node %s. If "
 				     "that has changed, recreate the pod",
 				     pod->ref, w->to, pod->node);
-	/* Another network plugin may provide a working path to such a pod. */
+	/* Skip the check unless the path fails, because another network plugin may provide a
+	 * working path to a pod outside the podCIDR. */
 	if (!w->r.lossy && (w->q.to_place != PLACE_UNALLOCATED || w->r.probe->known))
 		return CONTINUE;
 	return check_pod_address(w, pod, &w->q.to);
@@ -200,7 +201,8 @@ static enum hop_flow check_unallocated(struct walk *w)
 		return hop_fault(w, FAULT_NETWORK_OVERLAP,
 				 "# renumber that host, or change Network",
 				 "no node owns %s, but another host replies from it", w->to);
-	/* Let the probes show first whether anything answers. */
+	/* While a route exists, report the fault only after probes were lost, because some host may
+	 * answer. */
 	if (!w->r.lossy && w->e.route.to.known && !w->e.route.to.none)
 		return CONTINUE;
 	hop_fault(w, FAULT_ADDRESS_UNALLOCATED,

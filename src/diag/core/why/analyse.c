@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The order of the steps. */
+/* Runs the steps of the path analysis in order. */
 #include <errno.h>
 
 #include "diag/core/why/track.h"
@@ -78,7 +78,8 @@ static enum hop_flow note_limits(struct walk *w)
 	return CONTINUE;
 }
 
-/* Ends the analysis if the pod's packets avoid its veth, because nothing on the node applies. */
+/* Ends the analysis if the client pod's packets leave through another interface than its veth,
+ * because the node's routes and rules then do not apply. */
 static enum hop_flow check_client_link(struct walk *w)
 {
 	const char *link = track_other_link(w);
@@ -119,7 +120,8 @@ static enum hop_flow check_outcome(struct walk *w)
 
 static bool is_peer_trace_usable(const struct walk *w)
 {
-	/* The other node did not see probes that it answered, so it was not tracing then. */
+	/* If the other node answered probes but its trace saw none, the trace was not running at
+	 * the time. */
 	if (w->far->e.saw_nothing && w->e.probe.overlay.answered)
 		return false;
 	return !track_is_dnat_here(w) || evidence_saw_any(&w->far->e, TRAFFIC_REQUEST);

@@ -54,8 +54,8 @@ enum hop_flow step_responder(struct walk *w)
 }
 
 /* Checks for SNAT between two pods, because Kubernetes requires that pods see each other's
- * addresses. Outside Kubernetes, it is normal that the CNI plugin masquerades when the agent does
- * not. */
+ * addresses. Outside Kubernetes, it is normal that the CNI plugin masquerades if the agent runs
+ * without --ip-masq. */
 static enum hop_flow check_source_preserved(struct walk *w)
 {
 	const bool normal = w->e.masquerade_off && !w->e.client.api.known;
@@ -75,8 +75,8 @@ static enum hop_flow check_source_preserved(struct walk *w)
 
 /* ---- MTUs ---- */
 
-/* Checks for a bridge in the client pod with a larger MTU than the pod's, as Docker in a pod
- * creates. Its containers announce a larger MSS than the pod can receive. */
+/* Checks for a bridge inside the client pod with a larger MTU than the pod's, such as Docker
+ * creates in a pod. Containers on that bridge announce a larger MSS than the pod can receive. */
 static enum hop_flow check_nested_mtu(struct walk *w)
 {
 	const unsigned mtu = w->e.client.mtu;
@@ -150,7 +150,7 @@ static enum hop_flow check_dns(struct walk *w)
 }
 
 /* Warns that a hostNetwork pod with dnsPolicy ClusterFirst cannot resolve the Service's name. If
- * the user typed that name, a later lookup tests it instead. */
+ * the user typed the name, no warning is needed, because a later step looks the name up. */
 static enum hop_flow check_dns_policy(struct walk *w)
 {
 	if (!w->q.service || w->e.name_typed || !SAME(w->e.client.api.dns_policy, "ClusterFirst"))
@@ -169,7 +169,8 @@ static enum hop_flow check_response(struct walk *w, const struct request_result 
 	const struct why_rule snat = netfilter_rule(w, RULE_SNAT);
 	const bool gateway_error = r->status >= 502 && r->status <= 504;
 
-	/* Most clients connect by name, but pods reach the API server by its address. */
+	/* A certificate without the address matters only for the API server, which pods reach by
+	 * address. Most other clients connect by name. */
 	if (r->expired || (r->misnamed && w->ret->nat_rule.for_api))
 		return hop_doubt(w, FAULT_TLS_CERTIFICATE, FIX_OF_FAULT,
 				 "%s, but its certificate %s. Not known: whether the client "

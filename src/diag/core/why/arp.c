@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* ARP and IPv6 neighbour discovery: duplicate addresses, and where a request or reply is lost. */
+/* Checks ARP and IPv6 neighbour discovery for duplicate addresses, and for lost requests or
+ * replies. */
 #include "backend/node_of.h"
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/obstacle.h"
@@ -103,7 +104,7 @@ enum progress {
 
 static enum progress progress_of(const struct arp_sighting *s)
 {
-	/* By [reply][outgoing]. */
+	/* These tables are indexed by [is a reply][is outgoing]. */
 	static const enum progress in_pod[2][2] = {{REQUEST_AT_POD, REQUEST_SENT},
 						   {REPLY_RECEIVED, REPLY_FROM_POD}};
 
@@ -129,8 +130,8 @@ static const char *link_of(const struct arp_sighting *s)
 	return s->out[0] ? s->out : s->in;
 }
 
-/* Returns whether the sighting is on the path between requester and target. A broadcast also
- * reaches other hosts. */
+/* Returns whether the ARP sighting is on the path between requester and target. A broadcast request
+ * is seen at unrelated hosts as well. */
 static bool is_on_path(const struct walk *node, const struct arp_sighting *s)
 {
 	const char *port = obstacle_port_of(node, &s->target), *bridge = node->q.bridge;
@@ -219,8 +220,8 @@ static const char *locate(struct walk *w, struct obstacle_site site, const struc
 	return FMT(w, "%s is last seen leaving via %s", what, s->out);
 }
 
-/* Explains why a pod sends no ARP reply. The bridge ports are checked, too: a bridge whose ports
- * are all blocked does not even send the request. */
+/* Explains why a pod sends no ARP reply. The explanation covers the bridge ports, because a bridge
+ * whose ports are all blocked does not even send the request. */
 static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const struct ip *ip,
 				      bool lost)
 {
@@ -286,8 +287,8 @@ static enum hop_flow check_failure(struct walk *w, struct walk *node, const stru
 	return hop_open(w, FAULT_ARP_FAILED, "", seen, "what drops it there");
 }
 
-/* Checks for a failed address resolution by a pod that received packets, sent none, and cannot be
- * traced. */
+/* Checks for a failed address resolution by a pod that received packets but sent no reply. The
+ * pod's own network namespace cannot be traced. */
 static enum hop_flow check_mute_pod(struct walk *w, struct walk *node, const struct ip *pod)
 {
 	const struct arp_sighting *s = find_pod_failure(node, pod, false);

@@ -88,7 +88,8 @@ static struct fw_packet request_packet(const struct walk *w)
 	return p;
 }
 
-/* Returns a packet in the other direction: the reply if `answer` is set, or else a new one. */
+/* Returns a packet in the opposite direction of `request`. With `answer` it is the reply, and
+ * otherwise the start of a new connection. */
 static struct fw_packet reverse(struct fw_packet request, bool answer)
 {
 	struct fw_packet p = request;
@@ -107,8 +108,8 @@ static struct fw_packet reverse(struct fw_packet request, bool answer)
 	return p;
 }
 
-/* Adds an overlay packet for each direction, and returns their number. To conntrack, both are
- * new. */
+/* Adds an overlay packet for each direction, and returns the number of packets. Both packets have
+ * the conntrack state NEW. */
 static size_t add_overlay(const struct walk *w, struct fw_question *ret)
 {
 	struct fw_packet p = {.hook = FW_HOOK_OUTPUT,
@@ -147,7 +148,8 @@ static struct fw_packet inbound_packet(const struct walk *w)
 
 	p.nat = false;
 	set_port(&p, w->e.reverse_port, w->e.reverse_udp);
-	/* The client's node masquerades them like this one, and sends them outside the overlay. */
+	/* Assume that the client's node masquerades pod packets as this node does, and sends them
+	 * outside the overlay. */
 	if (pod_to_node && w->e.masquerade_on && !w->e.no_masq_flag[0] && w->e.route.peer.known) {
 		p.saddr = w->q.peer;
 		copy_link(p.iif, w->e.route.peer.dev);
@@ -194,9 +196,11 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 
 /* ---- probes ---- */
 
-#define SOME 12 /* probes: masquerading picks their source ports, and some ports may be filtered */
-#define SSH  22 /* many hosts lock out a client after six connections */
-#define FEW  3	/* probes: one may be lost, and more would hit rate limits */
+/* The number of probes from a pod to an external host. Masquerading picks their source ports, and
+ * some ports may be filtered. */
+#define SOME 12
+#define SSH  22 /* gets few probes, because many hosts lock out a client after six connections */
+#define FEW  3	/* the usual number of probes; one may be lost, and more would hit rate limits */
 
 static uint8_t protocol_of(const struct walk *w)
 {
@@ -222,8 +226,9 @@ static unsigned count_packets(const struct walk *w)
 {
 	const bool expects_reply = !w->q.udp || w->q.port == 53;
 
-	if (w->q.from_place ==
-	    PLACE_EXTERNAL) /* the replies go to a host that did not ask for them */
+	/* Send few probes for an external client, because the replies go to a host that did not
+	 * request them. */
+	if (w->q.from_place == PLACE_EXTERNAL)
 		return w->q.port == SSH ? FEW : 2 * FEW;
 	if (!expects_reply)
 		return FEW;
@@ -259,7 +264,8 @@ static struct probe main_probe(const struct walk *w)
 	return p;
 }
 
-/* The add_ functions write control probes at `p`, and return the position after the last one. */
+/* Writes the control probes towards the client at `p`, and returns the position after the last
+ * probe. The other add_ functions use `p` in the same way. */
 static struct probe *add_client_probes(const struct walk *w, struct probe *p)
 {
 	*p++ = (struct probe){"probe/client", w->q.from};
@@ -282,8 +288,8 @@ static struct probe *add_peer_probes(const struct walk *w, struct probe *p)
 	if (w->q.tcp)
 		*p++ = (struct probe){"probe/like", gateway, .protocol = IPPROTO_TCP,
 				      .port = FW_VERDICT_PLAIN_PORT};
-	/* Probe the overlay's port directly. If the encapsulation is visible, that is not needed:
-	 * an ICMP error would quote one of the other probes. */
+	/* Probe the overlay's UDP port directly. This probe is not needed if the encapsulation is
+	 * visible, because an ICMP error would then quote one of the other probes. */
 	if (w->q.overlay_port && !w->q.overlay_visible)
 		*p++ = (struct probe){
 			.name = "probe/port",
@@ -399,7 +405,8 @@ static bool should_connect(const struct walk *w)
 {
 	if (!w->q.tcp || w->e.sender == SENDER_VETH || w->q.from_place == PLACE_EXTERNAL)
 		return false;
-	/* BPF programs can connect a socket straight to a Service's endpoint. */
+	/* Test connect() for a Service without DNAT, because BPF programs can connect a socket
+	 * straight to an endpoint. */
 	return w->r.arrived ? !w->r.n_lost : w->q.service && !w->r.dnat.known;
 }
 

@@ -17,9 +17,9 @@ bool why_ask_is_inside(const char *facts, const char *address);
 bool why_ask_is_outside(const char *facts, const struct ip *from, const struct ip *to);
 
 struct why_ask_peer {
-	struct ip node;		   /* the node that has the address; unset = unknown, or none */
-	char link[LINK_NAME_SIZE]; /* of the overlay; "" = none */
-	uint16_t sealed_port;	   /* of the overlay, if it is encrypted; else 0 */
+	struct ip node;		   /* the node that has the destination; unset = unknown, or none */
+	char link[LINK_NAME_SIZE]; /* the overlay interface; "" = none */
+	uint16_t sealed_port;	   /* the overlay's port if the overlay is encrypted, or else 0 */
 	bool by_mac;		   /* the overlay finds the node by a MAC address */
 };
 
@@ -28,35 +28,37 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
 void why_ask_path(const char *facts, struct probe_path *ret);
 
-/* Lists the probes to send, and returns their number. It lists none if the kernel's tables already
- * show a fault, because the packets could then go anywhere. With `compares`, this node also probes
- * the destination from its own address. */
+/* Lists the probes to send, and returns their number. No probe is listed if the kernel's tables
+ * already show a fault, because the packets could then go anywhere. With `compares`, the list
+ * includes probes from this node's own address, for comparison. */
 size_t why_ask_probes(const char *facts, bool compares, struct probe ret[PROBES_MAX]);
 
 /* ---- after the probes ---- */
 
 struct why_ask_next {
-	struct ip target;    /* the local DNAT target that has not answered; unset = none */
-	uint32_t mark;	     /* the mark that the firewall set on the probes before routing */
-	bool connects;	     /* call connect() like a program, whose packets use checksum offload */
-	bool resolves;	     /* the Service answers DNS queries, so query an external name, too */
+	struct ip target; /* the local address after DNAT, if it has not answered; else unset */
+	uint32_t mark;	  /* the mark that the firewall set on the probes before routing */
+	/* Test connect() as a program does, because a socket's packets use checksum offload. */
+	bool connects;
+	bool resolves;	     /* the Service answers DNS queries, so query an external name next */
 	bool unanswered;     /* this node saw requests, but no reply */
 	bool lost_outside;   /* the probes left for an external address, and some were lost */
 	bool closed_on_node; /* the probes were delivered to this node, but nothing listens */
-	/* The node whose kubelet is to be probed; unset = none. It is the other node, if that is
-	 * the destination or has not answered so far. A node may ignore pings, but its kubelet must
-	 * be reachable for the API server. */
+	/* The node whose kubelet should be probed; unset = none. The other node is chosen if it is
+	 * the destination or has not answered so far. A node may ignore pings, but the API server
+	 * must be able to reach its kubelet. */
 	struct ip kubelet;
 };
 
 struct why_ask_next why_ask_next(const char *facts);
 
-/* why_ask_firewall() lists the packets that could not be traced, so that the ruleset is evaluated
- * for them. It returns their number, which is usually 0. */
+/* why_ask_firewall() lists the packets that could not be traced, so that the firewall rules can be
+ * evaluated for them. Returns the number of packets, which is usually 0. */
 #define WHY_ASK_PASSES 4
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
-/* Does the same on the server's node, for the outer packets of an encrypted overlay. */
+/* Like why_ask_firewall(), but lists the outer packets of an encrypted overlay on the server's
+ * node. */
 size_t why_ask_sealed(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
 #endif

@@ -8,10 +8,12 @@
  * include/uapi/linux/snmp.h and the code that uses them. obstacle.c handles rules, filters and
  * programs. Drops on established TCP connections are left out, as they do not affect probes. */
 static const struct meaning {
-	const char *names;	 /* of counters and reasons, a line each. "*" ends a prefix */
-	enum trace_point points; /* where such a packet is last seen */
+	/* Counter names and drop reasons, one on each line; a final "*" is a wildcard. */
+	const char *names;
+	/* The trace points at which a packet dropped for this reason is last seen. */
+	enum trace_point points;
 	const char *text, *fix;
-	bool floods; /* it affects all traffic, so the counter may rise by any number */
+	bool floods; /* the cause affects all traffic, so the counter may rise by any amount */
 	bool tunnel_only, rp_filter, checksum;
 	enum fault suspect;
 } meanings[] = {
@@ -102,8 +104,8 @@ static bool has_name(const char *names, const char *name)
 	return false;
 }
 
-/* Returns whether a count of drops fits the number of lost probes. Other traffic is dropped,
- * too. */
+/* Returns whether `n` counted drops fit the number of lost probes. `n` may be larger, because the
+ * kernel counts drops of other traffic as well. */
 static bool count_fits(const struct walk *w, unsigned n, bool floods)
 {
 	return n >= w->r.n_lost && (floods || n <= 4 * w->r.n_lost + 16);

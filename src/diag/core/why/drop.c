@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Packets that a netfilter rule dropped. */
+/* Reports packets that a netfilter rule dropped. */
 #include "diag/core/why/netfilter.h"
 
 static bool is_loden_table(const struct rule_hit *r, const char *suffix)
@@ -81,7 +81,8 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 		text = FMT(w,
 			   "%s. They come directly from %s, bypassing the host that did the DNAT",
 			   text, from);
-	/* A stateful firewall may drop these pings, and still pass the connection. */
+	/* A stateful firewall may drop the pings on the return path, and still pass the
+	 * connection's replies. */
 	if (w->e.reversed && !r->encapsulated) {
 		w->r.unsure = true;
 		text = FMT(w, "%s. Not known: whether it drops the connection, too", text);
@@ -164,8 +165,8 @@ enum hop_flow step_reaction_rules(struct walk *w)
 			       netfilter_drops(w, r, FMT(w, "packets from pod %s", w->from)));
 }
 
-/* Returns whether the packets may be waiting for neighbour discovery. They wait for it after
- * postrouting, and a pod that cannot resolve its next hop sends nothing. */
+/* Returns whether the packets may be queued until neighbour discovery finishes. The kernel queues
+ * packets after postrouting, and a pod that cannot resolve its next hop sends nothing. */
 static bool may_wait_for_neighbour(const struct walk *w)
 {
 	if (!w->r.lossy)
@@ -203,8 +204,8 @@ enum hop_flow step_size_rules(struct walk *w)
 	return CONTINUE;
 }
 
-/* Checks the client's direction when `why` runs on the server's node, where the probes have tested
- * only the return path. */
+/* Checks the direction from the client to the server. It is used when `why` runs on the server's
+ * node, where the probes have tested only the return path. */
 enum hop_flow step_inbound(struct walk *w)
 {
 	struct netfilter_prediction rule;

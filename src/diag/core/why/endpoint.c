@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The two ends of the path: routes in a pod, and listening sockets. */
+/* Checks the two ends of the path: the routes in a pod, and the listening sockets. */
 #include <errno.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/routing.h"
 
-#define NODE_PORT_MIN 30000 /* by default */
+#define NODE_PORT_MIN 30000 /* the start of Kubernetes' default NodePort range */
 
 /* ---- routes in a pod ---- */
 
@@ -64,7 +64,7 @@ enum hop_flow step_pod_routes(struct walk *w)
 
 	if (!track_is_total_loss(w) || w->r.dnat.known)
 		return CONTINUE;
-	/* inet_autobind() found no free port. */
+	/* EAGAIN means that the kernel's inet_autobind() found no free source port. */
 	if (!node && w->e.client.route.known && w->r.probe->error == EAGAIN)
 		return hop_loss(w, FAULT_SOURCE_PORTS_EXHAUSTED,
 				phrase_run_in_pod(w, &w->e.client, "sysctl -a | grep ip_local"),
@@ -86,7 +86,8 @@ static bool is_first_on_port(const struct listen_socket *list, const struct list
 	return list == s;
 }
 
-/* Returns why no socket accepted the delivered packets, or NULL if that is unknown. */
+/* Returns the reason why no socket accepted the delivered packets, or NULL if the reason is
+ * unknown. */
 static const char *describe_sockets(struct walk *w, bool *ret_has_port)
 {
 	const struct sighting *at = &w->r.last;
@@ -126,7 +127,8 @@ static const char *describe_sockets(struct walk *w, bool *ret_has_port)
 static enum hop_flow report_host_port(struct walk *w, const char *seen)
 {
 	const struct ip *host_ip = &w->e.frontend.host_ip;
-	const struct node_setting *first = NULL; /* the file that the runtime uses */
+	/* The CNI file that sorts first, which the runtime uses. */
+	const struct node_setting *first = NULL;
 
 	seen = FMT(w, "%s: %s has this hostPort", seen, w->e.frontend.ref);
 	if (!ip_is_any(host_ip) && !ip_eq(host_ip, &w->q.to))

@@ -43,7 +43,7 @@ static const char *const points[EVIDENCE_ORDERS] = {
 	"wrapped-postrouting-end",
 	"wrapped-out",
 };
-#define ORDER_INGRESS 8 /* from here on, `points` follows enum trace_point */
+#define ORDER_INGRESS 8 /* from this index on, `points` has the order of enum trace_point */
 
 static enum trace_point point_of(unsigned order)
 {
@@ -314,8 +314,8 @@ static void finish_sighting(void *record, const struct fact *f)
 		s->link = "";
 }
 
-/* Returns the rule's action. The facts have one word for SNAT and DNAT, so the hook decides between
- * them. */
+/* Returns the rule's exact action. The facts use one word for both SNAT and DNAT, so the rule's
+ * hook decides which is meant. */
 static enum rule_action refine_action(const struct rule_hit *r)
 {
 	const bool source = r->hook & (AT_POSTROUTING | AT_INPUT);
@@ -350,7 +350,8 @@ static void finish_rule(void *record, const struct fact *f)
 	r->ufw |= text_begins(r->chain, "ufw-") || text_begins(r->chain, "ufw6-") ||
 		  SAME(r->of, "UFW");
 	r->synproxy = strstr(r->uses, "synproxy") || strstr(r->uses, "SYNPROXY");
-	/* kube-proxy's conventions: pkg/proxy/iptables and pkg/proxy/nftables. */
+	/* Recognize kube-proxy's rules by their comments and chain names (Kubernetes'
+	 * pkg/proxy/iptables and pkg/proxy/nftables). */
 	r->for_api_server = text_begins(r->comment, "default/kubernetes") ||
 			    strstr(r->chain, "default/kubernetes");
 	r->no_local_endpoints = text_ends(r->comment, "has\\x20no\\x20local\\x20endpoints");
@@ -362,12 +363,13 @@ static void finish_rule(void *record, const struct fact *f)
 #define LIST(name, member, tag, ...) \
 	{name, offsetof(struct evidence, member), tag##_fields, sizeof(struct tag), __VA_ARGS__}
 
-/* A final "*" in a name stands for the destination address. */
+/* Maps each fact to a member of struct evidence. A final "*" in a fact's name stands for the
+ * destination address. */
 static const struct source {
 	const char *name;
 	size_t offset;
 	const struct record_field *fields;
-	size_t item_bytes; /* 0 = no list */
+	size_t item_bytes; /* the size of a list item; 0 if the member is not a list */
 	unsigned n_name_parts;
 	void (*finish)(void *record, const struct fact *f);
 } sources[] = {
@@ -436,7 +438,8 @@ static const struct source {
 	ONE("probe/link", probe.veth, probe_result),
 };
 
-#define FIRST(member)	 RECORD_AT(evidence, member, 1) /* for a bool: the fact exists */
+/* A bool member is set if the fact exists. */
+#define FIRST(member)	 RECORD_AT(evidence, member, 1)
 #define KEY(member, key) RECORD_KEY(evidence, member, key)
 
 /* Facts whose fields are members of struct evidence itself. */
@@ -518,7 +521,7 @@ static void parse_list(const char *facts, const struct source *s, struct arena *
 
 		parse_record(s, &f, a, item);
 		memcpy(tail, (const void *)&item, sizeof(item));
-		tail = item; /* `next` is its first member */
+		tail = item; /* `next` is the first member of every record */
 	}
 }
 

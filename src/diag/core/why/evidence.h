@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_EVIDENCE_H
 #define DIAG_CORE_WHY_EVIDENCE_H
-/* Everything that one node observed. This is the only parser of facts for the path analysis. */
+/* Holds everything that one node observed about a path. The path analysis parses facts only
+ * here. */
 
 #include "base/arena.h"
 #include "diag/core/why/records.h"
@@ -10,8 +11,8 @@
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): `item` is declared here */
 #define FOR_EACH(item, list) for (__auto_type item = (list); item; item = item->next)
 
-/* Where the client's probes were sent from. SENDER_VETH: a temporary port on the pod's bridge,
- * or a temporary veth that hands them to the interface of a ptp pod. */
+/* Where the client's probes were sent from. SENDER_VETH means a temporary port on the pod's bridge,
+ * or a temporary veth that passes the probes to the interface of a ptp pod. */
 enum probe_origin {
 	SENDER_NONE,
 	SENDER_POD,
@@ -37,34 +38,36 @@ struct api_frontend {
 };
 
 struct pod_evidence {
-	const char *veth, *link; /* the node's end, and the pod's */
+	const char *veth, *link; /* the names of the pod's veth on the node, and inside the pod */
 	unsigned mtu;
 	const struct interface_state *other_links;
 	struct api_pod api;
 	struct arp_replies arp;
-	struct route_lookup route; /* to the other end */
+	struct route_lookup route; /* the pod's route to the other end of the path */
 };
 
 struct evidence {
 	struct ip from, to;
 	unsigned port, reverse_port;
 	bool udp, service, name_typed, by_plugin;
-	bool talos;		    /* the node runs Talos; set only for the other node */
-	bool reversed, reverse_udp; /* the user asked about the other direction */
-	const char *inlet;	    /* where packets of an external client arrive */
+	bool talos; /* the node runs Talos; set only for the other node */
+	/* `reversed`: this is the return path of the user's connection. */
+	bool reversed, reverse_udp;
+	const char *inlet; /* the interface on which an external client's packets arrive */
 	struct pod_evidence client, server;
 	struct api_frontend frontend;
-	const struct address_info *names, *node_names; /* for messages */
+	/* The names that messages use for addresses. */
+	const struct address_info *names, *node_names;
 
-	/* The agent. */
+	/* Facts from the agent. */
 	const struct network_info *networks;
 	struct network_info transport;
 	const struct address_info *leases, *peers;
-	struct ip datastore; /* if the agent cannot reach it */
+	struct ip datastore; /* the API server or etcd, if the agent cannot reach it */
 	unsigned datastore_port;
 	const struct node_setting *notes;
 	const char *agent_problem, *source_problem, *no_masq_flag, *peer_probe_age_s;
-	const char *outside_name; /* of probe.external_dns */
+	const char *outside_name; /* the external name that probe.external_dns has queried */
 	bool agent_down, masquerade_on, masquerade_off;
 	uint64_t fast_flows, fast_packets;
 	unsigned fast_programs[8];
@@ -91,7 +94,7 @@ struct evidence {
 		struct node_setting received, sent;
 	} wg;
 
-	/* The results of the probes. ask.c explains the purpose of each. */
+	/* The results of the probes. ask.c explains the purpose of each probe. */
 	enum probe_origin sender;
 	bool pod_unreachable, offload_tested;
 
@@ -105,13 +108,15 @@ struct evidence {
 
 	struct {
 		unsigned sent, answered, reset, segment_bytes, ping_bytes;
-		unsigned resent_bytes; /* of the segment, after an ICMP error; 0 = there was none */
+		/* The size of the segment that was resent after an ICMP error; 0 = no such
+		 * error. */
+		unsigned resent_bytes;
 		bool fragmented;
 	} pairs;
 	struct request_result request;
 	unsigned source_ports[PROBE_PACKETS_MAX];
 
-	/* The trace. */
+	/* The results of the packet trace. */
 	struct node_setting traced[NETNS__COUNT], arp_overflow;
 	bool saw_nothing, untracked;
 	const struct sighting *sightings;
@@ -125,14 +130,16 @@ void evidence_parse(const char *facts, struct arena *a, struct evidence *ret);
 /* Returns the facts that the other node sent, or NULL. */
 const char *evidence_of_peer(const char *facts, struct arena *a);
 
-/* These never return NULL, but an empty record that is not `known`. */
+/* These two lookups never return NULL. If nothing matches, they return an empty record whose
+ * `known` is false. */
 const struct interface_state *evidence_link(const struct evidence *e, const char *name);
 const struct address_info *evidence_address(const struct address_info *list, const struct ip *ip);
 /* Returns whether `link` is the node's end of a ptp pod's veth. */
 bool evidence_is_ptp(const struct evidence *e, const char *link);
 const struct network_info *evidence_network(const struct evidence *e, const struct ip *ip);
 const struct node_setting *evidence_setting(const struct node_setting *list, const char *name);
-/* Returns the first unencapsulated sighting in the node's namespace. `link` NULL = any. */
+/* Returns the first sighting of unencapsulated packets at this trace point in the node's network
+ * namespace. A NULL `link` matches any interface. */
 const struct sighting *evidence_seen(const struct evidence *e, enum traffic_kind traffic,
 				     enum trace_point point, const char *link);
 extern const struct sighting evidence_unseen;
@@ -140,10 +147,10 @@ extern const struct sighting evidence_unseen;
 bool evidence_saw_any(const struct evidence *e, enum traffic_kind traffic);
 const char *evidence_hook_name(enum trace_point point);
 
-#define EVIDENCE_ORDERS	      25 /* values of sighting.order */
+#define EVIDENCE_ORDERS	      25 /* the number of values of sighting.order */
 #define EVIDENCE_ORDER_OUTPUT 15
 
-/* Returns whether two names are equal. An absent name, "", equals nothing. */
+/* Returns whether two names are equal. Returns false for an absent name, which is "". */
 bool evidence_same(const char *a, const char *b);
 #define SAME(a, b) evidence_same(a, b)
 

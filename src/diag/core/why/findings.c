@@ -98,13 +98,14 @@ static void add_finding(struct hop *h, const struct findings *found, struct aren
 					     h->unexplained);
 		return;
 	}
-	/* A finding about the network need not have caused this fault. */
+	/* If the hop accepts any network finding, the finding is its root cause only if the
+	 * catalogue links the two faults. */
 	if (!h->doctor.any || fault_explains(f->fault, h->cause))
 		h->root = f->fault;
 	if (h->unexplained)
 		h->remedy = arena_printf(a, "%s%s# %s [%s]\n%s", h->remedy,
 					 h->remedy[0] ? "\n" : "", f->cause, f->id, f->remedy);
-	else if (!h->doctor.keeps_fix) /* the headline has the cause, so the commands come first */
+	else if (!h->doctor.keeps_fix) /* commands first, because the headline has the cause */
 		h->remedy = arena_printf(a, "%s# %s [%s]", f->remedy, f->cause, f->id);
 	h->unexplained = NULL;
 }
@@ -176,8 +177,8 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 		f++;
 	if (f == found->v + found->n)
 		return NULL;
-	/* An agent that still waits for its first list of leases has no separate finding for
-	 * that. */
+	/* An agent that still waits for its first list of leases reports no
+	 * FAULT_SOURCE_UNAVAILABLE, so trace to the datastore in that case as well. */
 	by_source = f->fault == FAULT_SOURCE_UNAVAILABLE;
 	if (ip_is_set(&e->datastore) && (by_source || !e->source_problem[0])) {
 		*ret_to = e->datastore;
@@ -186,8 +187,8 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 	}
 	if (by_source || !e->networks || !e->peers)
 		return NULL;
-	/* Trace to the node that the agent reports. If it reports none, all nodes are silent, so
-	 * any node will do. */
+	/* Trace to the node that the agent reports. If the agent reports no node, all nodes are
+	 * silent, so any node is suitable. */
 	peer = evidence_address(e->peers, &f->peer);
 	*ret_to = node_of_gateway(peer->known ? &peer->subnet : &e->peers->subnet,
 				  e->networks->link[0]);
@@ -195,7 +196,8 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 	return f;
 }
 
-/* Makes another report of the same fault, such as a counter of the agent, a detail of `cause`. */
+/* Moves other findings with the same fault, such as one from a counter of the agent, below `cause`
+ * as its details. */
 static void adopt_duplicate(struct findings *found, struct finding *cause)
 {
 	for (struct finding *f = cause + 1; f < found->v + found->n; f++) {
@@ -219,7 +221,8 @@ void why_explain_finding(const struct why *w, struct findings *found, struct fin
 		f->remedy =
 			arena_printf(a, "%s%s# doctor's own probes get replies: %s\n", f->remedy,
 				     text_ends(f->remedy, "\n") ? "" : "\n", w->head);
-	/* A refusal by another node is expected. If the agent is at fault, keep its finding. */
+	/* Keep the finding unchanged if the trace only shows a refusal by another node, which is
+	 * expected, or shows that the agent is at fault. */
 	if (w->result != HOP_ENDS || (last->refused && !ip_is_set(&w->nat)) || last->doctor.any)
 		return;
 	f->cause = arena_printf(a, "%s. A packet trace shows: %s", f->cause, last->headline);

@@ -27,7 +27,7 @@ static const char *blocked_traffic(struct walk *w)
 	return FMT(w, "%s to %s", port_name(w, w->q.port), to);
 }
 
-/* Expands one variable of a template. `name` is the text after its "{". */
+/* Returns the value of one placeholder in a headline template. `name` points behind the "{". */
 static const char *value_of(struct walk *w, const char *name)
 {
 	const struct sighting *s = &w->r.last;

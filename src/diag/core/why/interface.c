@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The interfaces on the path, and forwarding between them. */
+/* Checks the interfaces on the path, and forwarding between them. */
 #include "diag/core/why/step.h"
 
 static enum hop_flow check_up(struct walk *w, const char *name)
@@ -82,7 +82,7 @@ static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, 
 			w, FAULT_VETH_DETACHED,
 			WHY_FIX(w->a, FAULT_VETH_DETACHED, "link", pod->veth, "bridge", bridge),
 			"%s (pod %s) is not a port of %s", pod->veth, address, bridge);
-	/* A veth drops what exceeds its peer's MTU, and sends no ICMP error. */
+	/* A veth drops packets that exceed its peer's MTU, and sends no ICMP error. */
 	if (pod->mtu <= l->mtu)
 		return CONTINUE;
 	if (overlay_mtu && pod->mtu > overlay_mtu)
@@ -117,7 +117,8 @@ static enum hop_flow report_forwarding(struct walk *w, const char *sysctl)
 		return hop_fault(w, FAULT_FORWARDING_OFF, FIX_BY_AGENT, "%s", seen);
 	if (!WALK_SYSCTL(w, "net/ipv4/ip_forward")) {
 		hop_fault(w, FAULT_FORWARDING_OFF, FIX_OF_FAULT, "%s", seen);
-		hop_last(w)->doctor.fault = FAULT_FORWARDING_OFF; /* a file may turn it off */
+		/* Doctor may find a sysctl file that turns forwarding off. */
+		hop_last(w)->doctor.fault = FAULT_FORWARDING_OFF;
 		return STOP;
 	}
 	if (SAME(sysctl, FMT(w, "net/ipv4/conf/%s/forwarding", w->q.uplink)))

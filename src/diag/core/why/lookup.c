@@ -18,7 +18,7 @@ struct query {
 	bool answered, tcp;
 	unsigned rcode;
 	struct ip ip;
-	const char *address; /* the same as text; "" = none */
+	const char *address; /* `ip` as text; "" = none */
 };
 
 struct lookup {
@@ -26,8 +26,8 @@ struct lookup {
 	struct ip server_ip;
 	const char *server, *domain, *search;
 	const struct query *queries;
-	/* The query at which a program would stop, which may be `hosts`. NULL = all queries were
-	 * answered without an address. */
+	/* The query at which a program would stop searching. It may point to `hosts`. NULL = all
+	 * queries were answered without an address. */
 	const struct query *last;
 	struct query hosts, spare, other;
 };
@@ -65,7 +65,7 @@ const struct lookup *lookup_parse(const char *facts, struct arena *a)
 	record_find(facts, "lookup/conf", conf_fields, a, l);
 	record_find(facts, "lookup/spare", query_fields, a, &l->spare);
 	record_find(facts, "lookup/other", query_fields, a, &l->other);
-	if (record_find(facts, "lookup/hosts", query_fields + 1 /* no name */, a, &l->hosts))
+	if (record_find(facts, "lookup/hosts", query_fields + 1 /* skips the name */, a, &l->hosts))
 		l->last = &l->hosts;
 	while (facts_next(&facts, "lookup/asked/", &f)) {
 		struct query *q = arena_new(a, struct query);
@@ -155,7 +155,7 @@ static struct hop shadowed(const struct lookup *l, const char *name, const struc
 		SAY(l, "%s gets an empty answer instead of NXDOMAIN", q->name), FIX_OF_FAULT);
 }
 
-/* ---- the name does not resolve: these return only the reason ---- */
+/* ---- the name does not resolve: functions that return the reason ---- */
 
 static const char *describe_failure(const struct lookup *l)
 {
@@ -213,8 +213,8 @@ static struct hop server_fails(const struct lookup *l, const struct lookup_name 
 	return h;
 }
 
-/* Returns a hop with the reason why the cluster DNS cannot have this name. Its text is NULL if no
- * reason is known. */
+/* Returns a hop with the reason why the cluster DNS cannot have this name. The hop's text is NULL
+ * if no reason is known. */
 static struct hop misnamed(const struct lookup *l, const struct lookup_name *n)
 {
 	const char *typed = kube_ref_domain(n->name) ?: "";
@@ -284,7 +284,8 @@ static struct hop unresolved(const struct lookup *l, const struct lookup_name *n
 		h = unknown_name(l, n);
 	cause = h.headline ?: "DNS fails";
 	h.headline = SAY(l, "%s does not resolve: %s", n->name, cause);
-	/* The cause matters more than the name, which the evidence repeats. */
+	/* If the headline is too long, leave out the name and keep the cause. The evidence has the
+	 * name. */
 	if (strlen(h.headline) > WHY_HEADLINE_MAX)
 		h.headline = SAY(l, "DNS fails: %s", cause);
 	return h;
@@ -335,8 +336,9 @@ static struct hop resolved(const struct lookup *l, const struct lookup_name *n)
 }
 
 /* Returns whether the client needs the name, so that a failed lookup is a fault. The name of a
- * Node, or a short name from another namespace, may be meant only for kubectl. But programs find no
- * Service at all if their nameserver fails, or is the node's by mistake. */
+ * Node, or a short name from another namespace, may be meant only for kubectl. But a failure always
+ * counts if the client's nameserver fails or is the node's nameserver by mistake, because programs
+ * then find no Service at all. */
 static bool is_name_needed(const struct lookup *l, const struct lookup_name *n, const struct hop *h)
 {
 	if (n->kind == LOOKUP_OUTSIDE || h->cause == FAULT_DNS_WRONG_ADDRESS || misnamed(l, n).text)

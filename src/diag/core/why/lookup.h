@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_LOOKUP_H
 #define DIAG_CORE_WHY_LOOKUP_H
-/* Judges whether the client resolves the name that the user gave. The facts are those of
- * diag/os/node/lookup.h. */
+/* Judges whether the client can resolve the name that the user gave. diag/os/node/lookup.h
+ * describes the facts that this module reads. */
 
 #include "diag/core/why/why.h"
 
@@ -15,22 +15,26 @@ enum lookup_kind {
 struct lookup_name {
 	enum lookup_kind kind;
 	const char *name;
-	bool typed;		/* the user typed exactly this name, and named the client pod */
-	struct ip meant;	/* the address that it should resolve to; unset = any */
-	const char *policy;	/* dnsPolicy, if the pod does not use the cluster DNS; or "" */
-	const struct why *path; /* the trace to lookup_suspect() or lookup_stranger(), or NULL */
-	struct hop member;	/* diag/core/why/member.h */
-	const char *space; /* the Service's namespace, if the client is in another; else NULL */
+	bool typed;	 /* the user typed exactly this name, and named the client pod */
+	struct ip meant; /* the address that the name should resolve to; unset = any */
+	/* The pod's dnsPolicy if the pod does not use the cluster DNS, or else "". */
+	const char *policy;
+	/* The trace to the address from lookup_suspect() or lookup_stranger(), or NULL. */
+	const struct why *path;
+	struct hop member; /* the result of member_explain() (diag/core/why/member.h) */
+	/* The Service's namespace if it differs from the client's, or else NULL. */
+	const char *space;
 };
 
-/* Parses the facts of a lookup. lookup_judge() later allocates its texts in `a`, too. */
+/* Parses the facts of a DNS lookup. The result, and the texts of a later lookup_judge(), are
+ * allocated in `a`. */
 const struct lookup *lookup_parse(const char *facts, struct arena *a);
 
 /* Returns whether the DNS server answered that the name has no address. */
 bool lookup_is_unknown(const struct lookup *l);
 
-/* Returns the DNS server's address if the server is silent or fails, because a trace to it may show
- * why. Otherwise, and for a loopback address in a pod, the result is unset. */
+/* Returns the DNS server's address if the server is silent or fails, because a trace to the server
+ * may show the cause. Otherwise the result is unset, as it is for a loopback address in a pod. */
 struct ip lookup_suspect(const struct lookup *l, bool in_pod, bool *ret_udp);
 
 /* Returns the address that the name resolves to, if it is neither `meant` nor a loopback address.
@@ -41,8 +45,8 @@ struct ip lookup_stranger(const struct lookup *l, const struct ip *meant);
 struct hop lookup_broken(enum fault cause, const char *headline, const char *evidence,
 			 const char *fix);
 
-/* Adds a hop about the lookup, unless the name was not looked up and is not needed. Returns the
- * resolved address, or an unset one if the hop is not HOP_OK. */
+/* Adds a hop about the DNS lookup. No hop is added for a name that was not looked up and is not
+ * needed. Returns the resolved address, which is unset unless the hop is HOP_OK. */
 struct ip lookup_judge(const struct lookup *l, const struct lookup_name *n, struct why *why);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The packet was misrouted or lost in a traced namespace, and no rule dropped it. */
+/* Explains a packet that was misrouted or lost in a traced network namespace, although no netfilter
+ * rule dropped it. */
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/obstacle.h"
 #include "diag/core/why/routing.h"
@@ -43,7 +44,8 @@ static enum hop_flow check_bridge_route(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
 	struct walk *node = s->node;
-	const bool to_source = s->reply == (node == w); /* in that node's view */
+	/* Whether the packet goes to node->q.from, as `node` sees the path. */
+	const bool to_source = s->reply == (node == w);
 	const struct route_lookup *route = to_source ? &node->e.route.from : &node->e.route.to;
 	const struct ip *pod = to_source ? &node->q.from : &node->q.to;
 	enum fault fault = FAULT_ROUTE_CONFLICT;
@@ -78,8 +80,8 @@ static bool carries_pod_traffic(const struct walk *node, const char *link)
 	       !walk_is_off_uplink(node, link);
 }
 
-/* Returns whether the interface takes the uplink's place. A tunnel that gets all packets for the
- * other node does so even while that node is silent. */
+/* Returns whether `link` carries the traffic to the other node in place of the uplink. A tunnel
+ * that gets all packets for the other node counts even while that node is silent. */
 static bool is_underlay(const struct walk *node, const struct sighting *s, const char *link)
 {
 	const bool takes_all = s->encapsulated && SAME(node->e.probe.peer.via, link);
@@ -87,8 +89,8 @@ static bool is_underlay(const struct walk *node, const struct sighting *s, const
 	return walk_link_works(node, link) || (takes_all && walk_is_tunnel(node, link));
 }
 
-/* Checks whether the packets were routed out of the pod network. The route lookup can miss that,
- * because their address or mark may have changed. */
+/* Checks whether the packets were routed out of the pod network. The route lookup can miss this
+ * fault, because NAT or a mark may have changed the packets. */
 static enum hop_flow check_foreign_interface(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
@@ -225,7 +227,8 @@ static bool reply_reached_client(const struct walk *w)
 	return s->point == AT_INPUT_END || (w->r.at_pod_port && w->e.sender == SENDER_VETH);
 }
 
-/* Returns whether sightings may be missing, or the temporary veth may be at fault itself. */
+/* Returns whether the place of the loss is uncertain. Sightings may be missing, or the temporary
+ * veth that sent the probes may have lost them. */
 static bool is_place_uncertain(const struct walk *w)
 {
 	const struct sighting *s = &w->r.last;

@@ -38,7 +38,7 @@ static struct hop no_endpoint(struct member *m, bool unselected)
 	const char *pod = m->pod->name, *service = m->service->name;
 	const char *subdomain = m->of_pod->subdomain, *hostname = m->of_pod->hostname;
 
-	if (m->of_service->missing && !subdomain[0]) /* it may be an external name */
+	if (m->of_service->missing && !subdomain[0]) /* the name may be an external one */
 		return (struct hop){0};
 	if (m->of_service->missing && strcmp(subdomain, service) == 0)
 		return lookup_broken(FAULT_DNS_POD_NO_SERVICE,

@@ -8,7 +8,8 @@
 #include "diag/core/why/why.h"
 #include "diag/model/kube_facts.h"
 
-/* Returns the cause and its remedy. The text is NULL if the facts show no cause. */
+/* Returns a hop with the reason why the pod has no DNS name under the Service, and with the fix.
+ * The hop's text is NULL if the facts show no reason. */
 struct hop member_explain(const struct kube_facts *api, const struct kube_ref *pod,
 			  const struct kube_ref *service, struct arena *a);
 

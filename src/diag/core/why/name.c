@@ -7,9 +7,9 @@
 
 #define NEAR_MAX 5
 
-/* ---- which one is meant ---- */
+/* ---- which object a name means ---- */
 
-/* "pod default/web" */
+/* Writes an object's kind and name, such as "pod default/web". */
 static void add_kube_ref(struct text *t, const struct kube_ref *of)
 {
 	text_add(t, "%s %s%s%s", kube_ref_kind_names[of->kind], of->space, of->space[0] ? "/" : "",
@@ -99,7 +99,7 @@ bool name_pick_pod(const struct kube_facts *api, const char *deployment, struct 
 	return best && kube_ref_parse(best->id, ret);
 }
 
-/* ---- its address ---- */
+/* ---- the object's address ---- */
 
 void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
 		    struct ip ret[IPV__COUNT], struct text *ret_why)
@@ -109,7 +109,8 @@ void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
 
 	ret[IPV4] = ret[IPV6] = (struct ip){0};
 	if (strcmp(state, "Succeeded") == 0 || strcmp(state, "Failed") == 0) {
-		/* Another pod may have its address by now. */
+		/* Do not use the address of a terminated pod, because another pod may have it by
+		 * now. */
 		add_kube_ref(ret_why, t);
 		text_add(ret_why, " has terminated (%s)\n", state);
 		return;
@@ -141,7 +142,7 @@ static void insert(struct near *near, const char *name, size_t distance)
 
 	for (size_t j = 0; j < near->n; j++) {
 		if (strcmp(near->names[j], name) == 0)
-			return; /* it is in two lists */
+			return; /* the same name can appear in two lists */
 	}
 	while (i && near->distance[i - 1] > distance)
 		i--;
@@ -156,8 +157,9 @@ static void insert(struct near *near, const char *name, size_t distance)
 	near->distance[i] = distance;
 }
 
-/* Returns how much two names differ, or SIZE_MAX if they are not similar. "web" may mean
- * "web-7d9f-x2x". A Helm chart may or may not put its release name in front. */
+/* Returns how much two names differ, or SIZE_MAX if they are not similar. "web" is similar to
+ * "web-7d9f-x2x". It is similar to "shop-web" as well, because a Helm chart may add its release
+ * name as a prefix. */
 static size_t distance(const char *typed, const char *name)
 {
 	const size_t n = strlen(typed);
@@ -169,8 +171,9 @@ static size_t distance(const char *typed, const char *name)
 	return text_distance(typed, n, name);
 }
 
-/* Explains which DNS name reaches a Service or pod with the same name, if the word has a port. Such
- * a word is probably what a program uses, and DNS has fewer names than kubectl accepts. */
+/* If the word has a port, explains which DNS name reaches a Service or pod with the same name. A
+ * word with a port is probably copied from a program's configuration, and DNS accepts fewer forms
+ * of a name than kubectl. */
 static void add_namesake(const struct kube_facts *api, const struct kube_ref_word *w,
 			 struct text *ret)
 {

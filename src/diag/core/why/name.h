@@ -9,7 +9,7 @@
 enum name_result {
 	NAME_FOUND = 0,
 	NAME_NONE,    /* there is no such object */
-	NAME_UNCLEAR, /* several objects match, or only a Service that is given as the client */
+	NAME_UNCLEAR, /* several objects match, or the client's name matches only a Service */
 	NAME_UNKNOWN, /* the lookup at the API server has failed */
 };
 
@@ -18,16 +18,18 @@ enum name_result {
 enum name_result name_choose(const struct kube_facts *api, const struct kube_ref_word *w,
 			     bool sends, struct kube_ref *ret, struct text *ret_why);
 
-/* Chooses the best pod in `api` as a source or target of probes: one that runs with an address, is
- * not terminating, and is ready. Unless `deployment` is NULL, only its pods count. Returns false if
- * there is no pod. */
+/* Chooses the best pod in `api` as a source or target of probes. It prefers a pod that runs with an
+ * address, is not terminating, and is ready. If `deployment` is not NULL, only that Deployment's
+ * pods count. Returns false if there is no pod. */
 bool name_pick_pod(const struct kube_facts *api, const char *deployment, struct kube_ref *ret);
 
-/* Gets the object's addresses. If it has none, both are unset, and `ret_why` gets the reason. */
+/* Gets the object's address in each IP family. If the object has no address, both entries of `ret`
+ * are unset, and `ret_why` gets the reason. */
 void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
 		    struct ip ret[IPV__COUNT], struct text *ret_why);
 
-/* Writes the names of similar objects in `api`, if there are any. Call it after NAME_NONE. */
+/* Writes the names in `api` that are similar to the word. Call it after name_choose() has returned
+ * NAME_NONE. */
 void name_near(const struct kube_facts *api, const struct kube_ref_word *w, struct text *ret);
 
 #endif

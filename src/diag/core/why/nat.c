@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* NAT that is unexpected, missing, or not reversed. */
+/* Checks for NAT that is unexpected, missing, or not reversed. */
 #include <string.h>
 
 #include "diag/core/why/netfilter.h"
@@ -75,8 +75,8 @@ enum hop_flow step_dnat(struct walk *w)
 /* ---- NAT of the overlay's own packets ---- */
 
 /* Returns the command that deletes the overlay's conntrack entries. All flows share these entries,
- * so on a busy node they never expire. They keep their NAT after the rule is deleted. While they
- * exist, no packet reaches the rule. */
+ * so on a busy node they never expire. An entry keeps its NAT after the NAT rule is deleted. While
+ * the entries exist, no packet reaches the NAT rule. */
 static const char *delete_overlay_entries(struct walk *w, const struct ip *ip)
 {
 	const char *family = ip_is_v4(ip) ? "" : " -f ipv6";
@@ -89,7 +89,8 @@ static const char *delete_overlay_entries(struct walk *w, const struct ip *ip)
 		   family, w->q.overlay_port);
 }
 
-/* Returns the sighting of the same packets as `later` at an earlier point of that node, or NULL. */
+/* Returns the sighting of the same packets as `later`, at the earlier trace point `point` of
+ * `node`. Returns NULL if there is none. */
 static const struct sighting *seen_before(const struct walk *node, const struct sighting *later,
 					  enum trace_point point)
 {
@@ -123,8 +124,8 @@ enum hop_flow step_overlay_dnat(struct walk *w)
 			phrase_packets(w, last->reply, true), ADDR(w, last->to));
 }
 
-/* Notes SNAT of the overlay packets as context for a later verdict. The other node's port guard
- * would drop such packets, but this node cannot observe that. */
+/* Records SNAT of the overlay packets as context for a later verdict. The other node's port guard
+ * would drop such packets, but this node cannot observe the drop. */
 static void note_overlay_snat(struct walk *w)
 {
 	const struct sighting *last = &w->r.last, *sent;
@@ -141,8 +142,8 @@ static void note_overlay_snat(struct walk *w)
 
 /* ---- SNAT ---- */
 
-/* Returns whether lost packets left for another node with a source that it does not know. Other
- * nodes know this one by its public IP. */
+/* Returns whether lost packets left for another node with a source address that the other node does
+ * not know. Other nodes know this node only by its public IP. */
 static bool left_with_unknown_source(const struct walk *w)
 {
 	const struct ip *source = w->r.has_snat ? &w->r.snat : &w->q.from;
@@ -189,7 +190,8 @@ enum hop_flow step_snat(struct walk *w)
 static enum hop_flow report_egress_route(struct walk *w, const char *seen)
 {
 	const char *fix = "ip rule; ip route show table all";
-	enum fault unproven; /* such a rule is often intended for egress */
+	/* The fault is ignored, because an ip rule for egress is often intended. */
+	enum fault unproven;
 	const char *rule = routing_rule_for(w, &w->q.from, &w->q.to, &unproven, &fix);
 
 	hop_loss(w, FAULT_EGRESS_ROUTE, phrase_fix_unless_tunnel(w, w->r.last.link, fix),
@@ -235,7 +237,8 @@ enum hop_flow step_masquerade(struct walk *w)
 		return CONTINUE;
 	if (ip_eq(&w->r.last.from, &w->q.from))
 		return check_missing_masquerade(w);
-	/* MASQUERADE picks the source by the interface, and sockets by the route. */
+	/* MASQUERADE picks the source address by the interface, whereas sockets pick it by the
+	 * route. So the two addresses can differ. */
 	if (w->q.to_place != PLACE_EXTERNAL || !w->r.has_snat || !ip_is_set(own) ||
 	    ip_eq(own, &w->r.snat))
 		return CONTINUE;

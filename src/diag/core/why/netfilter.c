@@ -8,7 +8,7 @@
 #include "model/firewall/fw_fix.h"
 #include "model/kube.h"
 
-/* ---- whose rule it is ---- */
+/* ---- which program owns a rule ---- */
 
 static bool is_legacy(const struct rule_hit *r)
 {
@@ -30,8 +30,8 @@ static const char *policy_engine(const struct rule_hit *r)
 	return text_ends(r->in.table, "network-policies") ? "kube-network-policies" : NULL;
 }
 
-/* The chains in which kube-proxy drops on purpose. They get advice instead of an exception, because
- * kube-proxy would overwrite an exception. */
+/* The chains in which kube-proxy drops packets on purpose. Their fix is advice instead of an
+ * exception rule, because kube-proxy would overwrite an exception. */
 static const struct purpose {
 	const char *chain, *text, *fix;
 } purposes[] = {
@@ -67,7 +67,7 @@ const char *netfilter_purpose(const struct rule_hit *r)
 	return purpose_of(r) ? purpose_of(r)->text : "";
 }
 
-/* ---- naming it ---- */
+/* ---- naming a rule ---- */
 
 static bool is_policy(const struct rule_hit *r)
 {
@@ -90,7 +90,7 @@ static const char *identify(struct walk *w, const struct rule_hit *r)
 			 : FMT(w, "chain %s", chain);
 }
 
-/* Returns the name for the headline: that of the program, or else of the rule. */
+/* Returns a name for the headline: the program that owns the rule, or else the rule itself. */
 static const char *owner_of(struct walk *w, const struct rule_hit *r)
 {
 	if (policy_engine(r))
@@ -140,9 +140,9 @@ const char *netfilter_show(struct walk *w, const struct rule_hit *r)
 
 /* ---- fixes ---- */
 
-/* Returns the network that an exception for `ip` should cover, or else the address. For a pod it is
- * the pod network, because pod addresses change and other pods have the same problem. For overlay
- * packets it is the subnet that the nodes share. */
+/* Returns the network that a firewall exception for `ip` should cover, or else `ip` itself. For a
+ * pod this is the pod network, because pod addresses change and other pods have the same problem.
+ * For overlay packets it is the subnet that the nodes share. */
 static const char *scope_of(struct walk *w, const struct rule_hit *r, const struct ip *ip)
 {
 	const struct network_info *pods = evidence_network(&w->e, ip);
@@ -217,8 +217,8 @@ static bool is_ufw_user_rule(const struct rule_hit *r)
 	return text_begins(r->chain, "ufw-user-") || text_begins(r->chain, "ufw6-user-");
 }
 
-/* Returns whether the rule drops everything that is not accepted. A rule without a condition may
- * still be deliberate, if the jump to its chain has one. */
+/* Returns whether the rule drops everything that no earlier rule accepts. A rule without a
+ * condition may still be a deliberate drop, if the jump to its chain has a condition. */
 static bool is_blanket_drop(const struct rule_hit *r)
 {
 	if (r->action != RULE_DROP || r->selective || r->netns != NETNS_NODE ||
@@ -227,8 +227,8 @@ static bool is_blanket_drop(const struct rule_hit *r)
 	return SAME(r->in.chain, r->base.chain) || r->ufw || SAME(r->in.table, "firewalld");
 }
 
-/* Writes the commands that allow the traffic. A blanket drop gets the same fix as in status and
- * doctor, and a deliberate one a narrow exception. */
+/* Writes the commands that allow the traffic. A blanket drop gets the same fix as in `status` and
+ * `doctor`. A deliberate drop gets a narrow exception. */
 static void add_commands(struct walk *w, const struct rule_hit *r, struct text *t)
 {
 	const struct chain_place *c = &r->in;
@@ -269,8 +269,8 @@ static const char *allow(struct walk *w, const struct rule_hit *r)
 
 	if (!c->plain || !ip_is_set(&r->from) || !ip_is_set(&r->to))
 		return "";
-	/* kube-proxy and Loden rewrite their rules. In the bridge family, ebtables cannot read
-	 * rules that nft has added. */
+	/* Add no exception to the tables of kube-proxy and Loden, because they rewrite their rules.
+	 * Add none to the bridge family, because ebtables cannot read rules that nft has added. */
 	if (is_kube_proxy(r) || text_begins(c->table, "loden") || SAME(c->family, "bridge"))
 		return "";
 	/* Never bypass a sidecar, or a proxy that works. */
@@ -295,7 +295,7 @@ const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
 		return purpose_of(r)->fix;
 	if (!exception[0])
 		return netfilter_show(w, r);
-	if (is_policy(r)) /* no rule has matched, so there is none to show */
+	if (is_policy(r)) /* the chain's policy dropped the packet, so there is no rule to show */
 		return FMT(w, "# unless the drop is intended, allow this traffic:\n%.*s",
 			   (int)strlen(exception) - 1, exception);
 	return FMT(w, "# unless the rule is intended, allow this traffic:\n%s%s", exception,
@@ -311,7 +311,8 @@ static enum fault special_case(const struct rule_hit *r)
 
 	if (SAME(r->base.family, "bridge"))
 		return FAULT_BRIDGE_RULES_DROP;
-	if (r->hook == AT_FORWARD) /* all findings about such a chain are about pod traffic */
+	/* All of doctor's findings about forward chains concern pod traffic. */
+	if (r->hook == AT_FORWARD)
 		return FAULT_FIREWALL_DROP;
 	if (r->hook == AT_OUTPUT && r->encapsulated)
 		return is_portless ? FAULT_IPIP_SENDING_CLOSED : FAULT_VXLAN_SENDING_CLOSED;
@@ -339,8 +340,9 @@ static bool needs_own_fix(const struct walk *w, const struct rule_hit *r, enum f
 	return is_ufw_user_rule(r) || (opens_node && w->q.port);
 }
 
-/* Also requests doctor's finding for the chain. Doctor proves whether the rule drops more than
- * these probes. It also handles firewalld's zones, and the files that restore a ruleset at boot. */
+/* Besides adding the hop, this requests doctor's finding for the chain. Doctor proves whether the
+ * rule drops more than the probes. Doctor's fix covers firewalld's zones, and the files that
+ * restore a ruleset at boot. */
 enum hop_flow netfilter_blame(struct walk *w, const struct rule_hit *r, const char *fix,
 			      const char *text)
 {
@@ -369,8 +371,8 @@ struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r)
 	return copy;
 }
 
-/* Returns whether the rule's counter fits the lost probes. Other traffic raises counters, too. So a
- * counter proves a drop only at the point where the packet disappeared. */
+/* Returns whether the increase of the rule's counter fits the lost probes. Other traffic can raise
+ * the counter, so it proves a drop only at the point where the packet disappeared. */
 static bool counter_fits(const struct walk *w, const struct walk *node, const struct rule_hit *r)
 {
 	const struct sighting *s = &w->r.last;
@@ -437,7 +439,7 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action)
 	};
 }
 
-/* ---- rules that were only read ---- */
+/* ---- rules that were evaluated without a trace ---- */
 
 static const char *predicted_packets(struct walk *w, const struct rule_hit *r)
 {
@@ -449,8 +451,8 @@ static const char *predicted_packets(struct walk *w, const struct rule_hit *r)
 	return phrase_packets(w, r->reply, r->encapsulated);
 }
 
-/* Returns whether the trace shows that no reply came as far as this node's rule. The rule might
- * drop replies, but then something else drops them first. */
+/* Returns whether the trace shows that no reply has reached this node's rule. Even if the rule
+ * would drop replies, something else then drops them first. */
 static bool is_unreached(const struct walk *w, const struct rule_hit *r)
 {
 	const bool traced = w->e.traced[NETNS_NODE].known && w->q.overlay_visible;
@@ -466,7 +468,8 @@ struct netfilter_prediction netfilter_predict(struct walk *w)
 		FOR_EACH(read, node->e.predicted) {
 			struct rule_hit *r = netfilter_on(node, read);
 
-			/* NetworkPolicies are evaluated from their objects (outcome.h). */
+			/* Skip Loden's policy table, because NetworkPolicies are evaluated from
+			 * their API objects (outcome.h). */
 			if (text_begins(r->in.table, "loden") && text_ends(r->in.table, "_policy"))
 				continue;
 			r->reply ^= node != w;

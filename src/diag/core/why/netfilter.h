@@ -11,24 +11,27 @@
 /* Returns the first rule on either node that applied `action` to the tracked packet or its reply,
  * or NULL. */
 const struct rule_hit *netfilter_find(struct walk *w, enum rule_action action);
-/* Finds the same rule, and returns its name and fix. For RULE_SNAT, an unknown rule has the name
- * "NAT". */
+/* Returns the name and the fix of the rule that netfilter_find() finds. For RULE_SNAT, an unknown
+ * rule has the name "NAT". */
 struct why_rule netfilter_rule(struct walk *w, enum rule_action action);
-/* Returns a copy of the rule with `node` set, which the functions below need. */
+/* Returns a copy of the rule with `node` set. The functions that describe a rule need this
+ * field. */
 struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r);
 
-const char *netfilter_name(struct walk *w, const struct rule_hit *r); /* with details and place */
+/* Returns the rule's name with its comment, and its location unless it is on this node. */
+const char *netfilter_name(struct walk *w, const struct rule_hit *r);
 const char *netfilter_drops(struct walk *w, const struct rule_hit *r, const char *packets);
-const char *netfilter_purpose(const struct rule_hit *r); /* of a kube-proxy rule; else "" */
+/* Returns the purpose of a kube-proxy rule, or "" for any other rule. */
+const char *netfilter_purpose(const struct rule_hit *r);
 const char *netfilter_show(struct walk *w, const struct rule_hit *r);
 const char *netfilter_fix(struct walk *w, const struct rule_hit *r);
 /* Adds the hop for a rule that drops the probes. */
 enum hop_flow netfilter_blame(struct walk *w, const struct rule_hit *r, const char *fix,
 			      const char *text);
 
-/* What the ruleset says about packets that could not be traced. */
+/* The result of evaluating the firewall rules for packets that could not be traced. */
 struct netfilter_prediction {
-	const char *text, *fix;		/* NULL = nothing */
+	const char *text, *fix;		/* NULL if no rule is suspected */
 	const struct rule_hit *certain; /* the dropping rule; NULL = `text` is only a guess */
 };
 

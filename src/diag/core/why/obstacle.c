@@ -86,7 +86,8 @@ static struct obstacle_item describe(struct walk *w, struct obstacle_site site,
 		    o->attach == ATTACH_INGRESS ? "ingress" : "egress"));
 }
 
-/* Adds an item, unless the list has it. The first proven cause replaces all unproven items. */
+/* Adds an item, unless the list already has it. The first proven cause replaces all unproven
+ * items. */
 static void append(struct obstacle_item item, struct obstacle_list *list)
 {
 	if (item.proven && !list->proven)
@@ -230,7 +231,8 @@ void obstacle_find(struct walk *w, struct obstacle_list *list)
 
 const char *obstacle_text(struct walk *w, const struct obstacle_list *list)
 {
-	const char *text[2] = {"", ""}; /* by `proven` */
+	/* The texts of the unproven items [0] and the proven items [1]. */
+	const char *text[2] = {"", ""};
 
 	for (const struct obstacle_item *o = list->v; o < list->v + list->n; o++)
 		text[o->proven] = phrase_join(w, text[o->proven], "; ", o->text);

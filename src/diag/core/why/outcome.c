@@ -70,7 +70,8 @@ void outcome_on_server(struct why *w, const struct why *local, struct hop elsewh
 		return;
 	w->caveat = "The client is on another node, so this is the return path, probed with pings";
 	elsewhere.text = "the server's node shows no cause, but cannot send the client's packets";
-	/* Policies and stateful firewalls drop these pings, and still let replies pass. */
+	/* Lost pings to the client prove no fault. Policies and stateful firewalls can drop them,
+	 * and still let the server's replies pass. */
 	if (w->result == HOP_ENDS && (w->by_policy || why_verdict(w)->open)) {
 		w->hops[why_verdict(w) - w->hops] =
 			(struct hop){HOP_UNKNOWN, "ping", "the client does not reply", ""};

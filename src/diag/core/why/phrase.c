@@ -20,7 +20,8 @@ const char *phrase_join(struct walk *w, const char *a, const char *separator, co
 	return FMT(w, "%s%s%s", a, a[0] && b[0] ? separator : "", b);
 }
 
-/* Returns "b (192.168.77.2)", or only the address. Later lines say "node b". */
+/* Returns a node's name and address for its first mention, such as "b (192.168.77.2)". Returns only
+ * the address if the name is unknown. Later lines of the report use "node b". */
 static const char *introduce_node(struct walk *w, const struct ip *ip)
 {
 	if (!evidence_address(w->e.node_names, ip)->known)
@@ -238,8 +239,8 @@ const char *phrase_find_pod(struct walk *w, const char *address)
 		   address);
 }
 
-/* Returns the fix that makes rp_filter loose. The kernel uses the maximum of the interface's
- * setting and that of "all". */
+/* Returns the fix that sets rp_filter to loose mode (2). The kernel uses the maximum of the
+ * interface's setting and the setting for "all". */
 const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 {
 	const char *setting = FMT(w, "net/ipv4/conf/%s/rp_filter=2", phrase_shell(w, link));
@@ -256,7 +257,7 @@ const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 }
 
 /* Returns the commands that clamp the TCP MSS, which limits both directions. A route's MTU would
- * limit only what this side sends. */
+ * limit only the packets that this node sends. */
 const char *phrase_fix_mss(struct walk *w, const struct ip *host, unsigned mtu)
 {
 	const char *fix = "# clamp the TCP MSS on each node:";
@@ -278,7 +279,7 @@ const char *phrase_fix_mtu(struct walk *w, const struct ip *to)
 	if (wg_peer_is_relay_address(to))
 		return "# check the MTU from both nodes to their relay, or lower Backend.MTU";
 	if (!ip_eq(to, &w->q.peer) && !walk_in_cluster(w, to))
-		fix = phrase_fix_mss(w, to, 1280); /* IPv6's minimum */
+		fix = phrase_fix_mss(w, to, 1280); /* 1280 bytes is the minimum MTU of IPv6 */
 	return FMT(w, "%s\n# to find the path MTU, vary the size:\nping -c 1 -M do -s 1372 %s", fix,
 		   ADDR(w, *to));
 }

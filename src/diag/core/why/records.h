@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_RECORDS_H
 #define DIAG_CORE_WHY_RECORDS_H
-/* The typed form of the facts that diag/os/why collects. The headers there show their text form.
- * Absent strings are "", and names keep their escapes. */
+/* The parsed form of the facts that diag/os/why collects. The headers in diag/os/why show the text
+ * form. An absent string is "", and names keep their escape sequences. */
 
 #include "diag/core/doctor/chain.h"
 #include "model/route_lookup.h"
@@ -23,7 +23,7 @@ enum netns_role {
 };
 
 /* The points at which packets are traced: interfaces, and the start and end of each netfilter hook.
- * The values are bits, so that sets can be tested. */
+ * Each point is one bit, so that a mask can hold a set of points. */
 enum trace_point {
 	AT_INGRESS = 1 << 0,
 	AT_PREROUTING = 1 << 1,
@@ -50,7 +50,8 @@ enum traffic_kind {
 	TRAFFIC_REPLY,
 	TRAFFIC_REACTION, /* the client pod's response to a reply that it did not expect */
 	TRAFFIC_NDP,
-	TRAFFIC_PREDICTED_REPLY, /* this and later kinds are not sent, only evaluated */
+	/* This kind and the following are not sent, but only evaluated against the rules. */
+	TRAFFIC_PREDICTED_REPLY,
 	TRAFFIC_OVERLAY_IN,
 	TRAFFIC_OVERLAY_OUT,
 	TRAFFIC_INBOUND,
@@ -63,14 +64,15 @@ struct sighting {
 	enum traffic_kind traffic;
 	enum netns_role netns;
 	enum trace_point point;
-	unsigned order;		   /* of the point on a packet's path */
-	const char *link, *master; /* at AT_INTERFACE */
-	const char *in, *out;	   /* in a hook */
+	unsigned order;		   /* the position of `point` along a packet's path */
+	const char *link, *master; /* the interface and its master, if `point` is in AT_INTERFACE */
+	const char *in, *out; /* the input and output interface, if `point` is a netfilter hook */
 	struct ip from, to;
 	unsigned port, mark;
-	unsigned which; /* a bit for each packet, if `numbered` */
+	unsigned which; /* a bit for each probe packet that was seen; valid if `numbered` */
 	bool numbered, reply, encapsulated, reset, other_host;
-	struct walk *node; /* the node that saw them; set only in track.c's copies */
+	/* The node that saw the packets; set only in the copies that track.c makes. */
+	struct walk *node;
 };
 
 enum rule_action {
@@ -94,14 +96,16 @@ struct rule_hit {
 	enum rule_action action;
 	enum netns_role netns;
 	enum trace_point hook;
-	struct chain_place base, in; /* the base chain, and the one with the rule */
-	uint64_t handle, line;	     /* both 0 = the policy */
+	struct chain_place base, in; /* the base chain, and the chain that contains the rule */
+	uint64_t handle, line;	     /* identify the rule; both are 0 for the chain's policy */
 	struct ip from, to;
 	unsigned port, probe, which;
-	unsigned counted; /* for iptables-legacy, which has no trace: the counter's increase */
+	/* The increase of the rule's counter, for iptables-legacy, which has no trace. */
+	unsigned counted;
 	const char *chain, *uses, *comment, *text, *passed_chain, *passed_sets;
-	const char *of;	  /* of a prediction: the owner, or the match that could not be evaluated */
-	const char *zone; /* of a prediction: the firewalld zone that the packet enters */
+	/* In a prediction: the rule's owner, or the match that could not be evaluated. */
+	const char *of;
+	const char *zone; /* in a prediction: the firewalld zone that the packet enters */
 	bool numbered, reply, encapsulated, selective, may_divert;
 	bool ufw, synproxy, for_api_server, no_local_endpoints;
 	struct walk *node; /* the node with the rule; set only in netfilter.c's copies */
@@ -132,7 +136,7 @@ struct listed_rule {
 struct interface_state {
 	RECORD_HEAD(interface_state);
 	bool none, up, running, has_address, bridge, sub_interface;
-	bool tunnel; /* of another program */
+	bool tunnel; /* the interface is a tunnel of another program */
 	unsigned mtu;
 	struct mac mac;
 	const char *master, *kind;
@@ -156,10 +160,10 @@ struct arp_replies {
 struct arp_sighting {
 	RECORD_HEAD(arp_sighting);
 	enum netns_role netns;
-	bool reply, on_ptp; /* on_ptp: on the node's end of a ptp pod's veth */
+	bool reply, on_ptp; /* `on_ptp`: seen on the node's end of a ptp pod's veth */
 	struct ip target, requester;
-	const char *in, *out, *master,
-		*local; /* local: the interface there with the target address */
+	/* `local` is the interface in this network namespace that has the address `target`. */
+	const char *in, *out, *master, *local;
 };
 
 enum attach_point {
@@ -197,8 +201,9 @@ struct drop_count {
 struct listen_socket {
 	RECORD_HEAD(listen_socket);
 	enum netns_role netns;
-	unsigned port; /* 0 = the record is no socket, and only has one of the flags */
-	struct ip ip;  /* unset = [::] */
+	/* 0 = this record describes no socket, and only carries one of the flags below. */
+	unsigned port;
+	struct ip ip; /* the bound address; unset for the IPv6 wildcard [::] */
 	bool list_complete, list_partial, ignores_ping;
 };
 
@@ -211,7 +216,8 @@ struct network_info {
 	bool encrypted, unrouted;
 };
 
-/* What one list says about an address: its lease, interface, name or conntrack entry. */
+/* An entry in a list of facts about addresses. Depending on the list, it holds the address's lease,
+ * interface, name or conntrack entry. */
 struct address_info {
 	RECORD_HEAD(address_info);
 	struct ip ip, node, gateway;
@@ -226,8 +232,8 @@ struct node_setting {
 	RECORD_HEAD(node_setting);
 	const char *text;
 	unsigned value;
-	bool plugins, portmap; /* of a CNI file */
-	struct cidr peer;      /* of a note */
+	bool plugins, portmap; /* set only if the record describes a CNI configuration file */
+	struct cidr peer;      /* the peer's subnet, if the record is a note from the agent */
 };
 
 #endif

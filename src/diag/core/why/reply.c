@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks, after the probes got replies, whether the client's own packets would get replies, too. */
+/* Checks whether the client's own packets would get replies, once the probes have got replies. */
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/obstacle.h"
 #include "diag/core/why/routing.h"
 
 /* ---- a client pod that could not be entered ---- */
 
-/* Checks the pod's own bridge port, because the probes have entered the bridge at another one. */
+/* Checks the client pod's own bridge port, because the probes have entered the bridge at a
+ * temporary port. */
 static enum hop_flow check_client_port(struct walk *w)
 {
 	const struct sighting *in = evidence_seen(&w->e, TRAFFIC_REACTION, AT_INGRESS, NULL);
@@ -17,7 +18,8 @@ static enum hop_flow check_client_port(struct walk *w)
 
 	if (w->q.to_place == PLACE_POD || !in->known || (up->known && !up->other_host))
 		return CONTINUE;
-	if (evidence_is_ptp(&w->e, w->e.client.veth)) /* the probes have entered there, too */
+	/* With ptp, the probes have already passed the pod's own veth. */
+	if (evidence_is_ptp(&w->e, w->e.client.veth))
 		return CONTINUE;
 	if (w->r.nat_text && !evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INGRESS, w->q.bridge)->known)
 		return CONTINUE;
@@ -33,7 +35,8 @@ static enum hop_flow check_client_port(struct walk *w)
 	return hop_open(w, FAULT_LOST_IN_HOST, "", seen, "what drops them");
 }
 
-/* Checks that the pod reacts to the replies. Nothing else shows that it received them. */
+/* Checks that the client pod reacts to the replies. Only a reaction shows that the pod received
+ * them. */
 static enum hop_flow check_client_reacts(struct walk *w)
 {
 	const char *xdp = obstacle_xdp(w, w);
@@ -159,8 +162,8 @@ static enum hop_flow check_conntrack(struct walk *w)
 	return CONTINUE;
 }
 
-/* Checks that connect() works, too. A socket picks its own source address, and offloads
- * checksums. */
+/* Checks that connect() works like the probes. A socket differs from them: it picks its own source
+ * address, and offloads checksums. */
 static enum hop_flow check_socket(struct walk *w)
 {
 	const struct ip *src = &w->e.route.own.src;
@@ -187,7 +190,7 @@ static enum hop_flow check_socket(struct walk *w)
 
 static enum hop_flow check_follow_ups(struct walk *w)
 {
-	/* The server may have learned the MTU from these pings, and lowered its MSS. */
+	/* The server may have learned the path MTU from the large pings, and lowered its MSS. */
 	if (w->q.tcp && w->e.pairs.fragmented)
 		return hop_doubt(
 			w, FAULT_MTU_UNTESTED, phrase_fix_mtu(w, &w->q.to),
@@ -210,7 +213,8 @@ static enum hop_flow check_follow_ups(struct walk *w)
 	return CONTINUE;
 }
 
-/* Checks whether MTU-sized replies reach the client. Only the full-size ping tests this. */
+/* Checks whether MTU-sized replies reach the client. Only the MTU-sized ping causes such
+ * replies. */
 static enum hop_flow check_large_replies(struct walk *w)
 {
 	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);

@@ -12,7 +12,7 @@
 static const struct listed_rule *rule_of(const struct walk *w, const struct route_lookup *route,
 					 const struct ip *to)
 {
-	/* The other lookups have no source address. */
+	/* Only the lookup route.to was made with a source address. */
 	const struct ip from = route == &w->e.route.to ? w->q.from : (struct ip){{0}};
 
 	FOR_EACH(r, w->e.ip_rules)
@@ -21,8 +21,8 @@ static const struct listed_rule *rule_of(const struct walk *w, const struct rout
 	return NULL;
 }
 
-/* Returns the input for routing_blame(). It completes the route from other facts, because releases
- * up to 0.6.0 send only those facts. */
+/* Returns the input for routing_blame(). The route is completed from other facts, because releases
+ * up to 0.6.0 do not include these details in the route's own fact. */
 static struct routed_packet packet_of(struct walk *w, const struct route_lookup *route,
 				      const struct ip *to)
 {
@@ -113,7 +113,8 @@ static enum hop_flow report_route(struct walk *w, const struct route_lookup *rou
 
 	if (r)
 		return hop_fault(w, fault, fix, "ip rule %s matches: %s", r->name, r->text);
-	if (route->has_rule) /* only the rules of the pods' IP family are listed */
+	/* The rule's text is unknown, because only the rules of the pods' IP family are listed. */
+	if (route->has_rule)
 		return hop_fault(w, fault, fix, "ip rule %u matches %s", route->rule_priority,
 				 ADDR(w, *to));
 	if (route->none)
@@ -123,8 +124,8 @@ static enum hop_flow report_route(struct walk *w, const struct route_lookup *rou
 			 route->dev);
 }
 
-/* Reports a missing default route. A router needs accept_ra=2 to accept advertised ones
- * (net/ipv6/ndisc.c, ndisc_router_discovery()). */
+/* Reports a missing default route. With IPv6 forwarding on, the kernel accepts an advertised route
+ * only with accept_ra=2 (net/ipv6/ndisc.c, ndisc_router_discovery()). */
 static enum hop_flow report_no_default_route(struct walk *w)
 {
 	const bool ignores_ra = WALK_SYSCTL(w, "net/ipv6/conf/%s/accept_ra", w->q.uplink) == 1 &&
@@ -153,7 +154,7 @@ static enum hop_flow report_no_route(struct walk *w)
 	if (route->error == EXDEV)
 		return hop_fault(w, FAULT_RP_FILTER, phrase_fix_rp_filter(w, ingress),
 				 "the route back to %s does not use %s", w->from, ingress);
-	/* The leak guard's route rejects what the overlay route should carry. */
+	/* If the overlay route is missing, the leak guard's route rejects the packets. */
 	if (w->q.encrypted && w->q.to_place == PLACE_PEER_POD && w->e.route.overlay.none)
 		return hop_fault(w, FAULT_ROUTE_MISSING, FIX_BY_AGENT,
 				 "without the route via %s, packets to %s are dropped rather than "
@@ -178,8 +179,8 @@ static enum hop_flow report_no_route(struct walk *w)
 			 cidr_is_set(&w->q.lease->subnet) ? CIDR(w, w->q.lease->subnet) : w->to);
 }
 
-/* Returns whether a VPN may carry pod traffic in place of the overlay. Only probes can disprove
- * it. */
+/* Returns whether a VPN may carry pod traffic in place of the overlay. A VPN is assumed to work
+ * unless probes show otherwise. */
 static bool tunnel_may_carry_pods(const struct walk *w, const char *link)
 {
 	const bool has_lost_all = w->r.lost_via && SAME(w->r.lost_via, link);
@@ -189,7 +190,8 @@ static bool tunnel_may_carry_pods(const struct walk *w, const char *link)
 	return !w->r.probe->known || w->r.arrived || walk_link_works(w, link);
 }
 
-/* Checks whether a rule or route rejects the outer packets. A trace shows only that they vanish. */
+/* Checks whether an ip rule or a route rejects the overlay's outer packets. A trace would show only
+ * that the packets vanish. */
 static enum hop_flow check_outer_rejected(struct walk *w)
 {
 	const struct routed_packet p = packet_of(w, &w->e.route.peer, &w->q.peer);
@@ -217,7 +219,7 @@ enum hop_flow step_route(struct walk *w)
 		return CONTINUE;
 	if (p.is_link_expected || ip_eq(&route->via, &w->q.peer))
 		return check_outer_rejected(w);
-	/* A route for the whole subnet has taken the place of Loden's. */
+	/* Another program's route for the whole subnet has replaced Loden's route. */
 	if (routing_fault(&p) || cidr_eq(&route->dst, &w->q.lease->subnet))
 		return tunnel_may_carry_pods(w, route->dev) ? CONTINUE
 							    : report_route(w, route, &w->q.to);
@@ -260,8 +262,8 @@ static enum hop_flow check_next_hop(struct walk *w)
 	const char *ip = ADDR(w, w->e.next_hop.ip), *route = routing_name(w, &w->e.route.to),
 		   *dev = w->r.dev;
 
-	/* If no probe was lost, the failed entry is out of date. For local pods, arp.c has better
-	 * evidence. */
+	/* If no probe was lost, a failed neighbour entry is out of date. For local pods, arp.c has
+	 * better evidence. */
 	if (!w->e.next_hop.failed || !w->r.lossy || w->q.to_place == PLACE_POD || w->e.inlet[0])
 		return CONTINUE;
 	if (text_begins(dev, "veth") && SAME(evidence_link(&w->e, dev)->master, w->q.bridge))
@@ -290,7 +292,7 @@ enum hop_flow step_neighbour(struct walk *w)
 		return CONTINUE;
 	if (!SAME(w->r.dev, w->q.overlay))
 		return check_next_hop(w);
-	if (w->q.has_peer && !mac_is_set(vtep)) /* a layer 3 overlay */
+	if (w->q.has_peer && !mac_is_set(vtep)) /* a layer 3 overlay has no MAC addresses */
 		return CONTINUE;
 	if (!mac_is_set(&n->mac))
 		return hop_fault(w, FAULT_VTEP_NEIGHBOUR, FIX_BY_AGENT,

@@ -14,11 +14,12 @@ struct service {
 	const struct kube_facts *api;
 	const struct kube_ref *ref;
 	const struct kube_object *object;
-	const char *name;      /* "Service shop/cart" */
-	struct kube_port port; /* the requested one; number 0 = the Service has none */
+	const char *name; /* the name for messages, such as "Service shop/cart" */
+	/* The requested port; its number is 0 if the Service has no such port. */
+	struct kube_port port;
 	bool tcp, udp;
-	bool have[IPV__COUNT]; /* the families that count */
-	bool proxied;	       /* it has a cluster IP */
+	bool have[IPV__COUNT]; /* the IP families whose endpoints are considered */
+	bool proxied;	       /* the Service has a cluster IP */
 	size_t n_all, n_ready, n_terminating;
 };
 
@@ -75,7 +76,7 @@ static bool is_port(const struct kube_port *p, const char *wanted)
 	       strcmp(p->name, wanted) == 0;
 }
 
-/* Finds the wanted port of the Service. If several ports match, it prefers TCP. */
+/* Finds the wanted port of the Service. If several ports match, a TCP port is preferred. */
 static bool find_port(struct service *s, const char *wanted, bool only_udp)
 {
 	bool found = false;
@@ -122,8 +123,8 @@ static bool has_other_protocol(const struct service *s, const struct kube_slice_
 	return s->proxied && (s->tcp || s->udp) && strcmp(e->protocol, s->tcp ? "UDP" : "TCP") == 0;
 }
 
-/* Returns whether the endpoint belongs to the requested port. kube-proxy matches them by port name
- * and protocol. */
+/* Returns whether the endpoint belongs to the requested Service port. kube-proxy matches endpoints
+ * to ports by port name and protocol. */
 static bool serves_port(const struct service *s, const struct kube_slice_entry *e)
 {
 	const bool lacks_port = s->proxied && s->port.number && !e->port;
@@ -170,7 +171,7 @@ static bool is_in_scope(const struct service *s, const struct kube_slice_entry *
 	       is_listed(scope == NODE_HINT ? e->for_nodes : e->node, s->api->node);
 }
 
-/* Adds the endpoints in this state and scope, unless an earlier call has found some. */
+/* Adds the endpoints in this state and scope to `ret`, unless `ret` already has endpoints. */
 static void take(struct service *s, enum kube_endpoint_state state, enum scope scope,
 		 const char *note, struct service_paths *ret)
 {
@@ -179,7 +180,8 @@ static void take(struct service *s, enum kube_endpoint_state state, enum scope s
 	if (ret->n)
 		return;
 	for (const struct kube_slice_entry *e = s->api->endpoints; e; e = e->next) {
-		bool known = false; /* an endpoint that moves between slices is in both */
+		/* Skips duplicates: an endpoint that moves between two slices is in both. */
+		bool known = false;
 
 		for (size_t i = 0; i < ret->n; i++)
 			known |= ip_eq(&ret->of[i].ip, &e->ip);
@@ -238,7 +240,7 @@ static void find_endpoints(struct service *s, struct service_paths *ret)
 		take(s, KUBE_ENDPOINT_TERMINATING, ANYWHERE, "; terminating ones still serve", ret);
 }
 
-/* ---- why there are none ---- */
+/* ---- why a Service has no endpoints ---- */
 
 static void no_local_endpoint(struct service *s)
 {
@@ -441,7 +443,7 @@ bool service_is_pending(const struct kube_facts *api, const struct kube_ref *ref
 
 /* ---- the paths ---- */
 
-/* Adds the deciding hop of the path. */
+/* Adds to `why` the hop that decides the result of `path`. */
 static void add_path(const char *what, const char *name, const struct why *path, struct arena *a,
 		     struct why *why)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_SERVICE_H
 #define DIAG_CORE_WHY_SERVICE_H
-/* Explains why a Service does not answer. Most often it has no endpoint, which the facts of
- * diag/wire/kube/kube_objects.h alone show. Otherwise the path to each endpoint is analysed
- * (diag/core/why/why.h). The last check is whether the Service's own address leads to the
+/* Explains why a Service does not answer. Most often the Service has no endpoint, which the API
+ * objects alone show (diag/wire/kube/kube_objects.h). Otherwise the path to each endpoint is
+ * analysed (diag/core/why/why.h). The last check is whether the Service's own address leads to the
  * endpoints. */
 
 #include "diag/core/why/why.h"
@@ -13,7 +13,7 @@
 
 struct service_endpoint {
 	struct ip ip;
-	uint16_t port; /* 0 = it has no TCP or UDP port */
+	uint16_t port; /* 0 = the endpoint has no TCP or UDP port */
 	bool udp;
 	const char *pod, *node;
 };
@@ -21,30 +21,30 @@ struct service_endpoint {
 struct service_paths {
 	struct service_endpoint of[SERVICE_ENDPOINTS_MAX];
 	size_t n;
-	/* The Service has no endpoint on any node. The facts about the pods that it selects show
-	 * why. */
+	/* The Service has no endpoint on any node. The facts about the selected pods show the
+	 * reason. */
 	bool no_pods;
-	/* The Service's own address and port; unset and 0 = it has none. */
+	/* The Service's own address and port. They are unset and 0 if the Service has none. */
 	struct ip ip;
 	uint16_t port;
 	const struct kube_facts *api;
-	const char *name; /* "Service shop/cart" */
+	const char *name; /* the name for messages, such as "Service shop/cart" */
 	/* A message that a headless Service does not map its port to the targetPort, or NULL. */
 	const char *unmapped;
-	const char *selector; /* "" = it has none */
+	const char *selector; /* the Service's pod selector; "" = none */
 	const char *proxy;    /* the program that implements the Service, if not kube-proxy */
 };
 
 struct service_ask {
 	const struct kube_ref *service;
-	const char *port;      /* a number or a name; "" = the first */
-	bool have[IPV__COUNT]; /* the families of the sender */
+	const char *port;      /* the Service port, as a number or a name; "" = the first port */
+	bool have[IPV__COUNT]; /* the IP families in which the sender has an address */
 	bool elsewhere;	       /* the sender is not on this node */
-	bool udp;	       /* if false, TCP is preferred */
+	bool udp;	       /* only UDP ports match; if false, a TCP port is preferred */
 };
 
-/* Finds the endpoints to probe for a Service that exists, and adds a hop about them. If there are
- * none, the hop gives the reason. */
+/* Finds the endpoints to probe for an existing Service, and adds a hop about them. If the Service
+ * has no endpoint, the hop gives the reason. */
 void service_find(const struct kube_facts *api, const struct service_ask *ask, struct arena *a,
 		  struct why *why, struct service_paths *ret);
 
@@ -57,10 +57,12 @@ bool service_is_pending(const struct kube_facts *api, const struct kube_ref *ref
 void service_add_path(const struct service_endpoint *e, const struct why *path, struct arena *a,
 		      struct why *why);
 
-/* Compares the endpoints, after service_add_path() for each. If some accept connections to the port
- * and others refuse them, it rewrites the hops of those that refuse. */
+/* Compares the results of the endpoints. If some endpoints accept connections and others refuse
+ * them, the hops of the refusing endpoints are rewritten. Call service_add_path() for each endpoint
+ * first. */
 void service_compare(const struct service_paths *paths, struct arena *a, struct why *why);
-/* Adds a hop about the Service's own address, unless the endpoints explain why it fails. */
+/* Adds a hop about the path to the Service's own address, unless the endpoints already explain the
+ * failure of that path. */
 void service_add_own(const struct why *path, const struct service_paths *paths, struct arena *a,
 		     struct why *why);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_STEP_H
 #define DIAG_CORE_WHY_STEP_H
-/* The steps of the analysis, by file. Each checks for one class of causes. analyse.c has their
- * order. */
+/* Declares the steps of the path analysis, grouped by source file. Each step checks for one class
+ * of causes. analyse.c defines the order of the steps. */
 
 #include "diag/core/why/hop.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles probes that got no reply, where nothing on the traced path explains it. Control probes
+/* Handles probes that got no reply, if nothing on the traced path explains the loss. Control probes
  * narrow down the cause. */
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/routing.h"
@@ -15,7 +15,8 @@ enum hop_flow step_later_loss(struct walk *w)
 		return hop_open(w, FAULT_MTU_BLACK_HOLE, phrase_fix_mtu(w, &w->q.to),
 				FMT(w, "%s. Small ones work, and no ICMP error comes", seen),
 				"which hop has a smaller MTU");
-	/* Pods run Linux. Other hosts and their firewalls need not answer such segments. */
+	/* Pods run Linux, which answers the follow-up TCP segments. External hosts and their
+	 * firewalls need not answer them. */
 	if (!walk_in_cluster(w, &w->q.to) && !w->r.nat_text)
 		return hop_note(w, FAULT_ESTABLISHED_UNTESTED, "",
 				"%s. Not known: whether real traffic does", seen);
@@ -98,7 +99,8 @@ static enum hop_flow report_remote_pod(struct walk *w)
 			"whether the pod is gone, or a NetworkPolicy or firewall drops them");
 }
 
-/* Reports a loss for a destination that belongs to the other node, but is not its public IP. */
+/* Reports a loss for a destination address that belongs to the other node, but is not that node's
+ * public IP. */
 static enum hop_flow report_secondary_address(struct walk *w, const char *seen)
 {
 	const char *node = phrase_node(w, &w->far->q.own);
@@ -167,7 +169,8 @@ enum hop_flow step_timeout(struct walk *w)
 				"whether the requests or the replies are lost");
 	if (step_masquerade(w) == STOP)
 		return STOP;
-	/* No host has to answer a ping, or UDP that it does not understand. */
+	/* A total loss proves no fault for pings or for UDP other than DNS, because no host has to
+	 * answer them. */
 	w->r.unsure |= w->r.all_lost && !w->q.tcp && w->q.port != 53;
 	if (!w->r.left)
 		return w->r.delivered ? report_delivered(w) : report_at_pod(w);

@@ -13,7 +13,7 @@ enum visit {
 	VISIT_SECOND,
 };
 
-/* One namespace, in one direction. */
+/* One part of the packet's path: one network namespace, passed in one direction. */
 struct leg {
 	struct walk *node;
 	enum netns_role netns;
@@ -47,12 +47,14 @@ static void note_nat(struct walk *w, struct leg *l, const struct sighting *s)
 
 static bool can_follow(const struct leg *l, const struct sighting *s)
 {
-	/* A sighting without packet numbers may be of any probe, also of an earlier run. */
+	/* A sighting without packet numbers may belong to any probe, even to a probe of an earlier
+	 * run. */
 	if (!s->numbered)
 		return l->at.encapsulated || SAME(l->at.link, l->node->q.overlay);
 	if (l->at.point != AT_INGRESS || !(s->point & AT_INTERFACE))
 		return true;
-	/* Only a bridge forwards without a hook. Otherwise a tc filter redirected the packet. */
+	/* Only a bridge forwards packets without a netfilter hook. In any other case, a tc filter
+	 * redirected the packet. */
 	if (l->hooked || !l->node->e.traced[l->netns].known || l->at.master[0])
 		return true;
 	return s->point == AT_INGRESS && !SAME(s->link, "lo");
@@ -102,8 +104,8 @@ static bool is_on_leg(const struct walk *w, const struct leg *l, const struct si
 	return track_covers(w, s->numbered, s->which);
 }
 
-/* Returns the trace point at which the leg begins. Over loopback that is the output hook, because a
- * packet leaves before it arrives. */
+/* Returns the trace point at which the leg begins. A leg over loopback begins at the output hook,
+ * because there a packet passes egress before ingress. */
 static unsigned first_order(const struct leg *l)
 {
 	FOR_EACH(s, l->node->e.sightings)

@@ -5,7 +5,8 @@
 
 #include "diag/core/why/step.h"
 
-/* Returns whether a record with these fields is about the tracked packet. */
+/* Returns whether a sighting or rule hit with the fields `numbered` and `which` is about the
+ * tracked packet, which is the first lost probe. */
 bool track_covers(const struct walk *w, bool numbered, unsigned which);
 /* Returns the request as this node routed it, which is after DNAT and marking. */
 const struct sighting *track_at_routing(const struct walk *w);
@@ -15,8 +16,8 @@ bool track_is_unsent(const struct walk *w);
 bool track_ends_on_node(const struct walk *w, enum trace_point points);
 /* Returns whether every initial packet timed out or got an ICMP error. */
 bool track_is_total_loss(const struct walk *w);
-/* Returns the second interface by which the client pod's packets bypass this node's netfilter
- * hooks and its veth, or NULL. */
+/* Returns the client pod's second interface, if the pod's packets leave through it and so bypass
+ * the pod's veth and this node's netfilter hooks. Otherwise returns NULL. */
 const char *track_other_link(const struct walk *w);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The packets left this node. Control probes show how far packets get: to the other node, through
- * the overlay, and at full size. */
+/* Explains the loss of packets that have left this node. Control probes test whether packets reach
+ * the other node, pass through the overlay, and pass at full size. */
 #include <errno.h>
 #include <string.h>
 
@@ -30,7 +30,8 @@ static enum hop_flow check_source_ports(struct walk *w)
 
 	if (!w->r.left || (encapsulated ? w->r.last.reply : !w->r.has_snat))
 		return CONTINUE;
-	if (n_smaller_group < (encapsulated ? 4 : 2)) /* it could be chance */
+	/* With so few packets, the split could be chance. */
+	if (n_smaller_group < (encapsulated ? 4 : 2))
 		return CONTINUE;
 	for (unsigned i = 0; i < w->r.n_sent; i++) {
 		struct port_range *range = w->r.lost >> i & 1 ? &lost : &passed;
@@ -40,7 +41,8 @@ static enum hop_flow check_source_ports(struct walk *w)
 	}
 	if (!lost.min || (lost.max > passed.min && lost.min < passed.max))
 		return CONTINUE;
-	/* If the ports are consecutive, the split shows only when a rate limit began. */
+	/* If the source ports are consecutive, the split into lost and passed ports shows only when
+	 * a rate limit began. */
 	if (MAX(lost.max, passed.max) - MIN(lost.min, passed.min) < PROBE_PACKETS_MAX)
 		return CONTINUE;
 	if (encapsulated)
@@ -117,7 +119,8 @@ enum hop_flow step_compare_nodes(struct walk *w)
 
 /* ---- the next hop to the other node ---- */
 
-/* Returns the address that the other node sends from, or NULL if it is unknown or its public IP. */
+/* Returns the source address of the other node's packets. Returns NULL if the address is unknown,
+ * or is that node's public IP. */
 static const struct ip *peer_source(const struct walk *w)
 {
 	const struct ip *src;
@@ -297,7 +300,7 @@ static struct diagnosis diagnose_underlay(struct walk *w, bool has_xdp)
 	return d;
 }
 
-/* Reports a loss between the nodes. Both were traced, so the place is proven. */
+/* Reports a loss between the nodes. Both nodes were traced, so the place of the loss is proven. */
 static enum hop_flow check_both_traces(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
@@ -306,8 +309,8 @@ static enum hop_flow check_both_traces(struct walk *w)
 	const char *xdp = obstacle_xdp(w, s->reply ? w : w->far);
 	struct diagnosis d = diagnose_underlay(w, xdp[0]);
 
-	/* Encrypted packets can only be counted. The other node counted for longer, so its count
-	 * matters only if it was seen to reply. */
+	/* Encrypted packets can only be counted. The other node counted for a longer time, so its
+	 * count of sent packets is used only if the trace shows that it replied. */
 	for (int back = 0; back <= s->reply; back++) {
 		const struct walk *sender = back ? w->far : w, *receiver = back ? w : w->far;
 
@@ -345,7 +348,8 @@ static enum hop_flow check_kubelet(struct walk *w)
 	if (p->answered)
 		return hop_ok(w, "TCP", "%s: kubelet (port 10250) replies in %s", w->peer,
 			      phrase_rtt(w, p));
-	if (!p->stuck) /* there may be no kubelet, or a firewall may restrict it */
+	/* No fault: the node may have no kubelet, or a firewall may restrict the port. */
+	if (!p->stuck)
 		return CONTINUE;
 	return hop_open(w, FAULT_KUBELET_TLS_STALLS,
 			p->large_missing ? phrase_fix_mtu(w, &w->q.peer) : "",
@@ -411,7 +415,8 @@ static enum hop_flow report_overlay(struct walk *w)
 		 FMT(w, "whether the network drops %s, or %s", outer_traffic(w),
 		     hop_lacks_handshake(w) ? "that node does, or has another key or PSK"
 					    : "that node does"));
-	/* rp_filter also drops that node's ARP requests, and then it sends no reply at all. */
+	/* rp_filter on this node would drop the other node's ARP requests, so that the other node
+	 * sends no reply at all. */
 	if (!hop_last(w)->doctor.fault && walk_is_off_uplink(w, w->e.route.peer.dev))
 		hop_last(w)->doctor.fault = FAULT_OTHER_WAY_BACK;
 	return STOP;
@@ -447,8 +452,8 @@ static enum hop_flow check_overlay_mtu(struct walk *w)
 
 	if (!outer || !inner || !w->q.overhead_bytes || needed <= outer)
 		return CONTINUE;
-	if (SAME(route->dev,
-		 w->r.dev)) /* relayed packets pass the overlay twice, and are fragmented */
+	/* Relayed packets pass the overlay twice, so their fragmentation is expected. */
+	if (SAME(route->dev, w->r.dev))
 		return CONTINUE;
 	return hop_note(w, FAULT_OVERLAY_FRAGMENTS,
 			w->e.agent_down ? FIX_BY_AGENT : fix_mtu(w, outer),

@@ -54,7 +54,8 @@ static void derive_question(struct walk *w)
 		.unrouted = own->unrouted,
 	};
 	q->overlay_visible = q->overlay_protocol && q->overhead_bytes && !q->encrypted;
-	/* WireGuard roams: it sends to the source of the peer's latest packet. */
+	/* Prefer WireGuard's current endpoint to the lease, because WireGuard sends to the source
+	 * of the peer's latest packet. */
 	q->peer = ip_is_set(&e->wg.endpoint) ? e->wg.endpoint : q->lease->node;
 	q->has_peer = ip_is_set(&q->peer);
 	w->from = ADDR(w, q->from);
@@ -110,14 +111,15 @@ static bool is_pair_lost(const struct walk *w, unsigned number)
 {
 	const enum pair_verdict verdict = walk_pair(w, number);
 
-	if (verdict == PAIR_RESET) /* SYN cookies cause resets, too */
+	/* A reset alone proves no drop, because SYN cookies can cause resets. */
+	if (verdict == PAIR_RESET)
 		return number != PROBE_PING_FULL && walk_rule_dropped(w, number);
 	if (verdict != PAIR_LOST)
 		return false;
 	if (number != PROBE_PING_FULL)
 		return !has_synproxy(w);
-	/* For TCP, large pings only test the return path, which the segments cannot do. So they
-	 * count as lost only if their reply was seen. */
+	/* For TCP, large pings serve only to test the return path, which TCP segments cannot test.
+	 * So the pings count as lost only if the trace saw their reply. */
 	return walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
 	       (!w->q.port || saw_reply(w, number));
 }
@@ -140,7 +142,8 @@ static void count_pairs(struct walk *w)
 			number == PROBE_PING_FULL ? w->e.pairs.ping_bytes : segment_bytes;
 }
 
-/* Returns whether the probe's losses count. A single loss counts only if a rule dropped it. */
+/* Returns whether the main probe lost enough packets to indicate a fault. A single lost packet
+ * counts only if a rule dropped it. */
 static bool is_lossy(const struct walk *w)
 {
 	if (!w->r.probe->known || (w->e.probe.socket.answered && !w->r.later))
