@@ -14,9 +14,12 @@
 #include "os/file.h"
 #include "os/net/dns.h"
 
-#define WAIT_MS	 2500 /* TCP sends a lost SYN again after 1 s */
+/* The timeout of one attempt. It leaves TCP time to resend a lost SYN, which happens after 1 s. */
+#define WAIT_MS	 2500
 #define PAUSE_MS 200
-#define ROUNDS	 8 /* usually enough to reach each endpoint of a Service */
+/* A probe must succeed this many times in a row, which usually reaches each endpoint of a
+ * Service. */
+#define ROUNDS	 8
 
 struct probing {
 	const struct conntest_check *check;
@@ -51,7 +54,7 @@ static int probe_pod(struct probing *p)
 }
 
 /* Checks that the denied port cannot be reached. A timeout proves a denial only if the allowed port
- * replies before and after it. */
+ * replies before and after the timeout. */
 static int probe_denied(struct probing *p)
 {
 	_cleanup_(file_close) int fd = client_tcp_once(&p->ip, CONNTEST_DENIED_PORT, WAIT_MS);
@@ -118,7 +121,8 @@ static bool resolve(struct probing *p, const char *name)
 	return ip_is_set(&p->resolved);
 }
 
-/* The name is absolute and in the cluster's domain, so no query is forwarded to the outside. */
+/* Resolves the name of a test Service. The name is absolute and in the cluster's domain, so no
+ * query is forwarded to an upstream server. */
 static int probe_dns(struct probing *p)
 {
 	struct resolv_conf conf;

@@ -9,7 +9,7 @@
 #include "os/file.h"
 #include "os/sockaddr.h"
 
-/* Opens a server socket. It is dual-stack, unless the kernel has no IPv6. */
+/* Opens a server socket. The socket is dual-stack, unless the kernel has no IPv6. */
 static int open_port(int type, uint16_t port)
 {
 	_cleanup_(file_close) int fd = socket(AF_INET6, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
