@@ -133,7 +133,7 @@ static bool load_ca(const struct kubeconfig *c, SSL_CTX *ctx)
 	return n > 0;
 }
 
-/* Uses kubelet's certificate, if it can be read. */
+/* Loads kubelet's client certificate and key into `ctx`, if they can be read. */
 static void load_client(const struct kubeconfig *c, SSL_CTX *ctx)
 {
 	BIO *cert_pem = open_pem(&c->cert_data, c->cert_file);
@@ -156,7 +156,7 @@ static SSL *tls_new(struct api *api, int fd)
 	SSL *ssl;
 	struct ip ip;
 
-	/* As in os/net/tls.c. */
+	/* Do not load the system's OpenSSL configuration, as in os/net/tls.c. */
 	OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
 	ctx = MUST(SSL_CTX_new(TLS_client_method()));
 	SSL_CTX_set_security_level(ctx, 1);
@@ -230,7 +230,8 @@ static bool shake_hands(struct api *api, SSL *ssl)
 
 /* ---- a request ---- */
 
-/* Converts "Sun, 20 Dec 2026 07:41:03 GMT" (RFC 9110, 5.6.7) to the form of certificate.h. */
+/* Adds the response's Date header as the fact "api/date". Converts "Sun, 20 Dec 2026 07:41:03 GMT"
+ * (RFC 9110, 5.6.7) to the date format of certificate.h. */
 static void add_date(struct text *facts, const char *answer)
 {
 	static const char months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
@@ -247,7 +248,7 @@ static void add_date(struct text *facts, const char *answer)
 			  (int)(found - months) / 3 + 1, day, h, m, s);
 }
 
-/* Asks for this node's own Node, as kubelet does. */
+/* Requests this node's Node object from the API server, as kubelet does. */
 static void ask(struct api *api, SSL *ssl)
 {
 	static const char prefix[] = "system:node:";
@@ -283,8 +284,9 @@ static void ask(struct api *api, SSL *ssl)
 		facts_add(api->facts, "api/node", "%.3s for %s", text + 9, who + strlen(prefix));
 }
 
-/* Asks a k3s server whether it has disabled the network policy controller, as k3s' agents do at
- * their start. kubelet's certificate may read that. With HTTP/1.0 the response has no chunks. */
+/* Queries whether the k3s server has disabled the network policy controller, as k3s agents do when
+ * they start. kubelet's certificate is authorized for this request. HTTP/1.0 avoids a chunked
+ * response. */
 static enum k3s_policies ask_k3s(struct api *api)
 {
 	static const char request[] =

@@ -9,7 +9,7 @@
 #include "os/file.h"
 #include "os/net/dns.h"
 
-#define NAME_MS 350 /* for each of two lookups */
+#define NAME_MS 350 /* the timeout of each of the two DNS lookups */
 
 static void add_place(struct api_server *s, const struct ip *ip, uint16_t port)
 {
@@ -17,8 +17,8 @@ static void add_place(struct api_server *s, const struct ip *ip, uint16_t port)
 		s->places[s->n++] = (struct api_server_place){*ip, port};
 }
 
-/* Adds the servers behind the local load balancer of a k3s or RKE2 agent, to which kubelet
- * connects. A file lists them: {"ServerAddresses":["10.0.0.1:6443"], …}. */
+/* Adds the API servers behind the local load balancer of a k3s or RKE2 agent. kubelet connects to
+ * that load balancer. A file lists the servers: {"ServerAddresses":["10.0.0.1:6443"], …}. */
 static void find_balanced(const struct kubelet *k, struct api_server *s)
 {
 	static const char *const files[] = {"agent/etc/k3s-agent-load-balancer.json",
@@ -80,7 +80,7 @@ static bool look_up(struct text *facts, struct api_server *s)
 	}
 	if (s->n)
 		facts_add(facts, "api/name", "%s is known", s->url.host);
-	else if (timed_out) /* kubelet waits much longer */
+	else if (timed_out) /* not a failure: kubelet waits much longer for DNS */
 		facts_unknown(facts, "api/name", "the nameservers have not answered in time");
 	else
 		facts_add(facts, "api/name", "%s not found: %s", s->url.host, l.problem.text);

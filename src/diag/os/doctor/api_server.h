@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_API_SERVER_H
 #define DIAG_OS_DOCTOR_API_SERVER_H
-/* The addresses of the API server that a kubelet uses. */
+/* Finds the addresses of the API server that this node's kubelet uses. */
 
 #include "diag/os/doctor/kubelet.h"
 #include "wire/server_url.h"
@@ -21,8 +21,8 @@ struct api_server {
 	char host[SERVER_URL_HOST_SIZE];
 };
 
-/* Finds the addresses, and writes the fact "api/name". A DNS lookup takes up to 0.7 s. Returns
- * false if there is no address. The caller must zero `s` first. */
+/* Finds the API server's addresses, and writes the fact "api/name". A DNS lookup takes up to 0.7 s.
+ * Returns false if there is no address. The caller must zero `s` first. */
 bool api_server_find(struct text *facts, const struct kubelet *k, struct api_server *s);
 
 #endif

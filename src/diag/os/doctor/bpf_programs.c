@@ -5,8 +5,9 @@
  *	other/program/2 program filter id 35 on eth0 hook xdp unused
  *	other/lower/eth0.7 on eth0
  *
- * A process uses a program if it has a descriptor of the program, of its link or of one of its
- * maps. Without "by" or "unused", that is not known. "passes": see diag/wire/bpf_code.h. */
+ * A process uses a program if it has a descriptor of the program, or of the program's link or maps.
+ * A fact without "by" or "unused" means that the user is unknown. "passes" means that the program
+ * lets every packet pass (diag/wire/bpf_code.h). */
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <stdlib.h>
@@ -21,26 +22,27 @@
 #include "wire/nl/between.h"
 #include "wire/nl/link.h"
 
-#define OWN_PREFIX "loden_" /* of the names in os/fast/programs.c, which uses only tcx */
-#define MAPS_MAX   64	    /* of one program: the kernel's MAX_USED_MAPS */
+/* The prefix of Loden's program names (os/fast/programs.c). Loden attaches them only by tcx. */
+#define OWN_PREFIX "loden_"
+#define MAPS_MAX   64 /* the most maps of one program: the kernel's MAX_USED_MAPS */
 
 #define LIMIT_PROGRAMS	   1000
-#define LIMIT_INSTRUCTIONS 16384 /* that are read of one program */
+#define LIMIT_INSTRUCTIONS 16384 /* the most instructions that are read from one program */
 
 struct interface {
 	struct nl_link link;
-	uint32_t xdp; /* the id of its program; 0 = none */
+	uint32_t xdp; /* the id of the interface's XDP program; 0 = none */
 };
 
 struct attached {
 	const char *link, *hook;
 	uint32_t id;
-	const char *name; /* NULL = the name cannot be read */
-	bool is_read;	  /* the kernel has shown its maps and instructions */
+	const char *name; /* the program's name; NULL = the name cannot be read */
+	bool is_read;	  /* the kernel has returned the program's maps and instructions */
 	bool passes;
 	uint32_t maps[MAPS_MAX];
 	size_t n_maps;
-	const char *user; /* the name of a process; NULL = none was found */
+	const char *user; /* the name of a process that uses the program; NULL = none was found */
 };
 
 struct survey {
@@ -50,7 +52,7 @@ struct survey {
 	size_t n_interfaces, interfaces_room, n_programs, programs_room;
 	struct attached filter; /* the interface and hook whose tc filters are being listed */
 	bool misses_processes;
-	const char *unknown; /* why the list is incomplete */
+	const char *unknown; /* why the list of programs is incomplete; NULL = it is complete */
 };
 
 /* ---- programs ---- */
@@ -100,7 +102,8 @@ static void list_tcx(struct survey *s, const struct nl_link *link, bool out)
 	struct bpf_call_list found;
 	const int r = bpf_call_list(link->ifindex, BPF_CALL_TCX_INGRESS + out, 0, &found);
 
-	/* EINVAL and ENOSYS: the kernel has no tcx. ENODEV: the interface has just been deleted. */
+	/* Only permission errors matter. EINVAL and ENOSYS mean that the kernel has no tcx, and
+	 * ENODEV that the interface has just been deleted. */
 	if (r == -EPERM || r == -EACCES)
 		s->unknown = "bpf() is not permitted";
 	for (size_t i = 0; i < found.n; i++) {
@@ -165,7 +168,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* ---- the processes that use them ---- */
+/* ---- the processes that use the programs ---- */
 
 /* Returns the number after `key` in a file of /proc/PID/fdinfo, or 0. */
 static uint32_t id_in(const char *fdinfo, const char *key)
@@ -231,7 +234,7 @@ static void add_fact(const struct survey *s, size_t i, struct text *facts)
 	facts_add(facts, FACT_NAME("other/program/%zu", i + 1), "%s", value);
 }
 
-/* Adds the interface that carries each VLAN, macvlan or ipvlan. */
+/* Adds a fact with the parent interface of each VLAN, macvlan or ipvlan interface. */
 static void add_lower_interfaces(const struct survey *s, struct text *facts)
 {
 	const struct interface *end = s->interfaces + s->n_interfaces;

@@ -33,7 +33,7 @@ static void add_swaps(struct text *facts)
 		facts_unknown(facts, "/proc/swaps", strerror(-r));
 		return;
 	}
-	if (r < 0) /* a kernel without swap */
+	if (r < 0) /* the file is missing if the kernel has no swap support */
 		text[0] = '\0';
 	strtok_r(text, "\n", &rest);
 	for (char *line; (line = strtok_r(NULL, "\n", &rest));)
@@ -48,8 +48,8 @@ static void add_is_there(struct text *facts, const char *path)
 
 /* ---- kubelet's settings ---- */
 
-/* Adds a kubelet setting as the fact `name`. The fact NAME/in holds where it is set: "flag", a
- * file, or "none". Returns false if the setting is unknown. */
+/* Adds a kubelet setting as the fact `name`. The fact NAME/in holds where the setting comes from:
+ * "flag", a file, or "none". Returns false if the setting is unknown. */
 static bool add_setting(struct text *facts, const char *name, const struct kubelet *k,
 			enum kubelet_config_key key)
 {
@@ -128,8 +128,8 @@ static void add_proxy(struct text *facts, const struct kubelet *k)
 	facts_add(facts, "kubelet/proxy", "%s", variable ? variable : "none");
 }
 
-/* Queries kubelet's /healthz. If kubelet's files cannot be read, the default port is used: such a
- * kubelet does not start, and the query shows that. */
+/* Queries kubelet's /healthz. If kubelet's files cannot be read, the default port is used: kubelet
+ * cannot start without its files, and the failed query then reveals the problem. */
 static void add_health(struct text *facts, const struct kubelet *k)
 {
 	const char *address = k->settings.of[KUBELET_CONFIG_HEALTHZ_ADDRESS].text;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The container runtime, its CNI configurations, and the plugins that they need. */
+/* Collects facts about the container runtime, its CNI configurations, and the plugins that these
+ * configurations need. */
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
@@ -23,7 +24,7 @@
 
 #define CONF_MAX     (1 << 20)
 #define PLUGINS_MAX  48
-/* Where `loden install-cni` writes. */
+/* The paths to which `loden install-cni` writes. */
 #define OUR_BIN_DIR  "/opt/cni/bin"
 #define OUR_CONFLIST "/etc/cni/net.d/10-flannel.conflist"
 #define USUAL_PATH   "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -84,7 +85,8 @@ static bool is_read_only(const char *dir, struct arena *a)
 	return fs.f_flag & ST_RDONLY;
 }
 
-/* Adds the facts about the runtime's CNI directories. Returns false if they are not known. */
+/* Adds the facts about the runtime's CNI directories. Returns false if the directories are
+ * unknown. */
 static bool add_dirs(struct text *facts, const struct runtime *r)
 {
 	const struct cni_runtime_dirs *d = &r->cni.dirs;
@@ -120,9 +122,10 @@ struct cni {
 	const struct runtime *runtime;
 	char plugins[PLUGINS_MAX][64]; /* the plugins that any configuration needs */
 	size_t n_plugins;
-	bool is_used[PLUGINS_MAX]; /* the runtime's active configuration needs this plugin */
+	/* For each of `plugins`, whether the active configuration needs it. */
+	bool is_used[PLUGINS_MAX];
 	struct pod_needs pods;
-	char used[FACT_NAME_SIZE]; /* the file of the active configuration */
+	char used[FACT_NAME_SIZE]; /* the file name of the configuration that the runtime uses */
 };
 
 static void need_plugin(struct cni *c, const char *type, bool is_used)
@@ -130,7 +133,7 @@ static void need_plugin(struct cni *c, const char *type, bool is_used)
 	size_t i = 0;
 
 	if (strpbrk(type, " \t\r\n/"))
-		return; /* it cannot be a part of a fact's name */
+		return; /* a fact's name cannot contain these characters */
 	while (i < c->n_plugins && strcmp(c->plugins[i], type) != 0)
 		i++;
 	if (i == PLUGINS_MAX || !text_copy(c->plugins[i], sizeof(c->plugins[i]), type))
@@ -223,7 +226,8 @@ static void add_plugins(struct cni *c)
 	facts_add(c->facts, "cni/plugin/", "%zu", c->n_plugins);
 }
 
-/* Adds the fact `name` with the program's path in `dirs`, which is a value of PATH. */
+/* Searches `dirs`, which has the format of PATH, for `program`. Adds the result as the fact
+ * `name`. */
 static void add_program(struct cni *c, const char *name, const char *program, const char *dirs)
 {
 	char path[FILE_PATH_SIZE], *copy = arena_strdup(c->runtime->cni.a, dirs), *rest;
@@ -237,7 +241,7 @@ static void add_program(struct cni *c, const char *name, const char *program, co
 	facts_add(c->facts, name, "none in %s", dirs);
 }
 
-/* Looks for a program that the upstream portmap plugin needs. */
+/* Searches the runtime's PATH for `tool`, which the upstream portmap plugin needs. */
 static void add_tool(struct cni *c, const char *tool)
 {
 	const char *name = FACT_NAME("runtime/%s", tool);
@@ -264,9 +268,9 @@ static void see_flannel(struct cni *c, const json_t *plugin)
 		(void)text_copy(c->pods.bridge, sizeof(c->pods.bridge), bridge);
 }
 
-/* Returns whether the runtime uses this valid file, and if so, records it in c->used. The runtime
- * uses the first valid file, or with CRI-O the first that has the configured network name. If a
- * network has no name, CRI-O uses the file name. */
+/* Returns whether the runtime uses this valid file, and if so, records the file in c->used. The
+ * runtime uses the first valid file, or with CRI-O the first file that has the configured network
+ * name. If a network has no name, CRI-O uses the file name. */
 static bool see_file(struct cni *c, const json_t *root, const char *file)
 {
 	const char *name = "", *wanted = c->runtime->cni.network;
@@ -278,8 +282,8 @@ static bool see_file(struct cni *c, const json_t *root, const char *file)
 }
 
 /* Records flannel's settings from a plugin list. Returns whether CRI-O skips the list because a
- * plugin is missing. Loden's own list never counts as skipped, so that its missing plugin is
- * reported as a finding. */
+ * plugin is missing. Loden's own list never counts as skipped, so that a plugin missing for Loden
+ * is reported as a finding. */
 static bool see_plugins(struct cni *c, const json_t *list)
 {
 	const struct runtime *r = c->runtime;
@@ -423,6 +427,6 @@ void collect_cni(struct text *facts)
 	add_tool(&c, "iptables");
 	add_tool(&c, "nft");
 	pod_needs_collect(&c.pods, facts);
-	if (has_dirs) /* last, because plugins may hang */
+	if (has_dirs) /* plugins are tried last, because they may hang */
 		add_plugins(&c);
 }

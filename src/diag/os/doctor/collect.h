@@ -6,7 +6,7 @@
 #include "diag/os/node/collect.h"
 #include "diag/os/node/link_list.h"
 
-/* Returns the facts of all collectors in `a`, as far as they get within `ms`. */
+/* Runs all collectors for up to `ms`, and returns the facts gathered by then, allocated in `a`. */
 const char *collect_all(unsigned ms, struct arena *a);
 
 /* The collectors, which the files of this directory define. */
@@ -18,8 +18,8 @@ collect_fn collect_kernel, collect_links, collect_cni, collect_cluster, collect_
  * "process/NAME". The kernel truncates names to 15 characters. */
 collect_fn collect_sysctl_files, collect_load, collect_kernel_log, collect_processes;
 
-/* Parts of collect_links(). The first collects addresses and routes. The second finds what uses the
- * overlay's UDP port. */
+/* Parts of collect_links(). collect_routing() collects addresses and routes. collect_udp_port()
+ * finds the program or interface that uses the overlay's UDP port. */
 void collect_routing(struct text *facts, const struct links *l, struct nlsock *s);
 void collect_udp_port(struct text *facts, const struct links *l);
 

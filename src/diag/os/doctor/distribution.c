@@ -29,11 +29,13 @@
 /* The known distributions. Relative paths are relative to `dir`. */
 static const struct row {
 	const char *dir, *kubeconfig;
-	const char *config, *config_dir; /* kubelet's, used if its flags are not visible */
-	const char *args;		 /* a file with kubelet's flags */
-	const char *programs[2];	 /* programs that embed or start kubelet */
+	/* kubelet's usual --config and --config-dir, used if its flags are not visible. */
+	const char *config, *config_dir;
+	const char *args;	 /* a file with kubelet's flags */
+	const char *programs[2]; /* programs that embed or start kubelet */
 	const char *service;
-	/* If the file `server` exists, the service is `server_service`. */
+	/* If the file `server` exists, the node is a server, and its service is
+	 * `server_service`. */
 	const char *server, *server_service;
 	const char *containerd_config, *containerd_socket;
 	const char *containerd_service; /* NULL = kubelet's service starts containerd */
@@ -68,9 +70,9 @@ static const char *in(const struct choice *c, const char *path, struct arena *a)
 	return !path || *path == '/' ? path : arena_printf(a, "%s/%s", c->dir, path);
 }
 
-/* ---- which one ---- */
+/* ---- choosing the distribution ---- */
 
-/* Returns the data directory of k3s, or NULL. k3s runs from DIR/data/CHECKSUM/bin, also with
+/* Returns the data directory of k3s, or NULL. k3s runs from DIR/data/CHECKSUM/bin, even with
  * --data-dir. */
 static const char *dir_of_k3s(const struct program *p)
 {
@@ -114,7 +116,7 @@ static bool by_flag(const char *kubeconfig, struct arena *a, struct choice *ret)
 }
 
 /* Chooses the distribution with the newest kubeconfig, because another installation may have left
- * its own. A kubeconfig in a directory that only root can read counts as the oldest. */
+ * an old kubeconfig. A kubeconfig in a directory that only root can read counts as the oldest. */
 static struct choice by_file(struct arena *a)
 {
 	struct choice newest = {rows, rows->dir};
@@ -136,7 +138,8 @@ static struct choice by_file(struct arena *a)
 
 /* ---- kubelet's flags ---- */
 
-/* Reads kubelet's flags from MicroK8s's file, which has one on each line, with snap variables. */
+/* Reads kubelet's flags from the arguments file of MicroK8s. The file has one flag on each line,
+ * and may use snap variables. */
 static void read_args(const struct choice *c, struct program *p)
 {
 	struct unit u = {.a = p->a};
@@ -169,8 +172,8 @@ static void read_args(const struct choice *c, struct program *p)
 	p->args = unit_command(&u);
 }
 
-/* Adds the distribution's usual --config or --config-dir if the flags name no file at all. In that
- * case, the visible flags are incomplete. */
+/* Adds the distribution's usual --config or --config-dir if kubelet's flags name no file at all.
+ * Such flags must be incomplete. */
 static void add_usual(const struct choice *c, struct program *p)
 {
 	const struct row *r = c->row;

@@ -25,8 +25,8 @@
 #include "os/netns.h"
 #include "os/proc.h"
 
-#define PODS_MAX	2 /* each may take a second */
-#define POD_NDOTS	5 /* kubelet's default */
+#define PODS_MAX	2 /* the most pods to query from; each may take a second */
+#define POD_NDOTS	5 /* the ndots option that kubelet gives to pods by default */
 #define CLUSTER_DOMAINS 3 /* kubelet begins a pod's search list with this many domains */
 
 /* Derives the resolv.conf that kubelet gives to pods, without the cluster's own search domains.
@@ -65,7 +65,8 @@ static bool add_lookup(struct text *facts, const char *fact, struct lookup_ask a
 	return text_begins(result, "rcode 0");
 }
 
-/* Returns whether a cluster name resolves, and if so, also looks up an external one. */
+/* Looks up a cluster name from this client, and after a success also an external name. Returns
+ * whether the cluster name resolves. */
 static bool add_client(struct text *facts, const char *client, int pod_fd,
 		       const struct resolv_conf *conf)
 {
@@ -104,8 +105,8 @@ static bool has_defaults(const struct resolv_conf *pod, const struct resolv_conf
 	return true;
 }
 
-/* Finds the source of the queries from a namespace, without sending one. Returns whether it is a
- * pod address of this node. */
+/* Finds the source address that DNS queries from the network namespace `pod_fd` would have, without
+ * sending a query. Returns whether the source is a pod address of this node. */
 static bool find_source(int pod_fd, const struct ip *server, struct ip *ret)
 {
 	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(server)].subnet;
@@ -116,7 +117,8 @@ static bool find_source(int pod_fd, const struct ip *server, struct ip *ret)
 	       !route_link_with(ret);
 }
 
-/* Tries pods of different namespaces, until one resolves the cluster name. */
+/* Tests cluster DNS from pods of different Kubernetes namespaces, until one pod resolves a cluster
+ * name. */
 void collect_pod_dns(struct text *facts)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -148,7 +150,7 @@ void collect_pod_dns(struct text *facts)
 
 /* ---- from the node, for comparison ---- */
 
-/* Finds the rules of this node that refuse the query. */
+/* Adds facts about this node's firewall rules that drop a DNS query to `to`. */
 static void add_dns_rules(struct text *facts, const struct ip *to)
 {
 	static struct firewall fw;
@@ -165,7 +167,8 @@ static void add_dns_rules(struct text *facts, const struct ip *to)
 	facts_end(facts, "firewall/dns/", l.n, fw.unknown);
 }
 
-/* Returns whether the address is one of NodeLocal DNSCache, also while its interface is missing. */
+/* Returns whether `server` is an address of NodeLocal DNSCache. A link-local address counts even
+ * while the cache's interface is missing. */
 static bool is_cache(const struct ip *server)
 {
 	const uint32_t link = if_nametoindex(SERVICE_DNS_CACHE_LINK);
@@ -191,8 +194,8 @@ void collect_dns(struct text *facts)
 	facts_add(facts, "service/dns", "%s", k.settings.of[KUBELET_CONFIG_DNS].text);
 	if (is_cache(&defaults.server))
 		facts_add(facts, "dns/cache", "yes");
-	/* Query the upstream server first, so that it has cached the answer when the cluster DNS
-	 * asks. */
+	/* Query the upstream server first. It then has the answer in its cache when cluster DNS
+	 * forwards the same query. */
 	resolv_conf_read(k.settings.of[KUBELET_CONFIG_RESOLV_CONF].text, &upstream);
 	if (ip_is_set(&upstream.server) && *agent_place.probe_name)
 		add_lookup(facts, "dns/upstream",

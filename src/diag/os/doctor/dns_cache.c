@@ -7,7 +7,7 @@
 #include "model/service.h"
 #include "os/sockaddr.h"
 
-/* Returns the IP address, or an unset one if a pod cannot query it. */
+/* Returns the IP address in `a`, or an unset address if pods cannot send queries to it. */
 static struct ip address_of(const union sockaddr_ip *a)
 {
 	if (!a || (a->any.sa_family != AF_INET && a->any.sa_family != AF_INET6))

@@ -5,9 +5,10 @@
 
 #include "model/ip.h"
 
-#define DNS_CACHE_ADDRESSES_MAX 4 /* its own and that of the DNS Service, in each IP family */
+/* The cache listens on its own address and on the DNS Service's address, in each IP family. */
+#define DNS_CACHE_ADDRESSES_MAX 4
 
-/* Finds the addresses on which the cache listens, and returns their number. */
+/* Finds the addresses on which NodeLocal DNSCache listens, and returns their number. */
 size_t dns_cache_addresses(struct ip ret[DNS_CACHE_ADDRESSES_MAX]);
 
 #endif

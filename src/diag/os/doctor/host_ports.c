@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists host ports whose pods no longer exist. A running agent removes them, and uses the same
- * test. */
+/* Lists host ports whose pods no longer exist. A running agent removes such ports, and detects them
+ * in the same way. */
 #include <linux/netlink.h>
 #include <netinet/in.h>
 
@@ -60,7 +60,8 @@ void collect_host_ports(struct text *facts)
 
 	if (r == 0)
 		r = hostports_read(&sock, &arena, &tables, &err);
-	/* Read the interfaces after the host ports, because a new pod gets its interface first. */
+	/* Read the interfaces after the host ports, because a new pod gets its interface before its
+	 * host ports. */
 	if (r == 0 && tables.n)
 		r = kernel_open(&os, &err);
 	if (os)

@@ -25,7 +25,7 @@
 
 struct reading {
 	struct arena *a;
-	int64_t started_s; /* of the process */
+	int64_t started_s; /* when the k3s process started, as Unix time */
 	enum k3s_policies policies;
 	const char *place; /* the file or command line that has set `policies` */
 	bool is_edited;
@@ -43,7 +43,7 @@ static char **server_args(char **args)
 	return NULL;
 }
 
-/* Finds k3s, and prefers a server. */
+/* Finds a running k3s process, and prefers a server to an agent. */
 static bool find_k3s(struct arena *a, struct program *ret, bool *ret_is_server)
 {
 	static const char *const names[] = {"k3s-server", "k3s", "k3s-agent"};
@@ -95,8 +95,8 @@ static bool is_drop_in(const char *path)
 	return strcasecmp(ending, ".yaml") == 0 || strcasecmp(ending, ".yml") == 0;
 }
 
-/* Reads the file, and then the drop-in files in PATH.d in name order. The last file that has the
- * setting takes precedence. */
+/* Reads the configuration file `path`, and then the drop-in files in PATH.d in name order. The last
+ * file that sets disable-network-policy takes precedence. */
 static int read_files(struct reading *r, const char *path)
 {
 	const char *dir = arena_printf(r->a, "%s.d", path);

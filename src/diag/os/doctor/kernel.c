@@ -17,11 +17,11 @@
 #include "os/subnet_env.h"
 
 #define SUBNET_ENV	    "/run/flannel/subnet.env"
-#define LIMIT_MODULES_BYTES (4u << 20) /* modules.dep of Debian 12 has 0.6 MB */
+#define LIMIT_MODULES_BYTES (4u << 20) /* for comparison, modules.dep of Debian 12 has 0.6 MB */
 #define LIMIT_CONF_BYTES    (256u << 10)
 
-/* Adds the variables of subnet.env, which Loden or flannel writes. The facts are named after its
- * usual path, wherever it is. */
+/* Adds the variables of subnet.env, which Loden or flannel writes. The facts' names always use the
+ * default path, even if the file is elsewhere. */
 static void add_subnet_env(struct text *facts)
 {
 	char text[4096] = "", name[FACT_NAME_SIZE];
@@ -76,9 +76,9 @@ static int64_t start_s(void)
 	return line ? strtoll(line + strlen("\nbtime "), NULL, 10) : 0;
 }
 
-/* Returns whether /lib/modules only has modules of other kernels, which were installed since boot.
- * If the kernel comes from outside, as with WSL, those modules are older, and nothing is
- * missing. */
+/* Returns whether the kernel was upgraded since boot: /lib/modules only has modules of other
+ * kernels, and some were installed after boot. If the kernel comes from the host, as with WSL, the
+ * modules in /lib/modules are older than the boot, and nothing is missing. */
 static bool is_upgraded(const struct kernel_build *k)
 {
 	const int64_t start = start_s();
@@ -130,7 +130,7 @@ static bool file_forbids(const char *path, const char *module)
 	return found;
 }
 
-/* Returns whether a file in modprobe.d keeps the kernel from loading this module by itself. */
+/* Returns whether a file in modprobe.d keeps the kernel from loading this module automatically. */
 static bool is_forbidden(const char *module, char ret_path[FILE_PATH_SIZE])
 {
 	glob_t files = {0};
@@ -203,5 +203,5 @@ void collect_kernel(struct text *facts)
 	collect_load(facts);
 	collect_processes(facts);
 	collect_kernel_log(facts);
-	add_build(facts); /* this comes last, because it waits for the agent */
+	add_build(facts); /* comes last, because add_build() waits for the agent */
 }

@@ -13,8 +13,9 @@
 
 #define LIMIT_CONFIG_BYTES (64u << 10)
 
-/* From k8s.io/kubernetes, pkg/proxy/MODE/proxier.go. iptables needs these extensions with both of
- * its backends, nft and legacy. The first row is the default. */
+/* The kernel modules that each kube-proxy mode needs, from pkg/proxy/MODE/proxier.go in
+ * k8s.io/kubernetes. The mode iptables needs its modules with both backends, nft and legacy. The
+ * first row is the default mode. */
 static const struct {
 	const char *name, *modules[9];
 } modes[] = {
@@ -26,7 +27,8 @@ static const struct {
 	  "nft_reject"}},
 };
 
-/* Reads the key "mode". "" = the default; NULL = the file cannot be read. */
+/* Returns the key "mode" of kube-proxy's configuration file; "" = the default mode, NULL = the file
+ * cannot be read. */
 static const char *mode_in_file(const char *path, struct arena *a)
 {
 	struct yaml_tree t = {.path = path, .a = a};
@@ -42,7 +44,7 @@ static const char *mode_in_file(const char *path, struct arena *a)
 }
 
 /* Returns the mode of a running kube-proxy. With --config, kube-proxy ignores --proxy-mode, and
- * reads that file in its container. */
+ * reads the configuration file inside its container. */
 static const char *mode_of_process(const struct program *p)
 {
 	const char *config = flags_value(p->args, "config");
@@ -54,8 +56,8 @@ static const char *mode_of_process(const struct program *p)
 		p->a);
 }
 
-/* Returns kubelet's directory for the pod of kube-proxy, or NULL. The name of its log directory has
- * the pod's UID, and proves that the pod is in kube-system. */
+/* Returns kubelet's directory for the pod of kube-proxy, or NULL. The name of the pod's log
+ * directory contains the pod's UID, and proves that the pod is in kube-system. */
 static const char *find_pod(struct arena *a)
 {
 	const char *found = NULL;
@@ -73,7 +75,8 @@ static const char *find_pod(struct arena *a)
 	return found;
 }
 
-/* Reads the ConfigMap volume of kubeadm's pod. */
+/* Returns the mode in the ConfigMap volume of kubeadm's kube-proxy pod. `dir` is kubelet's
+ * directory for that pod, or NULL. */
 static const char *mode_of_pod(const char *dir, struct arena *a)
 {
 	static const char file[] = "volumes/kubernetes.io~configmap/kube-proxy/config.conf";

@@ -13,7 +13,7 @@
 
 #define FILE_BYTES (256u << 10)
 
-/* ---- its settings ---- */
+/* ---- kubelet's settings ---- */
 
 static const char *path_flag(const struct program *p, const char *name)
 {
@@ -64,10 +64,10 @@ static void read_settings(struct kubelet *k, struct arena *a)
 					    : program_path(p, resolv->text);
 }
 
-/* ---- its kubeconfig ---- */
+/* ---- kubelet's kubeconfig ---- */
 
-/* Replaces a certificate that is embedded in the kubeconfig with kubelet's renewed one, as kubelet
- * does. */
+/* Uses kubelet's renewed client certificate instead of a certificate that is embedded in the
+ * kubeconfig. kubelet does the same. */
 static void prefer_renewed(struct kubelet *k, struct arena *a)
 {
 	const char *dir = path_flag(&k->of.kubelet, "cert-dir");
@@ -113,7 +113,7 @@ int kubelet_read(struct arena *a, struct kubelet *ret, struct err *err)
 	return 0;
 }
 
-/* ---- its certificate ---- */
+/* ---- kubelet's certificate ---- */
 
 const char *kubelet_identity(const struct kubelet *k, struct arena *a, struct text *facts)
 {

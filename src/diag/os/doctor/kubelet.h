@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_KUBELET_H
 #define DIAG_OS_DOCTOR_KUBELET_H
-/* How this node's kubelet is configured: its kubeconfig and its settings. */
+/* Reads the kubeconfig and the settings of this node's kubelet. */
 
 #include "base/text.h"
 #include "diag/os/doctor/distribution.h"
@@ -11,19 +11,20 @@
 struct kubelet {
 	struct distribution of;
 	struct kubelet_config settings;
-	bool has_files;		/* kubelet has configuration files */
-	struct err err;		/* why settings are not known */
-	struct kubeconfig conf; /* the server URL has its user and password removed */
+	bool has_files; /* kubelet has configuration files */
+	struct err err; /* why `settings` could not be read */
+	/* kubelet's kubeconfig, without the user and password in the server URL. */
+	struct kubeconfig conf;
 };
 
-/* Reads kubelet's kubeconfig and settings. The return value refers only to `conf`; the rest of
- * `ret` is always set. Returns KUBELET_NONE if this node has no kubelet that has ever joined a
- * cluster. */
+/* Reads kubelet's kubeconfig and settings. An error means only that ret->conf is missing. The other
+ * members of `ret` are always set. Returns KUBELET_NONE if this node has no kubelet that has ever
+ * joined a cluster. */
 #define KUBELET_NONE 1
 int kubelet_read(struct arena *a, struct kubelet *ret, struct err *err);
 
-/* Returns the common name in kubelet's client certificate, such as "system:node:a"; "" = it cannot
- * be read. Also adds a fact about the certificate, unless `facts` is NULL. */
+/* Returns the common name in kubelet's client certificate, such as "system:node:a", or "" if the
+ * certificate cannot be read. Also adds a fact about the certificate, unless `facts` is NULL. */
 const char *kubelet_identity(const struct kubelet *k, struct arena *a, struct text *facts);
 
 #endif

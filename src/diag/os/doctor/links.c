@@ -9,8 +9,8 @@
 #include "diag/os/node/pod_network.h"
 #include "os/file.h"
 
-/* Adds a fact and returns true if systemd-networkd configures the interface. Its state file, which
- * has lines of KEY=VALUE, then has the key NETWORK_FILE. */
+/* Adds a fact and returns true if systemd-networkd configures the interface. networkd's state file
+ * for such an interface has a line NETWORK_FILE=PATH. */
 static bool add_networkd(struct text *facts, const struct iface *i)
 {
 	char path[64], text[4096], name[FACT_NAME_SIZE], *file;

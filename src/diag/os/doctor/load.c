@@ -31,7 +31,8 @@ static void add_arp_column(struct text *facts, const char *column, bool sum)
 		facts_add(facts, name, "%" PRIu64, value);
 }
 
-/* Adds how long all processes stalled: "full avg10=0.00 avg60=0.00 avg300=0.00 total=0". */
+/* Adds the line "full" of a pressure stall (PSI) file as a fact. The line shows how long all
+ * processes were stalled: "full avg10=0.00 avg60=0.00 avg300=0.00 total=0". */
 static void add_pressure(struct text *facts, const char *path)
 {
 	char text[256], *full;
@@ -39,7 +40,7 @@ static void add_pressure(struct text *facts, const char *path)
 
 	full = r < 0 ? NULL : strstr(text, "full ");
 	if (!full) {
-		/* Raspberry Pi OS has this turned off. */
+		/* Some kernels, such as that of Raspberry Pi OS, have PSI turned off. */
 		facts_unknown(facts, path, "this kernel does not measure it");
 		return;
 	}
@@ -49,8 +50,8 @@ static void add_pressure(struct text *facts, const char *path)
 	facts_add(facts, path, "%s", full);
 }
 
-/* Adds whether inotify instances and watches are left. The limits are per user, so if root gets
- * none here, kubelet gets none, either. */
+/* Adds facts about whether inotify instances and watches are still available. The limits are per
+ * user, so if this process gets none as root, neither does kubelet. */
 static void add_inotify(struct text *facts)
 {
 	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
@@ -116,11 +117,13 @@ struct kills {
 
 struct kernel_log {
 	struct kills all, in_own_pods;
-	int own_victim_pid; /* the process that is killed next, if it is in a pod of this node */
+	/* The PID that the OOM killer chose last, if in a pod of this node; else 0. */
+	int own_victim_pid;
 };
 
-/* Returns whether the cgroup is that of a pod on this node. Its path has the pod's UID, which
- * systemd writes with "_" instead of "-". kubelet names a directory of logs after each pod. */
+/* Returns whether the cgroup is that of a pod on this node. The cgroup's path contains the pod's
+ * UID, which systemd writes with "_" instead of "-". kubelet names a directory of logs after each
+ * pod. */
 static bool is_of_own_pod(const char *cgroup)
 {
 	const char *pod = strstr(cgroup, "kubepods");
@@ -138,7 +141,8 @@ static bool is_of_own_pod(const char *cgroup)
 	return is_own;
 }
 
-/* Reads "oom-kill:constraint=…,task_memcg=/kubepods/pod…/…,task=loden,pid=812,uid=0". */
+/* Records whether the OOM killer's victim is in a pod of this node. `text` has the form
+ * "oom-kill:constraint=…,task_memcg=/kubepods/pod…/…,task=loden,pid=812,uid=0". */
 static void read_victim(struct kernel_log *log, const char *text)
 {
 	const char *at = strstr(text, ",task_memcg=");

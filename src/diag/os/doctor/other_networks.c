@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other pod networks have on this node: agent pods, eBPF programs, and routes. */
+/* Collects what other pod networks have on this node: agent pods, eBPF programs, and routes. */
 #include <errno.h>
 #include <glob.h>
 #include <linux/rtnetlink.h>
@@ -13,22 +13,26 @@
 #include "wire/nl/between.h"
 #include "wire/nl/rt.h"
 
-#define ROLLOUT_GAP_S 3 /* between the end of a DaemonSet's pod and the start of the next */
+/* How long a rollout may take between the end of a DaemonSet's pod and the start of the next. */
+#define ROLLOUT_GAP_S 3
 #define LIMIT_ROUTES  1000
 
 struct survey {
 	struct text *facts;
 	struct nlsock sock;
 	struct links links;
-	const char *hook; /* of the filters that are being listed */
+	const char *hook; /* "ingress" or "egress": the tc hook whose filters are being listed */
 	size_t n_filters, n_routes;
 };
 
 /* ---- agent pods ---- */
 
 struct pod_count {
-	size_t n_logged; /* kubelet deletes a pod's logs up to a minute after the pod */
-	size_t n_active; /* always 0 if kubelet has another root directory */
+	/* Pods with a log directory. kubelet deletes the logs up to a minute after the pod. */
+	size_t n_logged;
+	/* Pods that are also in /var/lib/kubelet/pods. Always 0 if kubelet has another root
+	 * directory. */
+	size_t n_active;
 };
 
 static struct pod_count count_pods(const char *pattern)
@@ -46,7 +50,8 @@ static struct pod_count count_pods(const char *pattern)
 	return count;
 }
 
-/* Counts the network's agent pods, also those that crash or wait for their image. */
+/* Counts the agent pods of the pod network `n`, including pods that crash or wait for their
+ * image. */
 static size_t count_agents(const struct other_network *n, struct pod_count all)
 {
 	size_t sum = 0;
@@ -122,7 +127,8 @@ static int on_filter(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Lists the tc filters with eBPF programs. Before Linux 6.6, Cilium uses these instead of links. */
+/* Lists the tc filters with eBPF programs. Before Linux 6.6, Cilium uses tc filters instead of tcx
+ * links. */
 static void add_filters(struct survey *s)
 {
 	struct err err = {0};
@@ -168,7 +174,8 @@ static bool is_foreign(const struct nl_route *route)
 	       route->protocol != RTPROT_KERNEL && route->protocol != ROUTE_PROTO_LODEN;
 }
 
-/* Adds a route of another program that lies inside the pod network. */
+/* Adds a fact for a route that another program has created, if its destination is inside the pod
+ * network. */
 static int on_route(void *arg, const struct nl_msg *m)
 {
 	char value[FACT_VALUE_SIZE] = "", cidr[CIDR_STRLEN];
@@ -185,7 +192,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 		return 0;
 	subnet = find_subnet(net, &route.dst);
 	if (route.protocol == RTPROT_BOOT && (!subnet || subnet->len == route.dst.len))
-		return 0; /* a route of flanneld */
+		return 0; /* flanneld has created this route */
 	text_add(&t, "to %s proto %u", cidr_format(&route.dst, cidr), route.protocol);
 	if (route.type == RTN_UNICAST)
 		text_add(&t, " by %s", links_name(&s->links, route.oif));

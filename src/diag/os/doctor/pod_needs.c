@@ -22,8 +22,8 @@
 
 /* ---- disks ---- */
 
-/* Adds the free space of each directory that exists. The others are skipped, because in a pod they
- * would be on the file system of its image. */
+/* Adds the free space of each directory that the pod network needs. Missing directories are
+ * skipped, because inside a pod their parents would be on the file system of the pod's image. */
 static void add_disks(struct text *facts)
 {
 	size_t n = 0;

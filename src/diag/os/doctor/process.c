@@ -34,7 +34,8 @@ static uint64_t started_s(const struct host_process *p)
 	char text[1024], *at;
 
 	proc_read("/proc", p->pid, "stat", text, sizeof(text));
-	at = strrchr(text, ')'); /* the name before it may contain anything */
+	/* Skip the process name in parentheses, which may contain anything. */
+	at = strrchr(text, ')');
 	for (int field = 2; at && field < 22; field++)
 		at = strchr(at + 1, ' ');
 	return at ? strtoull(at, NULL, 10) / (uint64_t)sysconf(_SC_CLK_TCK) : 0;
@@ -52,7 +53,8 @@ uint64_t process_age_s(const struct host_process *p)
 
 int64_t process_started_before_s(const struct host_process *p)
 {
-	const int64_t rounding_s = 2; /* each of the two times is rounded down to seconds */
+	/* The boot time and the start time are each rounded down to seconds. */
+	const int64_t rounding_s = 2;
 	FILE *stat = fopen("/proc/stat", "re");
 	int64_t boot_s = 0;
 	char line[256];
@@ -84,9 +86,9 @@ char **process_words(const struct host_process *p, const char *file, struct aren
 	return words;
 }
 
-/* ---- the fact ---- */
+/* ---- the facts about processes ---- */
 
-/* Returns whether this process shows that /proc is the node's: it is the node's init, or the
+/* Returns whether `p` proves that /proc is the node's, because `p` is the node's init or the
  * kernel's kthreadd. In a container, /proc has only the container's processes. */
 static bool shows_the_node(const struct host_process *p)
 {
@@ -118,7 +120,7 @@ void collect_processes(struct text *facts)
 		struct fact known;
 
 		complete |= shows_the_node(&p);
-		if (strchr(p.name, '/')) /* a thread of the kernel: "kworker/0:1" */
+		if (strchr(p.name, '/')) /* skip kernel threads, such as "kworker/0:1" */
 			continue;
 		/* Replace unusual characters, because a program can choose any name. */
 		for (char *c = p.name + strspn(p.name, plain); *c; c += strspn(c, plain))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_PROCESS_H
 #define DIAG_OS_DOCTOR_PROCESS_H
-/* Processes of this node, as /proc shows them to collectors. */
+/* Reads this node's processes from /proc, for the collectors. */
 
 #include "base/arena.h"
 
@@ -14,9 +14,10 @@ struct host_process {
 
 /* Finds the next process. Start with *at = NULL. The call that returns false frees the iterator. */
 bool process_next(void **at, struct host_process *ret);
-/* Returns the time since the process started; 0 if it cannot be read. */
+/* Returns the seconds since the process started, or 0 if its start time cannot be read. */
 uint64_t process_age_s(const struct host_process *p);
-/* Returns a Unix time at most 2 s after the start of the process. */
+/* Returns an upper bound for the start time of the process, as Unix time. The bound is at most 2 s
+ * too late. */
 int64_t process_started_before_s(const struct host_process *p);
 
 /* Returns the strings in the process's "cmdline" or "environ" file, as an array that ends with

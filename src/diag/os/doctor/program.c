@@ -15,12 +15,12 @@
 #include "wire/proxy.h"
 
 #define UNIT_BYTES   (64u << 10)
-#define STATUS_BYTES 512 /* of /proc/PID/status, enough for the line "Uid:" */
+#define STATUS_BYTES 512 /* how much of /proc/PID/status is read; enough for the line "Uid:" */
 
 /* ---- a running program ---- */
 
 /* Returns whether the process is in another network namespace. Pods, and the nodes of kind or
- * minikube, can have a kubelet or a containerd, too. */
+ * minikube, can run their own kubelet or containerd. */
 static bool is_elsewhere(const struct host_process *p)
 {
 	struct stat own, its;
@@ -80,7 +80,8 @@ bool program_is_of_node(const struct program *p)
 
 	if (!pid)
 		return true;
-	/* The first number is the real user, which a setuid program does not change. */
+	/* The first number after "Uid:" is the real user ID, which a setuid program does not
+	 * change. */
 	if (file_read(arena_printf(p->a, "/proc/%d/status", pid), status, sizeof(status), NULL) <
 		    0 ||
 	    !strstr(status, "\nUid:\t0\t"))
@@ -151,7 +152,7 @@ void program_of_unit(const char *name, const char *usual, struct arena *a, struc
 	};
 }
 
-/* ---- its settings ---- */
+/* ---- a program's settings ---- */
 
 const char *program_variable(const struct program *p, const char *name)
 {
@@ -176,7 +177,7 @@ const char *program_beside(const char *file, const char *path, struct arena *a)
 	return arena_printf(a, "%.*s/%s", (int)(slash - file), file, path);
 }
 
-/* ---- its files ---- */
+/* ---- a program's files ---- */
 
 void program_files_add(struct program_files *f, const char *path, struct arena *a)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Addresses, default routes, and the routes that the kernel chooses for pods and other nodes. */
+/* Collects addresses, default routes, and the routes that the kernel chooses for pods and other
+ * nodes. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -17,7 +18,8 @@
 #define LIMIT_ADDRS	512
 #define LIMIT_WAY_KINDS 16
 
-/* What distinguishes the routes to two peers. It has no padding, and compares as bytes. */
+/* The properties by which routes to peers are grouped. The struct has no padding, so memcmp() can
+ * compare it. */
 struct way_kind {
 	int error;
 	uint32_t table, oif, is_direct;
@@ -133,8 +135,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* If the best default route's interface has no carrier, asks the kernel which interface it really
- * uses. A host can be configured to skip such routes. */
+/* If the best default route's interface has no carrier, queries which interface the kernel really
+ * uses. A host can be configured to skip routes without a carrier. */
 static void pass_over_dead(struct routing *r)
 {
 	const struct ip far = route_far();
@@ -180,12 +182,12 @@ static void add_way(struct routing *r, const struct nl_lookup_packet *p,
 	r->n_ways++;
 }
 
-/* Looks up the route to each peer, or to its pods. It adds one fact for each different result, so a
- * large cluster has no more facts than a small one. */
+/* Looks up the route to each peer, or with `to_pods` to each peer's pods. Adds one fact for each
+ * different result, so a large cluster has no more facts than a small one. */
 static void add_ways_to_peers(struct routing *r, const struct pod_network_family *net, bool to_pods)
 {
 	const struct ip gateway = ip_add(&net->subnet.ip, 1);
-	/* With a source in the pod subnet, the rules for pod traffic match, too. */
+	/* Use a source address in the pod subnet, so that routing rules for pod traffic apply. */
 	struct nl_lookup_packet p = {
 		.from = to_pods && route_link_with(&gateway) ? gateway : (struct ip){{0}}};
 	struct way_kind seen[LIMIT_WAY_KINDS];

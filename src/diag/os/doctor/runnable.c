@@ -18,16 +18,16 @@
 #include "os/file.h"
 
 #define LIMIT_MS      3000
-#define LIMIT_OUTPUT  (64 << 10) /* containerd's default configuration has about 10 KiB */
+#define LIMIT_OUTPUT  (64 << 10) /* in bytes; `containerd config default` prints about 10 KiB */
 #define SHOWN_BYTES   160
-#define EXIT_UNLOADED 127 /* of ld.so, env and shells, if something is not found */
+#define EXIT_UNLOADED 127 /* the exit code of ld.so, env and shells if a file is not found */
 
 const char *const runnable_names[RUNNABLE__COUNT] = {
 	"fine", "unknown", "damaged", "foreign", "not-executable", "noexec", "denied", "unloadable",
 };
 
-/* The child's streams are files in memory: no pipe can block, and RLIMIT_FSIZE limits the output.
- * The first three are the standard streams. */
+/* The child's streams are memfd files, so no pipe can block, and RLIMIT_FSIZE limits the output.
+ * STREAM_ERRNO carries the errno of a failed execve(). */
 enum {
 	STREAM_IN,
 	STREAM_OUT,
@@ -93,7 +93,7 @@ static bool await(pid_t pid, int *ret_status)
 	return ended == pid;
 }
 
-/* Explains an error of execve(). */
+/* Classifies the errno `code` of a failed execve(), and appends details to `seen`. */
 static enum runnable_state not_started(const char *path, int code, struct text *seen)
 {
 	struct statvfs fs;

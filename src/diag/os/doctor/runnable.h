@@ -8,14 +8,14 @@
 #include "base/text.h"
 
 enum runnable_state {
-	RUNNABLE_FINE,	  /* it exits with 0 */
-	RUNNABLE_UNKNOWN, /* it is too slow, rejects the query, or cannot be tried */
-	RUNNABLE_DAMAGED, /* it is empty, or crashes */
-	RUNNABLE_FOREIGN, /* the kernel or the CPU does not know its format */
+	RUNNABLE_FINE,	  /* the program exits with 0 */
+	RUNNABLE_UNKNOWN, /* the program is too slow, rejects the query, or cannot be tried */
+	RUNNABLE_DAMAGED, /* the program's file is empty, or the program crashes */
+	RUNNABLE_FOREIGN, /* the kernel or the CPU does not support the program's format */
 	RUNNABLE_NOT_EXECUTABLE,
-	RUNNABLE_NOEXEC,     /* its file system is mounted noexec */
-	RUNNABLE_DENIED,     /* the kernel refuses it for another reason, such as fapolicyd */
-	RUNNABLE_UNLOADABLE, /* its interpreter or a library is missing */
+	RUNNABLE_NOEXEC,     /* the program's file system is mounted noexec */
+	RUNNABLE_DENIED,     /* the kernel denies execution for another reason, such as fapolicyd */
+	RUNNABLE_UNLOADABLE, /* the program's interpreter or a library is missing */
 	RUNNABLE__COUNT,
 };
 
@@ -23,12 +23,12 @@ extern const char *const runnable_names[RUNNABLE__COUNT];
 
 struct runnable {
 	const char *path;
-	const char *const *argv, *const *environment; /* end with NULL */
+	const char *const *argv, *const *environment; /* both arrays end with NULL */
 	const char *input;
 };
 
-/* Runs the program, and appends what went wrong to `seen`, such as "0 bytes". *ret_output is its
- * standard output. */
+/* Runs the program, and appends what went wrong to `seen`, such as "0 bytes". *ret_output receives
+ * the program's standard output. */
 enum runnable_state runnable_try(const struct runnable *r, struct arena *a, struct text *seen,
 				 const char **ret_output);
 

@@ -30,7 +30,7 @@ static void add_imports(struct program_files *f, const struct cni_runtime *r, co
 			program_files_add(f, path, r->a);
 			continue;
 		}
-		/* In Go, "*" also matches a dot at the beginning of a name. */
+		/* The runtime is written in Go, where "*" also matches a leading dot. */
 		code = glob(path, GLOB_PERIOD | GLOB_MARK, NULL, &found);
 		f->partial |= code != 0 && code != GLOB_NOMATCH;
 		for (size_t j = 0; code == 0 && j < found.gl_pathc; j++) {
@@ -42,7 +42,7 @@ static void add_imports(struct program_files *f, const struct cni_runtime *r, co
 }
 
 /* Reads the runtime's configuration files. `dir` has CRI-O's drop-ins, and is NULL for containerd.
- * `usual` means that no flag sets the main file, which is then optional. */
+ * `usual` means that no flag sets the main file, so the main file may be missing. */
 static void read_files(struct runtime *r, const char *dir, bool usual)
 {
 	struct program_files f = {.n = 0};
@@ -106,10 +106,10 @@ static void add_bins(struct runtime *r, const char *list, size_t *n)
 	}
 }
 
-/* ---- the runtimes: each sets `socket` to where it listens ---- */
+/* ---- the runtimes: each reader sets r->socket to the runtime's socket ---- */
 
-/* Returns whether the command line is overwritten. k3s starts its containerd with flags, and that
- * process then writes "containerd " over them. */
+/* Returns whether containerd's command line has been overwritten. k3s starts its containerd with
+ * flags, and containerd then overwrites the flags with "containerd ". */
 static bool has_lost_flags(const struct program *p)
 {
 	return p->args[0] && strcmp(p->args[0], "containerd ") == 0;
@@ -211,7 +211,8 @@ static const struct kind {
 	{"cri-dockerd", "cri-docker", read_cri_dockerd},
 };
 
-/* Returns the normalized path: "unix:///var/run/x.sock" becomes "/run/x.sock". "" = no file. */
+/* Returns the normalized path: "unix:///var/run/x.sock" becomes "/run/x.sock". Returns "" if the
+ * value names no file. */
 static const char *socket_path(const char *value)
 {
 	if (text_begins(value, "unix://"))
@@ -239,7 +240,7 @@ static struct runtime read_one(const struct kind *kind, const struct program *p,
 	return r;
 }
 
-/* ---- which of them is kubelet's? ---- */
+/* ---- finding the runtime that kubelet uses ---- */
 
 /* Returns whether two paths lead to the same socket, perhaps through links. */
 static bool is_same(const char *a, const char *b)
@@ -249,8 +250,8 @@ static bool is_same(const char *a, const char *b)
 	return *a && (strcmp(a, b) == 0 || (x.inode && file_id_eq(&x, &y)));
 }
 
-/* Returns how many runtimes are running. Sets `ret` to the one that listens on `socket`, or to any
- * of them if `socket` is NULL. */
+/* Returns how many runtimes are running. Sets `ret` to the runtime that listens on `socket`, or to
+ * any running runtime if `socket` is NULL. */
 static size_t find_running(const char *socket, const struct distribution *d, struct runtime *ret)
 {
 	struct program p;
@@ -298,7 +299,8 @@ static const char *wanted_socket(const struct kubelet *k)
 
 	if (set && *set)
 		return socket_path(set);
-	/* A distribution may set the socket somewhere that is not read here. */
+	/* A distribution may pass its socket to kubelet in a way that kubelet_read() does not
+	 * see. */
 	if (k->of.containerd_socket) {
 		find_running(k->of.containerd_socket, &k->of, &found);
 		return access(k->of.containerd_socket, F_OK) == 0 ? k->of.containerd_socket

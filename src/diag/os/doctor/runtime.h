@@ -7,18 +7,22 @@
 #include "diag/wire/cni/runtime.h"
 
 struct runtime {
-	/* Where kubelet expects the runtime; "" = unknown, or there is no kubelet. */
+	/* The socket at which kubelet expects the runtime; "" = unknown, or there is no kubelet. */
 	const char *socket;
 	bool has_kubelet;
-	const char *name;      /* "containerd", "crio" or "cri-dockerd"; NULL = it does not run */
-	const char *service;   /* its systemd service, if the distribution bundles it; else NULL */
-	const char *config;    /* its main configuration file; "" = none */
-	const char *path;      /* its variable PATH; NULL = unknown */
-	const char *why;       /* why its configuration is unknown; NULL = it is known */
-	const char *bins_why;  /* the same, only for its plugin directories */
-	bool has_default_bins; /* these directories are its built-in default */
-	/* Root may not have started this process, so doctor must not run the programs that it
-	 * refers to (diag/os/doctor/program.h). */
+	/* "containerd", "crio" or "cri-dockerd"; NULL = the runtime is not running. */
+	const char *name;
+	/* The runtime's systemd service. NULL unless the distribution bundles the runtime. */
+	const char *service;
+	const char *config; /* the runtime's main configuration file; "" = none */
+	const char *path;   /* PATH in the runtime's environment; NULL = unknown */
+	const char *why;    /* why the runtime's configuration is unknown; NULL = it is known */
+	/* Why the runtime's plugin directories are unknown; NULL = they are known. */
+	const char *bins_why;
+	bool has_default_bins; /* the plugin directories are the runtime's built-in default */
+	/* True unless root is known to have started the runtime on the node itself (see
+	 * program_is_of_node()). Doctor then must not run the programs that the runtime refers
+	 * to. */
 	bool is_unproven;
 	const char *program; /* the path of containerd's executable; NULL = unknown */
 	struct cni_runtime cni;

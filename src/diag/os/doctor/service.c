@@ -13,11 +13,11 @@
 #include "wire/proxy.h"
 
 #define CONNECT_MS 600
-#define PROXY_PORT 10256 /* of kube-proxy's healthz */
+#define PROXY_PORT 10256 /* the port of kube-proxy's /healthz */
 #define PROXY_MS   100
 
 /* Returns whether the process is in a pod's cgroup, which kubelet creates. The pods of a cluster
- * that runs in a container do not count: their cgroups are below another one. */
+ * that runs in a container do not count: their cgroups are below that container's cgroup. */
 static bool is_of_pod(const struct host_process *p)
 {
 	char path[48], text[4096];
@@ -35,7 +35,7 @@ static bool take_address(char *const environment[], struct ip *ret_ip, uint16_t 
 }
 
 /* Finds the address of the Service "kubernetes" in the environment of this process, or of any pod.
- * Kubelet sets it there. */
+ * kubelet puts that address into each container's environment. */
 static bool find_address(struct ip *ret_ip, uint16_t *ret_port, struct host_process *ret)
 {
 	if (take_address(environ, ret_ip, ret_port)) {

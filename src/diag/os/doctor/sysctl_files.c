@@ -13,9 +13,10 @@
 #define LIMIT_FILES 256
 #define LIMIT_BYTES (256u << 10)
 #define BLANKS	    " \t\r"
-#define BOM	    "\xef\xbb\xbf" /* editors on Windows write it */
+#define BOM	    "\xef\xbb\xbf" /* the byte-order mark that editors on Windows write */
 
-/* Of files with the same name, only that in the first directory counts. */
+/* The directories in order of precedence. If several have a file of the same name, only the first
+ * file is read. */
 static const char *const dirs[] = {
 	"/etc/sysctl.d",     "/run/sysctl.d", "/usr/local/lib/sysctl.d",
 	"/usr/lib/sysctl.d", "/lib/sysctl.d",
@@ -27,7 +28,7 @@ struct files {
 };
 
 struct setting {
-	char value[16], path[FILE_PATH_SIZE]; /* "" = no file sets it */
+	char value[16], path[FILE_PATH_SIZE]; /* both are "" if no file sets the sysctl */
 	unsigned line;
 };
 
@@ -117,7 +118,7 @@ void collect_sysctl_files(struct text *facts)
 	static struct files files;
 	struct setting read = {0}, unread = {0};
 	/* Debian 12 and others have a symlink to /etc/sysctl.conf in sysctl.d. Without the symlink,
-	 * systemd does not read that file. Other init systems read it last. */
+	 * systemd does not read /etc/sysctl.conf. Other init systems read that file last. */
 	const bool systemd = access("/run/systemd/system", F_OK) == 0;
 	bool linked = false;
 
