@@ -9,14 +9,16 @@
 #include "model/health/round.h"
 #include "model/link.h"
 
-/* Identifies the agent to query. A command sets this before it collects facts. */
+/* Identifies the agent to query. A command fills agent_place before collecting facts. */
 extern struct agent_place {
 	const char *run_dir, *state_dir, *subnet_file;
-	char bridge[LINK_NAME_SIZE];	  /* the pod bridge, according to the agent's flags */
-	bool is_another;		  /* the agent in run_dir has another --instance */
-	bool pre;			  /* the agent is not installed yet */
-	char table[FW_NAME_SIZE];	  /* the name of the agent's nftables table */
-	char probe_name[ROUND_NAME_SIZE]; /* "" = no outside name may be queried */
+	char bridge[LINK_NAME_SIZE]; /* the pod bridge, according to the agent's flags */
+	bool is_another;	     /* the agent in run_dir has another --instance */
+	bool pre;		     /* the agent is not installed yet */
+	char table[FW_NAME_SIZE];    /* the name of the agent's nftables table */
+	/* The external DNS name from the agent's --probe-name; "" = no external name may be
+	 * queried. */
+	char probe_name[ROUND_NAME_SIZE];
 } agent_place;
 
 /* Sends a request to the agent, and adds the response to `facts`. Returns -errno if no agent

@@ -42,7 +42,7 @@ bool client_wait(int fd, short events, uint64_t end_ms)
 	return poll(&p, 1, 0) > 0;
 }
 
-/* Returns a connecting socket, or -errno. */
+/* Opens a non-blocking socket, and starts to connect. Returns the socket, or -errno. */
 static int start(const struct ip *to, uint16_t port, int type)
 {
 	union sockaddr_ip addr;

@@ -19,7 +19,7 @@
 
 struct worker {
 	pid_t pid;
-	char *facts; /* shared with the child */
+	char *facts; /* the collector's output, in memory that is shared with the child process */
 };
 
 void collect_file(struct text *facts, const char *path)
@@ -75,9 +75,9 @@ bool collect_sees_node(void)
 	return access("/dev/termination-log", F_OK) < 0;
 }
 
-/* Waits until kubectl has attached to this pod, which the first input shows. Attaching takes a
- * second or more, and `kubectl debug -i` does not show earlier output. Without -i, the input is
- * /dev/null, so this returns at once. */
+/* Waits until kubectl has attached to this pod, which is when the first input arrives. Attaching
+ * takes a second or more, and `kubectl debug -i` does not show earlier output. Without -i, the
+ * input is /dev/null, so the wait ends at once. */
 static void wait_for_kubectl(void)
 {
 	struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
@@ -110,7 +110,7 @@ static void add_seen(struct text *all, const char *lines)
 	}
 }
 
-/* ---- */
+/* ---- running collectors ---- */
 
 /* Ends the worker, and appends its complete lines to `all`. */
 static void take(const struct worker *w, struct text *all)

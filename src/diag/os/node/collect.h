@@ -14,7 +14,7 @@
 #include "model/health/facts.h"
 
 #define COLLECT_MS	   10000
-#define COLLECT_ROOM_BYTES (256u << 10) /* for the facts of one collector */
+#define COLLECT_ROOM_BYTES (256u << 10) /* the buffer size for the facts of one collector */
 #define COLLECT_AT_ONCE	   16
 
 typedef void collect_fn(struct text *facts);
@@ -22,16 +22,17 @@ typedef void collect_fn(struct text *facts);
 /* Changes the root directory to /host and returns true, if this process runs in a pod of `kubectl
  * debug node/NAME`. Such a pod has the node's files in /host. */
 bool collect_enter_node(void);
-/* These functions run several collectors or one, and add the facts that are ready within `ms`. */
+/* These functions run collectors, and add the facts that are ready within `ms`. */
 void collect_together(collect_fn *const fns[], size_t n, unsigned ms, struct text *all);
 void collect_within(collect_fn *fn, unsigned ms, struct text *facts);
-/* Returns whether this process sees the node's files. In a pod, facts about them are unknown. */
+/* Returns whether this process sees the node's files. In an ordinary pod it does not, and facts
+ * about those files are reported as unknown. */
 bool collect_sees_node(void);
 
 /* ---- for collectors ---- */
 
-/* Adds a fact that is named after the path, and holds the file's first line. Its value is "none" if
- * the file does not exist. */
+/* Adds a fact that is named after the path, and holds the file's first line. The fact's value is
+ * "none" if the file does not exist. */
 void collect_file(struct text *facts, const char *path);
 void collect_files(struct text *facts, const char *const *paths, size_t n);
 

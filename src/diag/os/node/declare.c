@@ -15,8 +15,9 @@
 #include "os/sockaddr.h"
 #include "wire/nft/set.h"
 
-#define BATCH_BYTES	 8192			  /* PROBE_PACKETS_MAX elements, three times */
-#define ECHO_REQUEST(v6) ((v6) ? 0x8000 : 0x0800) /* ICMP type and code */
+/* Room for PROBE_PACKETS_MAX set elements in each of three messages. */
+#define BATCH_BYTES	 8192
+#define ECHO_REQUEST(v6) ((v6) ? 0x8000 : 0x0800) /* the ICMP type and code of an echo request */
 
 static struct own_sets sets_for(const struct ip *ip)
 {
@@ -26,8 +27,8 @@ static struct own_sets sets_for(const struct ip *ip)
 	return own_sets_of(&table);
 }
 
-/* Adds the elements, and restarts their timeouts. Adding alone would keep the timeout of an
- * existing element, so all are added, deleted and added again. */
+/* Adds the elements, and restarts their timeouts. Adding an existing element would keep its old
+ * timeout. So each element is added, deleted and added again. */
 static void add_elements(const struct nft_element *elements, size_t n)
 {
 	uint8_t rx[NLSOCK_RX_BYTES], bytes[BATCH_BYTES];
@@ -75,7 +76,8 @@ void declare_socket(int fd, const struct ip *to, uint16_t port)
 	sockaddr_set_hops(fd, OWN_TRAFFIC_HOPS);
 	if (!pod_netns_is_entered() || getsockname(fd, &own.any, &size) < 0)
 		return;
-	if (own.v4.sin_port) /* the caller has bound it; IPv6 has the port in the same place */
+	/* The caller has already bound the socket. sin_port and sin6_port have the same offset. */
+	if (own.v4.sin_port)
 		first.from = sockaddr_address(&own);
 	else if (route_find_source(to, &first.from) < 0 || bind(fd, &own.any, size) < 0)
 		return;

@@ -7,7 +7,7 @@
 #include "diag/os/node/collect.h"
 #include "diag/os/node/firewall_names.h"
 
-/* The tables of the default instance that drop packets (core/want/names.h). */
+/* The names of Loden's tables that drop packets, for the default --instance (core/want/names.h). */
 #define OWN_TABLES 3
 static const char *const own_tables[OWN_TABLES] = {"loden_seal", "loden_policy", "loden_peers"};
 
@@ -50,7 +50,7 @@ static void on_chain(void *arg, const struct nft_msg_chain *c)
 		return;
 	}
 	/* A chain with a drop policy and no rules drops everything. The bridge's forward hook is
-	 * ignored: packets between pods are routed, so they never pass it. */
+	 * ignored: packets between pods are routed, so they never pass that hook. */
 	if (c->family == FW_BRIDGE && c->policy_drop && !c->use && c->hook != FW_HOOK_FORWARD) {
 		facts_add(
 			&l->bridges,

@@ -19,8 +19,8 @@
 
 /* The loaded firewall rules. They are never freed, because the collector's process exits soon. */
 struct firewall {
-	struct fw_eval fw_eval; /* its callbacks may be set before firewall_open() */
-	bool listed;		/* the chains of nf_tables are known */
+	struct fw_eval fw_eval; /* the caller may set the callbacks before firewall_open() */
+	bool listed;		/* the chains of nf_tables were listed successfully */
 	const char *unknown;	/* why some chains are unknown; NULL = all are known */
 	struct nlsock sock;
 	struct arena arena;
@@ -29,17 +29,19 @@ struct firewall {
 
 struct firewall_list {
 	struct text *facts;
-	const char *name;    /* "forward" */
+	const char *name;    /* the list's name in the facts, such as "forward" */
 	struct cidr network; /* the pod network, for suggested fixes; may be unset */
 	size_t n, n_drops;
-	const struct fw_packet *packet; /* private */
-	/* Ignore the leak guard: users must not open it, and the agent reports its drops. */
+	/* The packet being evaluated; internal to firewall_follow(). */
+	const struct fw_packet *packet;
+	/* Ignore drops by the leak guard. Users must not be advised to open the leak guard, and the
+	 * agent already reports those drops. */
 	bool skips_leak_guard;
 };
 
 void firewall_open(struct firewall *fw);
-/* Evaluates the rules for `packet`, and adds a fact to the list for each chain that drops it or may
- * drop it. The caller ends the list with facts_end() and fw->unknown. */
+/* Evaluates the rules for `packet`, and adds a fact to the list for each chain that drops or may
+ * drop the packet. The caller ends the list with facts_end() and fw->unknown. */
 void firewall_follow(struct firewall *fw, const struct fw_packet *packet, struct firewall_list *l);
 
 /* ---- the parts of collect_firewall() ---- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Files from which services load firewall rules. */
+/* Collects facts about the files from which services load firewall rules. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>

@@ -3,11 +3,12 @@
 
 #include <string.h>
 
-/* Programs share the tables of iptables, ebtables and arptables. */
+/* The tables of iptables, ebtables and arptables, which many programs share. */
 #define SHARED_TABLES "filter\nnat\nmangle\nraw\nsecurity\nbroute"
 
-/* Prefixes of tables and chains that are not leftovers of a pod network, or that the agent handles.
- * If a prefix is missing here, the user only gets a hint. */
+/* Name prefixes of tables and chains that need no report: they are not leftovers of a pod network,
+ * or the agent handles them. A prefix that is missing here only causes a needless hint to the
+ * user. */
 static const char *const known_tables[] = {
 	"loden",	  "flannel-ipv",      "kube-proxy", "cni_", "crio-",	"firewalld",
 	"docker-bridges", "netavark",	      "libvirt",    "lxc",  "lxd",	"incus",
@@ -42,7 +43,8 @@ static bool is_shared(const char *table)
 	return text_has_line(SHARED_TABLES, table, strlen(table));
 }
 
-/* Finds the entry of a table, or that of the chains that begin with the same word. */
+/* Finds the entry of a table if `chain` is "". Otherwise finds the entry of the chains that begin
+ * with the same word as `chain`. */
 static struct firewall_names_entry *find(struct firewall_names *names, const char *family,
 					 const char *table, const char *chain)
 {
@@ -82,7 +84,7 @@ static void add_table(struct firewall_names *names, struct firewall_names_entry 
 
 void firewall_names_add_table(struct firewall_names *names, const struct nft_msg_table *table)
 {
-	/* A table with an owner belongs to a process that runs. */
+	/* Skip dormant tables, and tables with the flag "owner", which a running process holds. */
 	if (!table->owned && !table->dormant)
 		add_table(names, (struct firewall_names_entry){fw_family_names[table->family]},
 			  table->name);

@@ -15,19 +15,22 @@
 #include "model/other_network.h"
 #include "wire/nft/msg.h"
 
-#define LIMIT_FIREWALL_NAMES 200 /* of tables, and of groups of chains */
+#define LIMIT_FIREWALL_NAMES 200 /* the maximum number of tables and chain groups together */
 
-/* All zero = empty. */
+/* A zeroed struct is a valid, empty list. */
 struct firewall_names {
 	size_t n_chains[OTHER_NETWORK__COUNT], n_legacy_chains[OTHER_NETWORK__COUNT];
 
 	struct firewall_names_entry {
 		const char *family;
 		char table[NFT_NAME_SIZE];
-		char chain[NFT_NAME_SIZE]; /* the first of a group; "" = the whole table */
-		const struct other_network *network; /* NULL = it is not recognized */
+		/* The first of a group of chains whose names begin with the same word; "" = the
+		 * entry describes a whole table. */
+		char chain[NFT_NAME_SIZE];
+		/* The pod network that owns the table; NULL = not recognized. */
+		const struct other_network *network;
 		bool has_rules;
-		/* If so, it is a host firewall, which other checks evaluate. */
+		/* A table with a drop policy is a host firewall, which other checks evaluate. */
 		bool has_drop_policy;
 	} entries[LIMIT_FIREWALL_NAMES];
 
@@ -35,15 +38,16 @@ struct firewall_names {
 	bool is_full;
 };
 
-/* Add all tables first, and then their chains. */
+/* Call this for all tables before adding any chain. */
 void firewall_names_add_table(struct firewall_names *names, const struct nft_msg_table *table);
 /* Adds a table of the family arp, whose chains are not read. */
 void firewall_names_add_arp_table(struct firewall_names *names, const char *name);
 void firewall_names_add_chain(struct firewall_names *names, const struct nft_msg_chain *chain);
 void firewall_names_add_legacy_chain(struct firewall_names *names, bool v6, const char *table,
 				     const char *chain);
-/* Adds the facts. `nft_unknown` is the reason why nf_tables could not be listed. `any_unknown` is
- * the same for either nf_tables or iptables-legacy. NULL = listing has succeeded. */
+/* Writes the facts about the collected names. `nft_unknown` is the reason why nf_tables could not
+ * be listed. `any_unknown` is the reason why nf_tables or iptables-legacy could not be listed. Each
+ * is NULL if the listing succeeded. */
 void firewall_names_write(const struct firewall_names *names, const char *nft_unknown,
 			  const char *any_unknown, struct text *facts);
 

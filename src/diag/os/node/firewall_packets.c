@@ -22,17 +22,17 @@ enum end {
 	END_PEER,
 	END_ANYBODY,
 	END_POD,
-	END_OTHER_POD, /* on another node */
+	END_OTHER_POD, /* a pod on another node */
 };
 
 struct question {
-	const char *name; /* of the fact */
+	const char *name; /* the name of the fact list for this packet */
 	enum fw_hook hook;
-	uint8_t protocol; /* OVERLAY = that of the backend */
+	uint8_t protocol; /* the IP protocol; OVERLAY = the backend's protocol */
 	enum end from, to;
-	uint16_t port; /* 0 = any */
+	uint16_t port; /* the destination port; 0 = any */
 	bool answers;  /* evaluate the packet only if a socket on this node listens on the port */
-	bool later;    /* not the first packet of a connection */
+	bool later;    /* the packet is not the first of its connection */
 	bool after_dnat;
 };
 
@@ -51,7 +51,7 @@ static const struct question questions[] = {
 	{"pods-dnat", FW_HOOK_FORWARD, IPPROTO_TCP, END_POD, END_OTHER_POD, .after_dnat = true},
 };
 
-/* Returns the last address of a subnet that a pod can get. Rules for individual pods rarely match
+/* Returns the last address in `subnet` that a pod can get. Rules for individual pods rarely match
  * that address. */
 static struct ip last_pod(const struct cidr *subnet)
 {
@@ -68,7 +68,7 @@ static struct ip last_pod(const struct cidr *subnet)
 	return ip_from_bytes(bytes, n);
 }
 
-/* Inverts one bit of the address. The first bit has the number 1. */
+/* Inverts one bit of the address. `number` counts from 1 for the most significant bit. */
 static struct ip flip_bit(const struct ip *ip, unsigned number)
 {
 	uint8_t bytes[16];
@@ -80,7 +80,7 @@ static struct ip flip_bit(const struct ip *ip, unsigned number)
 	return ip_from_bytes(bytes, n);
 }
 
-/* Returns a pod address of another node, from the subnet next to ours. */
+/* Returns a pod address of another node, from the subnet next to this node's subnet. */
 static struct ip other_pod(const struct pod_network_family *f)
 {
 	struct cidr beside = f->subnet;
@@ -148,8 +148,8 @@ static struct fw_packet make(const struct pod_network *net, const struct questio
 	return p;
 }
 
-/* Returns whether the packets of `q` occur on this node. Before the node joins a cluster, IPv4
- * packets count, because they will occur soon. */
+/* Returns whether the packets of `q` occur on this node. Before the node joins a cluster, returns
+ * true for IPv4, because such packets will occur soon. */
 static bool matters(const struct pod_network *net, const struct question *q, bool v6)
 {
 	const struct pod_network_family *f = &net->of[v6];
@@ -162,7 +162,7 @@ static bool matters(const struct pod_network *net, const struct question *q, boo
 	return cidr_is_set(&f->subnet) && (q->protocol != OVERLAY || f->n_peers);
 }
 
-/* Returns whether a firewall drops the packet. It adds no fact. */
+/* Returns whether a firewall drops the packet, without adding a fact. */
 static bool is_dropped(struct firewall *fw, const struct fw_packet *p)
 {
 	char unused[4 * FACT_VALUE_SIZE] = "";
@@ -172,8 +172,9 @@ static bool is_dropped(struct firewall *fw, const struct fw_packet *p)
 	return l.n_drops > 0;
 }
 
-/* Returns whether the packet is dropped from all sources outside the pod network. For each bit of
- * that network's prefix, it tests the sources whose first differing bit is that one. */
+/* Returns whether the packet is dropped for all sources outside the pod network `pods`. Tests one
+ * source range for each bit of the network's prefix: the addresses that first differ from the
+ * prefix in that bit. */
 static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const struct cidr *pods)
 {
 	for (p.saddr_len = 1; p.saddr_len <= pods->len; p.saddr_len++) {
@@ -184,9 +185,9 @@ static bool drops_all_but_pods(struct firewall *fw, struct fw_packet p, const st
 	return pods->len > 0;
 }
 
-/* Traces a packet from any source to a port of this node. The port counts as open if at least one
- * source reaches it. Pods do not count, because a firewall that trusts only pods keeps all other
- * machines out. */
+/* Evaluates the rules for a packet from any source to a port of this node. The port counts as open
+ * if at least one source reaches the port. Pods do not count as sources, because a firewall that
+ * trusts only pods keeps all other machines out. */
 static void follow_from_machines(struct firewall *fw, struct fw_packet p,
 				 const struct pod_network_family *f, struct firewall_list *l)
 {
@@ -199,8 +200,8 @@ static void follow_from_machines(struct firewall *fw, struct fw_packet p,
 	firewall_follow(fw, &p, l);
 }
 
-/* Returns whether a packet to or from the peer is dropped on the uplink, but not in a tunnel that
- * may carry it. If so, adds a fact to the list that the result is unknown. */
+/* Returns whether a packet to or from the peer is dropped on the uplink, but would pass in another
+ * program's tunnel that may carry the packet. If so, adds a fact that the result is unknown. */
 static bool depends_on_tunnel(struct firewall *fw, const struct fw_packet *p, const struct ip *peer,
 			      const struct route_marks *marks, struct firewall_list *l)
 {

@@ -7,8 +7,10 @@
 #include "diag/os/node/pod_network.h"
 #include "os/kernel/wireguard.h"
 
-#define SESSION_S  180 /* REJECT_AFTER_TIME, drivers/net/wireguard/messages.h */
-#define LISTED_MAX 8   /* for idle peers, and again for unanswered ones */
+/* How long a handshake is valid: REJECT_AFTER_TIME, drivers/net/wireguard/messages.h. */
+#define SESSION_S  180
+/* The most idle peers that are listed. The same limit applies to unanswered peers. */
+#define LISTED_MAX 8
 
 struct search {
 	const char *name;
@@ -23,8 +25,8 @@ static int each_peer(const char *link, void (*fn)(void *arg, const struct wg_pee
 	struct nl_wg_reader r = {.fn = fn, .arg = s};
 	int code;
 
-	/* Set the networks only when facts are written. pod_network() itself calls
-	 * handshakes_avoid(), and must not be called from there. */
+	/* Call pod_network() only if facts are written. Otherwise this would recurse: pod_network()
+	 * calls handshakes_avoid(), which calls this function. */
 	for (int v6 = 0; v6 < IPV__COUNT && s && s->facts; v6++)
 		r.networks[v6] = pod_network()->of[v6].network;
 	code = wireguard_read(link, &r, &(struct err){0});

@@ -15,12 +15,12 @@
 
 /* Adds the fact `name` for the peer whose allowed IPs contain `ip`. */
 void handshakes_of(const char *name, const char *link, const struct ip *ip, struct text *facts);
-/* Adds the list "handshake/", with some of the overlay's peers that have no session. */
+/* Adds the fact list "handshake/", with a sample of the WireGuard peers that have no session. */
 void handshakes_missing(struct text *facts);
-/* Returns whether all peer endpoints of the interface are in the other IP family than `v6`. Returns
- * false if that is not known. */
+/* Returns whether all peer endpoints of the WireGuard interface are IPv4 if `v6` is set, or IPv6
+ * otherwise. Returns false if the endpoints are unknown. */
 bool handshakes_avoid(const char *link, bool v6);
-/* Returns the interface's UDP port; 0 = it is not known. */
+/* Returns the UDP port of the WireGuard interface; 0 = unknown. */
 uint16_t handshakes_port(const char *link);
 
 #endif

@@ -21,7 +21,8 @@ int links_decode(void *ret, const struct nl_msg *m)
 	return 0;
 }
 
-/* The fact's value: "up running mtu 1450 kind other mac 02:00:00:00:00:01 on cni0 isolated". */
+/* Adds a fact about the interface, with a value such as "up running mtu 1450 kind other mac
+ * 02:00:00:00:00:01 on cni0 isolated". */
 void links_add_fact(const struct node_link *link, struct text *facts)
 {
 	const struct iface *i = &link->iface;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/os/node/lookup.h"
 
-#define CARES_NO_DEPRECATED /* as in os/net/dns.c */
+#define CARES_NO_DEPRECATED /* turns off the deprecation warnings of c-ares, as in os/net/dns.c */
 #include <ares.h>
 #include <arpa/nameser.h>
 #include <fcntl.h>
@@ -20,7 +20,8 @@
 #include "os/proc.h"
 
 #define QUERY_MS    450
-#define UPSTREAM_MS 3000 /* longer than the 2 s for which CoreDNS waits for an upstream server */
+/* The timeout for a live server. CoreDNS itself waits 2 s for an upstream server. */
+#define UPSTREAM_MS 3000
 #define FILE_SIZE   8192
 #define CUT	    2 /* the TC (truncated) bit of the DNS header */
 #define SILENT	    (-1)
@@ -31,11 +32,13 @@ struct asker {
 	int pod_fd;
 	bool resolved; /* the last answer had an address */
 	bool by_tcp;   /* the last answer did not fit into UDP */
-	/* The server has answered before, so it may now be waiting for its upstream. */
+	/* The DNS server has answered before, so a delay may mean that it waits for its upstream
+	 * server. */
 	bool is_alive;
 };
 
-/* Returns the size of the answer, SILENT or CLOSED. A lost datagram is sent again. */
+/* Sends the DNS query, and receives the answer into `ret`. Returns the answer's size, SILENT or
+ * CLOSED. A lost datagram is sent again. */
 static ssize_t exchange(const struct asker *a, const uint8_t *query, size_t n_query,
 			uint8_t ret[FILE_SIZE])
 {
@@ -102,7 +105,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 	return answer[3] & 0xf;
 }
 
-/* First queries a cluster name, to check that the server answers at all. */
+/* Queries a cluster name first, to check that the server answers at all. */
 void lookup_outside(const char *name, const struct ip *server, int pod_fd, struct text *facts)
 {
 	struct asker a = {*server, pod_fd};
@@ -115,10 +118,11 @@ void lookup_outside(const char *name, const struct ip *server, int pod_fd, struc
 	facts_add(facts, "connect/outside-name", "%s", name);
 }
 
-/* ---- as a pod does ---- */
+/* ---- looking a name up as a pod does ---- */
 
-/* Reads a file in /etc of a process. Returns a number that identifies its inode; 0 = it cannot be
- * read. A pod can put anything there, including a FIFO or a symlink to this process's files. */
+/* Reads the file /etc/NAME as the process `pid` sees it. Returns a number that identifies the
+ * file's inode, or 0 if the file cannot be read. A pod can put anything at that path, including a
+ * FIFO or a symlink to the files of this program. */
 static uint64_t read_etc(int pid, const char *name, char ret[FILE_SIZE])
 {
 	const bool ours = pid == 1 || pid == getpid();
@@ -133,8 +137,9 @@ static uint64_t read_etc(int pid, const char *name, char ret[FILE_SIZE])
 		       : 0;
 }
 
-/* Returns a process of the pod that has its own resolv.conf; 0 = none. For a hostNetwork pod, any
- * such pod of the same Kubernetes namespace will do, because their files are equal. */
+/* Returns the PID of a process in the pod that has a resolv.conf other than the node's; 0 = none.
+ * For a hostNetwork pod, any hostNetwork pod of the same Kubernetes namespace is accepted, because
+ * their files are equal. */
 static int find_process(const struct lookup_ask *a)
 {
 	_cleanup_(file_close) int own = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
@@ -173,7 +178,7 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 	return false;
 }
 
-/* Queries the nameservers after the first one, and adds a fact for the first that does not
+/* Queries the second and later nameservers, and adds a fact for the first of them that does not
  * answer. */
 static void ask_spares(const struct lookup_ask *a, const char servers[][IP_STRLEN],
 		       const char *name, struct text *facts)

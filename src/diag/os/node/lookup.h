@@ -28,14 +28,15 @@ struct lookup_ask {
 	/* The Kubernetes namespace of a hostNetwork pod that uses cluster DNS, or NULL. */
 	const char *space;
 	bool v6;
-	bool all;      /* try the remaining search domains after an address is found */
-	bool spares;   /* also query the other nameservers for the name that is found */
-	bool any;      /* also query if the pod has no resolv.conf of its own */
-	bool is_alive; /* the server has just answered, so it gets more time */
+	bool all;      /* continue with the remaining search domains after an address is found */
+	bool spares;   /* also query the pod's other nameservers for the name that resolved */
+	bool any;      /* send the queries even if the pod has no resolv.conf of its own */
+	bool is_alive; /* the nameserver has just answered, so use a longer timeout */
 };
 
 void lookup_name(const struct lookup_ask *ask, struct text *facts);
-/* Sends only the queries of lookup_name(), with the given settings. */
+/* Sends the DNS queries of lookup_name() with the settings in `conf`. Reads none of the pod's
+ * files. */
 void lookup_with(const struct lookup_ask *ask, const struct resolv_conf *conf, struct text *facts);
 
 /* Queries one server for a name outside the cluster. Adds a fact such as "connect/outside rcode 2"

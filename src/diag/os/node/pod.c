@@ -20,20 +20,24 @@
 #include "wire/nl/link.h"
 #include "wire/nl/pod.h"
 
-/* Where runtimes mount namespaces: containerd and CRI-O, then Docker. */
+/* The directories in which runtimes mount network namespaces: the first for containerd and CRI-O,
+ * the second for Docker. */
 static const char *const mounts[] = {"/run/netns", "/run/docker/netns"};
 
 struct search {
-	const struct ip *ip; /* NULL = sweep the namespaces of the runtimes */
+	/* The pod address to find; NULL = run cleanup_sweep() in each pod instead. */
+	const struct ip *ip;
 	struct pod_netns *ret;
 	int own;
-	/* The inode of the previous namespace; a pod's processes have adjacent PIDs. */
+	/* The inode of the namespace that was checked last. Skipping it saves time, because a pod's
+	 * processes have adjacent PIDs. */
 	uint64_t last;
 	uint32_t ifindex;
 	uint8_t rx[NLSOCK_RX_BYTES];
 };
 
-/* Returns whether the current namespace has the address. bind() fails for any other address. */
+/* Returns whether the current network namespace has the address `ip`. The test is bind(), which
+ * fails for a non-local address. */
 static bool has_address(const struct ip *ip)
 {
 	union sockaddr_ip addr;
@@ -49,7 +53,7 @@ static bool has_address(const struct ip *ip)
 	return found;
 }
 
-/* ---- the other end of the pod's link ---- */
+/* ---- the node's end of the pod's veth ---- */
 
 static int on_addr(void *arg, const struct nl_msg *m)
 {
@@ -177,7 +181,7 @@ bool pod_next_process(int fd, DIR **at, int *ret_pid)
 	return false;
 }
 
-/* ---- without entering ---- */
+/* ---- finding a pod without entering its namespace ---- */
 
 static void describe(struct search *s, const struct nl_list *links, const char *list,
 		     struct text *facts)
@@ -213,7 +217,8 @@ void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, stru
 	for (size_t i = 0; i < ports.n && !s.ifindex; i++) {
 		struct nl_link l;
 
-		/* A node in a container has an uplink that leads to another namespace, too. */
+		/* Skip interfaces that are not pod ports. If the node is a container, its uplink
+		 * also leads to another namespace. */
 		if (!between_decode_link(&ports.v[i], &port) || port.namespace < 0 ||
 		    nl_link_decode(&ports.v[i], &l) != 0 ||
 		    (!l.master && l.ifindex != ptp_pods_link(ip)))
@@ -228,7 +233,7 @@ void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, stru
 		describe(&s, &links, list, facts);
 }
 
-/* ---- entering ---- */
+/* ---- entering a namespace ---- */
 
 static int node_fd = -1; /* the node's network namespace, while this process is in another one */
 

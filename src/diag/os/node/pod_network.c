@@ -22,7 +22,8 @@
 /* ---- without an agent ---- */
 
 /* Adds the facts about the pod networks. The uplink and the bridge are found by their addresses.
- * Behind NAT, no interface has the public address, so the uplink is that of the default route. */
+ * Behind NAT, no interface has the public address, so the default route's interface is used as the
+ * uplink. */
 static void add_networks(const struct netconf *net, const struct lease *own, struct text *facts)
 {
 	const bool v6 = !net->enabled[IPV4];
@@ -196,7 +197,7 @@ const struct pod_network *pod_network(void)
 	for (const char *at = all; facts_next(&at, "lease/", &f);)
 		take_peer(&f, &known);
 	/* One WireGuard interface may carry IPv4 and IPv6, while all its endpoints are in one
-	 * family. The other family then has no peers. */
+	 * family. The family without endpoints then gets no peers. */
 	for (int v6 = 0; v6 < IPV__COUNT && known.encrypted; v6++) {
 		if (strcmp(known.of[IPV4].overlay, known.of[IPV6].overlay) == 0 &&
 		    handshakes_avoid(known.of[v6].overlay, v6))

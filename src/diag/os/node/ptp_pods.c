@@ -8,7 +8,7 @@
 #include "diag/os/node/route.h"
 #include "os/kernel/ptp.h"
 
-static struct err problem; /* why the list is incomplete */
+static struct err problem; /* why the list of ptp pods is incomplete */
 
 const struct ports_list *ptp_pods(void)
 {

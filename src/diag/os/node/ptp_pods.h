@@ -13,7 +13,7 @@
 #include "model/health/facts.h"
 #include "os/ports.h"
 
-/* Returns the ptp pods. They are listed only once in each process. */
+/* Returns the pods that the ptp plugin has connected. The list is read once in each process. */
 const struct ports_list *ptp_pods(void);
 /* Returns the ifindex of the node's end of the veth of the pod with this address; 0 = no ptp pod
  * has the address. */

@@ -12,7 +12,7 @@
 #include "wire/nl/link.h"
 #include "wire/nl/rule.h"
 
-/* route_ask() opens it. */
+/* The netlink socket for route lookups. route_ask() opens it on first use. */
 static struct nlsock sock = {.fd = -1};
 
 int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
@@ -96,7 +96,7 @@ uint32_t route_link_with(const struct ip *ip)
 
 struct ip route_far(void)
 {
-	return ip_from_v4(0xc0000201); /* for documentation only: RFC 5737 */
+	return ip_from_v4(0xc0000201); /* 192.0.2.1, reserved for documentation (RFC 5737) */
 }
 
 int route_find_source(const struct ip *to, struct ip *ret)
