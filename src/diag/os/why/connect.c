@@ -21,13 +21,15 @@
 #include "diag/os/node/pod.h"
 #include "diag/os/why/watch.h"
 
-#define OPEN_MS	 500 /* short, because the node has not answered any other probe */
+/* The connect timeout of connect_tls(). It is short, because the node has not answered any other
+ * probe. */
+#define OPEN_MS	 500
 #define LEAVE_MS 300
 #define NEAR_MS	 100
 #define TALK_MS	 450
 
-#define SMALL_BYTES  536   /* RFC 9293 3.7.1: every host accepts segments of this size */
-#define ENOUGH_BYTES 16000 /* more than a jumbo frame */
+#define SMALL_BYTES  536   /* the small MSS, which every host accepts (RFC 9293 3.7.1) */
+#define ENOUGH_BYTES 16000 /* stop reading after this much, which is more than a jumbo frame */
 
 static void add_answer(struct text *facts, const char *name, uint64_t from_us)
 {
@@ -46,15 +48,16 @@ void connect_near(const char *name, const struct ip *to, uint16_t port, struct t
 		client_failed(facts, name, fd, NEAR_MS);
 }
 
-/* Creates a TLS client that accepts any certificate. That is safe: no data is sent, and no response
- * is trusted. */
+/* Creates a TLS client that accepts any certificate. Skipping verification is safe, because no data
+ * is sent and no response is trusted. */
 static SSL *tls_new(int fd)
 {
 	SSL_CTX *ctx;
 	SSL *ssl;
 
-	OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, NULL); /* as in os/net/tls.c */
-	signal(SIGPIPE, SIG_IGN);			     /* OpenSSL uses write() */
+	/* Skip the system's OpenSSL configuration. */
+	OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
+	signal(SIGPIPE, SIG_IGN); /* OpenSSL uses write(), which can raise SIGPIPE */
 	ctx = SSL_CTX_new(TLS_client_method());
 	ssl = ctx ? SSL_new(ctx) : NULL;
 	if (!ssl || SSL_set_fd(ssl, fd) != 1)
@@ -63,7 +66,7 @@ static SSL *tls_new(int fd)
 	return ssl;
 }
 
-/* Shuts TLS down, and reads until the server closes the connection too, so that it sees no
+/* Shuts TLS down, and reads until the server has closed the connection. The server then sees no
  * error. */
 static void leave(SSL *ssl)
 {
@@ -104,11 +107,11 @@ void connect_tls(const char *name, const struct ip *to, uint16_t port, struct te
 	SSL_free(ssl);
 }
 
-/* ---- a program's connection ---- */
+/* ---- a connection with a real request ---- */
 
 struct talk {
 	int fd;
-	SSL *ssl;	   /* NULL = HTTP */
+	SSL *ssl;	   /* NULL = the connection uses plain HTTP */
 	size_t n;	   /* bytes received */
 	bool ended, plain; /* `plain`: the answer to a TLS handshake is not TLS */
 	char head[16];
@@ -207,7 +210,7 @@ static void talk(int fd, const struct ip *to, uint16_t port, bool tls, struct te
 	if (small.fd >= 0) {
 		talk_begin(&small, to, tls);
 		talk_on(&small, TALK_MS);
-		/* A server that is only slow has answered this one by now. */
+		/* If the server is only slow, it has answered the first connection by now. */
 		talk_on(&usual, NEAR_MS);
 	}
 	if (!usual.ended && small.n > usual.n + SMALL_BYTES)

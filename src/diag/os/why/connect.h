@@ -15,17 +15,17 @@
 #define CONNECT_MS 1000
 
 /* Opens a connection from the network namespace `pod_fd` (-1 = this node), and writes the fact
- * "connect/whole". If that fails, it tries again with the source address `from`, and writes
+ * "connect/whole". If the connection fails, retries with the source address `from`, and writes
  * "connect/bound".
  *
- * Only a real response tests large packets, and shows that the server works. So this sends "GET /"
- * on the usual HTTP ports, and makes a handshake on the usual TLS ports:
+ * Only a real response tests large packets, and shows that the server works. So the function sends
+ * "GET /" on the usual HTTP ports, and makes a handshake on the usual TLS ports:
  *
  *	connect/talk answer status 200
  *	connect/talk tls small 536	only a connection with this MSS gets the answer
  *	connect/talk tls plain		the answer is not TLS
- *	connect/talk tls answer expired	the certificate; "misnamed": not valid for the address
- *	connect/talk closed		before any answer; on other ports also "unasked"
+ *	connect/talk tls answer expired	the certificate has expired; "misnamed": wrong address
+ *	connect/talk closed		closed before any answer; "unasked" if nothing was sent
  *	connect/talk unconfirmed	the server's kernel does not acknowledge the request
  *	connect/talk stuck */
 void connect_whole(const struct ip *from, const struct ip *to, uint16_t port, int pod_fd,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads counters for what nftrace cannot show: iptables-legacy rules, and the kernel's own drops.
- * The counters are read before and after the probes. They also count other packets. */
+ * The counters are read before and after the probes. Packets other than the probes increase the
+ * counters, too. */
 #include <inttypes.h>
 #include <netinet/in.h>
 #include <stdlib.h>
@@ -12,9 +13,9 @@
 #include "wire/proc_net.h"
 
 #define COUNTERS_SIZE (8u << 10)
-#define DEPTH_MAX     16 /* of jumps */
+#define DEPTH_MAX     16 /* the most nested jumps between iptables-legacy chains to follow */
 
-/* ---- the kernel's losses ---- */
+/* ---- the kernel's drop counters ---- */
 
 static const struct file {
 	const char *path, *names;
@@ -56,7 +57,7 @@ static void add_queue(const struct watch_place *p, const char *line, struct text
 		 n[2] + n[5] + n[6]);
 }
 
-/* Files that have a name and a number on each line. */
+/* Files that have a counter's name and value on each line. */
 static const char *const lists[] = {"/proc/net/xfrm_stat", "/proc/net/snmp6"};
 
 static void add_list(const struct watch_place *p, const char *text, struct text *all)
@@ -142,7 +143,7 @@ struct chase {
 	struct watch_place *place;
 	const struct tally *tally;
 	const struct legacy_table *before, *now;
-	const char *name; /* of the facts */
+	const char *name; /* the name for the facts about this table and hook */
 	unsigned hook;
 	struct fw_packet packet;
 	struct text *facts;
@@ -269,8 +270,8 @@ static int on_entry(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Adds the conntrack entry of the first packet that was seen. The fact holds the address and port
- * from which the kernel expects the reply. */
+/* Adds the conntrack entry of the first probe packet that was seen as a fact. The fact holds the
+ * address and port from which the kernel expects the reply. */
 static void add_entry(struct watch_place *p, struct text *facts)
 {
 	const char *name = FACT_NAME("conntrack/%s", p->name);
@@ -327,7 +328,7 @@ void counters_add_flows(struct watch_place *p, struct text *facts)
 	nlsock_dump(&p->nft, &b, on_flow, &f, NULL);
 }
 
-/* ---- */
+/* ---- all counters ---- */
 
 void counters_begin(struct watch_place *p)
 {

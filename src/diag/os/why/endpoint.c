@@ -14,7 +14,7 @@
 
 #define LIMIT_INSIDE_SOCKETS 8192
 #define LIMIT_INSIDE_PODS    8
-#define LIMIT_INSIDE_PORTS   12 /* in addition to the port that was asked about */
+#define LIMIT_INSIDE_PORTS   12 /* the most listening ports to report besides the probed port */
 
 struct listeners {
 	const struct watch_place *place;
@@ -23,7 +23,7 @@ struct listeners {
 	struct text *facts;
 };
 
-/* Returns true if there are too many sockets to read them all. */
+/* Adds a fact for a listening socket. Returns true to stop after LIMIT_INSIDE_SOCKETS sockets. */
 static bool add_listener(void *arg, const struct proc_net_socket *s)
 {
 	struct listeners *l = arg;

@@ -20,8 +20,9 @@ static void follow_all(struct text *facts)
 	}
 }
 
-/* Reads the rules in a child process. The time for one dump grows with the square of the number of
- * chains, and only a signal can interrupt it. */
+/* Reads the rules in a child process, which can be killed after FIREWALL_MS. The time for one
+ * netlink dump grows with the square of the number of chains, and only a signal can interrupt a
+ * dump. */
 void firewall_read(const struct fw_question *questions, size_t n, struct text *facts)
 {
 	struct fact end;

@@ -7,9 +7,9 @@
 #include "model/firewall/fw_verdict.h"
 #include "model/health/facts.h"
 
-#define FIREWALL_MS 600 /* rules that are not read within this time are unknown */
+#define FIREWALL_MS 600 /* the time limit for reading the rules; later results are unknown */
 
-/* Adds a list for each of the `n` packets. */
+/* Evaluates the firewall rules for the packet of each question, and adds a fact list for each. */
 void firewall_read(const struct fw_question *questions, size_t n, struct text *facts);
 
 #endif

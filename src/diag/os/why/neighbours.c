@@ -15,7 +15,8 @@
 #include "os/probe/arp_probe.h"
 #include "wire/packet/packets.h"
 
-#define AGAIN_MS 1100 /* the kernel repeats a request after a second */
+/* How long to capture, so that the kernel's repeated ARP request after one second is seen. */
+#define AGAIN_MS 1100
 
 static bool ask_nd(const struct watch_arp_query *q, const struct mac *own)
 {
@@ -78,8 +79,9 @@ static bool concerns(const struct watch_ask *ask, const struct ip *ip)
 	return found;
 }
 
-/* Returns whether outgoing requests on this interface matter: it is in a pod, or on the expected
- * path. A bridge floods each request to all its ports. */
+/* Returns whether outgoing ARP or neighbour requests on this interface should be recorded. They are
+ * recorded inside pods and on the expected path only, because a bridge floods each request to all
+ * its ports. */
 static bool is_expected(const struct watch_place *p, uint32_t ifindex)
 {
 	bool found = p->fd >= 0;
@@ -133,9 +135,9 @@ void neighbours_read(struct watch_place *p)
 	}
 }
 
-/* Adds a fact that lists each MAC address that has answered the query once. On a bridge, the answer
- * is seen on the port first, so the fact names the port. Answers on a veth with both ends in this
- * namespace are skipped, because they come from this node itself. */
+/* Adds a fact that lists the distinct MAC addresses that have answered the query. On a bridge, the
+ * answer is seen on the port first, so the fact names the port. Answers on a veth with both ends in
+ * this namespace are skipped, because they come from this node itself. */
 static void add_owners(struct watch_place *p, const struct watch_arp_query *q, struct text *facts)
 {
 	char owners[FACT_VALUE_SIZE] = "", all[FACT_VALUE_SIZE] = "", mac[MAC_STRLEN];

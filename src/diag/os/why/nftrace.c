@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns on nftrace for the packets of a path, and reads the trace messages of nf_tables. */
-/* This include must precede the kernel's headers, which then omit the types that it defines. */
+/* This include must come before the kernel's headers. Those headers then skip the types that libc
+ * has already defined. */
 #include <netinet/in.h>
 
 #include <errno.h>
@@ -17,9 +18,10 @@
 #include "wire/nft/rule.h"
 #include "wire/nl/link.h"
 
-#define LIMIT_NFTRACE_LINKS 32 /* with chains of the family netdev */
+#define LIMIT_NFTRACE_LINKS 32 /* the most interfaces on which netdev chains are traced */
 
-/* Packets that have waited for ARP all arrive at once. Each causes about 50 messages of 8 kB. */
+/* The receive buffer for trace messages. Packets that have waited for ARP all arrive at once, and
+ * each packet causes about 50 messages of 8 kB. */
 #define TRACE_ROOM_BYTES (32 << 20)
 
 /* ---- marking ---- */
@@ -68,8 +70,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Also turns on tracing in the bridge and netdev families, if they have tables. Their chains see a
- * packet before the IP chains do. */
+/* Turns on tracing in the bridge and netdev families, if these have tables. Bridge and netdev
+ * chains see a packet before the IP chains do. */
 static void mark_earlier(struct watch_place *p, struct trace_table *t)
 {
 	struct others o = {.chains = {&p->watch->arena}};
@@ -136,8 +138,8 @@ static struct traced *find(struct watch_place *p, uint32_t id)
 }
 
 /* Returns the record of the probe packet that a trace message is about, or NULL. For an
- * encapsulated packet, the trace has only the outer headers. It counts as a probe because Loden's
- * trace rule has matched it. */
+ * encapsulated packet, the trace has only the outer headers. Such a packet counts as a probe if
+ * Loden's trace rule has matched the packet. */
 static struct traced *recognise(struct watch_place *p, const struct trace *t, bool own, int hook)
 {
 	const struct watch_ask *ask = &p->watch->ask;
@@ -160,7 +162,8 @@ static struct traced *recognise(struct watch_place *p, const struct trace *t, bo
 		else
 			packet.kind = known->packet.kind;
 	} else if (!watch_takes(p->watch, &packet)) {
-		/* Label it as a handshake, so that the caller ignores it. */
+		/* The packet is late or from another run. Label it as a handshake, which the caller
+		 * ignores. */
 		packet.kind = PACKET_HANDSHAKE;
 	}
 	if (!known) {
@@ -304,7 +307,8 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Appends the name of the ipset with this index. It queries the kernel as iptables does. */
+/* Appends the name of the ipset with this index. The name is queried with getsockopt(), as iptables
+ * does. */
 static void add_ipset(uint16_t index, struct text *words)
 {
 	_cleanup_(file_close) int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -327,8 +331,8 @@ static int on_passed(void *sets, const struct nl_msg *m)
 }
 
 /* Appends the ipsets of the kube-router policy chain that the packet passed without a match.
- * kube-router allows traffic by ipsets, in one chain for each NetworkPolicy, and rejects it in
- * another chain. */
+ * kube-router allows traffic by ipsets, in one chain for each NetworkPolicy, and rejects the
+ * remaining traffic in another chain. */
 static void add_passed(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	struct trace chain = *of->rule;

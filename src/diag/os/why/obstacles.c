@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists what can block packets on the interfaces that they have passed or were about to pass. Also
- * lists IPsec policies. */
+/* Lists what can block packets on the interfaces that the probes have passed or were about to pass.
+ * Also lists IPsec policies. */
 #include "wire/nl/between.h"
 
 #include <linux/netlink.h>
@@ -31,7 +31,7 @@ static void add(const struct look *l, const char *value)
 
 static int on_tc(void *arg, const struct nl_msg *m)
 {
-	/* These qdiscs drop packets only when they are full. */
+	/* Ignore these qdiscs, because they drop packets only when their queue is full. */
 	static const char usual[] = "noqueue\nmq\nclsact\ningress\npfifo_fast\nfq_codel\nfq";
 	const struct look *l = arg;
 	char value[FACT_VALUE_SIZE];
@@ -49,8 +49,8 @@ static int on_tc(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Adds a sysctl of the interface and of "all", where it is not 0. The kernel uses the greater of
- * the two values. */
+/* Adds facts for the IPv4 sysctl `name` of the interface and of "all", unless the value is 0. The
+ * kernel uses the greater of the two values. */
 static void add_setting(const struct look *l, const char *name)
 {
 	const char *const links[] = {l->link->name, "all"};

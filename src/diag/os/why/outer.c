@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts the packets of an encrypted overlay to and from the other node. They carry the traffic of
- * all pods, so they are neither traced nor decoded. */
+/* Counts the packets of an encrypted overlay to and from the other node. These packets carry the
+ * traffic of all pods, so they are neither traced nor decoded. */
 #include <net/ethernet.h>
 #include <netinet/in.h>
 #include <netpacket/packet.h>
@@ -46,7 +46,8 @@ void outer_begin(struct watch *w)
 void outer_end(struct watch *w, struct text *facts)
 {
 	for (int leaves = 0; leaves < 2; leaves++) {
-		unsigned counts[2]; /* struct tpacket_stats; [0] includes drops */
+		/* A struct tpacket_stats; counts[0] includes the dropped packets. */
+		unsigned counts[2];
 
 		if (getsockopt(w->outer_fds[leaves], SOL_PACKET, PACKET_STATISTICS, counts,
 			       &(socklen_t){sizeof(counts)}) == 0)

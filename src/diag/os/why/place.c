@@ -119,7 +119,8 @@ void watch_attach(int fd, const struct sock_fprog *filter)
 	setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
 }
 
-/* The filter is attached before bind(), because the socket receives nothing until then. */
+/* The filter is attached before bind(). The socket receives nothing before bind(), so no unfiltered
+ * packet gets in. */
 int watch_open_links(const struct sock_fprog *filter)
 {
 	const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};

@@ -24,16 +24,18 @@
 
 #define SENDING_MS  200 /* the packets of each probe are spread over this time */
 #define REACTION_MS 20
-#define PAIR_MS	    100 /* between a pair's packets: the first may only reveal the MTU */
+/* The pause between the two packets of a pair. The first packet may be lost, and only reveal the
+ * path MTU. */
+#define PAIR_MS	    100
 
 struct probe_state {
 	const struct probe *probe;
 	struct packet packet;
-	int fd;	      /* -1 = it sends nothing */
-	bool by_link; /* sent from a probe veth, so the answers go to the pod */
+	int fd;	      /* the probe's socket; -1 = the probe sends nothing */
+	bool by_link; /* the probe is sent from a probe veth, so its answers go to the pod */
 	int error;    /* the errno of a failed packet */
-	struct ip by; /* the host that has reported the error; unset = this kernel */
-	int unable;   /* the errno if nothing could be sent, which says nothing about the path */
+	struct ip by; /* the host that has reported `error`; unset = the local kernel */
+	int unable;   /* the errno if the socket could not be opened; not a fault of the path */
 	bool left, refused, decapsulated;
 	char via[LINK_NAME_SIZE]; /* the last interface by which the probe has left */
 	unsigned n_sent, n_reactions, dns_error;
@@ -41,39 +43,44 @@ struct probe_state {
 	uint32_t answered, failed;
 };
 
-/* The state of the packet pairs that the first probe sends after its first answer
- * (model/probe.h). */
+/* The state of the follow-up packet pairs (model/probe.h). The first probe sends these pairs after
+ * its first answer. */
 struct pairs {
-	struct probe_state pings; /* separate, because a raw socket has only one protocol */
-	uint64_t begin_ms;	  /* 0 = there was no answer yet */
+	/* The pings need their own raw socket, because a socket has one protocol. */
+	struct probe_state pings;
+	uint64_t begin_ms; /* when the first pair was sent; 0 = the first probe has no answer yet */
 	unsigned n_rounds;
 	uint32_t wanted, sent, answered, refused;
-	uint64_t sent_ms[PROBE_PACKETS_MAX];		     /* when this packet was last sent */
-	struct packet opened[PROBE_PING_FULL - PROBE_LATER]; /* the answers to their SYNs */
+	uint64_t sent_ms[PROBE_PACKETS_MAX]; /* by packet number, when the packet was last sent */
+	/* The SYN-ACK of each TCP connection. */
+	struct packet opened[PROBE_PING_FULL - PROBE_LATER];
 	size_t full_bytes;
-	uint16_t mtu[PROBE_PACKETS_MAX]; /* from an ICMP error about this packet; 0 = none */
-	bool fragmented; /* an IPv6 reply was fragmented, which only its sender can do */
+	/* By packet number, the MTU from an ICMP error; 0 = none. */
+	uint16_t mtu[PROBE_PACKETS_MAX];
+	bool fragmented; /* an IPv6 reply was fragmented, which only the replying host can do */
 };
 
 struct run {
 	struct pairs pairs;
-	unsigned ports;	      /* the index of the block of source ports */
-	bool by_pod;	      /* the pod sends, or a probe veth does in its place */
-	bool reaction_passes; /* the sender's reaction reaches this node by the bridge */
-	bool bridged;	      /* the packets stay on the bridge */
+	unsigned ports; /* selects which block of PROBE_PACKETS_MAX source ports this run uses */
+	bool by_pod;	/* the probes come from the pod, or from a probe veth on the pod's behalf */
+	/* The pod's reaction to an answer has reached this node by the bridge. */
+	bool reaction_passes;
+	bool bridged; /* the target pod is on the same bridge, so the packets are not routed */
 	const struct probe_path *path;
 	struct watch *watch;
 	struct probe_state states[PROBES_MAX];
 	size_t n;
 	struct sockaddr_ll link;
 	struct ether_header frame;
-	int pod_fd;	/* of the sender; -1 = this node */
-	int offload_fd; /* for PROBE_BY_CARD; -1 = none */
-	uint16_t left_ports
-		[PROBE_LATER]; /* the source ports with which the first packets have left */
+	int pod_fd; /* the sender's network namespace; -1 = this node's */
+	/* The socket for packets with checksum offload (PROBE_BY_CARD); -1 = none. */
+	int offload_fd;
+	/* By packet number, the source port with which the first probe's packet left this node. */
+	uint16_t left_ports[PROBE_LATER];
 	uint32_t bridge;
-	bool ptp;	       /* as in struct probe_sender */
-	bool outside;	       /* the sender is outside */
+	bool ptp;	       /* the sender is a pod of the ptp plugin; see struct probe_sender */
+	bool outside;	       /* the sender is outside the cluster */
 	struct packet refusal; /* an ICMP error about an encapsulated packet */
 };
 
@@ -131,17 +138,18 @@ static void open_probe(struct run *r, const struct probe *p, int pod_fd, struct 
 	f->packet.from_port = (uint16_t)(PROBE_PORT_MIN + PROBE_PACKETS_MAX * r->ports);
 	if (p->bare)
 		f->packet.from = p->from;
+	/* A socket stays in the network namespace in which it was opened. */
 	if (f->by_link || p->bare)
 		f->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	else if (pod_netns_enter(p->inside ? pod_fd : -1)) /* a socket keeps its namespace */
+	else if (pod_netns_enter(p->inside ? pod_fd : -1))
 		open_raw(r, f);
 	pod_netns_enter(-1);
 	if (f->fd >= 0 && p->inside)
 		declare_packets(&f->packet, PROBE_PACKETS_MAX);
 }
 
-/* Sends a packet whose checksum is left to the NIC, and returns whether that worked. Only a socket
- * that takes whole frames can request that. */
+/* Sends a packet with checksum offload, and returns whether it was sent. Only a packet socket that
+ * sends whole frames can request the offload. */
 static bool send_offloaded(const struct run *r, const struct packet *p, uint8_t *buf, size_t n)
 {
 	struct virtio_net_hdr card = {
@@ -170,8 +178,8 @@ static bool send_datagram(const struct run *r, const struct packet *p, const uin
 	       sendto(fd, buf + skip, n - skip, 0, &to.any, size) >= 0;
 }
 
-/* Sends a packet directly to the next hop's MAC address, so that no NAT changes it. The kernel
- * learns that address from the other probes. */
+/* Sends a packet directly to the next hop's MAC address, so that no NAT changes the packet. The
+ * other probes make the kernel resolve that MAC address. */
 static void send_bare(const struct probe_state *f, const uint8_t *buf, size_t n)
 {
 	const struct ip *to = &f->packet.to;
@@ -190,8 +198,8 @@ static bool sends_datagrams(const struct run *r)
 	return r->path->protocol == IPPROTO_UDP && !r->states[0].by_link;
 }
 
-/* Sends one packet of a probe, and returns its size; 0 = see errno. For a later TCP segment,
- * `opened` is the answer to its SYN. */
+/* Sends one packet of a probe. Returns the packet's size, or 0 and sets errno. For a later TCP
+ * segment, `opened` is the SYN-ACK of its connection. */
 static size_t send_packet(const struct run *r, const struct probe_state *f, unsigned number,
 			  const struct packet *opened, enum packet_kind kind)
 {
@@ -211,7 +219,7 @@ static size_t send_packet(const struct run *r, const struct probe_state *f, unsi
 	p.mss_bytes = opened ? opened->mss_bytes : 0;
 	n = packet_write(r->path, &p, p.probe || full >> number & 1 ? full_bytes : 0, buf);
 	if (f->probe->bare)
-		return send_bare(f, buf, n), n; /* the capture shows whether it has left */
+		return send_bare(f, buf, n), n; /* the capture shows whether the packet has left */
 	if (!p.probe)
 		watch_sends(r->watch, number);
 	if (!p.probe && r->offload_fd >= 0 && PROBE_BY_CARD >> number & 1)
@@ -223,7 +231,8 @@ static size_t send_packet(const struct run *r, const struct probe_state *f, unsi
 		   f->by_link ? (const struct sockaddr *)&r->link : &to.any,
 		   f->by_link ? sizeof(r->link) : n_to) >= 0)
 		return n;
-	/* A rule in the sender's namespace dropped it, so it counts as lost. */
+	/* EPERM means that a firewall rule in the sender's namespace dropped the packet. A pair's
+	 * packet then counts as sent and lost. */
 	return number >= PROBE_LATER && errno == EPERM ? n : 0;
 }
 
@@ -309,7 +318,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 	if (!p->probe && p->number >= PROBE_LATER) {
 		const bool reaches_client = !r->by_pod || (leaves && link->kind == NL_LINK_VETH);
 
-		if (p->error == EMSGSIZE && p->wrapped) /* the tunnel adapts */
+		if (p->error == EMSGSIZE && p->wrapped) /* the tunnel will lower its own MTU */
 			r->pairs.answered |= 1u << p->number;
 		else if (p->error == EMSGSIZE && reaches_client)
 			resend_smaller(r, p);
@@ -336,7 +345,8 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 	}
 }
 
-/* Reads the answers from the probe's socket. Raw IPv6 sockets omit the header, so it is rebuilt. */
+/* Reads the answers from the probe's socket. Raw IPv6 sockets omit the IP header, so the header is
+ * rebuilt. */
 static void receive(struct run *r, struct probe_state *f)
 {
 	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : IP_HEADER_BYTES(true);
@@ -357,7 +367,8 @@ static void receive(struct run *r, struct probe_state *f)
 		if (!packet_read(r->path, buf, skip + (size_t)n, &p) ||
 		    p.probe != f->packet.probe || !watch_takes(r->watch, &p))
 			continue;
-		/* The only control message that is enabled is IPV6_RECVFRAGSIZE. */
+		/* MSG_CTRUNC shows a fragmented reply, because IPV6_RECVFRAGSIZE is the only
+		 * control message that is enabled. */
 		r->pairs.fragmented |= f == &r->pairs.pings && m.msg_flags & MSG_CTRUNC;
 		if (!p.probe && p.number >= PROBE_LATER)
 			answer_pair(r, &p);
@@ -379,14 +390,15 @@ static bool is_done(const struct probe_state *f)
 	return f->probe->mute ? f->n_sent : (f->answered | f->failed) == all_of(f);
 }
 
-/* Returns the bits of the unanswered packets. Pings count only if one was answered, because hosts
- * may ignore them. */
+/* Returns a bit for each unanswered packet of the pairs. Unanswered pings count only if another
+ * ping was answered, because a host may ignore all pings. */
 static uint32_t missing(const struct pairs *s)
 {
 	return s->sent & ~s->answered & (s->answered & PROBE_PINGS ? UINT32_MAX : PROBE_SEGMENTS);
 }
 
-/* Sends the pairs that are due. Returns the ms until the next call; 0 = it waits for nothing. */
+/* Sends the packet pairs that are due. Returns the milliseconds until the next call, or 0 if
+ * nothing is pending. */
 static unsigned send_pairs(struct run *r)
 {
 	struct pairs *s = &r->pairs;
@@ -442,8 +454,9 @@ static void end_pairs(struct run *r, struct text *facts)
 			  s->mtu[PROBE_LATER_FULL], s->fragmented ? " fragmented" : "");
 }
 
-/* Returns how long the run may take. UDP replies come from a process, which a busy node can pause.
- * So replies that arrive without a gap and then stop may be late, and not lost. */
+/* Returns the time limit for the probes. UDP replies come from a process, which a busy node can
+ * pause. So the limit is extended if UDP replies have arrived without a gap and then stopped: the
+ * rest may only be late. */
 static uint64_t time_limit_ms(const struct run *r)
 {
 	const struct probe_state *f = r->states;
@@ -530,7 +543,7 @@ static void add_fact(struct probe_state *f, struct text *facts)
 	facts_add(facts, f->probe->name, "%s", value);
 }
 
-/* ---- */
+/* ---- one run ---- */
 
 static void open_offload(struct run *r)
 {
@@ -601,7 +614,8 @@ bool probe_run(struct watch *w, const struct probe_path *path, const struct prob
 	char buf[IP_STRLEN];
 
 	assert(n >= 1 && n <= PROBES_MAX);
-	/* Avoid the source ports of the last two minutes, which conntrack may still track. */
+	/* Choose the source ports by the time. That avoids the ports of the last two minutes, which
+	 * conntrack may still track. */
 	r.ports = (clock_ms() / 1000 + (sender->other_ports ? 64 : 0)) % 128;
 	if (sender->pod_fd < 0 && (sender->bridge || sender->inlet))
 		join_link(&r, sender, facts);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists the BPF programs that no netlink message shows: those attached by tcx or to cgroups.
- * Listing them needs CAP_NET_ADMIN, and a seccomp profile that allows bpf(). Reading their names
- * needs CAP_SYS_ADMIN. */
+ * Listing the programs needs CAP_NET_ADMIN, and a seccomp profile that allows bpf(). Reading their
+ * names needs CAP_SYS_ADMIN. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -15,7 +15,7 @@
 #include "diag/os/why/impl.h"
 #include "os/proc.h"
 
-#define LIMIT_PROCESSES 256 /* of one pod */
+#define LIMIT_PROCESSES 256 /* the most processes of one pod whose cgroups are checked */
 
 static void add(const char *name, const char *kind, uint32_t id, const char *more,
 		struct text *facts)
@@ -39,7 +39,7 @@ void programs_of_link(const struct watch_place *p, const struct nl_link *l, stru
 	struct bpf_call_list found;
 
 	for (uint32_t out = 0; out < 2; out++) {
-		/* EINVAL: the kernel has no tcx. */
+		/* Only EPERM is reported. EINVAL means that the kernel has no tcx. */
 		if (bpf_call_list(l->ifindex, BPF_CALL_TCX_INGRESS + out, 0, &found) == -EPERM)
 			watch_add(facts, FACT_NAME("between/%s/bpf", p->name), "? not permitted");
 		for (size_t i = 0; i < found.n; i++)
@@ -66,8 +66,8 @@ static int open_cgroup(int pid)
 		    O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* Adds the programs of the cgroup `fd`. A program is marked "unmet" if the probes do not pass it,
- * because this process is in another cgroup that does not have it. */
+/* Adds the BPF programs of the cgroup `fd`. A program is marked "unmet" if it is not attached to
+ * this process's cgroup, because the probes then do not pass through the program. */
 static void add_cgroup(const struct watch_place *p, int fd, int own_fd, struct text *facts)
 {
 	const bool v6 = !ip_is_v4(&p->watch->ask.path.to);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads why the kernel has dropped packets, from the tracepoint skb:kfree_skb
- * (diag/wire/why/reason.h). Any number of programs can listen to it without side effects. It needs
- * CAP_PERFMON, which the agent's pod does not have.
+ * (diag/wire/why/reason.h). Any number of programs can listen to the tracepoint without side
+ * effects. Listening needs CAP_PERFMON, which the agent's pod does not have.
  *
  * A record does not identify the packet. So a drop is attributed to the probe packets that were
  * sent or seen just before it. */
@@ -20,7 +20,9 @@
 #include "os/clock.h"
 #include "os/file.h"
 
-#define RING_BYTES	 (64u << 10) /* a power of two, and whole pages */
+/* The size of each CPU's perf ring buffer. The size must be a power of two, and a multiple of the
+ * page size. */
+#define RING_BYTES	 (64u << 10)
 #define AFTER_US	 2000
 #define LIMIT_PROCESSORS 256
 #define LIMIT_EVENTS	 4096
@@ -110,7 +112,7 @@ void reasons_note(struct reasons *r, unsigned number, uint64_t us)
 		r->moments[r->n_moments++] = (struct event){us, number};
 }
 
-/* Copies bytes out of the ring buffer. A record can wrap around its end. */
+/* Copies bytes out of the ring buffer. A record can wrap around the end of the buffer. */
 static void copy(const struct ring *ring, uint64_t at, void *ret, size_t n)
 {
 	const uint8_t *bytes = (const uint8_t *)ring->head + getpagesize();
@@ -127,7 +129,7 @@ void reasons_read(struct reasons *r)
 		struct {
 			struct perf_event_header h;
 			uint64_t ns;
-		} sample; /* then four bytes of length, and the record */
+		} sample; /* followed by a 4-byte length and the tracepoint's record */
 
 		for (uint64_t at = ring->head->data_tail; at < end; at += sample.h.size) {
 			struct event *drop = &r->drops[r->n_drops];
@@ -150,7 +152,8 @@ void reasons_end(struct reasons *r, bool all, struct text *facts)
 	char name[64];
 
 	for (const struct event *d = r->drops; d < r->drops + r->n_drops; d++) {
-		if (d->what >= LIMIT_REASONS) /* of a subsystem, such as WLAN */
+		/* Skip the drop reasons of subsystems, such as WLAN. */
+		if (d->what >= LIMIT_REASONS)
 			continue;
 		n[d->what]++;
 		for (const struct event *m = r->moments; m < r->moments + r->n_moments; m++)

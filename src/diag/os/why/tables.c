@@ -44,8 +44,8 @@ static const char *link_name(uint32_t ifindex, char ret[IF_NAMESIZE])
 /* ---- routes ---- */
 
 /* Turns EINVAL into EXDEV if the kernel has rejected the source of an incoming packet. Since Linux
- * 6.13 it reports EINVAL for any incoming packet that it rejects. If a local packet has a route to
- * the same destination, the source was the cause. */
+ * 6.13, every rejected incoming packet gives EINVAL. The source address must be the cause if a
+ * locally sent packet has a route to the same destination. */
 static int name_refusal(struct reader *r, const struct nl_lookup_packet *p, int code)
 {
 	struct nl_route plain;
@@ -72,7 +72,8 @@ static void add_filters(struct reader *r, uint32_t ifindex)
 	add_setting(r, "ipv4", "all", "rp_filter");
 }
 
-/* Adds the uplink's accept_ra, which says whether it learns routes from router advertisements. */
+/* Adds the uplink's sysctl accept_ra, which controls whether routes are learned from router
+ * advertisements. */
 static void add_advertisements(struct reader *r)
 {
 	char link[FACT_VALUE_SIZE];
@@ -83,7 +84,7 @@ static void add_advertisements(struct reader *r)
 		add_setting(r, "ipv6", link, "accept_ra");
 }
 
-/* Looks up the packet's route, adds it as the fact `name`, and returns it. */
+/* Looks up the packet's route, adds the result as the fact `name`, and returns the route. */
 static struct nl_route add_route(struct reader *r, const char *name, struct nl_lookup_packet p)
 {
 	struct route_lookup found = route_query(&r->sock, &p);
@@ -144,10 +145,10 @@ static void add_rules(struct reader *r, bool v6)
 /* ---- neighbours and FDB entries ---- */
 
 struct neighbours {
-	struct ip ip;	    /* of the neighbour that is looked for */
-	struct cidr within; /* or any one in this network */
-	struct mac mac;	    /* of the FDB entry that is looked for */
-	bool of_peer;	    /* or of a neighbour that is a node */
+	struct ip ip;	    /* find the neighbour with this address */
+	struct cidr within; /* if set, find the neighbour with the lowest address in this network */
+	struct mac mac;	    /* find the FDB entry with this MAC address */
+	bool of_peer; /* find a neighbour that is another node and has the MAC address `mac` */
 	uint32_t ifindex;
 	struct nl_neigh entry;
 	bool found;
@@ -171,7 +172,7 @@ static bool is_wanted(const struct neighbours *n, const struct nl_neigh *e)
 	if (!cidr_is_set(&n->within))
 		return ip_eq(&e->ip, &n->ip) ||
 		       (n->of_peer && mac_eq(&e->mac, &n->mac) && is_peer(&e->ip));
-	if (!mac_is_set(&e->mac) || memcmp(e->mac.b, "\xfe\xff", 2) == 0) /* a probe veth */
+	if (!mac_is_set(&e->mac) || memcmp(e->mac.b, "\xfe\xff", 2) == 0) /* skip probe veths */
 		return false;
 	return cidr_contains(&n->within, &e->ip) && (!n->found || ip_cmp(&e->ip, &n->entry.ip) < 0);
 }
@@ -199,7 +200,8 @@ static void look(struct reader *r, enum object_kind kind, uint32_t ifindex, stru
 	nlsock_dump(&r->sock, &b, on_neighbour, n, NULL);
 }
 
-/* Adds the neighbour entry of the route's next hop as a fact, and returns its MAC address. */
+/* Adds the neighbour entry of the route's next hop as a fact, and returns the next hop's MAC
+ * address. */
 static struct mac add_neighbour(struct reader *r, const char *name, const struct nl_route *route,
 				const struct ip *to)
 {
@@ -218,7 +220,8 @@ static struct mac add_neighbour(struct reader *r, const char *name, const struct
 	return n.entry.mac;
 }
 
-/* Adds the FDB entry of this MAC address as a fact, and returns the node address in it. */
+/* Adds the FDB entry of this MAC address as a fact, and returns the node address that the entry
+ * points to. */
 static struct ip add_fdb(struct reader *r, const struct nl_route *route, const struct mac *mac)
 {
 	struct neighbours n = {.mac = *mac};
@@ -259,7 +262,8 @@ static void add_link_of(struct reader *r, const struct nl_route *route)
 		add_link(r, link_name(route->oif, name));
 }
 
-/* Adds each tunnel, because a mark can send packets into one that no route lookup here returns. */
+/* Adds a fact for each tunnel interface. A packet mark can route packets into a tunnel that none of
+ * this file's route lookups returns. */
 static void add_tunnels(struct reader *r)
 {
 	struct links all = {0};
@@ -305,8 +309,9 @@ static void add_masquerade(struct reader *r)
 	facts_add(r->facts, "masquerade", "%s", on ? "true" : "false");
 }
 
-/* Adds the route lookup for a packet from the other node, to see whether the kernel accepts it. It
- * arrives on the interface that has our address, which need not be the one that we send by. */
+/* Adds the route lookup for an incoming packet from the other node, which shows whether the kernel
+ * accepts such packets. The packet arrives on the interface that has the address `own`, which may
+ * differ from the outgoing interface. */
 static void add_underlay_back(struct reader *r, const struct ip *own, const struct ip *node)
 {
 	const uint32_t link = route_link_with(own);
@@ -349,8 +354,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Adds a fact if the overlay interface has no routes. The kernel does not report which route has
- * rejected a packet. */
+/* Adds a fact if the overlay interface has no routes. The routes are counted because the kernel
+ * does not report which route has rejected a packet. */
 static void add_overlay_route(struct reader *r, const struct tables_ends *ends)
 {
 	struct overlay_routes o = {if_nametoindex(ends->link), !ip_is_v4(&ends->to)};

@@ -18,13 +18,14 @@
 
 struct tables_ends {
 	struct ip from, to;
-	struct ip node; /* the node that has `to`; unset = this node, or unknown */
+	struct ip node; /* the address of the node that hosts `to`; unset = this node, or unknown */
 	char link[16];	/* the overlay interface; "" = there is none */
-	bool by_mac;	/* the overlay finds that node by a MAC address */
+	bool by_mac;	/* the overlay finds `node` by looking up a MAC address in the FDB */
 	/* The interfaces that lead to the two pods, if they are on this node; 0 = not known. */
 	uint32_t from_port, to_port;
-	uint32_t mark;	/* the packet mark, which routing rules can match */
-	uint32_t inlet; /* the ingress interface of a sender that is outside; else 0 */
+	uint32_t mark; /* the packet mark, which routing rules can match */
+	/* The ingress interface of a sender outside the cluster; 0 for other senders. */
+	uint32_t inlet;
 };
 
 /* Adds whether this node has the address, as the fact "local/10.244.1.5 no" or "yes dev eth0". */
@@ -33,20 +34,20 @@ void tables_read_local(const struct ip *ip, struct text *facts);
 struct ip tables_source(const struct ip *to);
 /* Returns the MAC address of a neighbour on an interface; unset = unknown. */
 struct mac tables_mac(const struct ip *ip, uint32_t ifindex);
-/* Resolves a neighbour's MAC address, and returns the IP address of a node with the same MAC
- * address; unset = none. */
+/* Resolves the MAC address of the neighbour `ip`. Returns the IP address of another node that has
+ * the same MAC address; unset = none. */
 struct ip tables_twin(const struct ip *ip);
 /* Returns the lowest address in `subnet` that is a neighbour on the interface; unset = none. */
 struct ip tables_any_pod(const struct cidr *subnet, uint32_t ifindex);
-/* Returns whether the bridge runs STP. A new port then does not forward for half a minute. */
+/* Returns whether the bridge runs STP. With STP, a new port forwards nothing for half a minute. */
 bool tables_has_stp(uint32_t bridge);
-/* Returns whether the bridge port is isolated, so that its pod reaches other pods through its
- * gateway. Returns false for 0. */
+/* Returns whether the bridge port is isolated, in which case its pod reaches other pods through the
+ * gateway. Returns false if `port` is 0. */
 bool tables_is_isolated(uint32_t port);
 void tables_read(const struct tables_ends *ends, struct text *facts);
 
-/* Adds the route and next hop of a pod's own packets, or of its answers: "route/PLACE/out". Call it
- * in the pod's network namespace. */
+/* Adds the route and next hop that a pod uses for its requests, or with `answers` for its replies.
+ * The route's fact is "route/PLACE/out". Call this in the pod's network namespace. */
 void tables_read_pod(const char *place, const struct ip *own, const struct ip *other, bool answers,
 		     struct text *facts);
 

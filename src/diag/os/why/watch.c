@@ -99,8 +99,8 @@ static void count_on_link(struct watch_place *p, const struct packet *packet,
 		    words, packet, true);
 }
 
-/* Returns the time at which the last packet read from this socket passed its interface. The first
- * call turns timestamps on. */
+/* Returns the time at which the last packet read from this socket was captured. The first call
+ * turns timestamps on. */
 static uint64_t seen_us(int fd)
 {
 	const uint64_t now_us = clock_us();
@@ -240,7 +240,7 @@ static void end_place(struct watch_place *p, bool all, struct text *facts)
 {
 	const char *traced = FACT_NAME("traced/%s", p->name);
 	const int r = p->links_fd < 0 ? p->links_fd : p->marked;
-	unsigned counts[2] = {0}; /* struct tpacket_stats */
+	unsigned counts[2] = {0}; /* a struct tpacket_stats: received and dropped packets */
 
 	getsockopt(p->links_fd, SOL_PACKET, PACKET_STATISTICS, counts,
 		   &(socklen_t){sizeof(counts)});

@@ -44,15 +44,17 @@
 #include "os/kernel/cleanup.h"
 #include "wire/nl/decode.h"
 
-/* Later answers do not count, because TCP sends a lost answer again after one second. */
+/* Answers that take longer than this are ignored, because TCP retransmits a lost answer after one
+ * second. */
 #define WATCH_ANSWERS_MS 900
 
 /* Called for each probe packet that is seen on an interface of this node. */
 typedef void watch_fn(void *arg, const struct packet *p, const struct nl_link *link, bool leaves);
 
-/* A query for all owners of an address, which is sent on one of the node's interfaces. */
+/* An ARP or neighbour discovery query that finds all hosts with the address `ip`. The query is sent
+ * on the node's interface `ifindex`. */
 struct watch_arp_query {
-	const char *name; /* of the fact; NULL = this query is unused */
+	const char *name; /* the name of the fact for the result; NULL = this query is unused */
 	struct ip ip;
 	uint32_t ifindex;
 };
@@ -61,9 +63,9 @@ struct watch_arp_query {
 
 /* The interfaces by which packets are expected to come in or leave. */
 enum watch_link_role {
-	WATCH_LINK_ROUTE_TO,   /* of the route to the target */
-	WATCH_LINK_ROUTE_FROM, /* of the route back to the sender */
-	WATCH_LINK_ROUTE_NODE, /* of the route to the target's node */
+	WATCH_LINK_ROUTE_TO,   /* the interface of the route to the target */
+	WATCH_LINK_ROUTE_FROM, /* the interface of the route back to the sender */
+	WATCH_LINK_ROUTE_NODE, /* the interface of the route to the target's node */
 	WATCH_LINK_POD_FROM,   /* the node's end of the sending pod's veth */
 	WATCH_LINK_POD_TO,     /* the node's end of the target pod's veth */
 	WATCH_LINK__COUNT,
@@ -72,16 +74,17 @@ enum watch_link_role {
 struct watch_ask {
 	struct watch_arp_query arp_queries[WATCH_ARP_QUERIES];
 	struct probe_path path;
-	int pod_fd, target_fd; /* -1 = none */
-	/* List the real destinations of the sender's other flows to this port, as
-	 * "flows/10.244.2.7 PORT". */
+	/* The network namespaces of the sending pod and the target pod; -1 = none. */
+	int pod_fd, target_fd;
+	/* If set, the real destinations of the sender's other flows to the path's port are listed,
+	 * as facts such as "flows/10.244.2.7 PORT". */
 	bool flows;
-	/* The other node. The UDP packets of `outer_port` to and from it are counted, as the facts
-	 * "outer/out 3" and "outer/in 0". */
+	/* The address of the node at the other end of the path. UDP packets of `outer_port` to and
+	 * from this address are counted, as the facts "outer/out 3" and "outer/in 0". */
 	struct ip outer;
-	uint16_t outer_port;		   /* 0 = count nothing */
-	bool receives;			   /* the sender is on another node */
-	uint32_t links[WATCH_LINK__COUNT]; /* their indexes; 0 = none */
+	uint16_t outer_port; /* the overlay's UDP port; 0 = count no overlay packets */
+	bool receives;	     /* the sender is on another node */
+	uint32_t links[WATCH_LINK__COUNT]; /* the ifindex for each role; 0 = none */
 	unsigned ms;			   /* the time after which the trace rules expire */
 };
 
@@ -89,18 +92,18 @@ struct watch *watch_begin(const struct watch_ask *ask);
 struct cleanup *watch_cleanup(struct watch *w);
 /* Returns whether nftrace is turned on in the sender's network namespace. */
 bool watch_is_marked(const struct watch *w);
-/* Records the time. Call it just before packet `number` of the first probe is sent. */
+/* Records the send time of packet `number` of the first probe. Call this just before sending. */
 void watch_sends(struct watch *w, unsigned number);
-/* Returns the run number for the packets that are sent now. */
+/* Returns the number that identifies this run of `loden why` in its probe packets. */
 uint8_t watch_run(const struct watch *w);
-/* Returns whether the packet counts. A packet of an earlier run does not, nor does a late
- * answer. */
+/* Returns whether the packet should be counted. Returns false for a packet of an earlier run, and
+ * for a late answer. */
 bool watch_takes(struct watch *w, const struct packet *p);
-/* Waits up to `ms` for packets and trace messages, and processes them. Returns as soon as any have
- * arrived, or a descriptor of `more` is ready. */
+/* Waits up to `ms` for packets and trace messages, and processes them. Returns as soon as a packet
+ * or message has arrived, or a descriptor of `more` is ready. */
 void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, watch_fn *fn,
 		void *arg);
-/* Stops watching, adds the facts, and frees `w`. With `all`, it also adds the facts that are only
+/* Stops watching, adds the facts, and frees `w`. With `all`, also adds the facts that are only
  * needed to explain a loss. */
 void watch_end(struct watch *w, bool all, struct text *facts);
 
