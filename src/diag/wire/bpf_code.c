@@ -17,7 +17,8 @@ static bool sets_passing_verdict(const struct bpf_insn *insn, enum bpf_code_hook
 	return insn->imm == TC_ACT_OK || insn->imm == TC_ACT_UNSPEC || insn->imm == TC_ACT_PIPE;
 }
 
-/* Returns whether the instruction can reach an exit, or another program, with any verdict. */
+/* Returns whether instruction `i` can bypass the assignment of a passing verdict: by a tail call,
+ * or by a jump to an exit or out of the program. */
 static bool skips_verdict(const struct bpf_insn *code, size_t n, size_t i)
 {
 	const struct bpf_insn *insn = &code[i];

@@ -8,12 +8,13 @@
 #include "base/base.h"
 
 enum bpf_code_hook {
-	BPF_CODE_TC, /* also tcx */
+	BPF_CODE_TC, /* tc filters and tcx */
 	BPF_CODE_XDP,
 };
 
-/* Returns whether the program provably passes each packet on, as a simple monitor does: it has no
- * tail call, and each exit directly follows the assignment of a passing verdict. */
+/* Returns whether the program provably lets every packet pass, as a simple monitor does. That
+ * requires that the program has no tail call, and sets a passing verdict directly before each
+ * exit. */
 bool bpf_code_passes_all(const struct bpf_insn *code, size_t n, enum bpf_code_hook hook);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_FINDINGS_H
 #define DIAG_WIRE_FINDINGS_H
-/* Findings as JSON, for programs. Members are only ever added. */
+/* Writes findings as JSON, for other programs. New versions may add members, but never remove
+ * any. */
 
 #include "model/health/finding.h"
 

@@ -18,8 +18,8 @@ static bool is_in(const char *word, size_t n, const char *list)
 	return false;
 }
 
-/* Returns the flag's next value. `alone` is the value of a flag without "="; NULL = the next word
- * is the value. */
+/* Returns the flag's next value. A flag without "=" has the value `alone`. If `alone` is NULL, the
+ * next word is the value. */
 static const char *next(char *const **at, const char *names, const char *alone)
 {
 	while (**at && strcmp(**at, "--") != 0) {

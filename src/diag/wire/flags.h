@@ -14,8 +14,8 @@
 
 /* Returns the flag's value. If the flag is repeated, returns the last value. */
 const char *flags_value(char *const args[], const char *names);
-/* Returns "true" or "false" for a Boolean flag, or its raw value if that is neither. A Boolean flag
- * never takes the next word as its value. */
+/* Returns "true" or "false" for a Boolean flag, or the raw value if it is not a valid Boolean. A
+ * Boolean flag never takes the next word as its value. */
 const char *flags_bool(char *const args[], const char *names);
 /* Returns the next value of a flag that may be repeated. Start with *at = args. */
 const char *flags_next(char *const **at, const char *names);

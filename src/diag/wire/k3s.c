@@ -18,7 +18,8 @@ enum k3s_policies k3s_read_flags(char *const args[])
 	return strcmp(value, "true") == 0 ? K3S_POLICIES_DISABLED : K3S_POLICIES_ENABLED;
 }
 
-/* k3s turns each key into a flag (pkg/configfilearg), so "true" in quotes and 1 count, too. */
+/* Interprets the YAML value of the setting. k3s turns each key into a flag (pkg/configfilearg), so
+ * the string "true" and the number 1 also mean true. */
 static enum k3s_policies read_value(const json_t *value, struct arena *a)
 {
 	if (json_is_string(value))
@@ -28,7 +29,8 @@ static enum k3s_policies read_value(const json_t *value, struct arena *a)
 								     : K3S_POLICIES_ENABLED;
 }
 
-/* Returns whether the text has only comments. k3s accepts that, and yaml_tree_load() does not. */
+/* Returns whether the text has only comments. k3s accepts such a file, but yaml_tree_load() rejects
+ * it. */
 static bool is_empty(const char *text)
 {
 	for (;; text += strcspn(text, "\n")) {

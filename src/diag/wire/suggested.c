@@ -10,9 +10,10 @@
 #define LABEL_KEY    "loden-policy"
 #define LABEL_VALUE  "suggested"
 #define LAST_APPLIED "kubectl.kubernetes.io/last-applied-configuration"
-#define SHOWN_NOTES  20 /* of a topic, on standard error */
+#define SHOWN_NOTES  20 /* the most notes of one topic that are printed on standard error */
 
-/* suggested_notes() prints the topics without a heading in another form, or not at all. */
+/* The JSON key and the heading of each topic. suggested_notes() prints a topic without a heading in
+ * a special form, or not at all. */
 static const struct {
 	const char *key, *heading;
 } topics[SUGGESTION_TOPIC__COUNT] = {
@@ -30,7 +31,8 @@ static const struct {
 
 /* ---- policies as a tree ---- */
 
-/* Sets the key, unless `value` is an empty list or mapping. It takes over the reference. */
+/* Sets the key, unless `value` is an empty list or mapping. Consumes the caller's reference to
+ * `value`. */
 static void set_unless_empty(json_t *o, const char *key, json_t *value)
 {
 	if (json_array_size(value) || json_object_size(value))
@@ -106,7 +108,7 @@ static json_t *rule_json(const struct suggestion_rule *r, enum netpol_direction 
 	return rule;
 }
 
-/* Returns the policy without rules and types. */
+/* Returns the JSON of a new policy, still without rules and policyTypes. */
 static json_t *new_policy_json(const struct suggestion *s, const struct suggestion_policy *p)
 {
 	json_t *labels = s->is_advice ? NULL : json_pack("{s:s}", LABEL_KEY, LABEL_VALUE);
@@ -116,7 +118,8 @@ static json_t *new_policy_json(const struct suggestion *s, const struct suggesti
 			 "podSelector", selector_json(p->pods), "policyTypes");
 }
 
-/* Returns the parts of an existing policy that its author has written. NULL = it is no policy. */
+/* Returns the parts of an existing policy that its author has written. Returns NULL if `text` is
+ * not a list with a policy. */
 static json_t *read_existing(const char *text)
 {
 	json_auto_t *o = json_loads(text, 0, NULL);

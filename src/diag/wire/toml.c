@@ -57,7 +57,7 @@ static void skip_space(struct reader *r)
 	}
 }
 
-/* Truncates the text to `len`, and sets its `cut` flag. */
+/* Truncates the text to `len`, and sets t->cut to `cut`. */
 static void cut_back(struct text *t, size_t len, bool cut)
 {
 	t->len = len;
@@ -81,7 +81,9 @@ static int read_code(struct reader *r, size_t n_digits, struct text *t)
 	if (code > 0 && code < 0x80)
 		text_add(t, "%c", (char)code);
 	else
-		t->cut = true; /* unlikely in a path; no value is better than a wrong one */
+		/* Discard the value rather than decode it wrongly. Paths rarely have such
+		 * escapes. */
+		t->cut = true;
 	return 0;
 }
 
@@ -144,7 +146,7 @@ static bool is_bare(char c)
 	return is_letter || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
-/* Adds a key to the path; it may have several parts: a."1.2".b */
+/* Reads a key, and appends it to r->path. A key may have several parts, such as a."1.2".b. */
 static int read_key(struct reader *r)
 {
 	int code = 0;

@@ -6,7 +6,7 @@
 #include "base/text.h"
 
 #define BLANKS	  " \t\r\n"
-#define WORD_SIZE 1024 /* of a word with ${NAME} in it */
+#define WORD_SIZE 1024 /* the size limit of a word after ${NAME} has been expanded */
 
 static void add(struct unit_words *w, char *word, struct arena *a)
 {
@@ -35,8 +35,8 @@ static char *copy(const char *text, struct arena *a)
 }
 
 /* Returns the text up to the first unquoted character of `ends`, without quotes and backslashes,
- * and advances *at. With `anywhere`, a quote also counts after other characters, not only at the
- * start. */
+ * and advances *at. With `anywhere`, a quote may open at any position. Otherwise a quote opens only
+ * at the start. */
 static char *cut(char **at, const char *ends, bool anywhere)
 {
 	char *begin = *at, *to = begin, *c = begin, quote = '\0';
@@ -113,8 +113,8 @@ void unit_read_variables(struct unit *u, const char *text)
 
 /* ---- the unit ---- */
 
-/* Returns the next line, joined with its continuation lines. Comment lines between them are
- * skipped. */
+/* Returns the next line, joined with its continuation lines. Comment lines between the continuation
+ * lines are skipped. */
 static char *next_line(char **at)
 {
 	char *begin = *at, *to = begin;
@@ -177,7 +177,7 @@ void unit_read(struct unit *u, const char *text)
 	}
 }
 
-/* ---- its command ---- */
+/* ---- the unit's command ---- */
 
 /* Expands each ${NAME} in the word. The value stays a part of the word, and is not split. */
 static char *expand(const struct unit *u, const char *word)

@@ -11,9 +11,9 @@
 
 #include "base/arena.h"
 
-#define LIMIT_UNIT_WORDS 1000 /* in each list; further words are dropped */
+#define LIMIT_UNIT_WORDS 1000 /* the maximum length of each list; further words are dropped */
 
-/* `v` ends with NULL, or is NULL. */
+/* A list of strings. The array `v` ends with a NULL entry. For an empty list, `v` may be NULL. */
 struct unit_words {
 	char **v;
 	size_t n, room;
@@ -21,9 +21,9 @@ struct unit_words {
 
 struct unit {
 	struct arena *a;
-	struct unit_words start;     /* ExecStart, with its variables as they are written */
-	struct unit_words variables; /* "NAME=value", each name once */
-	struct unit_words files;     /* EnvironmentFile */
+	struct unit_words start;     /* the words of ExecStart, with variables not yet expanded */
+	struct unit_words variables; /* the environment as "NAME=value"; each name occurs once */
+	struct unit_words files;     /* the paths from EnvironmentFile */
 	const char *dir;	     /* WorkingDirectory; NULL = none */
 };
 

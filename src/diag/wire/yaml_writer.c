@@ -8,7 +8,8 @@
 
 #define COLUMNS 100
 
-/* Writes a comment, wrapped at blanks. Escaping keeps a line break in a name from ending it. */
+/* Writes a YAML comment, wrapped at blanks. The text is escaped, so that a line break in a name
+ * cannot end the comment. */
 static void add_comment(struct text *t, int indent, const char *s)
 {
 	for (size_t n; *s; s += n + (s[n] == ' ')) {
@@ -21,8 +22,8 @@ static void add_comment(struct text *t, int indent, const char *s)
 	}
 }
 
-/* Returns whether YAML 1.1 reads the text as a string without quotes. A CIDR is safe, because a
- * number has at most one dot, and no slash. */
+/* Returns whether YAML 1.1 reads the unquoted text as a string. An IPv4 CIDR cannot be misread as a
+ * number, because a number has at most one dot, and no slash. */
 static bool is_plain(const char *s)
 {
 	static const char *const keywords[] = {"y",   "n",    "yes",   "no",  "on",

@@ -7,7 +7,9 @@
 
 #include "base/text.h"
 
-#define YAML_WRITER_COMMENT "#" /* an object's first key; its value is an array of lines */
+/* The key for a comment, whose value is an array of lines. It must be the first key of an
+ * object. */
+#define YAML_WRITER_COMMENT "#"
 
 /* Writes one document. Values may be objects, strings, integers, or arrays of objects or
  * strings. */

@@ -6,7 +6,8 @@
 
 #include "diag/wire/toml.h"
 
-/* The table with the settings for CNI, in the formats 1, 2 and 3 of containerd's configuration. */
+/* The TOML table with the CNI settings, for each of containerd's configuration formats 1, 2 and
+ * 3. */
 static const char *const tables[] = {
 	"plugins/cri/",
 	"plugins/io.containerd.grpc.v1.cri/",
@@ -17,11 +18,12 @@ static const char *const tables[] = {
 struct part {
 	struct cni_runtime r;
 	const char *path;
-	unsigned version; /* 0 = the file sets none */
+	unsigned version; /* containerd's format version; 0 = the file sets none */
 
 	struct table {
 		bool there;
-		struct cni_runtime_dirs one, several; /* with bin_dir; with bin_dirs */
+		/* `one` has conf_dir and bin_dir, and `several` has bin_dirs. */
+		struct cni_runtime_dirs one, several;
 	} of[ARRAY_SIZE(tables)];
 };
 
@@ -40,7 +42,7 @@ static char *keep(struct part *p, const char *value)
 
 /* ---- directories ---- */
 
-/* Copies a directory's path without the trailing slash that CRI-O's have. */
+/* Copies a directory's path without trailing slashes, which CRI-O's paths usually have. */
 static const char *keep_dir(struct part *p, const char *value)
 {
 	char *dir = keep(p, value);
@@ -146,12 +148,12 @@ static void on_containerd(void *arg, const char *path, const char *value)
 	}
 }
 
-/* Merges one file into the result. Versions of containerd do that differently:
+/* Merges one file into the result. Each version of containerd merges differently:
  *	1.x		The last `version` selects the table. A later table replaces the whole
- *			earlier one. It has no bin_dirs, and no format 3.
- *	2.0 to 2.2	They merge the keys of all files. Old tables count only in old formats, and
- *			the new table wins.
- *	2.3		It moves old tables to the new one in each file, then merges the keys. */
+ *			earlier one. bin_dirs and format 3 are not supported.
+ *	2.0 to 2.2	The keys of all files are merged. Old tables count only in old formats, and
+ *			the new table takes precedence.
+ *	2.3		Each file's old tables are converted to the new table before merging. */
 static void join(struct part *p)
 {
 	struct cni_runtime_dirs first = CNI_RUNTIME_USUAL, second = CNI_RUNTIME_USUAL;
@@ -197,8 +199,8 @@ int cni_runtime_containerd(const char *text, size_t n, const char *path, struct 
 	return 0;
 }
 
-/* The format version of the defaults shows how this containerd merges files: 2 means 1.x, and 3
- * means 2.0 to 2.2. */
+/* The format version of the default configuration shows how this containerd merges files. Format 2
+ * means containerd 1.x, and format 3 means containerd 2.0 to 2.2. */
 int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtime *r,
 				   struct err *err)
 {

@@ -17,35 +17,39 @@
 
 struct cni_runtime_dirs {
 	const char *conf;
-	const char *bins[CNI_RUNTIME_DIRS]; /* in the order of search */
+	const char *bins[CNI_RUNTIME_DIRS]; /* the plugin directories, in search order */
 	size_t n_bins;
-	const char *conf_in, *bins_in; /* the files that set them; NULL = no file does */
+	/* The files that set `conf` and `bins`; NULL = no file sets the value. */
+	const char *conf_in, *bins_in;
 };
 
 struct cni_runtime {
-	struct arena *a; /* for its texts */
+	struct arena *a; /* the arena for the strings in this struct */
 	struct cni_runtime_dirs dirs;
-	/* The directories are not certain: versions of the runtime read these files differently. */
+	/* True if `dirs` is uncertain, because versions of the runtime would read the configuration
+	 * differently. */
 	bool unsure;
-	bool needs_default; /* containerd: the result depends on its build or version */
-	const char *socket; /* NULL = no file sets it */
-	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
+	bool needs_default; /* the result depends on containerd's build or version */
+	const char *socket; /* the runtime's socket; NULL = no file sets one */
+	/* The file that disables containerd's plugin "cri", which serves kubelet; NULL = none. */
 	const char *cri_off_in;
-	bool has_internal_loopback; /* containerd: it does not run the plugin loopback */
-	/* CRI-O: the name of the network that it uses, regardless of the order of files; "" = the
-	 * first network. */
+	bool has_internal_loopback; /* containerd does not run the CNI plugin "loopback" */
+	/* The name of the network that CRI-O uses, regardless of the order of files; "" = CRI-O
+	 * uses the first network. */
 	const char *network;
-	/* containerd: what the last file imports. The names may have wildcards. */
+	/* The imports of the containerd file that was decoded last. The paths may contain
+	 * wildcards. */
 	const char *imports[CNI_RUNTIME_IMPORTS];
 	size_t n_imports;
 
-	/* What the decoder remembers for the next file. */
+	/* containerd's format version: the last one that a file has set, and the highest one. */
 	unsigned version, newest;
-	bool has_bin_dirs;     /* a file sets bin_dirs, which containerd has since 2.1 */
-	bool has_loopback_key; /* older versions ignore use_internal_loopback */
-	bool lost;	       /* a value could not be kept */
+	bool has_bin_dirs; /* a file sets bin_dirs, which containerd has since 2.1 */
+	/* A file sets use_internal_loopback, which older versions of containerd ignore. */
+	bool has_loopback_key;
+	bool lost; /* a setting was invalid or too large to store, so the result is uncertain */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
-	const char *last_bin; /* CRI-O's deprecated key plugin_dir; NULL = none */
+	const char *last_bin; /* the value of CRI-O's deprecated key plugin_dir; NULL = not set */
 };
 
 #define CNI_RUNTIME_USUAL \
@@ -54,15 +58,16 @@ struct cni_runtime {
 	((struct cni_runtime){.a = (arena), .dirs = CNI_RUNTIME_USUAL, .network = ""})
 
 /* Decodes one configuration file into `r`, which borrows `path`. Returns 0, or -EINVAL if the file
- * is not TOML. Then `err` has the line number, and `r` is unchanged. */
+ * is not TOML. After an error, `err` has the line number, and `r` is unchanged. */
 int cni_runtime_containerd(const char *text, size_t n, const char *path, struct cni_runtime *r,
 			   struct err *err);
-/* Decodes the output of `containerd config default`, after all files. 0, or -EINVAL. */
+/* Decodes the output of `containerd config default`. Call this after decoding all files. Returns 0
+ * or -EINVAL. */
 int cni_runtime_containerd_default(const char *text, size_t n, struct cni_runtime *r,
 				   struct err *err);
 int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_runtime *r,
 		     struct err *err);
-/* Appends CRI-O's plugin_dir to the directories. Call it after all files and flags. */
+/* Appends CRI-O's plugin_dir to the plugin directories. Call this after all files and flags. */
 void cni_runtime_crio_finish(struct cni_runtime *r);
 
 #endif

@@ -61,7 +61,8 @@ static void read_ips(const json_t *o, const char *key, struct ip ret[IPV__COUNT]
 	}
 }
 
-/* Notes a policy that is not one of the test's own two. */
+/* Records a NetworkPolicy that the test has not created. The test's own are "isolated" and
+ * "open". */
 static void read_policy(struct reader *r, const char *name, const json_t *spec)
 {
 	if (strcmp(name, "isolated") == 0 || strcmp(name, "open") == 0)
@@ -71,8 +72,8 @@ static void read_policy(struct reader *r, const char *name, const json_t *spec)
 		r->in.other_ingress = name;
 }
 
-/* Returns the step of pod startup that an Event with this reason blocks, counted from 1, or 0 if it
- * blocks none. An unknown reason counts as the last step, which starts the containers. */
+/* Returns the step of pod startup that an Event with this reason blocks, counted from 1, or 0 for a
+ * harmless reason. An unknown reason counts as the last step, which starts the containers. */
 static unsigned step_of(const char *reason)
 {
 	static const char harmless[] = "FailedToRetrieveImagePullSecret\nDNSConfigForming\n"
@@ -88,8 +89,9 @@ static unsigned step_of(const char *reason)
 	return i + 1;
 }
 
-/* Keeps the first warning about the furthest startup step. The pod has already passed the earlier
- * steps. Later warnings, such as BackOff, are less informative. */
+/* Records the first Warning Event of the furthest step of a pod's startup. Warnings about earlier
+ * steps are outdated, because the pod has passed those steps. Later warnings about the same step,
+ * such as BackOff, are less informative. */
 static void read_event(struct reader *r, const json_t *event, struct conntest_item *i)
 {
 	const unsigned step = step_of(lines_json_text(event, "reason"));
@@ -104,7 +106,7 @@ static void read_object(struct reader *r, const json_t *o)
 {
 	const json_t *spec = json_object_get(o, "spec"), *status = json_object_get(o, "status");
 	const json_t *port = json_array_get(json_object_get(spec, "ports"), 0);
-	const json_t *subject = json_object_get(o, "involvedObject"); /* of an Event */
+	const json_t *subject = json_object_get(o, "involvedObject"); /* only an Event has this */
 	const char *kind = text_at(r, subject ?: o, "kind");
 	const char *name = text_at(r, subject ?: json_object_get(o, "metadata"), "name");
 	struct conntest_item *i = item(r, arena_printf(r->a, "%s/%s", kind, name));
@@ -127,7 +129,7 @@ static void read_object(struct reader *r, const json_t *o)
 }
 
 /* Reads the cause of a failed check from a JSON object. `keys` names the three members that hold
- * its id, its headline and its fix. */
+ * the cause's id, headline and fix. */
 static struct conntest_cause *read_cause(struct reader *r, const json_t *o,
 					 const char *const keys[3])
 {
@@ -239,7 +241,7 @@ static void read_result(struct conntest_item *check, char *rest)
 		strcmp(word, conntest_results[check->result]) == 0 && is_name(check->destination);
 }
 
-/* Applies one line of the input. Returns false if its key is invalid. */
+/* Applies one line of the input. Returns false if `key` is invalid. */
 static bool read_line(struct reader *r, const char *kind, const char *key, char *rest)
 {
 	struct conntest_input *in = &r->in;

@@ -6,7 +6,8 @@
 #include "model/health/facts.h"
 #include "wire/lines_json.h"
 
-#define DEADLINE_S 900 /* enough for slow image pulls, and for each run of `why` */
+/* The lifetime of the test's objects. It allows for slow image pulls, and for all runs of `why`. */
+#define DEADLINE_S 900
 
 /* ---- manifests ---- */
 
@@ -26,7 +27,7 @@ static void begin(const struct conntest_input *in, const char *version, const ch
 }
 
 /* Writes a pod's spec, and leaves its mapping open. The pod requests no resources, so a full node
- * accepts it without evicting another pod. */
+ * accepts the pod without evicting another pod. */
 static void add_pod_spec(const struct conntest_input *in, const char *name, struct text *t)
 {
 	text_add(t,
@@ -52,7 +53,8 @@ static void add_namespace(const struct conntest_input *in, struct text *t)
 		 "---\n{apiVersion: v1, kind: Namespace, metadata: {name: \"%s\",\n"
 		 " labels: {loden-part: test, pod-security.kubernetes.io/enforce: restricted}}}\n",
 		 in->space);
-	/* Create a ServiceAccount, because "default" appears only a moment after the namespace. */
+	/* Create a ServiceAccount, because the ServiceAccount "default" appears only a moment after
+	 * the namespace. */
 	begin(in, "v1", "ServiceAccount", "test", t);
 	text_add(t, "automountServiceAccountToken: false}\n");
 	begin(in, "batch/v1", "Job", "owner", t);
@@ -106,7 +108,8 @@ void conntest_output_manifests(const struct conntest_input *in, const struct con
 			 " ports: [{port: %d}]}]}}\n",
 			 CONNTEST_PORT);
 	}
-	/* A pod that a NetworkPolicy isolates is exempt from the tier Baseline. */
+	/* Create the open policy, because a pod that a NetworkPolicy isolates is exempt from
+	 * ClusterNetworkPolicies of the tier Baseline. */
 	if (test->has_policy && test->has_cluster_policies)
 		conntest_output_open_policy(in, t);
 	add_service(in, "node-port", "NodePort", "server-0", t);

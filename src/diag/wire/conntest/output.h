@@ -5,14 +5,14 @@
 #include "base/text.h"
 #include "diag/model/conntest.h"
 
-/* Writes the test's manifests. If `in` has no owner yet, these are the namespace, and a Job that
- * starts nothing and only waits for its deadline. Otherwise they are the test's objects, which
- * Kubernetes deletes with that Job. */
+/* Writes the manifests of `kubectl loden test`. If `in` has no owner yet, writes the namespace and
+ * the owner: a Job that starts no pod and only waits for its deadline. Otherwise writes the test's
+ * objects, which Kubernetes deletes together with the Job. */
 void conntest_output_manifests(const struct conntest_input *in, const struct conntest *test,
 			       struct text *t);
-/* Writes the NetworkPolicy that allows all traffic of the clients and servers. */
+/* Writes the NetworkPolicy that allows all traffic of the test's client and server pods. */
 void conntest_output_open_policy(const struct conntest_input *in, struct text *t);
-/* Returns the result as JSON text, which the caller frees. */
+/* Returns the test's result as JSON text, which the caller frees. */
 char *conntest_output_json(const struct conntest *test);
 
 #endif

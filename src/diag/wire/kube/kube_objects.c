@@ -72,8 +72,8 @@ const char *kube_objects_accept(enum kube_objects_ask ask)
 
 /* ---- answers ---- */
 
-/* Returns `s`, or "" if it has a character that no name, label or address can have. These strings
- * appear in commands that users copy, so they are checked even if the API server is not
+/* Returns `s`, or "" if it has a character that no name, label or address can have. The strings
+ * appear in commands that users copy, so they must be safe even if the API server is not
  * trustworthy. */
 static const char *check(const char *s)
 {
@@ -84,7 +84,7 @@ static const char *check(const char *s)
 	return s ? s : "";
 }
 
-/* Returns the checked string at this key; "" = there is none. */
+/* Returns the string at `key`; "" = the string is missing, or check() rejects it. */
 static const char *word(const json_t *o, const char *key)
 {
 	return check(json_string_value(json_object_get(o, key)));
@@ -120,8 +120,8 @@ static bool name_of(const json_t *o, enum kube_ref_kind kind, char ret[KUBE_REF_
 	       kube_ref_format(&t, ret);
 }
 
-/* Returns why a pod does not run: the reason of the first waiting container, or of the
- * scheduler. */
+/* Returns why a pod does not run: the reason of the first waiting container, or the scheduler's
+ * reason. */
 static const char *why_not(const json_t *status)
 {
 	static const char *const lists[] = {"initContainerStatuses", "containerStatuses"};
@@ -214,7 +214,7 @@ static bool is_in_mesh(const json_t *pod)
 }
 
 /* Returns whether the pod has a mesh's proxy, or a container that may redirect the packets of
- * another one. */
+ * another container. */
 static bool has_sidecar(const json_t *pod)
 {
 	static const char proxies[] = "istio-proxy\nlinkerd-proxy\nconsul-dataplane\nkuma-sidecar\n"
@@ -266,14 +266,15 @@ static void read_pod(const json_t *pod, struct text *t)
 		text_add(t, " terminating");
 	add_word(t, "hostname", word(spec, "hostname"));
 	add_word(t, "subdomain", word(spec, "subdomain"));
-	/* kubelet's getPodDNSType() */
+	/* Add the policy only if it bypasses cluster DNS, as in kubelet's getPodDNSType(). */
 	if (strcmp(policy, "ClusterFirstWithHostNet") != 0 &&
 	    (strcmp(policy, "ClusterFirst") != 0 ||
 	     json_is_true(json_object_get(spec, "hostNetwork"))))
 		add_word(t, "dns", policy);
 }
 
-/* Writes a Node's fact. The addresses that its agent has published come before kubelet's. */
+/* Writes a Node's fact. The addresses that the Node's agent has published are listed before the
+ * addresses from kubelet. */
 static void read_node(const json_t *node, const char *prefix, struct text *t)
 {
 	const json_t *anns = json_object_get(json_object_get(node, "metadata"), "annotations");
@@ -338,7 +339,7 @@ static void read_ports(const json_t *spec, struct text *facts)
 }
 
 /* Returns whether the Service's load balancer uses the PROXY protocol. Each cloud has its own
- * annotation for that. */
+ * annotation for this protocol. */
 static bool has_proxy_protocol(const json_t *service)
 {
 	const json_t *item;
@@ -415,8 +416,8 @@ static void read_host_ports(const json_t *pod, const char *name, struct text *fa
 }
 
 /* Adds the proxy variables of the pod's first container. A proxy's URL is written as "*", because
- * it can contain a password. NO_PROXY is also written as "*" if its value is not in the spec, or is
- * too long. */
+ * the URL can contain a password. NO_PROXY is also written as "*" if its value is not in the spec,
+ * or is too long. */
 static void read_proxies(const json_t *pod, struct text *facts)
 {
 	static const char names[] =
@@ -525,7 +526,7 @@ static void read_slice(const json_t *slice, struct text *facts)
 			json_string_value(json_array_get(json_object_get(item, "addresses"), 0));
 
 		if (!address || !ip_parse(address, &ip))
-			continue; /* addressType FQDN */
+			continue; /* skip endpoints of the addressType FQDN */
 		read_endpoint(item, json_array_get(ports, 0), facts);
 		for (size_t p = 1; p < json_array_size(ports); p++)
 			read_endpoint(item, json_array_get(ports, p), facts);

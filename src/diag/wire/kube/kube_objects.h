@@ -33,11 +33,12 @@
 enum kube_objects_ask {
 	KUBE_OBJECTS_ITSELF,
 	KUBE_OBJECTS_NAMESAKES, /* objects of the same name, in all namespaces */
-	KUBE_OBJECTS_BESIDE,	/* the names of the objects in its namespace */
-	KUBE_OBJECTS_ENDPOINTS, /* of a Service */
+	/* The names of all objects of the same kind in the object's namespace. */
+	KUBE_OBJECTS_BESIDE,
+	KUBE_OBJECTS_ENDPOINTS, /* the EndpointSlices of a Service */
 	KUBE_OBJECTS_SELECTED,	/* the pods that a Service selects */
-	KUBE_OBJECTS_AT,	/* the Services whose ClusterIP is `selector`; Kubernetes 1.31 */
-	KUBE_OBJECTS_FRONTENDS, /* all Services, for their other addresses */
+	KUBE_OBJECTS_AT, /* the Services whose ClusterIP is `selector`; needs Kubernetes 1.31 */
+	KUBE_OBJECTS_FRONTENDS, /* all Services, to find their NodePorts and external addresses */
 	KUBE_OBJECTS_HOSTED,	/* the pods on the Node that `selector` names */
 	KUBE_OBJECTS_ASK__COUNT,
 };
@@ -47,11 +48,14 @@ enum kube_objects_ask {
 #define LIMIT_KUBE_OBJECTS_BYTES (512u << 10)
 #define KUBE_OBJECTS_PAGE_ITEMS	 32
 
-#define KUBE_OBJECTS_TEMPLATE_HASH "pod-template-hash" /* a label of each pod of a Deployment */
+/* Every pod of a Deployment has this label. */
+#define KUBE_OBJECTS_TEMPLATE_HASH "pod-template-hash"
 
 struct kube_objects_page {
-	unsigned limit; /* items */
-	char next[800]; /* the continue token; "" = the first page, or in a response the last */
+	unsigned limit; /* the maximum number of items on the page */
+	/* The continue token. In a request, "" selects the first page. In a response, "" marks the
+	 * last page. */
+	char next[800];
 };
 
 /* Writes the URL path to GET. For KUBE_OBJECTS_SELECTED, `selector` has the same form as in the
@@ -64,7 +68,8 @@ const char *kube_objects_resource(enum kube_objects_ask ask, enum kube_ref_kind 
 const char *kube_objects_accept(enum kube_objects_ask ask);
 
 /* A response for kube_objects_read(). `prefix` is the prefix of flannel's annotations
- * (model/kube.h). If a node has published an address in them, that address is used. */
+ * (model/kube.h). A Node's address in these annotations takes precedence over the addresses in its
+ * status. */
 struct kube_objects_answer {
 	const char *json;
 	size_t n;

@@ -8,7 +8,7 @@
 #include "wire/kube/netpol.h"
 
 #define LIST_SIZE 4096
-#define PORT_SIZE 400 /* enough for the longest word */
+#define PORT_SIZE 400 /* the size of one port's line, enough for the longest valid port name */
 
 struct lists {
 	struct arena *a;
@@ -33,7 +33,7 @@ static uint16_t port_at(struct pb_bytes message, uint32_t number)
 	return 0;
 }
 
-/* Returns a string field; "" = it is absent, or fails kube_netpol_is_word(). */
+/* Returns a string field; "" = the field is absent, or fails kube_netpol_is_word(). */
 static const char *word_at(struct lists *l, struct pb_bytes message, uint32_t number)
 {
 	const struct pb_bytes word = field(message, number);

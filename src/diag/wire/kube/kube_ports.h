@@ -7,7 +7,8 @@
 #include "diag/model/pod_ports.h"
 #include "wire/pb.h"
 
-/* Returns the ports as texts in `a`. It omits invalid ports, and those beyond 4 KiB of text. */
+/* Returns the pod's ports as text lists, allocated in `a`. Omits invalid ports, and ports that do
+ * not fit into a list's 4 KiB. */
 struct pod_ports kube_ports_decode(struct pb_bytes pod, struct arena *a);
 
 #endif

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_WIRE_KUBE_KUBELET_CONFIG_H
 #define DIAG_WIRE_KUBE_KUBELET_CONFIG_H
-/* The settings of kubelet that matter to the network, read as kubelet reads them: its defaults,
- * then the file of --config, then those in --config-dir, and finally its flags. */
+/* Reads the kubelet settings that matter to the network, in kubelet's own order: the defaults, the
+ * file of --config, the files in --config-dir, and finally the flags. */
 
 #include "base/arena.h"
 #include "base/err.h"
 
 enum kubelet_config_key {
-	KUBELET_CONFIG_FAIL_SWAP_ON, /* "true" or "false" */
+	KUBELET_CONFIG_FAIL_SWAP_ON, /* the value is "true" or "false" */
 	KUBELET_CONFIG_RESOLV_CONF,
 	KUBELET_CONFIG_HEALTHZ_ADDRESS,
 	KUBELET_CONFIG_HEALTHZ_PORT,
@@ -19,10 +19,10 @@ enum kubelet_config_key {
 };
 
 struct kubelet_config_value {
-	const char *text; /* NULL = not known, because a file cannot be read */
+	const char *text; /* the setting's value; NULL = unknown, because a file cannot be read */
 	bool by_flag;
-	/* The file that sets the value, or else the first file; NULL = there is no file, or a flag
-	 * overrides it. */
+	/* The file that sets the value, or the first file if none sets it. NULL if there is no
+	 * file, or if a flag sets the value. */
 	const char *file;
 };
 

@@ -16,21 +16,26 @@
 #define DNS_PORT    53
 #define SMALL_BYTES 64
 
-/* The bits of a tag. The run lies between TAG_FIXED and TAG_ACKED. */
+/* The bit fields of the 32-bit tag that identifies a probe packet. The run number is in the bits
+ * between TAG_FIXED and TAG_ACKED. */
 #define TAG_PATH       0xffff0000u
-#define TAG_SPARE      0x00010000u /* is set: a later segment begins up to 64 kB before its tag */
-#define TAG_PROBE      0x0000e000u /* the packet's number fills the rest of this byte */
+/* Always set, so that subtracting a later segment's length (up to 64 kB) from the tag leaves the
+ * higher bits unchanged. */
+#define TAG_SPARE      0x00010000u
+/* The probe's index; the rest of this byte is the packet's number. */
+#define TAG_PROBE      0x0000e000u
 #define TAG_FIXED      0x000000c0u
-#define TAG_END	       0x00000040u /* the value of TAG_FIXED */
-#define TAG_ACKED      0x00000001u /* TCP's answer adds 1 */
-#define LATER_BITS     0x1cu	   /* the bits that the numbers of PROBE_SEGMENTS share */
+#define TAG_END	       0x00000040u /* the constant value of the bits TAG_FIXED */
+#define TAG_ACKED      0x00000001u /* set in TCP's answer, which acknowledges the tag plus 1 */
+#define LATER_BITS     0x1cu /* the bits that all packet numbers in PROBE_SEGMENTS have in common */
 #define TAG_LATER      (TAG_PROBE | LATER_BITS << 8 | TAG_FIXED)
-/* A DNS id has only the first byte of the path, and the byte with probe and number. */
+/* Shortens a tag to a 16-bit DNS id: the first byte of the path's hash, and the byte with the
+ * probe's index and the packet's number. */
 #define DNS_ID_OF(tag) ((tag) >> 24 << 8 | ((tag) >> 8 & 0xff))
 
 /* The question of each DNS query. The cluster DNS answers this name without an upstream server.
  * Servers preserve the case of the letters, and no other client writes "kU". So the first four
- * bytes mark the probes' queries, and also their later segments. */
+ * bytes (MARK) identify a probe's query. Later TCP segments carry the same four bytes. */
 static const uint8_t question[] = "\12kUbernetes\7default\3svc\7cluster\5local\0"
 				  "\0\1\0\1"; /* type A, class IN */
 #define MARK get_be32(question)
@@ -46,7 +51,7 @@ struct echo {
 	uint8_t tag_be[4], payload[sizeof(ICMP_PAYLOAD)];
 };
 
-/* Returns the upper half of each tag, which is a hash of the path. */
+/* Returns the upper 16 bits of the tags of this path, which are a hash of the path. */
 static uint32_t tag_of(const struct probe_path *path)
 {
 	uint32_t hash = path->port;
@@ -71,7 +76,8 @@ static size_t sum_offset(uint8_t protocol)
 				       : offsetof(struct icmp_header, sum_be);
 }
 
-/* Writes a later segment of at most `n` bytes, whose data ends at its tag. Returns its length. */
+/* Writes a later TCP segment of at most `n` bytes, and returns its length. The segment's last data
+ * byte has `tag` as its sequence number. */
 static size_t write_later(const struct packet *p, uint32_t tag, size_t n, struct tcp_header *tcp)
 {
 	const bool ends = p->kind == PACKET_RESET;
@@ -145,7 +151,8 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf)
 {
 	const bool v6 = !ip_is_v4(&p->to);
-	const size_t head = IP_HEADER_BYTES(v6), addresses = v6 ? 32 : 8; /* they end the header */
+	/* The source and destination addresses are the last `addresses` bytes of the IP header. */
+	const size_t head = IP_HEADER_BYTES(v6), addresses = v6 ? 32 : 8;
 	uint32_t sum = (uint16_t)~icmp_checksum(buf + head - addresses, addresses);
 
 	sum += (uint32_t)(n - head) + p->protocol;
@@ -155,7 +162,7 @@ size_t packet_leave_sum(const struct packet *p, size_t n, uint8_t *buf)
 
 /* ---- signs ---- */
 
-/* A field of up to four bytes. Its offset counts from the sign's current header (header_at). */
+/* A header field of up to four bytes. `at` is the offset from header_at of struct packet_sign. */
 struct field {
 	size_t at, n_bytes;
 };
@@ -166,7 +173,8 @@ struct field {
 #define WORD(at)  ((struct field){at, 4})
 #define ALL	  UINT32_MAX
 
-/* Requires that the bits `mask` of a field have a value. Fields of one word share a test. */
+/* Adds a condition to the sign: the bits `mask` of field `f` must equal `value`. Consecutive fields
+ * in the same 32-bit word share one test. */
 static void match(struct packet_sign *s, struct field f, uint32_t mask, uint32_t value)
 {
 	const uint8_t word_at = (uint8_t)(s->header_at + f.at / 4 * 4);
@@ -181,7 +189,8 @@ static void match(struct packet_sign *s, struct field f, uint32_t mask, uint32_t
 	s->tests[s->n - 1].value |= (value & mask) << shift;
 }
 
-/* Requires an IP header without options or extension headers, and moves on to its payload. */
+/* Returns the sign with the added condition of an IP header without options or extension headers.
+ * Advances header_at to the IP payload. */
 static struct packet_sign after_ip(struct packet_sign s, bool v6, uint8_t protocol)
 {
 	match(&s, (struct field){IP_PROTOCOL_AT(v6), 1}, ALL, protocol);
@@ -193,8 +202,8 @@ static struct packet_sign after_ip(struct packet_sign s, bool v6, uint8_t protoc
 	return s;
 }
 
-/* Requires the last four bytes of `ip` at the offset `at` from the start of the preceding IP
- * header. */
+/* Adds a condition to the sign: the last four bytes of `ip` must be at the offset `at` in the
+ * preceding IP header. */
 static void match_address(struct packet_sign *s, bool v6, size_t at, const struct ip *ip)
 {
 	s->header_at -= IP_HEADER_BYTES(v6);
@@ -208,7 +217,8 @@ static void match_plain_segment(struct packet_sign *s, uint8_t flags)
 	match(s, TCP(flags), TH_FIN | TH_SYN | TH_RST | TH_ACK, flags);
 }
 
-/* Completes a sign. Field `f` ends with the packet's number, or with that and the run. */
+/* Completes a sign with the location of the packet's number. The number is the last byte of field
+ * `f`. With `has_run`, the last byte is the run, and the number is the byte before. */
 static void finish(struct packet_sign *s, enum packet_kind kind, struct field f, bool has_run)
 {
 	s->kind = kind;
@@ -217,7 +227,8 @@ static void finish(struct packet_sign *s, enum packet_kind kind, struct field f,
 	s->number_mask = UINT8_MAX;
 }
 
-/* Completes the sign of a reply without a tag. The sender's port ends with the packet's number. */
+/* Completes the sign of a reply that has no tag. The packet's number is then read from the low bits
+ * of the reply's destination port. */
 static void finish_untagged(struct packet_sign *s, enum packet_kind kind, bool v6,
 			    const struct ip *sender)
 {
@@ -226,7 +237,8 @@ static void finish_untagged(struct packet_sign *s, enum packet_kind kind, bool v
 	s->number_mask = PROBE_PACKETS_MAX - 1;
 }
 
-/* Adds the signs of later segments. The lower half of a segment's tag is its window. */
+/* Adds the signs of later TCP segments and their answers, and returns their number. A later segment
+ * carries the lower 16 bits of its tag in the TCP window field. */
 static size_t add_later(const struct probe_path *path, bool v6, struct packet_sign tcp,
 			struct packet_sign *ret)
 {
@@ -259,7 +271,8 @@ static size_t add_later(const struct probe_path *path, bool v6, struct packet_si
 	return 4;
 }
 
-/* Adds the signs of the packets that follow what `outer` describes. Returns how many. */
+/* Adds the signs of the path's packets, and returns their number. `outer` describes the headers in
+ * front of these packets, such as those of the overlay. */
 static size_t add_signs(const struct probe_path *path, bool v6, struct packet_sign outer,
 			bool only_first_probe, struct packet_sign *ret)
 {
@@ -305,8 +318,8 @@ static size_t add_signs(const struct probe_path *path, bool v6, struct packet_si
 		match(s, FIELD(query, dns.id_be), DNS_ID_OF(mask), DNS_ID_OF(tag));
 		match(s, FIELD(query, dns.flags_be), DNS_RESPONSE, answer ? DNS_RESPONSE : 0);
 		match(s, WORD(offsetof(struct query, question)), ALL, MARK);
-		/* Also match a query's length: a trace ends before the name, and the overlay's
-		 * header can look like the id. */
+		/* Match a query's UDP length as well. An nftables trace ends before the DNS name,
+		 * and the overlay's header can look like the DNS id. */
 		if (!answer)
 			match(s, FIELD(query, udp.length_be), ALL, sizeof(struct query));
 		finish(s, answer ? PACKET_ANSWER : PACKET_REQUEST, FIELD(query, dns.id_be), false);
@@ -338,8 +351,8 @@ size_t packet_too_big_signs(const struct probe_path *path, struct packet_sign re
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX])
 {
-	/* The mask matches "destination unreachable" and "time exceeded". In IPv6 it also matches
-	 * "too big", whose type lies between them. */
+	/* The mask matches "destination unreachable" and "time exceeded". In IPv6 the mask also
+	 * matches "too big", whose type number lies between those two. */
 	const uint32_t error_mask =
 		v6 ? ~ICMP6_TIME_EXCEEDED : ~(ICMP_DEST_UNREACH ^ ICMP_TIME_EXCEEDED);
 	struct packet_sign overlay = after_ip(any, v6, path->wrap.protocol);
@@ -368,7 +381,8 @@ size_t packet_neighbour_signs(const struct probe_path *path,
 					 IP6_TAIL};
 	size_t n = 0;
 
-	/* Each address field has four signs: both message types for both ends. */
+	/* Each of the three address fields gets four signs: solicitation and advertisement, for
+	 * each end of the path. */
 	for (; n < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&path->to); n++) {
 		ret[n] = after_ip(any, IPV6, IPPROTO_ICMPV6);
 		match(&ret[n], FIELD(icmp_header, type), ALL,
@@ -380,8 +394,8 @@ size_t packet_neighbour_signs(const struct probe_path *path,
 
 /* ---- reading ---- */
 
-/* Returns whether the packet matches the sign. The test for MARK may lie beyond the end, because an
- * nftables trace ends before the name in a query. */
+/* Returns whether the packet matches the sign. The test for MARK is skipped if the packet is too
+ * short for it, because an nftables trace ends before the name in a query. */
 static bool has_sign(const struct packet_sign *s, const uint8_t *bytes, size_t n)
 {
 	for (const struct packet_test *t = s->tests; t < s->tests + s->n; t++) {
@@ -399,7 +413,7 @@ static int error_of(bool v6, uint8_t type, uint8_t code)
 	       : type == ICMP_DEST_UNREACH && code == ICMP_FRAG_NEEDED)
 		return EMSGSIZE;
 	if (type != (v6 ? ICMP6_DST_UNREACH : ICMP_DEST_UNREACH))
-		return ELOOP; /* too many hops; the kernel has no separate errno for that */
+		return ELOOP; /* "time exceeded", for which the kernel has no errno of its own */
 	if (v6 ? code == ICMP6_DST_UNREACH_NOPORT
 	       : code == ICMP_PROT_UNREACH || code == ICMP_PORT_UNREACH)
 		return ECONNREFUSED;
@@ -414,8 +428,7 @@ static void read_handshake(const struct tcp_syn *syn, size_t n, struct packet *r
 	if (n < sizeof(syn->tcp) || !(syn->tcp.flags & TH_SYN))
 		return;
 	if (ret->kind == PACKET_ANSWER) {
-		/* The probe's SYN has no option besides the MSS, so the answer has no other option
-		 * either. */
+		/* The probe's SYN has only the MSS option, so the SYN-ACK has no other options. */
 		const bool has_mss = n >= sizeof(*syn) && syn->option_kind == TCPOPT_MAXSEG &&
 				     syn->option_bytes == TCPOLEN_MAXSEG;
 

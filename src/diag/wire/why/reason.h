@@ -7,13 +7,13 @@
 #include "base/base.h"
 
 struct reason_format {
-	uint32_t id;	   /* of the tracepoint */
-	uint32_t at_bytes; /* the offset of the reason in a record */
+	uint32_t id;	   /* the tracepoint's id */
+	uint32_t at_bytes; /* the offset of the drop reason in a trace record */
 };
 
-/* Parses the file's text. Returns false if the tracepoint has no reason field. */
+/* Parses the tracepoint's file "format". Returns false if the tracepoint has no reason field. */
 bool reason_read_format(const char *format, struct reason_format *ret);
-/* Writes a reason's name, such as "TC_INGRESS". Returns false if the number has no name. */
+/* Writes the name of a drop reason, such as "TC_INGRESS". Returns false if `reason` has no name. */
 bool reason_name(const char *format, uint32_t reason, char *ret, size_t size_bytes);
 
 #endif

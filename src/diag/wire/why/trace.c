@@ -14,7 +14,8 @@ const char *const trace_hooks[] = {"prerouting", "input", "forward", "output", "
 
 /* ---- the table ---- */
 
-/* An expression whose attributes are numbers, and perhaps bytes. Type 0 ends each list. */
+/* An nftables expression. `numbers` has its numeric attributes as type and value, and `data` has
+ * its attributes of `data_bytes` bytes. Type 0 ends each list. */
 struct expression {
 	const char *name;
 	uint32_t numbers[5][2];
@@ -113,7 +114,8 @@ static void put_chain(struct nft_batch *batch, const struct trace_table *t, cons
 	nl_put_str(b, NFTA_CHAIN_TYPE, "filter");
 	nest = nl_nest(b, NFTA_CHAIN_HOOK);
 	nl_put_be32(b, NFTA_HOOK_HOOKNUM, hook);
-	/* Conntrack and the bridge use the very first and last priorities, and must keep them. */
+	/* Use almost the first or last priority. Conntrack and the bridge use the very first and
+	 * last priorities, and must keep them. */
 	nl_put_be32(b, NFTA_HOOK_PRIORITY, (uint32_t)(last ? INT32_MAX - 2 : INT32_MIN + 2));
 	if (t->link)
 		nl_put_str(b, NFTA_HOOK_DEV, t->link);
@@ -147,7 +149,7 @@ bool trace_get_link_chains(struct nl_buf *b, uint32_t seq)
 	return nl_end(b);
 }
 
-/* ---- what the kernel says ---- */
+/* ---- the kernel's trace messages ---- */
 
 struct raw {
 	struct nl_bytes verdict, network, transport;
@@ -156,7 +158,7 @@ struct raw {
 
 static enum trace_verdict verdict_of(uint32_t code)
 {
-	if ((int32_t)code < 0) /* jump, return … */
+	if ((int32_t)code < 0) /* internal verdicts, such as jump and return, are negative */
 		return TRACE_GOES_ON;
 	switch (code & NF_VERDICT_MASK) {
 	case NF_DROP:
@@ -262,7 +264,7 @@ static void read_expression(struct nl_bytes element, struct trace_rule *ret)
 		ret->has_ipset = true;
 	}
 	ret->selective |= is_in("cmp\nrange\nlookup\nmatch\nlimit\nquota\nconnlimit", kind);
-	if (!kind[0] || text_begins(name, "__") || /* a set without a name */
+	if (!kind[0] || text_begins(name, "__") || /* skip anonymous sets */
 	    is_in("payload\nmeta\ncmp\nrange\nbitwise\nbyteorder\nimmediate\ncounter", kind))
 		return;
 	text_add(&uses, "%s%s%s", uses.len ? "," : "", strcmp(kind, "lookup") == 0 ? "@" : "",

@@ -14,20 +14,21 @@
 #include "wire/nft/msg.h"
 
 #define TRACE_HOOKS 5
-/* The names of the hooks, indexed by the kernel's numbers. The first chain at a hook has the same
- * name, and the last chain has "-end" appended. */
+/* The names of the netfilter hooks, indexed by the kernel's numbers. Loden's first trace chain at a
+ * hook is named after the hook. The last chain has that name with "-end" appended. */
 extern const char *const trace_hooks[TRACE_HOOKS];
 
 struct trace_table {
 	struct nft_table table;
-	uint64_t until_s; /* Unix time; after it, the rules match nothing */
+	uint64_t until_s; /* the Unix time after which the trace rules match nothing */
 	const struct packet_sign *signs;
 	size_t n_signs;
-	const char *link; /* for the family netdev */
+	const char *link; /* the interface to trace; only for the netdev family */
 };
 
 #define TRACE_TABLE_BYTES (256u << 10)
-/* Writes one batch. In the family netdev, each batch adds a link. */
+/* Writes the netlink batch that creates the trace table. In the netdev family, each call adds the
+ * chain for one interface. */
 bool trace_put_table(struct nl_buf *b, uint32_t seq, const struct trace_table *t);
 
 /* Requests the chains of the family netdev. */
@@ -42,12 +43,13 @@ enum trace_verdict {
 };
 
 struct trace {
-	uint32_t id; /* of the packet, as long as it is in one hook */
+	uint32_t id; /* identifies the packet, but only within one netfilter hook */
 	enum fw_family family;
 	char table[NFT_NAME_SIZE], chain[NFT_NAME_SIZE];
-	uint64_t handle; /* 0 = the end of the chain */
+	/* The handle of the matching rule; 0 = the packet reached the end of the chain. */
+	uint64_t handle;
 	enum trace_verdict verdict;
-	/* Only the first message of each base chain has these. */
+	/* The interfaces, mark and headers are set only in the first message of each base chain. */
 	uint32_t in, out, mark;
 	uint8_t head[80];
 	size_t n_head;
@@ -56,16 +58,17 @@ struct trace {
 /* Decodes a trace message. Returns false for any other message, or an invalid one. */
 bool trace_decode(const struct nl_msg *m, struct trace *ret);
 
-/* Requests the rule of a trace. If the handle is 0, requests all rules of the chain. */
+/* Requests the rule that the trace message names. If t->handle is 0, requests all rules of the
+ * chain. */
 bool trace_get_rule(struct nl_buf *b, uint32_t seq, const struct trace *t);
 
 struct trace_rule {
-	bool selective; /* it has a condition */
-	/* Its sets, matches and targets, with commas: "@banned,limit,REJECT". */
+	bool selective; /* the rule has a condition, so it does not match every packet */
+	/* The rule's sets, matches and targets, separated by commas: "@banned,limit,REJECT". */
 	char uses[200];
 	char comment[NFT_COMMENT_SIZE];
 	bool has_ipset;
-	uint16_t ipset; /* its index */
+	uint16_t ipset; /* the index of the ipset that the rule matches, if has_ipset is set */
 };
 
 void trace_read_rule(const struct nft_msg_rule *msg, struct trace_rule *ret);
