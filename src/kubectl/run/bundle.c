@@ -55,7 +55,8 @@ static void add_parts(struct session *s, struct targets *t)
 	}
 }
 
-/* Prints a list with a heading, unless its CRD is missing, as ClusterNetworkPolicy usually is. */
+/* Prints the output of a `kubectl get` call under a heading. Prints nothing if the resource's CRD
+ * is missing, as is usual for ClusterNetworkPolicy. */
 static void print_list(struct session *s, struct kubectl_call *list, struct buffer *out)
 {
 	call_wait(s, list);

@@ -6,9 +6,11 @@
 #include "kubectl/add_on_logs.h"
 #include "kubectl/run/trace.h"
 
-/* Each step has a time limit, so one that hangs leaves time for the next ones. */
+/* The time limits of the search for a cause. Each step has its own limit, so a step that hangs
+ * leaves time for the following steps. */
 #define TOTAL_MS	 9700
-#define TRACE_MS	 8000 /* includes the next two limits */
+/* The limit for the trace, including LOCATE_MS and WATCHERS_READY_S. */
+#define TRACE_MS	 8000
 #define LOCATE_MS	 2500
 #define WATCHERS_READY_S 2
 
@@ -18,9 +20,9 @@
 
 /* ---- one trace ---- */
 
-/* Returns the route, with the nodes that should watch. The probes always leave from `node` and use
- * the ends in `q`, even if the locating agent names others. They are also sent if no agent can
- * locate the ends. */
+/* Returns the route, with the nodes that should watch the probes. The probes always leave from
+ * `node` and use the ends in `q`, even if the agent that locates the ends names other ends. If no
+ * agent can locate the ends, the route has only `node`. */
 static struct trace_route find_route(struct session *s, const char *node,
 				     const struct trace_question *q)
 {
@@ -49,7 +51,8 @@ static struct cause_trace trace(struct session *s, const char *node, const char 
 					 .watchers_ready_s = WATCHERS_READY_S};
 	const struct trace_route route = find_route(s, node, &q);
 	const struct answers_story story = trace_send(s, &q, &route, WATCHERS_MAX).story;
-	/* The pod's own packets may take another path than probes with its address. */
+	/* With a sidecar or a second interface, the pod's own packets may take another path than
+	 * probes that use the pod's address. */
 	const bool may_differ = story.has_sidecar || story.has_second_interface;
 	const bool has_proof = story.is_tagged && !story.is_open && !may_differ;
 	struct cause_trace t = cause_read_trace(story.report, has_proof, &s->a);
@@ -95,7 +98,7 @@ static const char *find_address(struct session *s, const char *path, bool v6)
 	return ip_is_set(&ip) ? format_ip(s, &ip) : NULL;
 }
 
-/* Returns the address of the node's canary, or else of another of its pods; NULL = none. */
+/* Returns the address of the node's canary, or else of another pod on that node; NULL = none. */
 static const char *find_pod(struct session *s, const char *node, bool v6)
 {
 	const char *pods = arena_printf(
@@ -141,11 +144,12 @@ static struct cause_trace trace_pods(struct session *s, const struct symptom *sy
 	if (!here)
 		return (struct cause_trace){0};
 	t = trace(s, symptom->node, here, there);
-	/* A node may drop only the connections to its pods. */
+	/* Try the opposite direction, because a node may drop only incoming connections to its
+	 * pods. */
 	if (t.result == CAUSE_ARRIVES && symptom->fault == FAULT_PODS_CUT_OFF)
 		t = trace(s, peer, there, here);
-	/* A policy drop proves nothing: policies apply to these two pods, but not to the agents'
-	 * probes. */
+	/* A policy drop does not explain the symptom: policies apply to the two traced pods, but
+	 * not to the agents' probes. */
 	if (fault_is(t.observed, FAULT_POLICY_DENIED))
 		t.result = CAUSE_UNPROVEN;
 	return t;
@@ -172,7 +176,8 @@ static bool ends_at_proxy(const struct cause_trace *t)
 	       t->observed == FAULT_SERVICE_RULE_STALE;
 }
 
-/* Returns whether the queries reach the DNS pods, or these are not ready. */
+/* Returns whether the trace shows that DNS queries reach the DNS pods, or that no DNS pod is
+ * ready. */
 static bool ends_at_dns_server(const struct cause_trace *t)
 {
 	static const enum fault of_server[] = {
@@ -216,12 +221,13 @@ static struct cause_log examine_add_on(struct session *s, const struct symptom *
 
 static struct cause_trace trace_symptom(struct session *s, const struct symptom *symptom)
 {
-	/* With this fault, cluster names still resolve, so the path to CoreDNS works. */
+	/* If only outside names fail, the path to CoreDNS works, and needs no trace. */
 	const bool is_upstream = symptom->fault == FAULT_DNS_OUTSIDE_FAILING;
 
 	if (symptom->is_unreachable || is_upstream)
 		return (struct cause_trace){0};
-	/* The timeout of a wait may have ended its last round before the agents were listed. */
+	/* List the agents if needed. With --wait, the last round may have timed out before listing
+	 * them. */
 	if (!s->agents.n && agents_find(s) < 0)
 		return (struct cause_trace){0};
 	if (symptom->outcome == OUTCOME_POD_TO_POD)

@@ -6,8 +6,8 @@
 #include "kubectl/session.h"
 #include "view/cause.h"
 
-/* Traces the failed probe in the agents' pods, and reads the log of the add-on at which it ends.
- * It returns within ten seconds. */
+/* Traces the symptom's failed probe, using the agent pods. If the trace ends at CoreDNS or
+ * kube-proxy, reads that add-on's log. Returns within ten seconds. */
 struct cause run_cause_find(struct session *s, const struct symptom *symptom);
 
 #endif

@@ -7,11 +7,12 @@
 #include "kubectl/run/migration.h"
 #include "wire/lines_json.h"
 
-#ifndef LODEN_IMAGE_CPUS /* `./dev image` defines this as the architectures of its image */
+#ifndef LODEN_IMAGE_CPUS /* `./dev image` defines it as the architectures of the image */
 # define LODEN_IMAGE_CPUS "amd64,arm64"
 #endif
 
-/* Facts that the check's pod cannot find out itself (cli/check.h). */
+/* The facts that are passed to the check's pod, because the pod cannot collect them itself
+ * (cli/check.h). */
 struct check_facts {
 	struct session *s;
 	struct words words;
@@ -36,7 +37,8 @@ static struct kubectl_call *start_nodes(struct session *s, const char *selector)
 			  WORDS("get", "nodes", "-l", selector, "--no-headers"));
 }
 
-/* Returns the first column of the list; with `only_ready`, of the Ready Nodes. */
+/* Returns the Node names in the output of `list`. With `only_ready`, omits Nodes that are not
+ * Ready. */
 static struct words names_of(struct session *s, struct kubectl_call *list, bool only_ready)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
@@ -65,8 +67,8 @@ static bool contains(struct words list, const char *word)
 	return false;
 }
 
-/* Chooses a node that can run the image; NULL = there is none. It falls back to a node that is not
- * Ready, because none is Ready before a pod network is installed. */
+/* Chooses a node that can run the image; NULL = there is none. Falls back to a node that is not
+ * Ready, because no node is Ready before a pod network is installed. */
 static const char *choose_node(struct check_facts *f)
 {
 	const struct agents *flannel = &f->s->agents;
@@ -172,7 +174,8 @@ static const json_t *add_flannel(struct check_facts *f, const json_t *set, const
 	return own;
 }
 
-/* Runs the check in a pod, with the settings of flannel's pod on that node if there is one. */
+/* Runs the check in a temporary pod. If flannel runs on the chosen node, the pod gets the settings
+ * of flannel's pod. */
 static int run_pod(struct check_facts *f, struct targets *t)
 {
 	struct session *s = f->s;
@@ -217,7 +220,7 @@ static int print_result(struct session *s, struct targets *t, const char *image)
 		return session_fail(s, "%s is older than 0.3.0, and has no such check", image);
 	if (s->request.json && *output && *output != '{' && !strstr(output, "\n{"))
 		return session_fail(s, "%s prints no JSON. Is it older than 0.4.0?", image);
-	s->request.node = n->name; /* so that the result has no heading */
+	s->request.node = n->name; /* targets_print() prints no heading for a named node */
 	if (s->request.json) {
 		targets_print_json(s, t, &s->output.data);
 		return targets_exit_code(t);

@@ -90,8 +90,8 @@ static int risks_first(const void *one, const void *other)
 	return b->exit_code - a->exit_code ?: strcmp(a->name, b->name);
 }
 
-/* Moves the nodes without a fault to the end, and sorts them. Their previous order came from the
- * agents' reports, which doctor's results have shown to be outdated. */
+/* Moves the nodes without a fault to the end, and sorts them. The previous order came from the
+ * agents' reports, which are older than doctor's results. */
 static void put_healthy_last(struct session *s, struct targets *t)
 {
 	struct targets_node *healthy = arena_array(&s->a, struct targets_node, t->n);
@@ -107,7 +107,8 @@ static void put_healthy_last(struct session *s, struct targets *t)
 	memcpy(t->v + n_others, healthy, n_healthy * sizeof(*healthy));
 }
 
-/* Reports or removes the leftovers that no node can see, and returns the exit code for them. */
+/* Reports or removes another pod network's leftovers in the Kubernetes API, which doctor on a node
+ * cannot see. Returns the exit code for these leftovers. */
 static int check_cluster(struct session *s)
 {
 	const char *allowed = request_value(&s->request, "--allow") ?: "";
@@ -121,8 +122,8 @@ static int check_cluster(struct session *s)
 	return left == MIGRATION_POLICIES_LEFT ? EXIT_RISK : 0;
 }
 
-/* Returns the --namespace flag that passes -n on to doctor, or NULL. If -n has selected the agents,
- * it is not passed on. */
+/* Returns the --namespace flag that passes -n on to doctor, or NULL. -n is not passed on if it has
+ * selected the agents' namespace. */
 static const char *namespace_flag(struct session *s)
 {
 	const struct request *r = &s->request;

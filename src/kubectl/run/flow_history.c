@@ -12,8 +12,9 @@
 #include "kubectl/messages.h"
 
 #define PAUSE_MS 4000
-/* The overlap between rounds. An agent records a connection up to 25 s after it was seen, or later,
- * once it knows the connection's pods. */
+/* How far each round of --watch reaches back before the previous round. An agent records a
+ * connection up to 25 s after seeing it, or even later if the connection's pods are not known
+ * yet. */
 #define LATE_S	 210
 
 /* ---- names ---- */
@@ -26,7 +27,8 @@ static const char *service_of(struct session *s, const struct view_end *end)
 	return is_valid ? arena_printf(&s->a, "%s/%s", end->namespace, end->name) : NULL;
 }
 
-/* Takes the selector from an agent's `answer`. If no agent has answered, kubectl reads it. */
+/* Sets the selector of the Service that `end` names, from an agent's `answer`. If no agent has
+ * answered, kubectl reads the Service. */
 static int find_selector(struct session *s, const char *answer, struct view_end *end)
 {
 	const char *service = service_of(s, end);
@@ -51,7 +53,7 @@ static int find_selector(struct session *s, const char *answer, struct view_end 
 }
 
 /* Reads the agents and the Nodes, and completes the query. An agent looks up Services, because the
- * user's role may not allow reading them. */
+ * user's role may not allow reading Services. */
 static int prepare(struct session *s, struct census *census, struct flow_query *q)
 {
 	struct view_filter *f = &q->filter;
@@ -97,19 +99,20 @@ static void name_policies(struct session *s, const struct flow_query *q, struct 
 /* ---- --watch ---- */
 
 struct watched_node {
-	uint64_t key; /* the hash of its name */
+	uint64_t key; /* the hash of the node's name */
 	struct exports_cache cache;
-	uint64_t answered_ms; /* the start of the last round in which it answered; 0 = never */
+	/* The start of the last round in which the node answered; 0 = never. */
+	uint64_t answered_ms;
 };
 
 struct history_watch {
 	struct session *s;
 	struct flow_query *query;
 	struct census *census;
-	struct map nodes; /* struct watched_node */
+	struct map nodes; /* a struct watched_node for each node */
 	struct combine combine;
 	struct judgments judgments;
-	struct map shown, shown_now; /* hashes of the rows and gaps */
+	struct map shown, shown_now; /* hashes of the rows and gaps of the last and this round */
 };
 
 static struct watched_node *node_in(struct map *nodes, const char *name)
@@ -152,7 +155,7 @@ static void on_export(void *arg, const char *node, const char *lines)
 	exports_cache_combine(&node_in(&w->nodes, node)->cache, lines, &w->combine);
 }
 
-/* Records `key` as shown in this round, and returns whether it was not shown in the previous
+/* Records `key` as shown in this round, and returns whether `key` was not shown in the previous
  * round. */
 static bool is_new(struct history_watch *w, const char *key)
 {
@@ -174,7 +177,8 @@ static void print_new_json(struct history_watch *w, const struct flow_row *rows,
 	}
 }
 
-/* Prints the new and changed rows. A changed age does not count. The column widths fit all rows. */
+/* Prints the new and changed rows. A row is not printed again if only its age has changed. The
+ * column widths are computed from all rows. */
 static void print_new_rows(struct history_watch *w, struct flow_row *rows, size_t n_all)
 {
 	_cleanup_(buffer_fini) struct buffer table = {0};
@@ -219,7 +223,7 @@ static void print_changes(struct history_watch *w, const struct flow_history *h)
 	w->shown_now = (struct map){0};
 }
 
-/* Asks each node only for what is newer than its last answer. */
+/* Queries each node only for the records since that node's last answer. */
 static void read_round(struct history_watch *w, struct targets *t)
 {
 	struct session *s = w->s;
@@ -260,13 +264,14 @@ static int watch_round(struct history_watch *w)
 	return 0;
 }
 
-/* Prints changes until an interrupt. Only a failure of the first round ends it. */
+/* Prints changes until an interrupt. A failure ends the watch only in the first round. */
 static int watch(struct session *s, struct census *census, struct flow_query *q)
 {
 	_cleanup_(watch_fini) struct history_watch w = {s, q, census};
 	int r;
 
-	/* Keep the parts of the census in s->a beyond this round. */
+	/* Move s->a into the lasting arena, because parts of the census are in s->a and must
+	 * outlive this round. */
 	arena_adopt(&s->lasting, &s->a);
 	r = watch_round(&w);
 	if (r < 0)

@@ -4,7 +4,8 @@
 
 #include "kubectl/targets.h"
 
-/* Runs `flows` when it has any of its own flags. */
+/* Runs `flows` on the flow history. That is the case if a flag such as --since or --dropped is
+ * given. */
 int run_flow_history(struct session *s);
 
 #endif

@@ -6,7 +6,7 @@
 #include "model/health/facts.h"
 #include "wire/lines_json.h"
 
-/* Merges a node's output of `loden flows --json` into `m`, and releases it. */
+/* Merges a node's output of `loden flows --json` into `m`, and releases that output. */
 static void merge_flows(struct session *s, struct targets_node *n, struct merge *m)
 {
 	json_auto_t *answer = json_loads(n->output, 0, NULL);

@@ -8,7 +8,7 @@
 
 #define LABEL	    "%-11s "
 #define NODES_NAMED 10
-#define PODS_NAMED  3 /* for each node */
+#define PODS_NAMED  3 /* the most pods that are listed by name for each node */
 
 /* ---- during a migration ---- */
 
@@ -18,7 +18,7 @@ struct old_pods {
 };
 
 /* Returns whether the pod's addresses are from its Node's podCIDRs. A family without a podCIDR does
- * not count, because Loden can derive the IPv6 subnet from that of IPv4. */
+ * not count, because Loden can derive the IPv6 subnet from the IPv4 subnet. */
 static bool has_moved(const struct inventory_pod *p)
 {
 	bool is_inside = false;
@@ -35,7 +35,7 @@ static bool has_moved(const struct inventory_pod *p)
 	return is_inside;
 }
 
-/* Lists for each Node the pods that have not moved. */
+/* Lists for each Node the pods that still have addresses of the old pod network. */
 static struct old_pods *find_old_pods(const struct cluster_inventory *inv, struct arena *a)
 {
 	struct old_pods *all = arena_array(a, struct old_pods, inv->n_nodes + 1);
@@ -80,7 +80,7 @@ static void print_progress(struct session *s, struct cluster_inventory *inv, con
 			      n_nodes, inv->n_nodes, buffer_text(&nodes));
 }
 
-/* ---- after it ---- */
+/* ---- after a migration ---- */
 
 /* Reports the policies of this kind, which nothing enforces any more. Returns whether any exist. */
 static bool report_policies(struct session *s, struct inventory_kind *kind, struct buffer *out)
@@ -103,8 +103,9 @@ static bool report_policies(struct session *s, struct inventory_kind *kind, stru
 	return kind->n_objects;
 }
 
-/* Reports objects that may be network policies. Another program may enforce them, so they are not
- * reported as a risk. The agent's own doctor reports AdminNetworkPolicies. */
+/* Reports objects that may be network policies. Another program may enforce them, so they are
+ * reported as unknown, not as a risk. AdminNetworkPolicies are skipped, because doctor on the nodes
+ * reports those. */
 static void report_unrecognized(struct session *s, struct cluster_inventory *inv,
 				struct buffer *out)
 {
@@ -132,7 +133,7 @@ static void report_unrecognized(struct session *s, struct cluster_inventory *inv
 	}
 }
 
-/* Returns whether the kind is a policy of a network that has no DaemonSet. */
+/* Returns whether the kind is a policy of a pod network whose DaemonSet no longer exists. */
 static bool is_abandoned(const struct cluster_inventory *inv, const struct inventory_kind *kind)
 {
 	return kind->meaning.class == OTHER_KINDS_POLICY &&
@@ -196,7 +197,8 @@ enum migration_leftovers run_migration_report(struct session *s, bool removes_ta
 	if (has_kinds_of_networks(&inv) ||
 	    !agents_are_many(s)) /* kubectl is slow with many Nodes */
 		inventory_read_nodes(s, &inv);
-	/* Without the DaemonSets, nothing proves that a network is uninstalled. */
+	/* Stop if the DaemonSets cannot be listed, because only they show that a pod network is
+	 * uninstalled. */
 	if (!has_traces(s, &inv) || inventory_read_daemon_sets(s, &inv))
 		return worst;
 	for (struct inventory_kind *k = inv.kinds; !only && k < inv.kinds + inv.n_kinds; k++) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_RUN_MIGRATION_H
 #define KUBECTL_RUN_MIGRATION_H
-/* The parts of check, status and doctor for a cluster that comes from another pod network. */
+/* The parts of check, status and doctor for a cluster that migrates from another pod network. */
 
 #include "kubectl/session.h"
 
@@ -15,8 +15,8 @@ enum migration_leftovers {
 };
 
 /* Prints the pods that another pod network still serves, or what an uninstalled network has left in
- * the API. Returns the worst leftover. With `removes_taints`, it removes the leftover taints of
- * s->request.node. */
+ * the API. Returns the most serious kind of leftover. With `removes_taints`, removes the leftover
+ * taints of s->request.node. */
 enum migration_leftovers run_migration_report(struct session *s, bool removes_taints,
 					      struct buffer *out);
 

@@ -16,10 +16,10 @@
 /* Felix's settings that select a mode (felix/config/config_params.go). With nftablesMode Auto,
  * Felix follows kube-proxy's mode, so cli/check.c looks for Felix's table on the node. */
 static const struct setting {
-	const char *field;    /* of a FelixConfiguration */
-	const char *variable; /* of calico-node, in lower case */
+	const char *field;    /* the setting's field in a FelixConfiguration */
+	const char *variable; /* the setting's environment variable in calico-node, in lower case */
 	const char *covered;  /* the values that the migration covers, in lower case, a line each */
-	const char *mode;     /* the mode that any other value selects */
+	const char *mode;     /* describes the mode that a value outside `covered` selects */
 } settings[] = {
 	{"bpfEnabled", "felix_bpfenabled", FELIX_FALSE, "the eBPF data plane"},
 	{"nftablesMode", "felix_nftablesmode", "disabled\nauto", "the nftables data plane"},
@@ -41,7 +41,8 @@ static const char *lower_case(const char *text, struct arena *a)
 	return copy;
 }
 
-/* Runs `kubectl get`. Returns its objects, or NULL if there are none or it has failed. */
+/* Runs `kubectl get`, and returns the parsed JSON. Returns NULL if kubectl prints nothing or
+ * fails. */
 static json_t *get(struct migration_check *x, const char *what, struct words words)
 {
 	const struct kubectl_call *c =
@@ -57,7 +58,7 @@ static json_t *get(struct migration_check *x, const char *what, struct words wor
 
 typedef void check_object_fn(struct migration_check *x, const char *name, const json_t *spec);
 
-/* Checks each object of a cluster-wide resource, if the API server has that. */
+/* Checks each object of a cluster-wide resource, if the API server has that resource. */
 static void check_each(struct migration_check *x, const char *resource, check_object_fn *check)
 {
 	json_auto_t *list = NULL;
@@ -92,7 +93,7 @@ static bool is_off(const char *mode)
 	return !*mode || strcmp(mode, "Never") == 0;
 }
 
-/* Returns the pool's encapsulation, or NULL if that is VXLAN. */
+/* Returns the name of the pool's encapsulation, or NULL if the pool uses VXLAN. */
 static const char *other_encapsulation(const json_t *spec, struct arena *a)
 {
 	const char *ipip = lines_json_text(spec, "ipipMode");
@@ -156,7 +157,8 @@ static void check_bgp(struct migration_check *x, const char *name, const json_t 
 
 /* ---- the data plane ---- */
 
-/* Reports a setting whose value the migration does not cover. `place` describes where it is set. */
+/* Reports a setting whose value the migration does not cover. `place` describes where the value is
+ * set. */
 static void check_setting(struct migration_check *x, const struct setting *setting,
 			  const char *value, const char *place)
 {
@@ -299,7 +301,8 @@ static void check_daemon_sets(struct migration_check *x)
 
 void migration_calico_check(struct migration_check *x)
 {
-	/* With Calico's API server, both groups have the same objects. */
+	/* Check both API groups. If Calico's API server is installed, they have the same
+	 * objects. */
 	check_each(x, "ippools.crd.projectcalico.org", check_pool);
 	check_each(x, "ippools.projectcalico.org", check_pool);
 	if (!x->n_pools)

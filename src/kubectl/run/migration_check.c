@@ -13,7 +13,7 @@
 #include "wire/lines_json.h"
 
 #define CLUSTER_CIDR_FLAG "--cluster-cidr="
-#define USUAL_LEN(v6)	  ((v6) ? 56 : 16) /* of a pod network */
+#define USUAL_LEN(v6)	  ((v6) ? 56 : 16) /* the usual prefix length of a pod network */
 
 void migration_check_add(struct migration_check *x, const char *name, const char *fmt, ...)
 {
@@ -76,7 +76,7 @@ static bool has_pods_of_family(const struct cluster_inventory *inv, bool v6)
 	return false;
 }
 
-/* Reads kube-controller-manager's --cluster-cidr, if that runs in a pod. */
+/* Reads kube-controller-manager's --cluster-cidr, if kube-controller-manager runs in a pod. */
 static void read_cluster_cidr(struct session *s, struct cidr ret[IPV__COUNT])
 {
 	const struct kubectl_call *c =
@@ -135,7 +135,7 @@ static void check_overlap(struct migration_check *x, const struct cidr *net)
 				    cidr_format(pool, pool_text), text);
 }
 
-/* Proposes a network for each family that the pods have. */
+/* Proposes a pod network CIDR for each IP family in which pods have addresses. */
 static void propose_networks(struct migration_check *x)
 {
 	const bool has_v6 = has_pods_of_family(&x->inv, true);
@@ -270,7 +270,7 @@ static void check_kinds(struct migration_check *x)
 	}
 }
 
-/* Reports the settings with which the steps of the manual may not work. */
+/* Reports the Cilium settings with which the documented migration steps may not work. */
 static void check_cilium_assumptions(struct migration_check *x, const json_t *data)
 {
 	static const struct {

@@ -3,10 +3,12 @@
 #include "kubectl/targets.h"
 #include "view/peer_rows.h"
 
-#define ALL_S	      1200 /* 5,000 nodes, at 20 packets a second */
+/* Extra time for --all: enough for 5,000 nodes at 20 packets a second. */
+#define ALL_S	      1200
 #define EXIT_ISOLATED 1
 
-/* Sets the exit code, and unless JSON is wanted, replaces the output with a table. */
+/* Sets the target's exit code from the output of `loden nodes --json`. Unless JSON is wanted,
+ * replaces that output with a table. */
 static void take_peers(struct session *s, struct targets_node *n, const struct node_records *names)
 {
 	json_auto_t *answer = json_loads(n->output, 0, NULL);

@@ -8,7 +8,7 @@
 #include "kubectl/run.h"
 #include "view/merge.h"
 
-#define PIPE_COLUMNS 96 /* as `loden explain` wraps its output */
+#define PIPE_COLUMNS 96 /* the line width without a terminal, the same as for `loden explain` */
 
 int run_version(struct session *s)
 {

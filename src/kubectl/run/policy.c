@@ -11,7 +11,7 @@
 #define TRY_MORE_S    30
 #define TRY_EXIT_ENDS 1
 
-#define LACKS_INTERNET "--internet: there is no such flag" /* from agents up to 0.6.0 */
+#define LACKS_INTERNET "--internet: there is no such flag" /* the error of agents up to 0.6.0 */
 
 /* ---- policy try ---- */
 
@@ -34,8 +34,8 @@ static void mark_unmerged(struct session *s, struct targets *t)
 	}
 }
 
-/* Marks a result as truncated if it announces more checks, but does not have their end tag
- * (docs/design/plugin.md). */
+/* Marks a result as truncated if it announces more checks with "@clear current more", but lacks the
+ * final "@clear all" (docs/design/plugin.md). */
 static void expect_ends(struct session *s, struct targets *t)
 {
 	for (struct targets_node *n = t->v; n < t->v + t->n; n++) {
@@ -45,13 +45,13 @@ static void expect_ends(struct session *s, struct targets *t)
 	}
 }
 
-/* How many nodes have each result. */
+/* The number of nodes with each result of `policy try`. */
 struct tally {
 	size_t n_ending, n_unknown, n_with_history;
 	bool has_notes; /* a node has printed more than its verdict */
 };
 
-/* Counts the results, and removes the nodes' own verdicts from them. */
+/* Counts the nodes' results, and removes each node's own verdict line from its output. */
 static struct tally take_verdicts(struct session *s, struct targets *t)
 {
 	struct tally all = {0};
@@ -133,7 +133,7 @@ int run_policy_try(struct session *s)
 
 /* ---- policy suggest and policy allow ---- */
 
-/* Adds a node's part of the input of cli/flow_input.h. */
+/* Appends a node's exported flow history to `document`, in the format of cli/flow_input.h. */
 static void add_export(void *document, const char *node, const char *lines)
 {
 	buffer_printf(document, "@node %s\n", node);
@@ -181,8 +181,8 @@ static int check_suggestion(struct session *s, const struct buffer *text, const 
 		speaker, s->request.namespace);
 }
 
-/* Lets an agent write the policies, because that needs all Pods, Services and policies. `since` is
- * the first release whose agents have the command. */
+/* Has an agent generate the policies, and prints them. An agent is needed because generating reads
+ * all Pods, Services and policies. `since` is the first release whose agents have `command`. */
 static int print_policies(struct session *s, const char *command, const char *since)
 {
 	_cleanup_(buffer_fini) struct buffer document = {0};

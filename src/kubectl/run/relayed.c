@@ -7,7 +7,8 @@
 
 #define PLAN_MORE_S 10
 
-/* Prints the results, and returns the exit code. `has_json`: the agents print JSON themselves. */
+/* Prints the results, and returns the exit code. `has_json` means that the agents can print JSON
+ * themselves. */
 static int print_results(struct session *s, struct targets *t, bool has_json)
 {
 	if (!s->request.json) {
@@ -48,7 +49,8 @@ int run_history(struct session *s)
 	if (r < 0)
 		return r;
 	if (request->node && !agents_is_running(t.v->agent)) {
-		/* An agent that does not run has left its history on the node. */
+		/* The agent is not running, so read its history files from the node with a
+		 * temporary pod. */
 		const struct words words = words_join(
 			&s->a, WORDS("history", "--state-dir=/host/var/lib/loden"), request->flags);
 

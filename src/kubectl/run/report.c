@@ -8,7 +8,8 @@
 #include "kubectl/run.h"
 #include "view/report_page.h"
 
-#define PAGE_SIZE_BYTES (16u << 20) /* only the pages that are written use memory */
+/* The maximum size of the HTML; the unused part takes no memory. */
+#define PAGE_SIZE_BYTES (16u << 20)
 
 /* ---- the nodes ---- */
 
@@ -19,7 +20,8 @@ static const char *output_of(struct session *s, struct kubectl_call *c)
 	return messages_has_run(c) && c->out.len ? c->out.text : messages_reason(c, &s->a);
 }
 
-/* Takes the result of `loden cluster records`. Its flow history becomes a result in `all`. */
+/* Splits a node's output of `loden cluster records`. The status and the peers go into `records`.
+ * The flow history becomes that node's result in `all`. */
 static void take_records(struct session *s, const struct targets_node *n, struct targets *all,
 			 struct node_records *records)
 {
@@ -35,7 +37,8 @@ static void take_records(struct session *s, const struct targets_node *n, struct
 	}
 }
 
-/* Reads the records of the worst nodes. An agent before 0.5.0 needs a call for each part. */
+/* Reads the records of the worst nodes. An agent before 0.5.0 lacks `cluster records`, so its
+ * status and its peers need separate calls. */
 static void read_nodes(struct session *s, struct targets *worst, struct targets *all,
 		       struct node_records *records)
 {

@@ -14,17 +14,19 @@
 #include "view/table.h"
 #include "wire/lines_json.h"
 
-#define WAIT_S	      300 /* without --timeout */
-#define REQUEST_S     15  /* the limit for each request with --wait, where --timeout is the total */
-#define FIRST_CHECK_S 10  /* applies even with a shorter --timeout, to get a result */
+#define WAIT_S	      300 /* the total time for --wait if --timeout is not given */
+/* The time limit for each request with --wait. --timeout then limits the total time. */
+#define REQUEST_S     15
+#define FIRST_CHECK_S 10 /* the least time for the first check, even with a shorter --timeout */
 #define PAUSE_MS      2000
 #define EXIT_FAULT    1
-#define REPORT_SIZE \
-	(256u << 10) /* --all adds 4 times the records' size, and NODE_SIZE for each node */
-#define NODE_SIZE 4096
-#define LABEL	  "%-11s "
+/* The size of the report's buffer in bytes. --all adds 4 times the size of the node records, and
+ * NODE_SIZE bytes for each node. */
+#define REPORT_SIZE   (256u << 10)
+#define NODE_SIZE     4096
+#define LABEL	      "%-11s "
 
-/* What one round has found. */
+/* What one round of `status` has found. */
 struct status_round {
 	struct buffer out;
 	struct symptom symptom;
@@ -145,14 +147,15 @@ static struct overview deciding_nodes(struct session *s, const struct overview *
 	return any_known ? rest : *all;
 }
 
-/* Returns whether --wait must go on, and appends the reasons. */
+/* Returns whether --wait must continue, and appends the reasons to `report`. */
 static bool add_pending(struct session *s, const struct overview *nodes, struct text *report)
 {
 	const char *wanted = request_value(&s->request, "--for");
 
 	if (overview_pending(nodes, wanted ?: "", report))
 		return true;
-	/* In a new cluster no node has pods yet, so no agent probes DNS. */
+	/* Wait for a ready DNS pod. In a new cluster no node has pods yet, so no agent probes
+	 * DNS. */
 	if (wanted || nodes->n_faults || !census_awaits_dns(s, nodes))
 		return false;
 	text_add(report, LABEL "for a ready pod of cluster DNS\n", "waiting");
@@ -222,7 +225,7 @@ static int check_cluster(struct session *s, const struct kubectl_call *forbidden
 /* ---- one node ---- */
 
 /* Returns the exit code for the agent's JSON answer. The exit code of `loden status` is not enough,
- * because it only shows whether the node is ready. */
+ * because that code only shows whether the node is ready. */
 static int judge_node(struct session *s, const struct targets_node *n, struct symptom *ret_symptom)
 {
 	_cleanup_(node_records_fini) struct node_records all = {0};
@@ -237,8 +240,8 @@ static int judge_node(struct session *s, const struct targets_node *n, struct sy
 	return overview_needs_attention(&node) ? EXIT_FAULT : 0;
 }
 
-/* Prints a report as JSON. It has a subset of the members of the agent's own JSON, so the same
- * queries work. */
+/* Prints the report from an agent's Lease as JSON. The report has a subset of the members of `loden
+ * status --json`, so the same JSON queries work on both. */
 static void print_report_json(const char *report, int64_t age_s, struct buffer *out)
 {
 	json_t *status = json_loads(report, JSON_DISABLE_EOF_CHECK, NULL) ?: json_object();
@@ -323,8 +326,9 @@ static int check(struct session *s, struct status_round *round)
 	return s->request.node ? check_node(s, round) : check_cluster(s, NULL, round);
 }
 
-/* Checks again until all is ready, or until s->deadline_ms. It replaces `code` and `last` with the
- * result of each round that ends in time. */
+/* Repeats the check until everything is ready, or until s->deadline_ms. Each round that ends in
+ * time replaces `last`. Returns the exit code of the last such round, or `code` if there is
+ * none. */
 static int wait_until_ready(struct session *s, int code, struct status_round *last)
 {
 	for (uint64_t now_ms; code != 0 && (now_ms = system_now_ms()) < s->deadline_ms;) {
@@ -337,8 +341,8 @@ static int wait_until_ready(struct session *s, int code, struct status_round *la
 				  (unsigned)MIN(s->deadline_ms - now_ms, (uint64_t)PAUSE_MS));
 		r = check(s, &next);
 		if (system_now_ms() > s->deadline_ms) {
-			/* End this round's calls: they may still write to its census, which is
-			 * already freed. */
+			/* End this round's calls, because they may still write to the round's
+			 * census, which is already freed. */
 			calls_fini(&s->calls);
 			s->failure = failure;
 			break;
@@ -351,7 +355,8 @@ static int wait_until_ready(struct session *s, int code, struct status_round *la
 	return code;
 }
 
-/* Puts the cause before the status, and returns whether one is proven. */
+/* Searches for the cause of the symptom, and inserts the result in front of the status. Returns
+ * whether a cause is proven. */
 static bool add_cause(struct session *s, struct status_round *round)
 {
 	const struct cause cause = run_cause_find(s, &round->symptom);
@@ -405,8 +410,9 @@ int run_status(struct session *s)
 		s->deadline_ms = began_ms + limit_s * 1000ull;
 		code = wait_until_ready(s, code, &round);
 	}
-	/* A wait looks for the cause only once, when it gives up. The cause of a lost probe leaves
-	 * the exit code at 0, because probes are also lost while CoreDNS restarts. */
+	/* With --wait, search for the cause only once, after the wait has failed. The cause of a
+	 * lost probe does not change an exit code of 0, because probes are also lost while CoreDNS
+	 * restarts. */
 	if (code == 0 && round.symptom.fault == FAULT_CLUSTER_DNS_WRONG_ADDRESS)
 		code = add_cause(s, &round) ? EXIT_FAULT : 0;
 	else if (code > 0 || (code == 0 && !limit_s))

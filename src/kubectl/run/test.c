@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements `kubectl loden test` (docs/connectivity-test.md). It collects its state as the lines
- * of diag/wire/conntest/input.h, and each step plans the test again from them. The client pods get
- * the same lines. */
+/* Implements `kubectl loden test` (docs/connectivity-test.md). The test's state is a text in the
+ * line format of diag/wire/conntest/input.h. Each step appends lines, and plans the test again from
+ * the whole text. The client pods get the same lines. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +17,7 @@
 #include "kubectl/run/why.h"
 #include "wire/lines_json.h"
 
-#define TEXT_SIZE    (1u << 20) /* of the manifests, and of the report */
+#define TEXT_SIZE    (1u << 20) /* the buffer size for the manifests, and for the report */
 #define PROBE_MORE_S 60
 
 struct test_run {
@@ -28,7 +28,7 @@ struct test_run {
 	struct conntest plan;
 };
 
-/* ---- the lines ---- */
+/* ---- the lines of the test's state ---- */
 
 static int plan(struct test_run *t)
 {
@@ -45,7 +45,7 @@ static void add_error(struct test_run *t, const char *key, const char *reason)
 	buffer_printf(&t->lines, "error %s %.*s\n", key, (int)strcspn(reason, "\n"), reason);
 }
 
-/* Adds JSON as one line. */
+/* Appends the line "KIND KEY JSON" to the test's state. The JSON is joined into one line. */
 static void add_json(struct test_run *t, const char *kind, const char *key, const char *json)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
@@ -67,7 +67,7 @@ static void add_output(struct test_run *t, const char *kind, const char *key,
 }
 
 /* Adds the status of each tested node. Returns false if all agents are older than 0.4.0, and so
- * have no probes. */
+ * cannot run the test's probes. */
 static bool add_statuses(struct test_run *t)
 {
 	struct kubectl_call *calls[CONNTEST_NODES_MAX];
@@ -148,8 +148,9 @@ static struct kubectl_call *create_next(struct test_run *t, const char *field)
 	return create(t->s, manifests.buf, field);
 }
 
-/* Allows the test's traffic if the namespace has got other policies, such as a default deny.
- * Otherwise the clients and servers stay non-isolated, as most pods are. */
+/* Creates a policy that allows the test's traffic, if the test's namespace has received other
+ * policies, such as a default deny. Without other policies, the clients and servers stay
+ * non-isolated, as most pods are. */
 static void allow_own_traffic(struct test_run *t)
 {
 	const bool is_created = t->plan.has_policy && t->plan.has_cluster_policies;
@@ -173,7 +174,8 @@ static int create_namespace(struct test_run *t)
 		arena_printf(&s->lasting, "Cannot delete the namespace %s", t->namespace));
 	c = create_next(t, ".metadata.uid");
 	uids = words_split(&s->a, buffer_text(&c->out), ' ');
-	/* Creation was refused, so a namespace of that name is not ours. */
+	/* Creation was refused, so cancel the deletion: a namespace of that name belongs to
+	 * somebody else. */
 	if (c->code == 1 && !uids.n)
 		s->deletions = earlier;
 	if (c->code != 0 || !uids.n)
@@ -209,8 +211,9 @@ static void copy_secret(struct test_run *t, const char *from, const char *name)
 			      messages_reason(c, &s->a));
 }
 
-/* Makes the IPAddress of one of the test's Services the owner of the namespace (Kubernetes 1.33).
- * The Job cannot own a namespace. */
+/* Makes the IPAddress object of one of the test's Services the owner of the test's namespace, so
+ * that Kubernetes deletes the namespace with the Service. This needs Kubernetes 1.33. The Job
+ * cannot own a namespace. */
 static void give_namespace_an_owner(struct test_run *t, const char *address)
 {
 	struct session *s = t->s;
@@ -252,9 +255,9 @@ static void create_workloads(struct test_run *t)
 				  "-o", "json")));
 }
 
-/* Adds the agents' status, the API Service, the image and the pull secrets to the lines. The image
- * comes from the DaemonSet, because a node can forge a mirror pod. The secrets come from the pod,
- * because they then include those of the ServiceAccount. */
+/* Adds the agents' status, the API Service, the image and the pull secrets to the test's state. The
+ * image comes from the DaemonSet, because a node can forge a mirror pod. The secrets come from the
+ * pod, because the pod also lists the pull secrets of its ServiceAccount. */
 static int read_cluster(struct test_run *t, const struct agents_pod *agent)
 {
 	struct session *s = t->s;
@@ -319,7 +322,8 @@ static bool is_check_of(const struct test_run *t, const char *client, const char
 	return false;
 }
 
-/* Adds the results that a client pod has printed, but only those of its own checks. */
+/* Adds the results that a client pod has printed, but only for the checks that belong to that
+ * client. */
 static void add_results(struct test_run *t, const char *client, struct kubectl_call *c)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
@@ -340,8 +344,8 @@ static void add_results(struct test_run *t, const char *client, struct kubectl_c
 			  messages_reason(c, &t->s->a));
 }
 
-/* Tells the agent on node `i` that its client's traffic is Loden's own
- * (model/firewall/own_traffic.h). Agents up to 0.5.0 refuse that, and record the traffic. */
+/* Has the agent on node `i` mark the traffic of that node's client pod as Loden's own
+ * (model/firewall/own_traffic.h). Agents up to 0.5.0 reject the command, and record the traffic. */
 static struct kubectl_call *declare_client(struct test_run *t, size_t i)
 {
 	struct session *s = t->s;

@@ -9,9 +9,9 @@
 
 /* ---- locating ---- */
 
-/* Returns whether an agent must choose a pod of a Deployment or Service. Such an end is sent with
- * `cluster resolve`, which an agent of 0.3.0 rejects. That agent would misread the end in `cluster
- * where`. */
+/* Returns whether an end of the connection is a Deployment or Service, for which an agent must
+ * choose a pod. The plugin then uses `cluster resolve`, which an agent of 0.3.0 rejects. With
+ * `cluster where`, such an agent would misread the end. */
 static bool needs_pod_of_workload(const struct trace_question *q)
 {
 	static const char deployments[] = "deploy\ndeployment\ndeployments";
@@ -91,7 +91,7 @@ struct attempt {
 	struct session *s;
 	const struct trace_question *question;
 	const struct trace_route *route;
-	const struct answers_path *paths[ANSWERS_PATHS_MAX]; /* that are watched */
+	const struct answers_path *paths[ANSWERS_PATHS_MAX]; /* the paths that are watched */
 	struct kubectl_call *watchers[ANSWERS_PATHS_MAX];
 	size_t n_paths;
 };
@@ -137,7 +137,8 @@ static void add_seen(const struct kubectl_call *watcher, struct buffer *seen)
 	}
 }
 
-/* Ends the watchers, and returns in `seen` what the sender needs to know. */
+/* Ends the watchers, and collects their facts in `seen`, which becomes the sending agent's
+ * input. */
 static void end_watchers(struct attempt *a, struct buffer *seen)
 {
 	_cleanup_(buffer_fini) struct buffer end = {0};
@@ -224,7 +225,7 @@ struct trace_result trace_send(struct session *s, const struct trace_question *q
 	n->call = watch_and_send(&a, true);
 	if (targets_refuses_tags(n->call))
 		n->call = watch_and_send(&a, false);
-	if (messages_lacks_flag(buffer_text(&n->call->err), "--far")) /* before 0.3.0 */
+	if (messages_lacks_flag(buffer_text(&n->call->err), "--far")) /* agents before 0.3.0 */
 		targets_start(s, &sender,
 			      &(struct targets_visit){WORDS("why", q->json ? "--json" : NULL,
 							    route->ends.from, route->ends.to),

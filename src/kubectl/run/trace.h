@@ -8,10 +8,11 @@
 #include "kubectl/targets.h"
 
 struct trace_question {
-	const char *from, *to; /* as the user has typed them */
+	const char *from, *to; /* the ends of the connection, as the user has typed them */
 	const char *namespace;
 	bool json;
-	/* How long to wait until the watchers are ready; 0 = --timeout. */
+	/* How long to wait until the agents on the target's nodes are watching; 0 = use
+	 * --timeout. */
 	unsigned watchers_ready_s;
 };
 
@@ -27,11 +28,13 @@ struct trace_result {
 	bool is_unreachable; /* the client's agent has not answered */
 };
 
-/* Asks an agent for the nodes of both ends. A positive result is the command's exit code. The agent
- * has then reported what is wrong, and *ret_commands has its suggested commands. */
+/* Queries an agent for the nodes of both ends of the connection. A positive result means that the
+ * agent has reported a problem, and is the command's exit code. *ret_commands then has the commands
+ * that the agent suggests. */
 int trace_locate(struct session *s, const struct trace_question *q, struct trace_route *ret,
 		 const char **ret_commands);
-/* Sends the probes. The paths beyond `most_watchers` are not watched, and the report says so. */
+/* Sends the probes. At most `most_watchers` paths are watched. The report names the unwatched
+ * paths. */
 struct trace_result trace_send(struct session *s, const struct trace_question *q,
 			       const struct trace_route *route, size_t most_watchers);
 

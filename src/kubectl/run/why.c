@@ -11,7 +11,9 @@
 #include "kubectl/run/trace.h"
 #include "wire/lines_json.h"
 
-#define FIRST_WATCHERS 3 /* so that the agents' test takes at most 8 calls */
+/* The most paths that are watched in the first trace, so that it takes at most 8 calls of
+ * kubectl. */
+#define FIRST_WATCHERS 3
 #define READ_LINES     10
 #define EVENT_LINES    8
 #define UNTRACED       "The client's own packets were not traced."
@@ -28,7 +30,7 @@ struct inquiry {
 	struct trace_route route;
 	struct trace_result result; /* the result to report */
 	bool lacks_inside_view;	    /* privileged pods could find out more, but have not run */
-	bool is_observed;	    /* the client itself has tried the connection */
+	bool is_observed;	    /* the client pod itself has already tried the connection */
 };
 
 /* ---- suggested commands ---- */
@@ -53,8 +55,9 @@ static struct words last_of(struct words lines, size_t most)
 	return lines.n <= most ? lines : (struct words){lines.v + lines.n - most, most};
 }
 
-/* Returns the lines to show: those that match the filter, or the end of a log or of the Events. For
- * `get`, it returns all. */
+/* Returns the lines of a command's output to show. With a filter, these are the matching lines.
+ * Otherwise they are the last lines of a log, the last Events of `describe`, or all lines of
+ * `get`. */
 static struct words select_lines(const struct answers_read *r, const char *text, struct arena *a)
 {
 	struct words lines = words_split(a, text, '\n');
@@ -117,8 +120,8 @@ static const char *without_label(const char *report)
 	return text_begins(end, ": ") ? end + strlen(": ") : report;
 }
 
-/* Adds a note to a report in JSON, and replaces its result unless that is NULL. Returns false for a
- * report in text. */
+/* Adds a note to a JSON report, and sets the report's "result" unless `result` is NULL. Returns
+ * false if the report is not JSON. */
 static bool amend_json(struct session *s, struct inquiry *q, const char *result, const char *note)
 {
 	const char **report = &q->result.story.report;
@@ -146,8 +149,8 @@ static void make_unsure(struct session *s, struct inquiry *q, const char *reason
 		*report = arena_printf(&s->a, "NOT SURE: %s%s\n", without_label(*report), reason);
 }
 
-/* Qualifies a verdict about probes that only borrow the client's address. The verdict stays, unless
- * there is a sign that the client's own packets take another path. */
+/* Adds a caveat to a verdict whose probes only used the client's address, and were not sent by the
+ * client. The verdict becomes unknown if the client's own packets may take another path. */
 static void judge_blind(struct session *s, struct inquiry *q)
 {
 	if (q->result.story.has_sidecar)
@@ -159,8 +162,9 @@ static void judge_blind(struct session *s, struct inquiry *q)
 		amend_json(s, q, NULL, UNTRACED);
 }
 
-/* Starts privileged pods that replace the agents from here on, and returns whether any runs. Unlike
- * the agents, they can enter other pods and read the kernel's drop reasons. */
+/* Starts privileged pods, which replace the agent pods for the following traces. Returns whether
+ * any has started. Unlike the agents, privileged pods can enter other pods and read the kernel's
+ * drop reasons. */
 static bool start_privileged(struct session *s, struct targets *nodes)
 {
 	struct buffer *notes = &s->output.notes;
@@ -185,7 +189,8 @@ static bool start_privileged(struct session *s, struct targets *nodes)
 	return true;
 }
 
-/* Repeats the test with the pod's own packets, whose result replaces that of the agents. */
+/* Repeats the trace from inside the client pod, using privileged pods. The new result replaces the
+ * result from the agents. */
 static void look_closer(struct session *s, struct inquiry *q)
 {
 	const bool has_worked = q->result.exit_code == EXIT_WORKS;
@@ -203,7 +208,8 @@ static void look_closer(struct session *s, struct inquiry *q)
 	}
 	q->result = closer;
 	q->lacks_inside_view = closer.story.is_blind;
-	/* A sandbox with its own network stack, such as gVisor, does not pass these probes. */
+	/* A pod with its own network stack, such as in gVisor, does not pass probes that are sent
+	 * from its network namespace. */
 	if (has_worked && closer.exit_code == EXIT_FAILS && closer.story.is_open &&
 	    !closer.story.is_judged)
 		make_unsure(s, q, "Probes that the node sends with the pod's address get replies.");
@@ -218,8 +224,8 @@ static bool leaves_cause_open(const struct trace_result *r)
 	return r->story.is_open || r->story.is_unexplained;
 }
 
-/* Traces the connection, and sets its route and result. If it returns a positive number, that is
- * the exit code, and neither is set. */
+/* Traces the connection, and sets q->route and q->result. A positive return value is the command's
+ * exit code, and means that neither field is set. */
 static int inquire(struct session *s, struct inquiry *q)
 {
 	const char *commands;
@@ -273,8 +279,8 @@ static int inquire_next(struct session *s, struct inquiry *q)
 	return r;
 }
 
-/* Runs doctor on the nodes of the path, if that can add to the result. If the client's agent has
- * not even begun to trace, doctor runs in temporary pods. */
+/* Runs doctor on the nodes of the path, if doctor's findings can add to the result. If the client's
+ * agent has not even begun to trace, doctor runs in temporary pods. */
 static int ask_doctor(struct session *s, struct inquiry *q)
 {
 	const struct trace_result *result = &q->result;
@@ -298,7 +304,8 @@ static int ask_doctor(struct session *s, struct inquiry *q)
 
 /* ---- the command ---- */
 
-/* Traces the connection, and returns the exit code. *ret is the JSON; "" = an end was not found. */
+/* Traces the connection, and returns the exit code. *ret receives the JSON report, or "" if an end
+ * of the connection was not found. */
 static int inquire_json(struct session *s, struct inquiry *q, const char **ret)
 {
 	const int r = inquire(s, q);

@@ -4,7 +4,7 @@
 
 #include "kubectl/session.h"
 
-/* Returns the JSON of `why` in *ret, for the connectivity test. It needs s->agents. */
+/* Runs `why` for the connectivity test, and returns its JSON in *ret. s->agents must be set. */
 int run_why_json(struct session *s, const char *from, const char *to, const char **ret);
 
 #endif
