@@ -11,8 +11,10 @@
 #define NAMESPACE      SERVICE_DNS_NAMESPACE
 #define PATH	       "/api/v1/namespaces/" NAMESPACE
 #define DNS_SELECTOR   SERVICE_DNS_LABEL "=" SERVICE_DNS_APP
-#define PODS_MAX       3   /* the most pods whose logs are read */
-#define RECENT_MINUTES "5" /* both programs repeat a lasting error at least once a minute */
+#define PODS_MAX       3 /* the most pods whose logs are read */
+/* How far back logs are read. CoreDNS and kube-proxy repeat a lasting error at least once a
+ * minute. */
+#define RECENT_MINUTES "5"
 #define READ_JOURNAL                                                                 \
 	"journalctl --since=-" RECENT_MINUTES "m -u 'k3s*' -u 'snap.microk8s.*' -u " \
 	"kube-proxy | grep -E ' [EF][0-9]{4} '"
@@ -20,7 +22,7 @@
 struct add_on_pods {
 	struct listings_add_on *v;
 	size_t n;
-	const char *failure; /* why the pods could not be listed; NULL = they were */
+	const char *failure; /* why the pods could not be listed; NULL = no failure */
 };
 
 /* ---- the pods ---- */
@@ -50,7 +52,7 @@ static bool has_ready_pod(const struct add_on_pods *pods)
 	return false;
 }
 
-/* Chooses the ready DNS pods, which get the queries, or all pods if none is ready. Those on `node`
+/* Chooses the ready DNS pods, which get the queries, or all pods if none is ready. Pods on `node`
  * come first. */
 static struct add_on_pods choose_dns_pods(struct session *s, const struct add_on_pods *all,
 					  const char *node)
@@ -98,7 +100,8 @@ static const char *log_command(struct session *s, const struct listings_add_on *
 	return arena_printf(&s->a, "%s --tail=20", command);
 }
 
-/* Reads the log of a pod's current or previous container, and continues the summary. */
+/* Reads the log of a pod's current or previous container, and returns `l` with the result appended
+ * to its summary. */
 static struct cause_log read_log(struct session *s, const struct listings_add_on *pod,
 				 bool is_previous, bool is_about_upstream, struct cause_log l)
 {
@@ -117,7 +120,7 @@ static struct cause_log read_log(struct session *s, const struct listings_add_on
 	return l;
 }
 
-/* Returns the pod's last warning; NULL = none is known. */
+/* Returns the pod's last Warning Event; NULL = none is known. */
 static const char *read_event(struct session *s, const struct listings_add_on *pod)
 {
 	const char *path = arena_printf(
@@ -159,13 +162,13 @@ static struct cause_log examine_pod(struct session *s, const char *program,
 	if (!pod->has_log)
 		return examine_unstarted(s, pod, l);
 	current = read_log(s, pod, pod->is_waiting, is_about_upstream, l);
-	/* A container that crashes may just have been restarted. */
+	/* A crashing container may just have restarted, so the error may be in the previous log. */
 	if (!current.error && !current.command && pod->is_restarting)
 		return read_log(s, pod, true, is_about_upstream, l);
 	return current;
 }
 
-/* Returns the first of the pods that has an error, or else the first one. */
+/* Returns the result for the first pod that shows an error, or for the first pod if none does. */
 static struct cause_log examine_pods(struct session *s, const char *program,
 				     const struct add_on_pods *pods, bool is_about_upstream)
 {
@@ -194,7 +197,8 @@ static struct cause_log without_pods(struct session *s, const char *program, con
 	};
 }
 
-/* Adds the line of the Corefile that configures the plugin, if the user may read it. */
+/* Appends the Corefile line of the CoreDNS plugin `plugin` to the summary, if the user may read the
+ * ConfigMap. */
 static struct cause_log add_setting(struct session *s, const char *plugin, struct cause_log l)
 {
 	const struct kubectl_call *c =
@@ -238,7 +242,7 @@ struct cause_log add_on_logs_dns(struct session *s, const char *node,
 
 struct cause_log add_on_logs_proxy(struct session *s, const char *node)
 {
-	/* RKE2 and some clouds use the second label. */
+	/* RKE2 and some clouds use the label component=kube-proxy. */
 	static const char *const selectors[] = {"k8s-app=kube-proxy", "component=kube-proxy"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(selectors); i++) {

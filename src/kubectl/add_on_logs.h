@@ -8,14 +8,14 @@
 
 enum add_on_logs_suspicion {
 	ADD_ON_LOGS_IF_UNREADY, /* examine CoreDNS only if none of its pods is ready */
-	ADD_ON_LOGS_SERVER,	/* the queries reach the DNS pods, or these are not ready */
-	ADD_ON_LOGS_UPSTREAM,	/* only outside names fail */
+	ADD_ON_LOGS_SERVER,	/* queries reach the DNS pods, or no DNS pod is ready */
+	ADD_ON_LOGS_UPSTREAM,	/* only names outside the cluster fail to resolve */
 };
 
-/* Examines the pods of cluster DNS, first those on this node. */
+/* Searches the cluster DNS pods for errors, starting with the pods on `node`. */
 struct cause_log add_on_logs_dns(struct session *s, const char *node,
 				 enum add_on_logs_suspicion suspicion);
-/* Examines the kube-proxy of this node. */
+/* Searches the kube-proxy pod on `node` for errors. */
 struct cause_log add_on_logs_proxy(struct session *s, const char *node);
 
 #endif

@@ -10,14 +10,15 @@
 #include "kubectl/session.h"
 
 #define SPEAKERS_MAX	   3
-#define POD_SUFFIX_BYTES   5  /* the random suffix of a DaemonSet's pod names */
-#define POD_PREFIX_MAX	   58 /* Kubernetes truncates the part before the suffix to this length */
+#define POD_SUFFIX_BYTES   5 /* the length of the random suffix of a DaemonSet's pod names */
+/* Kubernetes truncates a pod name to this length before adding the suffix. */
+#define POD_PREFIX_MAX	   58
 #define ALWAYS_TRUSTED	   "namespace/kube-flannel\nnamespace/kube-system\n"
 #define NAME_THE_NAMESPACE "--loden-namespace NAME"
 
 enum {
 	FORBIDDEN = 1
-}; /* the user may not list these DaemonSets */
+}; /* a result of list_sets(): the user may not list the DaemonSets */
 
 /* ---- DaemonSets ---- */
 
@@ -29,8 +30,8 @@ static void add_set(struct session *s, const struct listings_daemon_set *set)
 	l->v[l->n++] = *set;
 }
 
-/* Sets s->sets from kubectl's lines. Of each DaemonSet it takes the first container that runs Loden
- * or flannel. */
+/* Sets s->sets from kubectl's lines. Keeps only each DaemonSet's first container that runs Loden or
+ * flannel. */
 static void read_sets(struct session *s, const char *lines)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};
@@ -46,8 +47,8 @@ static void read_sets(struct session *s, const char *lines)
 	}
 }
 
-/* Lists the DaemonSets of a namespace; NULL = all namespaces. If it returns FORBIDDEN, s->failure
- * has the reason. */
+/* Lists the DaemonSets of a namespace into s->sets; NULL = all namespaces. With the result
+ * FORBIDDEN, s->failure has the reason. */
 static int list_sets(struct session *s, const char *namespace)
 {
 	const char *scope = namespace ? arena_printf(&s->a, "--namespace=%s", namespace) : "-A";
@@ -75,9 +76,10 @@ static bool is_listed(const struct listings_daemon_set *set, const char *namespa
 	return text_has_line(namespaces, line, strlen(line));
 }
 
-/* Removes the DaemonSets that a tenant may have created: Pod Security rejects only their pods, not
- * the DaemonSets. Those in kube-flannel, kube-system and privileged namespaces stay, because only
- * an administrator can use the first two, or label a namespace as privileged. */
+/* Removes the DaemonSets that a tenant may have created. Pod Security rejects only a tenant's
+ * privileged pods, not the DaemonSets. DaemonSets in kube-flannel, kube-system and privileged
+ * namespaces are kept: only an administrator can use those two namespaces, or label a namespace as
+ * privileged. */
 static void keep_trusted(struct session *s, struct daemon_set_list *l,
 			 struct kubectl_call **privileged, const char **ret_ignored)
 {
@@ -157,8 +159,8 @@ int agents_find_sets(struct session *s)
 	return -abs(r);
 }
 
-/* Fails if several namespaces have a DaemonSet of Loden. Its image runs privileged on nodes, so the
- * user must choose. */
+/* Fails if several namespaces have a DaemonSet of Loden. The plugin runs the DaemonSet's image in
+ * privileged pods, so the user must choose the namespace. */
 static int check_one_namespace(struct session *s)
 {
 	const struct daemon_set_list *l = &s->sets.loden;
@@ -208,11 +210,11 @@ bool agents_are_many(const struct session *s)
 	return n > s->request.list_max;
 }
 
-/* ---- their pods ---- */
+/* ---- the DaemonSets' pods ---- */
 
-/* Lists the pods through an agent. Returns a call whose output has the lines; NULL = it failed.
- * kubectl always fetches each pod's metadata, which takes 4 s for 5,000 pods. An agent can fetch
- * only the table. */
+/* Lists the DaemonSet's pods through an agent. Returns a call whose output has the lines of
+ * `kubectl get pods`, or NULL on failure. An agent is faster, because it can fetch only the table.
+ * kubectl always fetches each pod's metadata, which takes 4 s for 5,000 pods. */
 static struct kubectl_call *list_by_agent(struct session *s, const struct listings_daemon_set *set)
 {
 	const struct call_conf briefly = {.limit_s = s->request.timeout_s / 3 + 1};
@@ -248,8 +250,8 @@ static struct kubectl_call *start_list(struct session *s, const struct listings_
 				"wide", "--show-labels", "--no-headers", "--chunk-size=0"));
 }
 
-/* Returns whether the pod's name shows that it belongs to this DaemonSet. The selectors of two
- * DaemonSets may overlap. */
+/* Returns whether the pod's name shows that the pod belongs to this DaemonSet. Labels are not
+ * enough, because the selectors of two DaemonSets may overlap. */
 static bool is_pod_of(const char *pod, const struct listings_daemon_set *set)
 {
 	char prefix[POD_PREFIX_MAX + 1];
@@ -285,7 +287,8 @@ bool agents_is_ready(const struct agents_pod *agent)
 	return slash && text_number(ready) == text_number(slash + 1);
 }
 
-/* Ranks an agent; lower is better. The best are running, at least 0.3.0, and ready. */
+/* Returns an agent's rank, where lower is better. Running matters most, then a version of at least
+ * 0.3.0, then readiness. */
 static int rank(const struct agents_pod *agent)
 {
 	return 4 * !agents_is_running(agent) + 2 * !agent->pod.has_label + !agents_is_ready(agent);
@@ -375,7 +378,8 @@ struct kubectl_call *agents_start(struct session *s, const struct agents_pod *ag
 
 	if (!agent)
 		return call_refuse(s, "the node has no agent pod");
-	/* Also try a pod in CrashLoopBackOff, because the crashing container may be another one. */
+	/* Try a pod in CrashLoopBackOff anyway, because the crashing container may not be the
+	 * agent's. */
 	if (!agents_is_running(agent) && strcmp(agent->pod.state, "CrashLoopBackOff") != 0)
 		return call_refuse(
 			s, arena_printf(&a, "its pod %s is %s", agent->pod.name, agent->pod.state));
@@ -397,7 +401,8 @@ struct kubectl_call *agents_start_log(struct session *s, const struct agents_pod
 				is_previous ? "--previous" : NULL));
 }
 
-/* Chooses the agents to ask, first those that have answered before. Returns their number. */
+/* Chooses the agents to query, and returns their number. Agents that have answered before come
+ * first. */
 static size_t choose_speakers(const struct agents *all, const struct agents_pod *ret[SPEAKERS_MAX])
 {
 	size_t n = 0;

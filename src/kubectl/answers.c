@@ -216,7 +216,8 @@ struct answers_story answers_read_story(const char *text, struct arena *a)
 }
 
 /* ---- suggested commands ----
- * They run with the user's permissions. So a command must read the Corefile, or have this form:
+ * The commands that an agent suggests run with the user's permissions. So a command is accepted
+ * only if it reads the Corefile, or has this form:
  *
  *	kubectl [-n WORD] VERB [RESOURCE] [NAME] [FLAG]… [[-o yaml] | grep -wF WORD] */
 
@@ -252,7 +253,7 @@ static bool take_verb(struct words *rest, struct answers_read *r)
 		r->verb = ANSWERS_DESCRIBE;
 		return take_one_of(rest, "pod\nservice");
 	}
-	if (take(rest, WORDS("get", "configmap", "coredns"))) /* from agents up to 0.5.0 */
+	if (take(rest, WORDS("get", "configmap", "coredns"))) /* agents up to 0.5.0 suggest this */
 		return true;
 	return take(rest, WORDS("get")) &&
 	       take_one_of(rest, "pods\nservice\nservices\nnodes\nnetworkpolicies\nendpointslices");
@@ -274,7 +275,8 @@ static bool read_command(const char *line, struct arena *a, struct answers_read 
 		return false;
 	take(&rest, WORDS("-n", NULL));
 	r->verb = ANSWERS_GET;
-	/* No flag may follow this command, because a second -o would show other keys. */
+	/* No flag may follow this command, because a second -o would show other keys of the
+	 * ConfigMaps. */
 	if (!take(&rest, WORDS("get", "configmaps", "-o", "jsonpath={..Corefile}"))) {
 		if (!take_verb(&rest, r))
 			return false;

@@ -9,7 +9,7 @@
 #include "kubectl/messages.h"
 #include "kubectl/session.h"
 
-#define TICK_MS	       50 /* deadlines are checked this often */
+#define TICK_MS	       50 /* the interval at which deadlines are checked */
 #define PIECE_BYTES    (64u << 10)
 #define LOGGED_COLUMNS 110
 
@@ -49,8 +49,8 @@ static struct system_child *start_program(const struct session *s, const struct 
 
 static void begin(struct session *s, struct kubectl_call *c)
 {
-	/* kubectl sets this variable for its plugins. It is only the fallback, because it may name
-	 * a multi-call program that acts as kubectl only under that name. */
+	/* kubectl sets KUBECTL_PATH for its plugins. The PATH is tried first, because KUBECTL_PATH
+	 * may point to a multi-call binary that acts as kubectl only when called "kubectl". */
 	const char *caller = getenv("KUBECTL_PATH");
 
 	if (s->request.is_verbose)
@@ -102,7 +102,8 @@ static void time_out(const struct session *s, struct kubectl_call *c)
 	end(c, CALL_KILLED);
 }
 
-/* Reads a piece of each stream. Returns whether there was any. */
+/* Reads one chunk each from kubectl's standard output and standard error. Returns whether any bytes
+ * were read. */
 static bool read_output(struct kubectl_call *c)
 {
 	bool any = false;
@@ -120,8 +121,8 @@ static bool read_output(struct kubectl_call *c)
 	return any;
 }
 
-/* Reads and writes the call's pipes, and ends it if it has exited or exceeds a limit. It does not
- * wait for EOF, because a program that kubectl has started may keep the pipes open. */
+/* Reads and writes the call's pipes, and ends the call if kubectl has exited or exceeds a limit.
+ * Does not wait for EOF, because a program that kubectl has started may keep the pipes open. */
 static void advance(const struct session *s, struct kubectl_call *c)
 {
 	const int code = system_exit_code(c->child);

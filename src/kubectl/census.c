@@ -28,7 +28,8 @@ void census_fini(struct census *census)
 	node_records_fini(&census->records);
 }
 
-/* Decodes a piece of a list. Errors persist, so kube_read_end() reports them. */
+/* Decodes a chunk of a JSON list. Errors are ignored here, because kube_read_end() reports them
+ * later. */
 static void on_list_bytes(void *arg, const char *bytes, size_t n)
 {
 	struct pb_bytes piece = {(const uint8_t *)bytes, n};
@@ -81,9 +82,9 @@ static void on_report(void *arg, const json_t *lease)
 			listings_text_at(lease, "metadata.annotations." STATUS_REPORT_ANNOTATION));
 }
 
-/* Returns the API server's time, against which the reports' age is measured. It is the timestamp of
- * a SelfSubjectReview, which all users may create since Kubernetes 1.28. If that fails, this
- * returns the local time. */
+/* Returns the API server's time, against which the reports' age is measured. The time is the
+ * timestamp of a SelfSubjectReview, which all users may create since Kubernetes 1.28. Returns the
+ * local time if the request fails. */
 static int64_t server_time_s(struct session *s)
 {
 	const struct kubectl_call *c = call_run(
@@ -114,7 +115,7 @@ static void on_node(void *arg, const json_t *o)
 		node_records_add_node(&census->records, &node);
 }
 
-/* Drops a list of Nodes that is incomplete. */
+/* Removes the Node data from all records. Call this if the list of Nodes is incomplete. */
 static void forget_nodes(struct node_records *all)
 {
 	for (size_t i = 0; i < all->by_name.n; i++)
@@ -134,7 +135,8 @@ void census_start_nodes(struct session *s, struct census *census)
 		start_list(s, census, &census->nodes, NODES_PATH, on_node);
 }
 
-/* Asks an agent for the Nodes, and returns its output; NULL = none has listed them. */
+/* Queries an agent for the Nodes, and returns the agent's output; NULL = no agent has listed the
+ * Nodes. */
 static const char *ask_for_nodes(struct session *s, struct census *census, struct words services)
 {
 	const struct agents_answer answer =
@@ -192,8 +194,9 @@ void census_add_failure(struct census *census, const char *node, const char *rea
 	census->has_failure = true;
 }
 
-/* Keeps the report of an agent that has not answered only if the report is current, and the Node is
- * Ready. Otherwise the failure is more informative. */
+/* For each agent that has not answered, discards the report in its Lease unless that report is
+ * current and the Node is Ready. Otherwise the failure to answer is more informative than the
+ * report. */
 static void drop_doubtful_reports(struct node_records *all)
 {
 	for (size_t i = 0; i < all->by_name.n; i++) {
@@ -258,8 +261,9 @@ static void ask_unreported(struct session *s, struct census *census)
 	ask_each(s, census, agents, n);
 }
 
-/* Takes only the settings from one agent's status, because all agents probably have the same. That
- * agent's node is evaluated like the others. This is for clusters without any report. */
+/* Reads only the settings from one agent's status, because all agents probably have the same
+ * settings. That agent's node is evaluated like all other nodes. This is used if no agent has
+ * written a report. */
 static void take_settings(struct session *s, struct census *census, struct kubectl_call *c)
 {
 	call_wait(s, c);

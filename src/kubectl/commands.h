@@ -2,24 +2,25 @@
 #ifndef KUBECTL_COMMANDS_H
 #define KUBECTL_COMMANDS_H
 /* The table of commands and flags. The parser, the help, the completion and the reference page all
- * read it. To add a command, add a row and its function. */
+ * read this table. To add a command, add a row and its function. */
 
 #include "base/base.h"
 
 struct session;
 
 struct commands_flag {
-	const char *name;  /* "--since"; NULL ends a list */
-	const char *value; /* the name of its value, such as "DURATION"; NULL = it takes none */
+	const char *name; /* such as "--since"; NULL ends a list of flags */
+	/* The placeholder for the flag's value, such as "DURATION"; NULL = no value. */
+	const char *value;
 	const char *help;
-	const char *letter; /* its short form, such as "-w"; may be NULL */
+	const char *letter; /* the flag's short form, such as "-w"; may be NULL */
 };
 
 enum commands_operands {
 	COMMANDS_NOTHING,
-	COMMANDS_NODE, /* optional */
-	COMMANDS_ENDS, /* of a connection */
-	COMMANDS_FILE, /* optional */
+	COMMANDS_NODE, /* an optional node name */
+	COMMANDS_ENDS, /* the two ends of a connection */
+	COMMANDS_FILE, /* an optional file name */
 	COMMANDS_FILES,
 	COMMANDS_TEXT,
 };
@@ -27,8 +28,8 @@ enum commands_operands {
 /* Which nodes must answer for a command to succeed, unless --allow-partial is given. */
 enum commands_coverage {
 	COMMANDS_EACH_AGENT, /* each node that has an agent with data to show */
-	COMMANDS_EACH_NODE,  /* each node of the pod network, or the result would be unsafe */
-	COMMANDS_ANY_NODE,   /* none in particular: the result shows the nodes that do not answer */
+	COMMANDS_EACH_NODE,  /* each node of the pod network, because a partial result is unsafe */
+	COMMANDS_ANY_NODE,   /* no node is required; the result shows which nodes did not answer */
 };
 
 struct commands_row {
@@ -36,11 +37,13 @@ struct commands_row {
 	int (*run)(struct session *s);
 	enum commands_operands operands;
 	enum commands_coverage coverage;
-	bool needs_one_namespace; /* so -A is refused, and -n never selects the agents */
+	/* The command works on one namespace. It rejects -A, and never uses -n to select the
+	 * agents. */
+	bool needs_one_namespace;
 	const char *summary;
-	const char *details; /* this and the next fields may be NULL */
+	const char *details; /* more help text; may be NULL, as may all fields below */
 	const struct commands_flag *flags;
-	const char *examples; /* a line each */
+	const char *examples; /* example command lines, one on each line */
 	const char *exit_codes;
 };
 

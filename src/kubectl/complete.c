@@ -6,7 +6,8 @@
 
 #include "diag/core/explain/ids.h"
 
-#define FILES	 ":0" /* cobra's directives: the shell also offers file names, or it does not */
+/* cobra's completion directives: with FILES, the shell also offers file names. */
+#define FILES	 ":0"
 #define NO_FILES ":4"
 
 struct completion {
@@ -24,7 +25,8 @@ static void offer(struct completion *c, const char *choice)
 	c->last_choice = choice;
 }
 
-/* Offers the names that kubectl prints, without their kind. */
+/* Runs kubectl, and offers each line of its output. If `prefix` is set, it replaces the "KIND/" in
+ * front of each name. */
 static void offer_listed(struct completion *c, struct words words, const char *prefix)
 {
 	const struct kubectl_call *list = call_run(c->s, NULL, words);
@@ -80,7 +82,7 @@ static int by_text(const void *one, const void *other)
 	return strcmp(*(const char *const *)one, *(const char *const *)other);
 }
 
-/* Offers the names of all faults, and their ids in each command. */
+/* Offers the names of all faults, and the ids that each command uses for them. */
 static void offer_ids(struct completion *c)
 {
 	struct words ids = {0};
@@ -104,7 +106,7 @@ static bool takes_value(const struct completion *c, const char *flag)
 	return (f && f->value) || strcmp(flag, "--kubeconfig") == 0;
 }
 
-/* Offers the values of the previous flag. Returns the directive, as offer_operand() does. */
+/* Offers the values of the previous flag. Returns the shell's directive: FILES or NO_FILES. */
 static const char *offer_value(struct completion *c)
 {
 	if (words_is_one_of(c->previous, "-o\n--output"))
@@ -139,7 +141,8 @@ static const char *offer_operand(struct completion *c)
 	return NO_FILES;
 }
 
-/* Parses one complete word. Some flags select the objects that are offered. */
+/* Parses one completed word of the command line. Flags such as --namespace are kept, because they
+ * select the objects to offer. */
 static void take_word(struct completion *c, const char *word)
 {
 	struct arena *a = &c->s->a;

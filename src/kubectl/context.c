@@ -10,11 +10,12 @@
 
 /* ---- the login ---- */
 
-/* The standard error of a login, which the user must see. */
+/* Collects kubectl's standard error during a login, because the user must see prompts and
+ * errors. */
 struct login {
 	struct session *s;
 	struct buffer lines;
-	/* kubectl's message about an outage; printed only after the last attempt. */
+	/* kubectl's message about an outage. It is printed only if the last attempt fails. */
 	const char *failure;
 };
 
@@ -28,7 +29,8 @@ static void on_error_line(void *arg, const char *line)
 		buffer_add_line(&l->s->output.notes, line);
 }
 
-/* Passes on a prompt such as "Password: " at once, although it has no line feed. */
+/* Forwards kubectl's standard error. A prompt such as "Password: " is printed at once, although it
+ * has no line feed. */
 static void on_error_bytes(void *arg, const char *bytes, size_t n)
 {
 	struct login *l = arg;
@@ -38,8 +40,8 @@ static void on_error_bytes(void *arg, const char *bytes, size_t n)
 		buffer_fini(&l->lines);
 }
 
-/* Makes one request with the user's terminal and kuberc. kubectl limits the request's time, but
- * lets the credential plugin finish. */
+/* Requests /version with the user's terminal and kuberc, so that a login can happen. kubectl's
+ * --request-timeout limits the request, but lets the credential plugin finish. */
 static int request_version(struct session *s)
 {
 	struct login l = {s, {.on_line = on_error_line, .arg = &l}, ""};
@@ -56,7 +58,7 @@ static int request_version(struct session *s)
 }
 
 /* Logs in, and lets the credential plugin prompt the user. If the request times out during the
- * prompt, it is repeated once. */
+ * prompt, the request is repeated once. */
 static int log_in(struct session *s)
 {
 	const uint64_t outlasted_ms = system_now_ms() + (s->request.timeout_s + 1) * 1000ull;
@@ -65,8 +67,9 @@ static int log_in(struct session *s)
 	return r < 0 && system_now_ms() > outlasted_ms ? request_version(s) : r;
 }
 
-/* Copies the context to a private file, with `interactiveMode: IfAvailable`. With Always, kubectl
- * refuses each call that has standard input, even if the credential plugin has cached its token. */
+/* Copies the context to a private file, with `interactiveMode: IfAvailable`. With `interactiveMode:
+ * Always`, kubectl refuses each call that has standard input, even if the credential plugin has
+ * cached its token. */
 static void write_relaxed(struct session *s)
 {
 	const char *dir = getenv("TMPDIR") ?: getenv("TEMP") ?: "/tmp";
@@ -90,7 +93,8 @@ static void write_relaxed(struct session *s)
 
 /* ---- the context ---- */
 
-/* Parses the output of `config view`. Returns whether its user has a credential plugin. */
+/* Parses the output of `config view`. Returns whether the context's user has a credential
+ * plugin. */
 static bool take_config(struct session *s, const char *json)
 {
 	json_auto_t *config = json_loads(json, 0, NULL);
@@ -116,7 +120,8 @@ int context_open(struct session *s)
 
 	if (s->context.is_open)
 		return 0;
-	/* This fails without a kubeconfig, as in a pod. It ignores --user. */
+	/* `config view --minify` fails without a kubeconfig, as in a pod. It also ignores
+	 * --user. */
 	c = call_run(s, NULL, WORDS("config", "view", "--minify", "-o", "json", s->request.kuberc));
 	if (c->code == CALL_NOT_STARTED)
 		return session_fail(s,
@@ -127,9 +132,9 @@ int context_open(struct session *s)
 	r = may_log_in ? log_in(s) : 0;
 	if (r < 0)
 		return r;
-	/* Turn off the kuberc, because its defaults change kubectl's output. A kuberc can also
-	 * forbid a credential plugin. So it is turned off only if there is no plugin, or if it has
-	 * allowed the plugin. */
+	/* Turn off the kuberc, because its defaults change kubectl's output. But a kuberc can also
+	 * forbid a credential plugin. So the kuberc is turned off only if no credential plugin
+	 * exists, or if the kuberc has allowed that plugin. */
 	if (c->code == 0)
 		putenv(no_kuberc);
 	else
@@ -140,7 +145,7 @@ int context_open(struct session *s)
 	return 0;
 }
 
-/* Asks kubectl in which namespace it would create a policy. */
+/* Finds kubectl's default namespace, by a client-side dry run that creates a NetworkPolicy. */
 static int ask_for_namespace(struct session *s)
 {
 	_cleanup_(buffer_fini) struct buffer policy = {0};

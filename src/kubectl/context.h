@@ -7,19 +7,21 @@
 
 struct session;
 
-/* All zero = the context has not been read yet. */
+/* kubectl's context. The struct is zeroed until the context has been read. */
 struct kubectl_context {
 	const char *namespace; /* the context's default namespace; "" = none */
-	bool needs_terminal;   /* its credential plugin refuses to run without a terminal */
-	/* A temporary kubeconfig that needs no terminal; NULL = there is none. */
+	bool needs_terminal; /* the context's credential plugin refuses to run without a terminal */
+	/* The path of a temporary kubeconfig in which the credential plugin needs no terminal; NULL
+	 * = none. */
 	const char *relaxed;
 	bool is_open; /* the context has been read, and the login has succeeded */
 };
 
-/* Sets s->context, pins the context for all later calls, and logs in. Does nothing if that has been
- * done already. */
+/* Sets s->context, pins the context for all later calls, and logs in. Does nothing if the context
+ * is already open. */
 int context_open(struct session *s);
-/* Sets the namespace of workloads to kubectl's default, unless -n has set it. It may stay NULL. */
+/* Sets s->request.namespace to kubectl's default namespace, unless -n was given. The namespace
+ * stays NULL if there is no default. */
 int context_choose_namespace(struct session *s);
 
 #endif

@@ -12,7 +12,8 @@ struct cached_workload {
 	struct workload workload;
 };
 
-/* Turns an export without its end line into a failure. Returns false if the history is off. */
+/* Marks the target as failed if its export lacks the line "end". Returns false if the node's flow
+ * history is off. */
 static bool check_export(struct session *s, struct targets_node *n)
 {
 	/* An agent before 0.4.0 has no history. */

@@ -8,30 +8,30 @@
 
 typedef void exports_node_fn(void *arg, const char *node, const char *lines);
 
-/* Calls `on_node` with each target's export (wire/flow_lines.h), in order. A target that already
- * has a result is not queried again. `flags`, if set, has a --since flag or NULL for each target. A
- * target fails if its export is incomplete, or if its history is off while another target's is
- * on. */
+/* Calls `on_node` with each target's exported flow history (wire/flow_lines.h), in order. A target
+ * that already has a result is not queried again. `flags`, if set, has a --since flag or NULL for
+ * each target. A target fails if its export is incomplete. A target whose history is off fails only
+ * if another target has a history. */
 void exports_read(struct session *s, struct targets *t, const char *const flags[],
 		  exports_node_fn *on_node, void *arg);
-/* An exports_node_fn whose `arg` is a struct combine. */
+/* Adds a node's export to the struct combine at `combine`. Use this as an exports_node_fn. */
 void exports_combine(void *combine, const char *node, const char *lines);
 
-/* Reads the flags of the command as a query. Its texts are in the session's lasting arena. */
+/* Parses the command's flags into a flow query. The query's strings are allocated in s->lasting. */
 int exports_parse_query(struct session *s, struct flow_query *ret);
-/* Replaces node addresses in a history with node names. If the Nodes are unknown, it warns once
- * that they are shown by address. */
+/* Replaces node addresses in a history with node names. If the Nodes are unknown, warns once that
+ * nodes are shown by address. */
 void exports_name_nodes(struct session *s, struct census *census, struct flow_history *h);
 
-/* For --watch: the entries that a node has exported so far and that match the query, and their
- * workloads. The limits of core/flows/combine.h bound its size. All zero = empty. */
+/* The cache of one node for --watch. It holds the exported entries that match the query, and their
+ * workloads. The limits of core/flows/combine.h bound its size. A zeroed struct is empty. */
 struct exports_cache {
 	struct map workloads, entries;
 	struct arena a;
 };
 
 void exports_cache_fini(struct exports_cache *cache);
-/* Updates the cache with the newer lines, and adds all of it to the current node of `c`. */
+/* Updates the cache with the newer `lines`, and adds the whole cache to the current node of `c`. */
 void exports_cache_combine(struct exports_cache *cache, const char *lines, struct combine *c);
 
 #endif

@@ -71,7 +71,7 @@ static int add_file(struct session *s, struct files *f, const char *path)
 }
 
 /* Adds a file from a directory. A hidden file that cannot be read is skipped with a note, because
- * it may be an editor's lock file or macOS metadata. */
+ * such a file may be an editor's lock file or macOS metadata. */
 static int add_listed_file(struct session *s, struct files *f, const char *path, const char *name)
 {
 	const int r = add_file(s, f, path);
@@ -150,11 +150,12 @@ static bool is_url_or_pattern(const char *path)
 	return !file && (strstr(path, "://") || strpbrk(path, "*?["));
 }
 
-/* Lets kubectl read a URL or a glob pattern, and adds the result. It removes an unused annotation
- * locally, because that prints each object and, unlike a dry run, needs no CRDs. */
+/* Lets kubectl read a URL or a glob pattern, and adds the objects. The command is `kubectl annotate
+ * --local`, which removes an unused annotation. That command prints each object and, unlike a dry
+ * run, needs no CRDs. */
 static int add_by_kubectl(struct session *s, struct files *f, const char *path)
 {
-	/* kubectl reads the value of -f as CSV. */
+	/* Quote a path with a comma, because kubectl reads the value of -f as CSV. */
 	const char *field = strchr(path, ',') ? arena_printf(&s->a, "\"%s\"", path) : path;
 	struct kubectl_call *c = call_start(
 		s, (struct call_conf){.waits_for_user = true},

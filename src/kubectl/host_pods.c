@@ -11,20 +11,22 @@
 #define CONTAINER  "loden"
 #define POD_MIN_S  90 /* the least time that a pod gets to finish */
 #define JOB_MORE_S 30
-#define EAGER_S	   5 /* the pods are polled more often for this time */
+/* For this many seconds, pods are polled every EAGER_MS, and then every PATIENT_MS. */
+#define EAGER_S	   5
 #define EAGER_MS   300
 #define PATIENT_MS 1300
 
-/* The pods of one call, which share a name, a label and an owner. */
+/* The temporary pods that are created together. They share a name prefix, a label and an owner. */
 struct batch {
 	struct session *s;
 	struct targets *targets;
 	const struct host_pods_spec *spec;
 	const char *name, *namespace, *selector;
 	unsigned pod_s, job_s;
-	const char *owner_uid; /* "" = the Job was not created */
+	/* The UID of the Job that owns the pods; "" = the Job was not created. */
+	const char *owner_uid;
 	struct kubectl_call *create;
-	struct listings_progress *progress; /* of each target's pod */
+	struct listings_progress *progress; /* the state of each target's pod */
 };
 
 static const struct listings_daemon_set *set_of(const struct batch *b, const struct targets_node *n)
@@ -45,7 +47,7 @@ static void add_manifest(json_t *o, struct buffer *out)
 	buffer_add_text(out, "\n");
 }
 
-/* Returns an array with `first`, if that is set, and the elements of `more`. */
+/* Returns a JSON array with `first`, unless `first` is NULL, followed by the elements of `more`. */
 static json_t *array_of(json_t *first, const json_t *more)
 {
 	json_t *all = json_array();
@@ -57,8 +59,8 @@ static json_t *array_of(json_t *first, const json_t *more)
 	return all;
 }
 
-/* Returns the pod's container. It requests no resources, and the pod has no priority, so a full
- * node accepts it without evicting another pod. */
+/* Returns the pod's container. The container requests no resources, and the pod has no priority, so
+ * a full node accepts the pod without evicting another pod. */
 static json_t *container_json(const struct batch *b, const struct targets_node *n)
 {
 	const struct words words = words_join(&b->s->a, WORDS("/loden"), b->spec->words);
@@ -230,7 +232,7 @@ static int start(struct batch *b, enum listings_phase goal)
 
 /* ---- results ---- */
 
-/* Returns why the pod has no result; NULL = it has run to its end. */
+/* Returns why the pod has no result; NULL = the pod has run to its end. */
 static const char *failure_of(const struct batch *b, const struct listings_progress *p)
 {
 	struct arena *a = &b->s->a;
@@ -259,8 +261,8 @@ static const char *failure_of(const struct batch *b, const struct listings_progr
 	return NULL;
 }
 
-/* Takes the pod's log as the result. Logs come from port 10250 of the node, which a firewall may
- * block. In that case it uses the pod's status, which has the last 2 kB of a failed pod's
+/* Stores the pod's log as the target's result. Logs come from port 10250 of the node, which a
+ * firewall may block. The fallback is the pod's status, which has the last 2 kB of a failed pod's
  * output. */
 static void take_log(struct session *s, struct targets_node *n, const struct listings_progress *p)
 {

@@ -7,38 +7,41 @@
 #include "base/text.h"
 #include "kubectl/messages.h"
 
-/* Prints a line for each Node: NAME ,PODCIDR, ,TAINT, ADDRESS… */
+/* A kubectl template that prints a line for each Node: NAME ,PODCIDR, ,TAINT, ADDRESS… */
 static const char node_format[] =
 	"go-template={{range .items}}{{.metadata.name}} ,{{range .spec.podCIDRs}}{{.}},{{end}} ,"
 	"{{range .spec.taints}}{{.key}},{{end}}{{range .status.addresses}}"
 	"{{if eq .type `InternalIP`}} {{urlquery .address}}{{end}}{{end}}{{println}}{{end}}";
 
-/* Prints a line for each pod: NAMESPACE/NAME NODE ADDRESS… */
+/* A kubectl template that prints a line for each pod: NAMESPACE/NAME NODE ADDRESS… */
 static const char pod_format[] =
 	"go-template={{range .items}}{{if not .spec.hostNetwork}}{{if .status.podIPs}}"
 	"{{.metadata.namespace}}/{{.metadata.name}} {{.spec.nodeName}}"
 	"{{range .status.podIPs}} {{.ip}}{{end}}{{println}}{{end}}{{end}}{{end}}";
 
-/* Prints each object's kind, and "rules" if the object has the fields of a NetworkPolicy. */
+/* A kubectl template that prints each object's kind, and "rules" if the object has the fields of a
+ * NetworkPolicy. */
 static const char object_format[] =
 	"go-template={{range .items}}{{urlquery .kind}}{{with .spec}}"
 	"{{if or .ingress .egress}} rules{{end}}{{end}}{{println}}{{end}}";
 
-/* Prints the groups of the aggregated APIs that are unavailable. */
+/* A kubectl template that prints the groups of the aggregated APIs that are unavailable. */
 static const char unavailable_format[] =
 	"go-template={{range .items}}{{$group := .spec.group}}{{range .status.conditions}}"
 	"{{if and (eq .type `Available`) (ne .status `True`)}}{{println $group}}{{end}}"
 	"{{end}}{{end}}";
 
-/* Prints NAMESPACE CONTAINER for each hostNetwork DaemonSet that has scheduled pods. A tenant can
- * create a hostNetwork DaemonSet, but Pod Security rejects its pods. */
+/* A kubectl template that prints NAMESPACE CONTAINER for each hostNetwork DaemonSet that has
+ * scheduled pods. Scheduled pods are required because a tenant can create a hostNetwork DaemonSet,
+ * but Pod Security rejects its pods. */
 static const char daemon_set_format[] =
 	"go-template={{range .items}}{{$set := .}}"
 	"{{if and .spec.template.spec.hostNetwork .status.currentNumberScheduled}}"
 	"{{range .spec.template.spec.containers}}{{$set.metadata.namespace}} {{.name}}{{println}}"
 	"{{end}}{{end}}{{end}}";
 
-/* Runs kubectl, and splits its output into lines. Returns NULL, or why it has failed. */
+/* Runs kubectl, and splits its output into lines. Returns NULL on success, or else the reason for
+ * the failure. */
 static const char *read_lines(struct session *s, struct words words, struct words *ret)
 {
 	const struct kubectl_call *c = call_run(s, NULL, words);
@@ -165,7 +168,8 @@ const char *inventory_read_daemon_sets(struct session *s, struct cluster_invento
 	return failure;
 }
 
-/* kubectl fails if an aggregated API is down, but still prints all custom resources. */
+/* The output is used even after an error: kubectl fails if an aggregated API is down, but still
+ * prints all custom resources. */
 const char *inventory_read_kinds(struct session *s, struct cluster_inventory *inv)
 {
 	const struct kubectl_call *c = call_run(s, NULL, WORDS("api-resources", "-o", "name"));

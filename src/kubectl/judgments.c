@@ -9,15 +9,15 @@
 #include "wire/flow_lines.h"
 
 struct judgment {
-	uint64_t key; /* the hash of the record's lines */
+	uint64_t key; /* the hash of the flow record's export lines */
 	/* The answer of `loden cluster deniers` (cli/deniers.h); NULL = not queried yet. */
 	const char *line;
-	uint64_t count; /* the record's count when it was judged */
+	uint64_t count; /* the flow record's count at the time of the judgment */
 };
 
 struct question {
 	struct buffer lines;
-	uint64_t *keys; /* of the records in `lines`, in the same order */
+	uint64_t *keys; /* the keys of the flow records in `lines`, in the same order */
 	size_t n;
 };
 
@@ -54,7 +54,7 @@ static union flow_id add_end(const struct flow_end *end, struct buffer *out)
 	return id;
 }
 
-/* Writes the record as one node would export it. */
+/* Writes the flow record in the format of `loden flows --export`. */
 static void add_record(const struct flow_record *r, struct buffer *out)
 {
 	struct flow_line line = {FLOW_LINE_ENTRY, .entry.count = 1};
@@ -73,14 +73,15 @@ static void add_record(const struct flow_record *r, struct buffer *out)
 }
 
 /* Returns whether the record must be judged, or judged again. If a record was judged as allowed and
- * has more drops now, a new policy may be dropping it. */
+ * has more drops now, a new policy may be dropping the connection. */
 static bool is_outdated(const struct judgment *known, const struct flow_record *r)
 {
 	return !known->line ||
 	       (strcmp(known->line, FLOW_QUERY_ALLOWED) == 0 && r->count != known->count);
 }
 
-/* Adds the record to the question, unless its judgment is known. Returns its key. */
+/* Adds the flow record to the question for the agent, unless a valid judgment is cached. Returns
+ * the record's key. */
 static uint64_t look_up(struct judgments *j, const struct flow_record *r, struct question *q)
 {
 	_cleanup_(buffer_fini) struct buffer lines = {0};
@@ -100,7 +101,8 @@ static uint64_t look_up(struct judgments *j, const struct flow_record *r, struct
 
 /* ---- the answer ---- */
 
-/* Asks an agent, and stores its judgments. Returns why none has answered; NULL = one has. */
+/* Sends the question to an agent, and caches the judgments. Returns NULL on success, or else the
+ * reason for the failure. */
 static const char *ask(struct session *s, struct judgments *j, const struct question *q)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};

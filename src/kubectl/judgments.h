@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_JUDGMENTS_H
 #define KUBECTL_JUDGMENTS_H
-/* Lets an agent evaluate recorded drops against the current policies. The agent must read all Pods
- * and policies for that, so its answers are cached for the next round of --watch. */
+/* Lets an agent evaluate recorded drops against the current policies. The evaluation needs to read
+ * all Pods and policies, so the results are cached for the next round of --watch. */
 
 #include "base/map.h"
 #include "kubectl/session.h"
 #include "model/flows/flow_history.h"
 
-/* All zero = empty. */
+/* The cache of the agent's judgments. A zeroed struct is empty. */
 struct judgments {
 	struct map known;
 	struct arena a;
-	const char *failure; /* why no agent has answered, in the lasting arena; NULL = one has */
+	/* Why no agent has answered; NULL = no failure. The string is allocated in s->lasting. */
+	const char *failure;
 };
 
 void judgments_fini(struct judgments *j);

@@ -32,7 +32,8 @@ static bool has_text(const json_t *o, const char *key, const char *text)
 
 /* ---- DaemonSets ---- */
 
-/* Prints a line for each hostNetwork container. Free-form values are escaped or quoted:
+/* A kubectl template that prints a line for each container of a hostNetwork DaemonSet. Free-form
+ * values are escaped or quoted:
  *	NAMESPACE NAME CONTAINER IMAGE ACCOUNT ,SECRET, ,LABEL=VALUE, PODS "WORD"… env=NAME… */
 const char listings_daemon_set_format[] =
 	"go-template={{range .items}}{{$set := .}}{{$pod := .spec.template.spec}}"
@@ -124,7 +125,7 @@ bool listings_read_daemon_set(char *line, struct arena *a, struct listings_daemo
 
 /* ---- pods ---- */
 
-/* Cuts the last word off the line, and returns it. */
+/* Cuts the last word off the line, and returns that word. */
 static const char *take_last_word(char *line)
 {
 	char *at = line + strlen(line);
@@ -146,8 +147,8 @@ bool listings_read_pod(char *line, struct arena *a, struct listings_pod *ret)
 	const char *name = text_take_word(&line), *ready = text_take_word(&line);
 	const char *state = text_take_word(&line), *labels = take_last_word(line), *node;
 
-	take_last_word(line); /* READINESS GATES */
-	take_last_word(line); /* NOMINATED NODE */
+	take_last_word(line); /* skip the column READINESS GATES */
+	take_last_word(line); /* skip the column NOMINATED NODE */
 	node = take_last_word(line);
 	if (!words_is_name(name) || !words_is_name(node))
 		return false;
@@ -195,8 +196,8 @@ struct listings_progress listings_read_progress(const json_t *pod, struct arena 
 
 /* ---- Nodes ---- */
 
-/* Returns the prefix of flannel's annotations: the default one, unless the Node has a lease only
- * under another prefix. */
+/* Returns the prefix of flannel's annotations on this Node. The default prefix is returned unless
+ * the Node has a lease only under another prefix. */
 static const char *find_prefix(json_t *annotations, char buf[KUBE_PREFIX_SIZE])
 {
 	const char *suffix = kube_ann_suffixes[KUBE_ANN_SUBNET_MANAGER], *key;
@@ -270,7 +271,8 @@ void listings_read_node(const json_t *o, struct kube_node *ret)
 static bool is_tolerated(const json_t *taint, const json_t *tolerations)
 {
 	const char *key = lines_json_text(taint, "key"), *effect = lines_json_text(taint, "effect");
-	/* Kubernetes adds tolerations for its own taints to the pods of a DaemonSet. */
+	/* Kubernetes automatically adds tolerations for the node.kubernetes.io/ taints to a
+	 * DaemonSet's pods. */
 	bool found = text_begins(key, "node.kubernetes.io/") || !strcmp(effect, "PreferNoSchedule");
 
 	for (size_t i = 0; i < json_array_size(tolerations); i++) {
@@ -370,9 +372,9 @@ const char *listings_read_selector(const json_t *o, struct arena *a)
 
 /* ---- add-ons ---- */
 
-/* Returns the status of the first container that is not ready, or else of the first one. Init
- * containers come first, because the others wait for them. NULL = the pod has no container status
- * yet. */
+/* Returns the status of the first container that is not ready, or of the first container if all are
+ * ready. Init containers come first, because the others wait for them. NULL = the pod has no
+ * container status yet. */
 static const json_t *choose_container(const json_t *pod)
 {
 	static const char *const lists[] = {"status.initContainerStatuses",
@@ -400,7 +402,8 @@ static const char *scheduler_message(const json_t *pod)
 	return "";
 }
 
-/* Reads a container that does not run. `end` is its last run, and may be NULL. */
+/* Reads the status of a container that is not running. `wait` is its waiting state, and `end` is
+ * the terminated state of its last run. Either may be NULL. */
 static void read_stopped(const json_t *wait, const json_t *end, struct arena *a,
 			 struct listings_add_on *p)
 {

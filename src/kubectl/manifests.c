@@ -7,7 +7,7 @@
 #include "view/json_writer.h"
 #include "wire/kube/manifest.h"
 
-#define DOCUMENT_LINES 2 /* in the stream: "---", and the JSON */
+#define DOCUMENT_LINES 2 /* the lines of each document in the stream: "---", and the JSON */
 #define LISTS_MAX      8 /* the deepest nesting of Lists */
 
 struct selection {
@@ -15,12 +15,13 @@ struct selection {
 	struct yaml_tree tree;
 	const struct buffer *bytes;
 	size_t n_read_bytes;
-	unsigned n_lists; /* the Lists that enclose the current object */
+	unsigned n_lists; /* the number of Lists that enclose the current object */
 };
 
 /* ---- kinds ---- */
 
-/* Returns whether agents use this kind, or explain why they cannot (wire/kube/netpol_yaml.c). */
+/* Returns whether objects of this kind are sent to the agents. The agents either use such objects,
+ * or explain why they cannot (wire/kube/netpol_yaml.c). */
 static bool is_for_agents(const char *kind)
 {
 	static const char *const kinds[] = {"Namespace", "NetworkPolicy", "ClusterNetworkPolicy",
@@ -33,7 +34,8 @@ static bool is_for_agents(const char *kind)
 	return false;
 }
 
-/* Returns whether this is a list of policies, whose items need not name their kind. */
+/* Returns whether `kind` is a list of policies. The items of such a list need not name their own
+ * kind. */
 static bool is_policy_list(const char *kind)
 {
 	return strcmp(kind, "NetworkPolicyList") == 0 ||
@@ -41,8 +43,8 @@ static bool is_policy_list(const char *kind)
 }
 
 /* Returns whether an object of another kind has the fields of a policy, which suggests that its
- * kind is missing or misspelled. Other API groups do not count, because they can have a
- * podSelector, too. */
+ * kind is missing or misspelled. Objects of other API groups are ignored, because some of them have
+ * a legitimate podSelector. */
 static bool looks_like_policy(struct yaml_tree *t, const yaml_node_t *object, const char *kind)
 {
 	static const char *const fields[] = {"podSelector", "policyTypes", "subject"};
@@ -119,7 +121,7 @@ static void add_document(struct selection *s, const yaml_node_t *object, const c
 
 static void select_object(void *arg, const yaml_node_t *object, const char *list);
 
-/* Selects from a List inside a List, as kubectl does. */
+/* Selects objects from the items of a nested List. kubectl accepts nested Lists, too. */
 static void select_items(struct selection *s, const yaml_node_t *list, const char *kind)
 {
 	const yaml_node_t *items = yaml_tree_get_list(&s->tree, list, "items");

@@ -7,7 +7,7 @@
 
 #define TERMINATED     "command terminated"
 #define NO_COMMAND     "there is no command"
-#define FIRST_OF_SHELL 126 /* exit codes from this one up mean that the command has not run */
+#define FIRST_OF_SHELL 126 /* the lowest exit code that means that the command has not run */
 
 /* ---- kubectl ---- */
 
@@ -45,7 +45,8 @@ static const char *last_error_line(const char *errors)
 	return last;
 }
 
-/* Skips what a wrapper or a login program has printed before the error of kubectl or loden. */
+/* Returns where the error of kubectl or loden begins. A wrapper or a login program may have printed
+ * lines before that error. */
 static const char *find_error(const char *errors)
 {
 	const char *marked = find_line(errors, "Error from server") ?: find_line(errors, "error: ")
@@ -54,7 +55,8 @@ static const char *find_error(const char *errors)
 	return marked ?: find_line(errors, TERMINATED) ? errors : last_error_line(errors);
 }
 
-/* Skips "error: " or "Error from server (Forbidden): ", and the name of the input. */
+/* Returns the line without "error: " or "Error from server (Forbidden): ", and without kubectl's
+ * "error when creating FILE: ". */
 static const char *without_prefix(const char *line)
 {
 	const bool has_prefix =
@@ -164,7 +166,8 @@ bool messages_lacks_command(const char *errors)
 bool messages_lacks_flag(const char *errors, const char *flag)
 {
 	const char *line = find_line(errors, "loden ") ?: "";
-	const char *named = strstr(line, flag + 1); /* the message may have only one dash */
+	/* The message may spell the flag with one dash. */
+	const char *named = strstr(line, flag + 1);
 
 	return messages_without_program(line) != line && named &&
 	       named < line + strcspn(line, "\n");
@@ -192,7 +195,8 @@ const char *messages_input_error(const char *line)
 	return *message == '-' && message[1] != '-' ? message + 1 : NULL;
 }
 
-/* Finds "loden " where a command can begin: after a colon, or in a column. */
+/* Finds the next suggested command in the line, starting at `from`. A command is "loden " after a
+ * colon and a blank, or after two blanks. */
 static const char *next_advice(const char *line, const char *from)
 {
 	for (const char *at = from; (at = strstr(at, " loden ")); at++) {

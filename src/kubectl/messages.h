@@ -4,8 +4,8 @@
 /* The only module that parses human-readable text: kubectl's errors, which have no codes, the
  * refusals of older agents, and the agents' advice.
  *
- * An older agent rejects what it does not support, and the plugin falls back. The columns are the
- * last version that rejects it, the command or flag, and the fallback:
+ * If an older agent rejects a command or flag, the plugin uses a fallback. The columns are the
+ * last version without support, the command or flag, and the fallback:
  *
  *	0.4.0	cluster nodes		kubectl lists the Nodes, and reads a filter's Service
  *	0.4.0	cluster records,	a report takes three calls for each node, and shows no
@@ -17,7 +17,8 @@
 
 /* Returns why the call has failed, in one line. */
 const char *messages_reason(const struct kubectl_call *c, struct arena *a);
-/* Returns whether the exit code is that of the command in the pod, and not kubectl's. */
+/* Returns whether the command has run in the pod, so that the exit code is the command's and not
+ * kubectl's. */
 bool messages_has_run(const struct kubectl_call *c);
 /* Returns what the command in the pod has written to standard error, without kubectl's log. */
 const char *messages_warnings(const struct kubectl_call *c, struct arena *a);
@@ -26,10 +27,12 @@ bool messages_is_exec_forbidden(const struct kubectl_call *c);
 bool messages_is_list_forbidden(const char *errors);
 /* Returns whether the line is from client-go's log. */
 bool messages_is_log(const char *line);
-/* Returns whether the API server was down, so that the same call may succeed later. */
+/* Returns whether kubectl's `errors` show that the API server was down. The same call may then
+ * succeed later. */
 bool messages_is_outage(const char *errors);
 bool messages_is_not_found(const struct kubectl_call *c);
-/* Returns whether the call has failed because the cluster lacks the CRD. */
+/* Returns whether the call has failed because the cluster lacks the CRD of the requested
+ * resource. */
 bool messages_lacks_resource(const struct kubectl_call *c);
 
 /* Returns whether an older loden has refused the command, or a subcommand of `loden cluster`. */
@@ -37,14 +40,14 @@ bool messages_lacks_command(const char *errors);
 /* Returns whether an older loden has refused this flag, such as "--export". */
 bool messages_lacks_flag(const char *errors, const char *flag);
 
-/* Returns what follows the input's name in loden's error about its standard input, such as ":4:
- * invalid key". NULL = the line is no such error. */
+/* Parses an error line in which loden rejects its standard input. Returns the text after the
+ * input's name, such as ":4: invalid key". Returns NULL for any other line. */
 const char *messages_input_error(const char *line);
-/* Returns the line without its "loden COMMAND: ". */
+/* Returns the line without the prefix "loden COMMAND: ". */
 const char *messages_without_program(const char *line);
 
-/* Copies the text, and rewrites its advice to run loden on `node` as commands of the plugin. If
- * `node` is "", the commands query all nodes. */
+/* Copies the text, and rewrites each suggested loden command as a `kubectl loden` command for
+ * `node`. If `node` is "", the commands query all nodes. */
 void messages_adapt_advice(const char *text, const char *node, struct buffer *out);
 
 #endif

@@ -7,7 +7,7 @@
 #include "kubectl/words.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define NAME_SIZE    64 /* of a plural, which is a DNS label */
+#define NAME_SIZE    64 /* the size of a resource's plural name, which is a DNS label */
 #define POLICY_GROUP "policy.networking.k8s.io"
 
 #define CALICO_INTERNAL                                                                          \
@@ -20,8 +20,11 @@
 static const struct vendor {
 	enum other_network_id network;
 	const char *group;
-	const char *prefix;   /* of its plurals. Tetragon shares Cilium's group */
-	const char *internal; /* plurals of its internal and supporting kinds, one on each line */
+	/* The prefix of the vendor's plural names. It excludes Tetragon, which shares Cilium's API
+	 * group. */
+	const char *prefix;
+	/* The plural names of the vendor's harmless internal kinds, one on each line. */
+	const char *internal;
 } vendors[] = {
 	{OTHER_NETWORK_CILIUM, "cilium.io", "cilium",
 	 "bgpadvertisements\nbgpnodeconfigoverrides\nbgpnodeconfigs\nbgppeerconfigs\ncidrgroups\n"
@@ -32,7 +35,8 @@ static const struct vendor {
 	 "antreaagentinfos\nantreacontrollerinfos\nclustergroups\ngroups\ntiers\ntraceflows"},
 };
 
-/* The plurals are those of any vendor, without its prefix. */
+/* Resources that turn on a feature that Loden lacks. The plural names apply to all vendors, and
+ * omit the vendor's prefix. */
 static const struct {
 	const char *plurals, *feature;
 } features[] = {
@@ -54,14 +58,14 @@ static const char *const unrelated_groups[] = {
 	"cert-manager.io", "wgpolicyk8s.io", "open-cluster-management.io",
 	/* Workloads. */
 	"autoscal", "metrics", "fluxcd.io", "karmada.io", "kasten.io", "nvidia.com",
-	/* Proxies enforce these. */
+	/* Policies that proxies enforce. */
 	"gateway", "istio.io", "linkerd.io", "kuma.io", "nginx.org",
 	/* Resources of cloud providers. */
 	"crossplane.io", "upbound.io", "cnrm.cloud.google.com", "services.k8s.aws",
 	/* Read-only views of objects that belong to another group. */
 	"controlplane.antrea.io", "stats.antrea.io", NULL};
 
-/* Parts of plurals. */
+/* Substrings by which a resource is classified from its plural name. */
 static const char *const network_policy_words[] = {
 	"networkpolic", "network-polic", "netpol",	   "networkrule",  "networksecurity",
 	"firewall",	"securitygroup", "security-group", "microsegment", NULL};

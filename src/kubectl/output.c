@@ -12,7 +12,8 @@
 #define ERASE_LINE "\r\033[K"
 #define PROGRAM	   "kubectl loden"
 
-/* Returns the length of the character at `s`; 0 = it is invalid, or a terminal may act on it. */
+/* Returns the length in bytes of the character at `s`. Returns 0 for invalid UTF-8, and for a
+ * control character that a terminal may act on. */
 static size_t harmless_length(const unsigned char *s, size_t n)
 {
 	const bool is_c1_control = n > 1 && s[0] == 0xc2 && s[1] < 0xa0;
@@ -65,7 +66,7 @@ static void end_progress(struct output *o)
 	*o->progress = '\0';
 }
 
-/* Prints a line, and inserts `flags` after "kubectl loden" in it. */
+/* Prints a line, and inserts `flags` after the first "kubectl loden" in the line. */
 static void print(struct output *o, FILE *stream, const char *line, const char *flags)
 {
 	const char *command = strstr(line, PROGRAM " ");

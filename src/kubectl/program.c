@@ -7,11 +7,11 @@
 #include "kubectl/usage.h"
 
 #define COMPLETER	 "kubectl_complete"
-#define COMPLETE_COMMAND "__complete" /* for a launcher that cannot set argv[0] */
+#define COMPLETE_COMMAND "__complete" /* selects completion if a launcher cannot set argv[0] */
 #define COMPLETE_S	 5
 
-/* Returns whether the output may be laid out for a terminal. Facts, fixes and bundles are saved or
- * pasted, so their lines stay whole. */
+/* Returns whether the output may be laid out for a terminal. Users save or paste the output of
+ * --facts, --fix and `bundle`, so those lines must not be wrapped. */
 static bool is_for_terminal(const struct request *r)
 {
 	const bool is_bundle = r->command && strcmp(r->command->name, "bundle") == 0;

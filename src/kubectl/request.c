@@ -27,7 +27,7 @@ struct parser {
 	struct arena *a;
 	struct err *err;
 	struct words rest;
-	const char *command; /* its words so far */
+	const char *command; /* the words of the command's name that have been parsed so far */
 	bool all_namespaces;
 };
 
@@ -148,8 +148,8 @@ static int take_own_value(struct parser *p, const char *name, const char *value)
 	}
 	if (is(name, "--for") && earlier)
 		value = arena_printf(p->a, "%s,%s", earlier, value);
-	/* The value of an unknown flag may be a secret, so it is dropped before a message can show
-	 * it. */
+	/* The value of an unknown flag may be a secret, so replace the value before an error
+	 * message can show it. */
 	return add_flag(p, arena_printf(p->a, "%s=%s", name, find_anywhere(name) ? value : "-"));
 }
 
@@ -216,7 +216,8 @@ static void take_word(struct parser *p, const char *word)
 		words_add(p->a, &p->r->operands, word);
 }
 
-/* Takes -v, and returns whether the word was that flag. kubectl's level after it is ignored. */
+/* Parses the flag -v, and returns whether `word` is that flag. A log level, as kubectl takes it, is
+ * accepted and ignored. */
 static bool take_verbose(struct parser *p, const char *word)
 {
 	const bool stands_alone = is(word, "-v") || is(word, "--v");
@@ -229,7 +230,7 @@ static bool take_verbose(struct parser *p, const char *word)
 	return stands_alone || has_level;
 }
 
-/* Takes a flag of all commands that has no value. Returns false for any other word. */
+/* Parses a flag without a value that all commands accept. Returns false for any other word. */
 static bool take_switch(struct parser *p, const char *word)
 {
 	if (is(word, "-h") || is(word, "--help"))
@@ -275,7 +276,7 @@ static int take_argument(struct parser *p, const char *word)
 			  word + n_name + (word[n_name] == '='));
 }
 
-/* Takes an argument, where a switch may also be written as --wait=true or --wait=false. */
+/* Parses one argument. A Boolean flag may also be written as --wait=true or --wait=false. */
 static int take_with_boolean(struct parser *p, const char *word)
 {
 	const char *name = arena_printf(p->a, "%.*s", (int)strcspn(word, "="), word);

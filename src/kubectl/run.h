@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef KUBECTL_RUN_H
 #define KUBECTL_RUN_H
-/* The function of each command (kubectl/commands.h). They are in the folder run. */
+/* The functions that implement the commands of kubectl/commands.h. They are defined in
+ * kubectl/run. */
 
 #include "kubectl/session.h"
 

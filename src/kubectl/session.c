@@ -57,7 +57,8 @@ void session_delete_now(struct session *s, struct session_deletion *kept)
 		calls = arena_room(&s->a, calls, n, &room, sizeof(struct kubectl_call *));
 		calls[n++] = call_start(s, (struct call_conf){.input = &yes}, d->words);
 	}
-	/* A deletion leaves the list only once it has ended, so that an interrupt repeats it. */
+	/* Remove a deletion from the list only after it has ended, so that the cleanup after an
+	 * interrupt repeats unfinished deletions. */
 	for (size_t i = 0; i < n; i++, s->deletions = s->deletions->earlier) {
 		if (!call_wait(s, calls[i]) && s->deletions->warning)
 			buffer_printf(&s->output.notes, "%s: %s\n", s->deletions->warning,
@@ -94,7 +95,7 @@ static void clean_up(struct session *s)
 void session_check_interrupt(struct session *s)
 {
 	const int error = output_flush(&s->output);
-	const bool has_reader_left = error == EPIPE || error == EINVAL; /* the latter on Windows */
+	const bool has_reader_left = error == EPIPE || error == EINVAL; /* Windows reports EINVAL */
 
 	if (s->is_ending || (!error && !system_is_interrupted()))
 		return;

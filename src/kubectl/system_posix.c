@@ -13,13 +13,13 @@
 
 #include "kubectl/system.h"
 
-#define N_PIPES 3 /* indexed by the child's descriptor number */
+#define N_PIPES 3 /* the three standard streams, indexed by the child's descriptor number */
 
 extern char **environ;
 
 struct system_child {
 	pid_t pid;
-	int pipes[N_PIPES]; /* our ends; -1 = closed */
+	int pipes[N_PIPES]; /* this process's ends of the pipes; -1 = closed */
 	int exit_code;
 	bool is_input_full;
 };
@@ -44,7 +44,7 @@ void system_begin(int *argc _unused_, char ***argv _unused_)
 			sigaction(interrupts[i], &action, NULL);
 	}
 	signal(SIGPIPE, SIG_IGN);
-	signal(SIGCHLD, SIG_DFL); /* if it were ignored, children would leave no exit code */
+	signal(SIGCHLD, SIG_DFL); /* if SIGCHLD were ignored, children would leave no exit code */
 }
 
 bool system_is_interrupted(void)
@@ -235,8 +235,8 @@ void system_wait(struct system_child *const children[], size_t n, unsigned ms)
 			fds[n_fds++] = (struct pollfd){pipes[STDIN_FILENO], POLLOUT};
 		fds[n_fds++] = (struct pollfd){pipes[STDOUT_FILENO], POLLIN};
 		fds[n_fds++] = (struct pollfd){pipes[STDERR_FILENO], POLLIN};
-		/* A child that has closed both outputs is about to exit, and poll() does not report
-		 * an exit. */
+		/* Wait only briefly for a child that has closed both outputs. Such a child is about
+		 * to exit, and poll() does not report an exit. */
 		if (pipes[STDOUT_FILENO] < 0 && pipes[STDERR_FILENO] < 0)
 			ms = MIN(ms, 1u);
 	}

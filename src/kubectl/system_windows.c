@@ -12,16 +12,18 @@
 #include "base/buffer.h"
 #include "kubectl/system.h"
 
-#define N_STREAMS	  3 /* indexed by the descriptor number */
+#define N_STREAMS	  3 /* the three standard streams, indexed by the descriptor number */
 #define INPUT_PIPE	  0
 #define PIPE_BYTES	  (1u << 20)
-#define WRITE_BYTES	  4096u /* a pipe refuses a whole write that does not fit */
-#define POLL_MS		  5u	/* Windows has no function that waits for an anonymous pipe */
+/* Write in small chunks, because a pipe refuses a whole write that does not fit. */
+#define WRITE_BYTES	  4096u
+/* The interval for polling pipes. Windows has no function that waits for an anonymous pipe. */
+#define POLL_MS		  5u
 #define HIGHEST_EXIT_CODE 255u
 
 struct system_child {
 	HANDLE process;
-	HANDLE pipes[N_STREAMS]; /* our ends; NULL = closed */
+	HANDLE pipes[N_STREAMS]; /* this process's ends of the pipes; NULL = closed */
 };
 
 static volatile bool is_interrupted;
@@ -54,8 +56,8 @@ static void free_wide(wchar_t **wide)
 
 /* ---- this process ---- */
 
-/* Handles Ctrl-C and similar events, in a thread of its own. If the console is closed, Windows ends
- * the program once this returns, or after 5 s. */
+/* Handles Ctrl-C and similar events, in a separate thread. If the console is closed, Windows ends
+ * the program once this handler returns, or after 5 s. */
 static BOOL WINAPI on_interrupt(DWORD event)
 {
 	is_interrupted = true;
@@ -110,7 +112,7 @@ bool system_is_interrupted(void)
 
 void system_ignore_interrupts(void)
 {
-	SetConsoleCtrlHandler(NULL, TRUE); /* children inherit this */
+	SetConsoleCtrlHandler(NULL, TRUE); /* ignore Ctrl-C; children inherit this setting */
 	is_interrupted = false;
 }
 
@@ -176,8 +178,9 @@ static bool is_absolute(const wchar_t *path)
 					   : wcsncmp(path, L"\\\\", 2) == 0);
 }
 
-/* Searches only the absolute directories of the PATH. Windows itself would begin with the current
- * directory, where anybody may have left a program. The caller frees the result. */
+/* Finds the program `name` in the absolute directories of the PATH. Windows' own search would begin
+ * with the current directory, where anybody may have left a program. The caller frees the
+ * result. */
 static wchar_t *find_program(const char *name)
 {
 	_cleanup_(free_wide) wchar_t *list = MUST(_wcsdup(_wgetenv(L"PATH") ?: L""));

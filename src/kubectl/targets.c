@@ -39,7 +39,8 @@ int targets_check_node(struct session *s, const char *node)
 }
 
 /* Adds the Linux nodes that have a subnet of the pod network, but no agent pod. A Node on which no
- * agent or flanneld has announced itself, such as a virtual kubelet, is not part of the network. */
+ * agent or flanneld has published a lease, such as a virtual kubelet, is not part of the
+ * network. */
 static void add_without_agent(struct session *s, const struct census *census, struct targets *t)
 {
 	const struct overview all = census_judge(s, census, NULL);
@@ -90,7 +91,8 @@ void targets_add_agents(struct session *s, struct targets *t, const char *only)
 	}
 }
 
-/* Adds the Linux nodes, worst first. Without the list of Nodes, it uses the agent pods. */
+/* Adds the Linux nodes as targets, those in the worst state first. If the Nodes could not be
+ * listed, adds the nodes that have agent pods. */
 static void add_worst_first(struct session *s, const struct census *census, struct targets *t)
 {
 	const struct overview all = census_judge(s, census, NULL);
