@@ -10,7 +10,8 @@
 #define BLANKS	    " \t\r\v\f"
 #define LIMIT_REGEX 1000 /* bytes of one expression */
 
-/* Returns the characters of \d, \w and \s, for use between brackets; NULL: no such class. */
+/* Returns the characters of the class \d, \w or \s that `letter` names, for use between brackets.
+ * Returns NULL for any other letter. */
 static const char *class_of(char letter)
 {
 	switch (letter) {
@@ -30,7 +31,8 @@ static bool is_alnum(char c)
 	return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
 }
 
-/* Copies a set in brackets. Returns its last character, or NULL for Go-only syntax. */
+/* Translates a bracket expression, such as [a-z]. Returns a pointer to its last character, or NULL
+ * for Go-only syntax. */
 static const char *translate_set(const char *p, struct text *t)
 {
 	const size_t open = strspn(p + 1, "^") > 0 ? 2 : 1;
@@ -87,7 +89,7 @@ static bool translate(const char *p, struct text *t)
 	return !t->cut;
 }
 
-/* 1 = matches, 0 = does not, -EINVAL = not a regular expression. */
+/* Returns 1 if `regex` matches `key`, 0 if not, or -EINVAL if `regex` is invalid. */
 static int match(const char *regex, const char *key)
 {
 	char buf[2 * LIMIT_REGEX] = "";
@@ -102,7 +104,7 @@ static int match(const char *regex, const char *key)
 	return r;
 }
 
-/* Returns the next line without surrounding blanks, and moves *text past it. */
+/* Returns the next line without surrounding blanks, and moves *text past the line. */
 static const char *next_line(const char **text, struct arena *a)
 {
 	const char *begin = *text + strspn(*text, BLANKS), *end = begin + strcspn(begin, "\n");

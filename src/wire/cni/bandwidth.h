@@ -10,11 +10,11 @@ struct cni_bandwidth_limit {
 };
 
 struct cni_bandwidth {
-	struct cni_bandwidth_limit ingress, egress; /* into the pod, out of it */
+	struct cni_bandwidth_limit ingress, egress; /* ingress = traffic to the pod */
 };
 
-/* Decodes the limits. If any of the plugin's own keys is set, all of runtimeConfig.bandwidth is
- * ignored. Returns 0, or -EINVAL and `err`. */
+/* Decodes the bandwidth limits. If the plugin's configuration sets any rate or burst, all of
+ * runtimeConfig.bandwidth is ignored. Returns 0, or -EINVAL and sets `err`. */
 int cni_bandwidth_conf(const json_t *root, struct cni_bandwidth *ret, struct err *err);
 
 #endif

@@ -58,7 +58,8 @@ int cni_decode_ipam_type(const json_t *root, const char **ret, struct err *err)
 }
 
 /* Lists the versions that have the same result format as `v`, as Go prints a list: "[1.0.0 1.1.0]".
- * The list of the oldest format begins with a blank, because its version may be absent. */
+ * The list of the oldest format begins with a blank, because that format also allows an empty
+ * version. */
 static const char *family_list(enum cni_version v, char buf[64])
 {
 	struct text t = {.buf = buf, .size_bytes = 64};
@@ -121,7 +122,8 @@ int cni_decode_attachments(const json_t *root, struct arena *a, struct cni_attac
 	}
 	*ret = out;
 	*ret_n = json_array_size(list);
-	/* Go may write an empty list as null. */
+	/* Test only whether the key exists, because a Go runtime may write an empty list as
+	 * null. */
 	*ret_known = json_object_get(root, key) != NULL;
 	return 0;
 }
@@ -176,7 +178,7 @@ int cni_decode_args(const char *text, struct cni_arg *args, size_t n, struct are
 		if (!value || strchr(value + 1, '='))
 			return err_set(err, -EINVAL, "ARGS: invalid pair %s",
 				       gojson_quote(pair, a));
-		/* After a ';' at the end there is an empty pair. */
+		/* A trailing ';' is followed by an empty pair, which is an error. */
 		if (*end && !end[1])
 			return err_set(err, -EINVAL, "ARGS: invalid pair \"\"");
 		value = arena_strdup(a, value + 1);

@@ -7,7 +7,8 @@
 
 #include "base/hash.h"
 
-/* Do not renumber these: the values are hashed into table names. */
+/* The packet fields that a condition can test. Do not renumber the values, because they are hashed
+ * into table names. */
 enum field {
 	SADDR,
 	DADDR,
@@ -19,7 +20,7 @@ enum field {
 	NO_FIELD
 };
 
-/* A condition as it is written. */
+/* A parsed portmap condition, before it is converted to an nftables match. */
 struct said {
 	enum field field;
 	bool not;
@@ -32,7 +33,7 @@ struct said {
 
 /* The state of the parser. */
 struct reader {
-	char *rest; /* words that are not taken yet */
+	char *rest; /* the words that are not yet parsed */
 	const char *word;
 	bool v6;
 	uint64_t hash;
@@ -81,7 +82,7 @@ static int add(struct reader *r, const struct said *c, struct nft_match match)
 
 /* ---- values ---- */
 
-/* Decimal, or hexadecimal after "0x". */
+/* Parses a decimal number, or a hexadecimal number that begins with "0x". */
 static bool read_number(const char *text, uint32_t max, uint32_t *ret, const char **ret_end)
 {
 	const bool hex = text[0] == '0' && (text[1] | 0x20) == 'x';
@@ -130,7 +131,7 @@ static bool read_addr(const struct reader *r, struct cidr *ret)
 	return ip_is_v4(&ret->ip) == !r->v6;
 }
 
-/* "80", "80:90" or "80-90" */
+/* Parses a port or a port range: "80", "80:90" or "80-90". */
 static bool read_ports(const char *text, struct said *c)
 {
 	uint32_t first, last;
@@ -145,7 +146,7 @@ static bool read_ports(const char *text, struct said *c)
 	return !*text && first <= last;
 }
 
-/* "0x4000" or "0x4000/0xc000" */
+/* Parses a mark with an optional mask: "0x4000" or "0x4000/0xc000". */
 static bool read_mark(const char *text, struct said *c)
 {
 	c->mask = UINT32_MAX;
@@ -159,7 +160,7 @@ static bool read_mark(const char *text, struct said *c)
 static bool read_name(const char *text, struct said *c)
 {
 	text_copy(c->name, sizeof(c->name), text);
-	return cni_ifname_ok(text) && !strpbrk(text, "+*"); /* no patterns */
+	return cni_ifname_ok(text) && !strpbrk(text, "+*"); /* wildcards are not supported */
 }
 
 /* Reads the value of c->field from the current word, and adds the condition. */
@@ -225,7 +226,8 @@ static int read_iptables(struct reader *r)
 
 	if (c.not&&!next(r))
 		return refuse(r, "this condition");
-	/* Matches that only enable the options above. */
+	/* Accept and skip `-m PROTOCOL` and `-m mark`. In iptables these words only enable options
+	 * such as --dport and --mark. */
 	if (!c.not&&(is(r, "-m") || is(r, "--match")))
 		return next(r) && (read_proto(r->word, &proto) || is(r, "mark"))
 			       ? 0

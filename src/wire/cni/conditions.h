@@ -15,7 +15,7 @@
 
 /* Returns whether the words use iptables syntax; false if there are none. */
 bool cni_conditions_are_iptables(const struct cni_strings *words);
-/* 0, or -EINVAL: `err` names the word that is not supported. */
+/* Decodes the conditions. Returns 0, or -EINVAL with the unsupported word named in `err`. */
 int cni_conditions_decode(const struct cni_strings *words, bool v6, struct arena *a,
 			  struct hostport_conditions *ret, struct err *err);
 

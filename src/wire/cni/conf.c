@@ -9,8 +9,10 @@
 
 #define BRIDGE_NAME_DEFAULT "cni0"
 #define IPAM_DIR_DEFAULT    "/var/lib/cni/networks"
-#define LIMIT_MTU	    (1 << 24) /* the kernel has a lower limit for each device */
-#define LIMIT_RANGES	    1024      /* ranges per set, and sets: they are compared pair by pair */
+#define LIMIT_MTU	    (1 << 24) /* bytes; the kernel enforces a lower limit for each device */
+/* Limits the number of range sets, and of ranges in one set, because ranges are compared pair by
+ * pair. */
+#define LIMIT_RANGES	    1024
 
 /* ---- bridge ---- */
 
@@ -61,7 +63,8 @@ int cni_conf_mtu(const json_t *root, uint32_t *ret, struct err *err)
 	return r;
 }
 
-/* Checks the VLAN, and names the link with the gateway's address. */
+/* Validates the VLAN ID, and sets c->gateway to the name of the interface that gets the gateway
+ * address. */
 static int check_vlan(int32_t vlan, struct bridge_conf *c, struct err *err)
 {
 	struct text gateway = TEXT(c->gateway);
@@ -134,7 +137,8 @@ static int decode_trunk(const json_t *root, struct arena *a, struct bridge_conf 
 		r = decode_trunk_item(json_array_get(items, i), set, err);
 	if (r < 0 || json_array_size(items) == 0)
 		return r;
-	ranges = arena_array(a, struct port_vlans, PORT_VLAN_MAX / 2); /* no two are adjacent */
+	/* Ranges are never adjacent, so there are at most half as many ranges as VLAN IDs. */
+	ranges = arena_array(a, struct port_vlans, PORT_VLAN_MAX / 2);
 	for (uint16_t i = 1; i <= PORT_VLAN_MAX; i++) {
 		if (set[i] && !set[i - 1])
 			ranges[c->n_trunk].first = i;
@@ -268,7 +272,8 @@ static int decode_set(const json_t *array, struct arena *a, struct ipam_set *ret
 	return 0;
 }
 
-/* Appends the sets of an array of arrays of ranges. c->sets is large enough. */
+/* Appends the range sets in `array` to c->sets. Each set is an array of ranges. The caller has made
+ * c->sets large enough. */
 static int append_sets(const json_t *array, const char *key, struct arena *a, struct ipam_conf *c,
 		       struct err *err)
 {
@@ -311,7 +316,8 @@ static int decode_sets(const json_t *ipam, const json_t *runtime, struct arena *
 	return append_sets(ranges, "ranges", a, c, err);
 }
 
-/* Appends an address, unless it is there; ignores a prefix length. */
+/* Appends a requested address to `c`, unless `c` already has that address. A prefix length is
+ * ignored. */
 static int append_ip(const char *text, struct ipam_conf *c, struct err *err)
 {
 	struct cidr with_len;
@@ -392,7 +398,7 @@ int cni_conf_ipam_dir(const json_t *root, const char **ret, struct err *err)
 
 /* ---- resolv.conf ---- */
 
-/* Copies the next word of a line. NULL at the end of the line. */
+/* Copies the next word of a line. Returns NULL at the end of the line. */
 static char *next_word(const char **s, const char *end, struct arena *a)
 {
 	const char *begin = *s;

@@ -12,7 +12,7 @@
 
 /* ---- bridge ---- */
 
-/* `args` is the value of CNI_ARGS. */
+/* Decodes the configuration of the bridge plugin. `args` is the value of CNI_ARGS. */
 int cni_conf_bridge(const json_t *root, const char *args, struct arena *a, struct bridge_conf *ret,
 		    struct err *err);
 /* Returns the name of the bridge, or the default if it is absent or invalid. */
@@ -31,13 +31,14 @@ int cni_conf_mtu(const json_t *root, uint32_t *ret, struct err *err);
 
 /* ---- host-local ---- */
 
-/* Decodes the configuration of host-local. ipam_check() (core/cni/ipam.h) must check its ranges. */
+/* Decodes the configuration of host-local. ipam_check() (core/cni/ipam.h) must then check the
+ * address ranges. */
 int cni_conf_ipam(const json_t *root, const char *args, struct arena *a, struct ipam_conf *ret,
 		  struct err *err);
-/* Decodes only the data directory of host-local, for verbs that need no ranges. */
+/* Decodes only the data directory of host-local, for CNI commands that need no address ranges. */
 int cni_conf_ipam_dir(const json_t *root, const char **ret, struct err *err);
 
-/* Reads n bytes of a resolv.conf. Copies the texts into `a`. */
+/* Parses `n` bytes of a resolv.conf file. The strings in `ret` are allocated from `a`. */
 void cni_conf_resolv(const char *text, size_t n, struct arena *a, struct cni_dns *ret);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_CNI_DEVICE_H
 #define WIRE_CNI_DEVICE_H
-/* The state that an interface had on the host. The plugin host-device keeps it in a JSON file while
- * the interface is in a pod. */
+/* The state that an interface had on the host. The plugin host-device saves this state in a JSON
+ * file while the interface is in a pod. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -11,11 +11,11 @@
 struct cni_device {
 	char name[LINK_NAME_SIZE];
 	bool up, is_virtual;
-	struct mac mac; /* of the hardware; unset = none */
+	struct mac mac; /* the permanent hardware address; unset = none */
 };
 
 const char *cni_device_write(const struct cni_device *d, struct arena *a);
-/* 0 or -EINVAL. */
+/* Parses the JSON that cni_device_write() has written. Returns 0 or -EINVAL. */
 int cni_device_read(const char *text, struct cni_device *ret, struct err *err);
 
 #endif

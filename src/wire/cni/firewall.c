@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
-#define LIMIT_CHAIN_NAME 28 /* of iptables: XT_EXTENSION_MAXNAMELEN */
+#define LIMIT_CHAIN_NAME 28 /* bytes in an iptables chain name (XT_EXTENSION_MAXNAMELEN) */
 
-/* Returns `fallback` for "", as the reference plugin does. It also treats an unknown backend as
- * unset. */
+/* Returns `fallback` for "", as the reference plugin does. The reference plugin also treats an
+ * unknown backend as unset. */
 static const char *or_default(const char *text, const char *fallback)
 {
 	return *text ? text : fallback;

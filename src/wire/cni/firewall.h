@@ -6,7 +6,7 @@
 #include "wire/gojson.h"
 
 enum cni_firewall_backend {
-	CNI_FIREWALL_AUTO, /* iptables, and also firewalld if it runs */
+	CNI_FIREWALL_AUTO, /* use iptables, and also firewalld if firewalld is running */
 	CNI_FIREWALL_IPTABLES,
 	CNI_FIREWALL_FIREWALLD,
 	CNI_FIREWALL__COUNT,
@@ -15,10 +15,10 @@ enum cni_firewall_backend {
 struct cni_firewall {
 	enum cni_firewall_backend backend;
 	const char *admin_chain, *zone;
-	const char *policy; /* "open", "same-bridge", "isolated", or unknown */
+	const char *policy; /* "open", "same-bridge", "isolated", or any other configured text */
 };
 
-/* 0, or -EINVAL and `err`. */
+/* Decodes the firewall plugin's configuration. Returns 0, or -EINVAL and sets `err`. */
 int cni_firewall_conf(const json_t *root, struct cni_firewall *ret, struct err *err);
 
 #endif

@@ -42,7 +42,7 @@ int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *er
 
 /* ---- subnet.env ---- */
 
-#define VALUE_SIZE 1024 /* FLANNEL_NETWORKS_MAX CIDRs fit */
+#define VALUE_SIZE 1024 /* bytes; enough for a list of FLANNEL_NETWORKS_MAX CIDRs */
 
 static int parse_subnet(const char *text, bool v4, struct cidr *ret, struct err *err)
 {
@@ -54,7 +54,7 @@ static int parse_subnet(const char *text, bool v4, struct cidr *ret, struct err 
 	return 0;
 }
 
-/* Adds the networks of a list with commas, each only once. Changes `text`. */
+/* Adds the networks of a comma-separated list to `list`, and skips duplicates. Changes `text`. */
 static int parse_networks(char *text, bool v4, struct cidr *list, size_t *n, struct err *err)
 {
 	for (char *next; text; text = next) {
@@ -65,7 +65,7 @@ static int parse_networks(char *text, bool v4, struct cidr *list, size_t *n, str
 		next = strchr(text, ',');
 		if (next)
 			*next++ = '\0';
-		text += strspn(text, " \t"); /* "A, B" */
+		text += strspn(text, " \t"); /* allow blanks after a comma */
 		text[strcspn(text, " \t")] = '\0';
 		r = parse_subnet(text, v4, &c, err);
 		if (r < 0)
@@ -102,7 +102,7 @@ enum env_key {
 	ENV__COUNT,
 };
 
-/* In this order, messages name the missing keys. */
+/* The required keys of subnet.env. An error message lists missing keys in this order. */
 static const char *const env_keys[] = {
 	[ENV_NETWORK] = "FLANNEL_NETWORK", [ENV_NETWORK6] = "FLANNEL_IPV6_NETWORK",
 	[ENV_SUBNET] = "FLANNEL_SUBNET",   [ENV_SUBNET6] = "FLANNEL_IPV6_SUBNET",
@@ -132,7 +132,7 @@ static int env_value(enum env_key key, char *value, struct flannel_env *e, struc
 	return 0;
 }
 
-/* Ignores unknown keys. */
+/* Stores one assignment of subnet.env in `e`. Ignores unknown keys. */
 static int env_item(const struct envfile_item *item, unsigned *seen, struct flannel_env *e,
 		    struct err *err)
 {
@@ -154,7 +154,7 @@ static int env_item(const struct envfile_item *item, unsigned *seen, struct flan
 		if (!item->value)
 			return err_set(err, -EINVAL, "%s: has no \"=\"", env_keys[key]);
 		if (item->value_len == 0)
-			return 0; /* the same as an absent key */
+			return 0; /* an empty value counts as an absent key */
 		if (item->value_len >= sizeof(value))
 			return err_set(err, -EINVAL, "%s: too long", env_keys[key]);
 		memcpy(value, item->value, item->value_len);
@@ -172,7 +172,7 @@ static int env_missing(unsigned seen, const char *path, struct err *err)
 	char buf[200] = "";
 	struct text missing = TEXT(buf);
 
-	/* One family is enough. */
+	/* The network and the subnet are each required for only one IP family. */
 	if (seen & (1u << ENV_NETWORK | 1u << ENV_NETWORK6))
 		seen |= 1u << ENV_NETWORK | 1u << ENV_NETWORK6;
 	if (seen & (1u << ENV_SUBNET | 1u << ENV_SUBNET6))
@@ -235,8 +235,8 @@ static void append_routes(json_t *routes, const struct cidr *nets, size_t n)
 	}
 }
 
-/* Builds the delegate's ipam object: a copy of the flannel plugin's, plus type, ranges and
- * routes. */
+/* Builds the delegate's ipam object: a copy of the flannel plugin's ipam object, plus type, ranges
+ * and routes. */
 static int build_ipam(const struct cni_flannel *c, const struct flannel_env *env, json_t **ret,
 		      struct err *err)
 {
@@ -309,8 +309,8 @@ int cni_flannel_delegate(const struct cni_flannel *c, const char *name, const ch
 	set_default(d, "type", json_string("bridge"));
 	if (c->runtime)
 		json_object_set(d, "runtimeConfig", c->runtime);
-	/* Without subnet.env it is not known whether the pod is masqueraded: true makes DEL look
-	 * for rules. */
+	/* Without subnet.env, it is unknown whether the pod is masqueraded. ipMasq then defaults to
+	 * true, so that DEL looks for masquerade rules to delete. */
 	set_default(d, "ipMasq", json_boolean(!env || !env->ip_masq));
 	if (env)
 		set_default(d, "mtu", json_integer(env->mtu_bytes));

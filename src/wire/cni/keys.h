@@ -9,20 +9,21 @@
 
 #define CNI_KEYS_ID(id, symbol, name, always, since) CNI_KEYS_##id,
 
-/* CNI_KEYS_FLANNEL … */
+/* One value for each CNI plugin, such as CNI_KEYS_FLANNEL. */
 enum cni_keys_plugin {
 	CNI_PLUGINS(CNI_KEYS_ID) CNI_KEYS__COUNT
 };
 
 extern const char *const cni_keys_plugin_names[CNI_KEYS__COUNT];
-/* A description of each plugin. Like all help texts here, it has no final full stop. */
+/* A description of each plugin. The descriptions have no final full stop, nor do the help texts of
+ * keys. */
 extern const char *const cni_keys_plugin_help[CNI_KEYS__COUNT];
 
 struct cni_key {
 	enum cni_keys_plugin plugin;
-	const char *key;      /* its path, with dots: "ipam.ranges" */
-	const char *value;    /* what values it takes: "path" */
-	const char *fallback; /* the default; NULL = none, or the help describes it */
+	const char *key;      /* the JSON path of the key, such as "ipam.ranges" */
+	const char *value;    /* the kind of value that the key takes, such as "path" */
+	const char *fallback; /* the default value; NULL = none, or `help` describes the default */
 	const char *help;
 };
 

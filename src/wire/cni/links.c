@@ -40,7 +40,7 @@ static int decode_mode(const json_t *root, const char *kind, const struct mode *
 
 	if (r < 0)
 		return r;
-	/* The first one is the default. */
+	/* The first mode in `modes` is the default. */
 	c->mode_text = *text ? text : modes[0].name;
 	for (size_t i = 0; i < n; i++) {
 		if (strcmp(c->mode_text, modes[i].name) == 0) {
@@ -154,7 +154,8 @@ int cni_links_vlan(const json_t *root, struct arena *a, struct cni_upper_conf *r
 
 /* ---- host-device ---- */
 
-/* Decodes a device ID. It becomes part of a sysfs path, so "/" and a leading "." are refused. */
+/* Decodes a device ID. The ID becomes part of a sysfs path, so "/" and a leading "." are
+ * refused. */
 static int get_id(const json_t *o, const char *key, const char **ret, struct err *err)
 {
 	int r = gojson_get_text(o, key, ret, err);

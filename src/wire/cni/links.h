@@ -13,19 +13,22 @@ struct cni_ptp_conf {
 	bool ip_masq;
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	bool has_dns;
-	struct cni_dns dns; /* in place of the IPAM plugin's, if has_dns */
+	struct cni_dns dns; /* replaces the IPAM plugin's DNS settings if has_dns is set */
 };
 
 int cni_links_ptp(const json_t *root, struct arena *a, struct cni_ptp_conf *ret, struct err *err);
 
 /* The configuration of a macvlan, ipvlan or vlan link, which is stacked on a master link. */
 struct cni_upper_conf {
-	const char *master;	  /* "" = that of the default route */
-	bool in_pod;		  /* the master is in the pod */
-	int32_t mtu_bytes;	  /* not yet checked against the master's MTU; 0 = the master's */
-	const char *mode_text;	  /* as configured, or the default; the ID of a VLAN */
+	const char *master; /* the parent interface; "" = the default route's interface */
+	bool in_pod;	    /* the master interface is in the pod's network namespace */
+	/* The configured MTU; 0 = the MTU of the master interface. The decoder does not check the
+	 * value against the master's MTU. */
+	int32_t mtu_bytes;
+	/* The name of the configured or default mode. For a VLAN, the VLAN ID. */
+	const char *mode_text;
 	uint32_t mode, queue_len; /* as in struct nl_pod_new (wire/nl/pod.h) */
-	struct mac mac;		  /* unset = random */
+	struct mac mac;		  /* unset = a random MAC address */
 	struct cni_dns dns;
 };
 
@@ -39,13 +42,14 @@ int cni_links_vlan(const json_t *root, struct arena *a, struct cni_upper_conf *r
 
 /* ---- host-device ---- */
 
-/* Which interface to move. The first member that is given is used; "" or unset = not given. */
+/* Selects the host interface to move into the pod. The first member that is given is used. A member
+ * that is "" or unset is not given. */
 struct cni_device_conf {
-	const char *device; /* its name */
+	const char *device; /* the interface name */
 	struct mac mac;
-	const char *kernel_path;  /* below /sys/devices */
-	const char *pci_id;	  /* "0000:00:1f.6" */
-	const char *auxiliary_id; /* runtimeConfig.deviceID, which can also be a PCI device */
+	const char *kernel_path;  /* the device's path below /sys/devices */
+	const char *pci_id;	  /* the PCI address, such as "0000:00:1f.6" */
+	const char *auxiliary_id; /* runtimeConfig.deviceID: an auxiliary or a PCI device */
 	struct cni_dns dns;
 };
 
@@ -56,10 +60,10 @@ int cni_links_device(const json_t *root, struct arena *a, struct cni_device_conf
 
 struct cni_tap_conf {
 	bool multi_queue, has_owner, has_group;
-	int32_t owner, group; /* the user and the group that may open it */
-	const char *bridge;   /* in the pod; "" = none */
+	int32_t owner, group; /* the user and the group that may open the tap device */
+	const char *bridge;   /* the bridge in the pod to attach the tap to; "" = none */
 	uint32_t mtu_bytes;   /* 0 = the kernel's default */
-	struct mac mac;	      /* unset = random */
+	struct mac mac;	      /* unset = a random MAC address */
 	struct cni_dns dns;
 };
 

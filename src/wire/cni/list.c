@@ -10,7 +10,8 @@
 #include "wire/cni/flannel.h"
 #include "wire/cni/result.h"
 
-/* Adds the type of `o`. `fallback` is the type if the key is absent; NULL = none. */
+/* Adds the type of the plugin `o` to the list. `fallback` is used if the key "type" is absent; NULL
+ * = add nothing then. */
 static int add_type(struct cni_list *l, const json_t *o, const char *fallback, struct err *err)
 {
 	const char *type = fallback;
@@ -18,7 +19,7 @@ static int add_type(struct cni_list *l, const json_t *o, const char *fallback, s
 
 	if (r < 0 || !type)
 		return r;
-	/* The type is the name of a file. */
+	/* A plugin's type is the file name of its binary, so the type cannot contain '/'. */
 	if (!*type || strchr(type, '/'))
 		return err_set(err, -EINVAL, "\"type\" is not the name of a plugin");
 	for (size_t i = 0; i < l->n; i++)
@@ -52,7 +53,8 @@ static const char *shown(const char *value, char buf[120])
 	return buf;
 }
 
-/* Keys of the list are case-sensitive. Keys of its plugins are not. */
+/* Refuses top-level keys in the wrong case. In libcni, the keys of a conflist are case-sensitive,
+ * although the keys of its plugins are not. */
 static int check_spelling(const json_t *root, struct err *err)
 {
 	static const char *const keys[] = {"name", "cniVersion", "cniVersions", "plugins"};
@@ -65,7 +67,8 @@ static int check_spelling(const json_t *root, struct err *err)
 	return 0;
 }
 
-/* Checks a version. With `newer`, versions newer than those that Loden knows are accepted too. */
+/* Validates a CNI version. If `newer` is true, also accepts a version that is newer than all
+ * versions that Loden knows. */
 static int check_version(const json_t *v, const char *key, bool newer, struct err *err)
 {
 	const char *text = json_string_value(v);
@@ -85,8 +88,8 @@ static int check_version(const json_t *v, const char *key, bool newer, struct er
 		       shown(text, buf));
 }
 
-/* Checks cniVersion and cniVersions. The latter may list newer versions, because a runtime picks
- * the newest one that it supports. */
+/* Checks cniVersion and cniVersions. cniVersions may list versions that Loden does not know yet,
+ * because a runtime picks the newest version that it supports. */
 static int check_versions(const json_t *root, struct err *err)
 {
 	const json_t *one = json_object_get(root, "cniVersion"), *item;
@@ -160,7 +163,8 @@ static int check_common(const json_t *plugin, struct err *err)
 	return r;
 }
 
-/* Adds the plugins that the plugin flannel calls, except built-in ones: they need no file. */
+/* Adds the plugins that the flannel plugin calls. Built-in plugins are skipped, because they need
+ * no binary. */
 static int add_delegates(struct cni_list *l, const json_t *flannel, struct err *err)
 {
 	const size_t first = l->n;

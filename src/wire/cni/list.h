@@ -9,19 +9,19 @@
 #define CNI_LIST_TYPES 32
 
 struct cni_list {
-	const char *types[CNI_LIST_TYPES]; /* each once; borrowed from `root` */
+	const char *types[CNI_LIST_TYPES]; /* distinct plugin types, borrowed from the JSON */
 	size_t n;
 };
 
-/* Lists the types of all plugins that the list needs: its own, their IPAM plugins, and the flannel
- * plugin's delegate unless it is built in. Returns 0, or -EINVAL with the key that a runtime would
- * refuse named in `err`. */
+/* Lists the types of all plugins that a conflist needs: the listed plugins, their IPAM plugins, and
+ * the flannel plugin's delegate unless the delegate is built in. Returns 0, or -EINVAL if a runtime
+ * would refuse the conflist. `err` then names the invalid key. */
 int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err);
 /* Returns whether pods certainly get no route except to the pod network. Returns false if the list
  * has a plugin that may add other routes. */
 bool cni_list_lacks_routes(const json_t *root);
-/* Returns whether the flannel plugin's bridge has neither hairpinMode nor promiscMode. It then
- * sends no packet back to the port that it came from. */
+/* Returns whether the flannel plugin's bridge has neither hairpinMode nor promiscMode. Such a
+ * bridge never sends a packet back out of the port on which the packet arrived. */
 bool cni_list_lacks_hairpin(const json_t *root);
 
 #endif

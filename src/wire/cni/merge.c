@@ -29,7 +29,8 @@ static size_t find_type(const json_t *plugins, const char *type, size_t from)
 	return from;
 }
 
-/* Counts the plugins of this type that are marked in `among`; NULL = all of this type. */
+/* Counts the plugins of this type. If `among` is not NULL, counts only the plugins that are marked
+ * in `among`. */
 static size_t count_type(const json_t *plugins, const char *type, const bool *among)
 {
 	size_t n = 0;
@@ -48,8 +49,8 @@ static bool contains(const json_t *plugins, const json_t *plugin)
 	return false;
 }
 
-/* Marks the entries of `there` that are ours; with `exact`, only unchanged ones. The first three
- * arguments are arrays of plugins. */
+/* Marks in `is_ours` the entries of the installed list `there` that Loden has written. With
+ * `exact`, marks only unchanged entries. `ours`, `before` and `there` are arrays of plugins. */
 static void mark_ours(const json_t *ours, const json_t *before, const json_t *there, bool exact,
 		      bool *is_ours)
 {
@@ -64,8 +65,8 @@ static void mark_ours(const json_t *ours, const json_t *before, const json_t *th
 	}
 }
 
-/* Merges the plugin arrays. A foreign entry stays in front of our entry that followed it. If none
- * did, it goes to the end. */
+/* Merges the plugin arrays. Another program's entry stays in front of the Loden entry that followed
+ * it. If no Loden entry followed, the other program's entry goes to the end. */
 static json_t *merge_plugins(const json_t *ours, const json_t *before, const json_t *there)
 {
 	json_t *all = json_array(), *waiting = json_array();
@@ -78,7 +79,7 @@ static json_t *merge_plugins(const json_t *ours, const json_t *before, const jso
 		json_t *plugin = json_array_get(there, i);
 		const size_t at = find_type(ours, type_of(plugin), next);
 
-		/* An entry without a type is nobody's, and no runtime accepts it. */
+		/* Drop an entry without a type, because no runtime accepts such an entry. */
 		if (!is_ours[i] && *type_of(plugin))
 			json_array_append(waiting, plugin);
 		if (!is_ours[i] || at == json_array_size(ours))
@@ -138,7 +139,7 @@ bool cni_merge_is_conf(const char *name)
 {
 	const char *dot = strrchr(name, '.');
 
-	/* As in libcni, ConfFiles(). */
+	/* Container runtimes pass these three extensions to libcni's ConfFiles(). */
 	return dot && (!strcmp(dot, ".conf") || !strcmp(dot, ".conflist") || !strcmp(dot, ".json"));
 }
 
@@ -151,7 +152,7 @@ bool cni_merge_calls_flannel(const json_t *root, const char **ret_file)
 	*ret_file = NULL;
 	if (!json_is_object(root))
 		return false;
-	network = json_string_value(gojson_get(root, "default_plugin")); /* of CNI-Genie */
+	network = json_string_value(gojson_get(root, "default_plugin")); /* a key of CNI-Genie */
 	if (strcmp(type_of(root), "flannel") == 0 || (network && strstr(network, "flannel")))
 		return true;
 	json_array_foreach(plugins_of(root) ? plugins_of(root) : gojson_get(root, "delegates"), i,

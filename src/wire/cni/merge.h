@@ -6,19 +6,20 @@
 
 #include "wire/gojson.h"
 
-#define LIMIT_CNI_MERGE_PLUGINS 256 /* a longer list is taken as damaged */
+#define LIMIT_CNI_MERGE_PLUGINS 256 /* a conflist with more plugins counts as damaged */
 
 /* Returns the list `ours` plus everything that other programs have added to the installed list
  * `there`: top-level keys, and plugins, which keep their positions. `before` is the version of
  * `ours` that was last installed; NULL = not known.
  *
- * The installed name is kept unless our name has changed. host-local stores its reservations under
- * that name. With a new name, it would hand out the addresses of running pods again.
+ * The installed network name is kept, unless the name in `ours` differs from that in `before`.
+ * host-local stores its reservations under the network name. With a new name, host-local would hand
+ * out the addresses of running pods again.
  *
- * An entry counts as ours if `ours` or `before` has an entry of its type. Among several of one
- * type, unchanged entries are chosen first. If `there` is not a list, or lacks our first plugin,
- * nothing of it is kept: it has replaced our list instead of extending it. `there` may be NULL. The
- * caller must json_decref() the result. */
+ * An entry counts as ours if `ours` or `before` has an entry of its type. Among several entries of
+ * one type, unchanged entries are chosen first. If `there` is not a list, or lacks our first
+ * plugin, nothing of it is kept: it has replaced our list instead of extending it. `there` may be
+ * NULL. The caller must json_decref() the result. */
 json_t *cni_merge(const json_t *ours, const json_t *before, const json_t *there);
 
 /* Returns whether this configuration calls the flannel plugin anywhere, including as a delegate. If

@@ -3,14 +3,14 @@
 #define WIRE_CNI_PLUGINS_H
 /* The CNI plugins in loden-cni, one row each: PLUGIN(ID, symbol, "name", always, since).
  *
- * All lists of plugins are made from these rows: the functions in src/cni/plugins.h (`symbol`), the
- * manual's (wire/cni/keys.h, `ID`), that of `loden install-cni`, and the links in the folder cni of
- * the build, for which meson reads this file. `always`: installing replaces a foreign plugin of the
- * same name, too, even without --cni-replace. `since`: the oldest version that it supports.
+ * Every list of plugins is generated from these rows. src/cni/plugins.h uses `symbol`, and the man
+ * page uses `ID` (wire/cni/keys.h). `loden install-cni` uses the rows, and meson reads this file to
+ * create the links in the build's cni folder. If `always` is true, the installer replaces a foreign
+ * plugin of the same name even without --cni-replace. `since` is the oldest CNI version that the
+ * plugin supports.
  *
  *	#define NAME(id, symbol, name, always, since) name,
- *	static const char *const names[] = {CNI_PLUGINS(NAME)};
- */
+ *	static const char *const names[] = {CNI_PLUGINS(NAME)}; */
 
 /* clang-format off */
 #define CNI_PLUGINS(PLUGIN)                                               \

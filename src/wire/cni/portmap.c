@@ -55,7 +55,8 @@ static int decode_port(const json_t *o, struct portmap_port *ret, struct err *er
 	    (r = decode_protocol(o, &ret->proto, err)) < 0)
 		return r;
 	r = cni_result_get_ip(o, "hostIP", &ret->at, err);
-	/* "::" looks like an unset address. */
+	/* The hostIP "::" decodes to an unset address, so record separately that it selects IPv6
+	 * only. */
 	ret->only_v6 = gojson_get_text(o, "hostIP", &at, NULL) == 0 && *at && !ip_is_set(&ret->at);
 	return r;
 }

@@ -156,7 +156,7 @@ static int decode_ip(const json_t *o, const char *address_key, struct cni_ip *re
 	return 0;
 }
 
-/* The format of 0.1.0 and 0.2.0. */
+/* Decodes a result in the format of CNI 0.1.0 and 0.2.0, which has the blocks "ip4" and "ip6". */
 static int decode_blocks(const json_t *root, struct arena *a, struct cni_result *ret,
 			 struct err *err)
 {
@@ -191,7 +191,9 @@ static int decode_lists(const json_t *root, enum cni_version version, struct are
 			struct cni_result *ret, struct err *err)
 {
 	json_t *ifaces = NULL, *ips = NULL;
-	const char *family; /* "4" or "6", before 1.0.0; unused, as the address has the family */
+	/* Before CNI 1.0.0, each address has a "version" of "4" or "6". The value is unused,
+	 * because the address shows its family. */
+	const char *family;
 	int r;
 
 	if ((r = gojson_get_array(root, "interfaces", &ifaces, err)) < 0 ||
@@ -311,7 +313,8 @@ json_t *cni_result_route_json(const struct cni_route *r)
 {
 	json_t *o = json_object();
 
-	/* ::/0 looks like "unset" in struct cidr. */
+	/* struct cidr cannot distinguish ::/0 from an unset value, so write an unset destination as
+	 * ::/0. */
 	if (cidr_is_set(&r->dst))
 		set_cidr(o, "dst", &r->dst);
 	else
@@ -423,7 +426,7 @@ int cni_result_encode(const struct cni_result *r, enum cni_version version, stru
 		add_lists(root, r, version);
 	if (version < CNI_1_0_0 || json_object_size(dns) > 0)
 		json_object_set(root, "dns", dns);
-	/* The reference plugins print 1.x from a Go map, whose keys are sorted. */
+	/* The reference plugins print CNI 1.x results from a Go map, so the keys are sorted. */
 	if (version >= CNI_1_0_0)
 		style |= GOJSON_SORTED;
 	if (rc == 0)

@@ -15,20 +15,21 @@
 #include "model/cni.h"
 #include "wire/gojson.h"
 
-/* Decodes `root` in the format of its cniVersion, or of `assumed` if it has none. *ret_version is
- * that version. Strings point into `root`. 0, or -EINVAL and `err`. */
+/* Decodes the CNI result `root` in the format of its cniVersion, or in the format of `assumed` if
+ * cniVersion is absent. *ret_version is the version used. Strings point into `root`. Returns 0, or
+ * -EINVAL and sets `err`. */
 int cni_result_decode(const json_t *root, enum cni_version assumed, struct arena *a,
 		      struct cni_result *ret, enum cni_version *ret_version, struct err *err);
 
-/* Encodes a result. Returns -EINVAL if the version cannot express it: 0.1.0 and 0.2.0 need an
+/* Encodes a result. Returns -EINVAL if `version` cannot express the result: 0.1.0 and 0.2.0 need an
  * address. */
 int cni_result_encode(const struct cni_result *r, enum cni_version version, struct arena *a,
 		      const char **ret, struct err *err);
 
 /* ---- parts that results and configurations have in common ---- */
 
-/* These getters leave *ret unchanged if the key is absent or null. cni_result_get_ip() does so for
- * "", too. In an array of strings, null becomes "". `err` names `key`. */
+/* These getters leave *ret unchanged if the key is absent or null. cni_result_get_ip() also leaves
+ * *ret unchanged for "". In an array of strings, null becomes "". Error messages name `key`. */
 int cni_result_get_ip(const json_t *o, const char *key, struct ip *ret, struct err *err);
 int cni_result_get_cidr(const json_t *o, const char *key, struct cidr *ret, struct err *err);
 int cni_result_get_strings(const json_t *o, const char *key, struct arena *a,

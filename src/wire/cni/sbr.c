@@ -49,7 +49,8 @@ int cni_sbr_conf(const json_t *root, struct arena *a, struct cni_sbr *ret, struc
 			       "failed to parse network configuration: table: %d is out of range",
 			       table);
 	c.table = (uint32_t)table;
-	/* The gateways are not used if a table is given. */
+	/* Skip the gateways if the configuration names a routing table, because they are then
+	 * unused. */
 	r = table ? 0 : decode_gateways(root, a, c.gateways, err);
 	if (r == 0)
 		*ret = c;

@@ -54,8 +54,9 @@ static size_t count_items(const char *list)
 	return n;
 }
 
-/* Appends the addresses of IP, and gives each the last address of GATEWAY that its subnet contains.
- * The addresses of the configuration keep their own gateways. */
+/* Appends the addresses of the argument IP in CNI_ARGS. Each address gets as its gateway the last
+ * address of the argument GATEWAY that lies in its subnet. Addresses from the configuration keep
+ * their own gateways. */
 static int append_args(const char *ips, const char *gateways, struct arena *a,
 		       struct cni_result *result, struct err *err)
 {
@@ -84,10 +85,10 @@ static int append_args(const char *ips, const char *gateways, struct arena *a,
 	return 0;
 }
 
-/* ---- all of it ---- */
+/* ---- the whole configuration ---- */
 
 /* Decodes the addresses of the configuration, then those of CNI_ARGS. `used` is false if the
- * runtime requests other addresses. The configured ones are then not validated. */
+ * runtime requests other addresses. The configured addresses are then not validated. */
 static int decode_configured(const json_t *ipam, const char *args, bool used, struct arena *a,
 			     struct cni_result *result, struct err *err)
 {
@@ -106,7 +107,7 @@ static int decode_configured(const json_t *ipam, const char *args, bool used, st
 	return r;
 }
 
-/* Decodes the addresses that the runtime requests. They replace all others. */
+/* Decodes the addresses that the runtime requests. They replace the configured addresses. */
 static int decode_asked(const struct cni_strings *ips, struct arena *a, struct cni_result *result,
 			struct err *err)
 {
@@ -123,7 +124,7 @@ static int decode_asked(const struct cni_strings *ips, struct arena *a, struct c
 	return 0;
 }
 
-/* Checks the number of addresses: CNI 0.1.0 and 0.2.0 allow only one for each family. */
+/* Checks the number of addresses: CNI 0.1.0 and 0.2.0 allow only one address for each family. */
 static int check_number(const struct cni_result *result, enum cni_version version, struct err *err)
 {
 	size_t n[IPV__COUNT] = {0};

@@ -9,7 +9,8 @@
 #include "model/cni.h"
 #include "wire/gojson.h"
 
-/* 0, or -EINVAL and `err`. The result points into `root`. */
+/* Decodes the static plugin's configuration into `ret`, which points into `root`. Returns 0, or
+ * -EINVAL and sets `err`. */
 int cni_static_conf(const json_t *root, enum cni_version version, const char *args, struct arena *a,
 		    struct cni_result *ret, struct err *err);
 

@@ -9,7 +9,7 @@
 #define DIR_DEFAULT "/run/cni/tuning"
 #define ROOT	    "/proc/sys"
 #define BLANKS	    " \t\n"
-#define NETWORK	    "network" /* a key of the file only */
+#define NETWORK	    "network" /* a key in the file with old settings, not in the configuration */
 
 /* ---- settings of the link ---- */
 
@@ -30,8 +30,8 @@ static int get_number(const json_t *o, enum nl_setting which, uint32_t *v, struc
 	return r;
 }
 
-/* Copies the link settings that `o` has. The MAC stays text, because the result shows it as
- * given. */
+/* Copies the link settings that `o` has. The MAC stays text, because the result shows the MAC as it
+ * was configured. */
 static int decode_link(const json_t *o, const char **mac, struct nl_settings *s, struct err *err)
 {
 	int r;
@@ -76,7 +76,8 @@ void cni_tuning_show(const struct nl_settings *s, enum nl_setting which, struct 
 
 /* ---- sysctls ---- */
 
-/* Finds the duplicate key by the position of jansson's error, which is directly after that key. */
+/* jansson reports a duplicate key as an error. The error's position is directly after the key,
+ * which is how this function finds the key. */
 int cni_tuning_refuse_twice(const json_t *root, const char *text, size_t n, struct err *err)
 {
 	json_t *again, *value;
@@ -98,7 +99,7 @@ int cni_tuning_refuse_twice(const json_t *root, const char *text, size_t n, stru
 	return 0;
 }
 
-/* Adds the sysctls of `o`, or replaces the values of those that are there. */
+/* Adds the sysctls of `o` to `t`. A sysctl that `t` already has gets the new value. */
 static int decode_sysctls(const json_t *o, struct arena *a, struct cni_tuning *t, size_t *room,
 			  struct err *err)
 {
@@ -206,7 +207,7 @@ int cni_tuning_conf(const json_t *root, const char *args, struct arena *a, struc
 	if ((r = decode_link(asked, &t.mac, &t.link, err)) < 0 ||
 	    (r = decode_sysctls(asked, a, &t, &room, err)) < 0)
 		return err_wrap(err, r, "failed to load netconf: args.cni");
-	/* These values mean "not set". */
+	/* In the configuration, promisc false and an MTU of 0 mean "not set". */
 	if (!t.link.promisc)
 		t.link.has &= ~(1u << NL_SETTING_PROMISC);
 	if (!t.link.mtu_bytes)
@@ -219,7 +220,7 @@ int cni_tuning_conf(const json_t *root, const char *args, struct arena *a, struc
 
 /* ---- the file ---- */
 
-/* The same text as the reference plugin's, except for the network. */
+/* Writes the same JSON as the reference plugin, plus the name of the network. */
 const char *cni_tuning_save(const struct nl_settings *s, const char *network, struct arena *a)
 {
 	const char *text = arena_printf(a, "{\n \"" NETWORK "\": \"%s\"", network);

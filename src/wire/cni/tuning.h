@@ -11,17 +11,18 @@
 #include "wire/nl/settings.h"
 
 struct cni_sysctl {
-	const char *key, *value; /* as given: "net.ipv4.conf.IFNAME.arp_filter" */
+	const char *key, *value; /* as configured, such as "net.ipv4.conf.IFNAME.arp_filter" */
 };
 
 struct cni_tuning {
-	const char *mac; /* as given, for the result; "" = not set */
+	const char *mac; /* the MAC address as configured, for the CNI result; "" = not set */
 	struct cni_sysctl *sysctls;
 	size_t n_sysctls;
-	struct nl_settings link; /* what to set */
+	struct nl_settings link; /* the settings to apply to the interface */
 };
 
-/* `args` is the value of CNI_ARGS. 0, or -EINVAL and `err`. */
+/* Decodes the tuning plugin's configuration. `args` is the value of CNI_ARGS. Returns 0, or -EINVAL
+ * and sets `err`. */
 int cni_tuning_conf(const json_t *root, const char *args, struct arena *a, struct cni_tuning *ret,
 		    struct err *err);
 /* Returns -EINVAL if a sysctl key occurs twice. This needs `text`, the n bytes from which `root`
@@ -31,21 +32,23 @@ int cni_tuning_refuse_twice(const json_t *root, const char *text, size_t n, stru
 int cni_tuning_dir(const json_t *root, const char **ret, struct err *err);
 
 /* Builds the path of a sysctl, such as "/proc/sys/net/ipv4/conf/eth0/arp_filter". Returns -EINVAL
- * if it is not below /proc/sys/net. */
+ * if the path is not below /proc/sys/net. */
 int cni_tuning_path(const char *key, const char *ifname, struct arena *a, const char **ret,
 		    struct err *err);
 /* Returns whether two sysctl values have the same words. The kernel separates words with tabs,
  * where people write blanks. */
 bool cni_tuning_same(const char *x, const char *y);
 
-/* The settings' names, as keys. */
+/* The JSON key of each interface setting. */
 extern const char *const cni_tuning_keys[NL_SETTING__COUNT];
 /* Appends a setting's value: "1400", "true" or a MAC address. */
 void cni_tuning_show(const struct nl_settings *s, enum nl_setting which, struct text *t);
 
-/* Encodes the file with old settings. Unlike the reference plugin's file, it names the network. */
+/* Encodes the file that saves an interface's previous settings. Unlike the reference plugin's file,
+ * this file includes the network name. */
 const char *cni_tuning_save(const struct nl_settings *s, const char *network, struct arena *a);
-/* Decodes that file. *ret_network is "" if it names no network. Returns 0 or -EINVAL. */
+/* Decodes a file that cni_tuning_save() has written. *ret_network is "" if the file has no network
+ * name. Returns 0 or -EINVAL. */
 int cni_tuning_load(const char *text, struct arena *a, struct nl_settings *ret,
 		    const char **ret_network);
 

@@ -7,10 +7,10 @@
 
 struct cni_vrf {
 	const char *name; /* of the VRF device */
-	uint32_t table;	  /* 0 = any that no other VRF has */
+	uint32_t table;	  /* the routing table; 0 = choose a table that no other VRF uses */
 };
 
-/* 0, or -EINVAL and `err`. */
+/* Decodes the vrf plugin's configuration. Returns 0, or -EINVAL and sets `err`. */
 int cni_vrf_conf(const json_t *root, struct cni_vrf *ret, struct err *err);
 
 #endif
