@@ -58,7 +58,7 @@ enum {
 	WATCH_RESPONSE_COMPACT_REVISION = 5,
 	WATCH_RESPONSE_CANCEL_REASON = 6,
 
-	/* LeaseKeepAliveResponse has the same numbers. */
+	/* LeaseKeepAliveResponse has the same field numbers as LeaseGrantResponse. */
 	LEASE_GRANT_RESPONSE_HEADER = 1,
 	LEASE_GRANT_RESPONSE_ID = 2,
 	LEASE_GRANT_RESPONSE_TTL = 3,
@@ -169,7 +169,7 @@ static void encode_compare(const struct etcd_compare *c, struct pb_out *ret)
 {
 	size_t begin = pb_begin(ret, TXN_REQUEST_COMPARE);
 
-	/* The field `result` is absent: 0 means equal. */
+	/* Omit the field `result`, because its default, 0, means "equal". */
 	if (c->target != 0)
 		pb_put_int(ret, COMPARE_TARGET, c->target);
 	pb_put_text(ret, COMPARE_KEY, c->key);

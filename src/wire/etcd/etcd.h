@@ -24,14 +24,14 @@
 
 struct etcd_header {
 	uint64_t cluster_id;
-	int64_t revision; /* of the whole store */
+	int64_t revision; /* the current revision of the whole store */
 };
 
-/* A key with its value, both borrowed. */
+/* An etcd key and its value. Both point into the decoded message. */
 struct etcd_kv {
 	struct pb_bytes key, value;
 	int64_t create_revision, mod_revision;
-	int64_t lease; /* 0 = the key never expires: a reservation */
+	int64_t lease; /* the etcd lease ID; 0 = the key never expires (a reserved subnet) */
 };
 
 /* ---- requests: each function writes one complete message ---- */
@@ -39,16 +39,17 @@ struct etcd_kv {
 /* The keys from `key` (inclusive) to `end` (exclusive). If `end` is empty, only `key` itself. */
 struct etcd_range {
 	struct pb_bytes key, end;
-	int64_t limit;	  /* 0 = none */
+	int64_t limit;	  /* the maximum number of keys to return; 0 = no limit */
 	int64_t revision; /* 0 = the latest */
 };
 
 enum etcd_compare_target {
-	ETCD_COMPARE_VERSION = 0, /* 0 = the key does not exist */
+	ETCD_COMPARE_VERSION = 0, /* a key that does not exist has version 0 */
 	ETCD_COMPARE_MOD_REVISION = 2,
 };
 
-/* True if the target of `key` equals `value`. */
+/* A condition of a transaction. It is true if the version or mod_revision (`target`) of `key`
+ * equals `value`. */
 struct etcd_compare {
 	enum etcd_compare_target target;
 	const char *key;
@@ -61,7 +62,8 @@ struct etcd_write {
 	int64_t lease;
 };
 
-/* Does all writes if all comparisons are true; else does nothing. */
+/* An etcd transaction. If all comparisons are true, etcd does all writes. Otherwise it does
+ * none. */
 struct etcd_txn {
 	struct etcd_compare compares[2];
 	size_t n_compares;
@@ -87,7 +89,7 @@ void etcd_encode_authenticate(const char *name, const char *password, struct pb_
 struct etcd_range_reply {
 	struct etcd_header header;
 	int64_t more;  /* there are more keys than the limit */
-	int64_t count; /* all keys in the range, without the limit */
+	int64_t count; /* number of keys in the range, regardless of the limit */
 };
 
 struct etcd_txn_reply {
@@ -106,7 +108,7 @@ struct etcd_lease_reply {
 #define ETCD_TOKEN_SIZE 4096
 
 struct etcd_auth_reply {
-	char token[ETCD_TOKEN_SIZE]; /* if it fills the array, it was cut and is useless */
+	char token[ETCD_TOKEN_SIZE]; /* a token that fills the array is truncated and unusable */
 };
 
 #define ETCD_WATCH_EVENTS 11
@@ -115,8 +117,8 @@ struct etcd_watch_reply {
 	struct etcd_header header;
 	int64_t created;
 	int64_t canceled;
-	int64_t compact_revision; /* with canceled: older revisions are no longer available */
-	char cancel_reason[100];  /* not escaped */
+	int64_t compact_revision; /* set with `canceled` if older revisions were compacted */
+	char cancel_reason[100];  /* etcd's text, not escaped for display */
 };
 
 extern const struct pb_want etcd_range_wants[];
@@ -125,16 +127,17 @@ extern const struct pb_want etcd_lease_wants[];
 extern const struct pb_want etcd_auth_wants[];
 extern const struct pb_want etcd_watch_wants[];
 
-/* Decodes one ETCD_RANGE_KVS. Returns 0 or -EBADMSG. After an error, ret->key is still set if the
- * key precedes the invalid field. */
+/* Decodes one key-value pair of a range response (field ETCD_RANGE_KVS). Returns 0 or -EBADMSG.
+ * After an error, ret->key is still set if the key precedes the invalid field. */
 int etcd_decode_kv(struct pb_bytes in, struct etcd_kv *ret);
 
 struct etcd_event {
-	int64_t deleted;   /* 0 = put */
-	struct etcd_kv kv; /* for a deletion only key and mod_revision */
+	int64_t deleted;   /* 1 = the key was deleted; 0 = the key was written */
+	struct etcd_kv kv; /* a deletion sets only `key` and `mod_revision` */
 };
 
-/* Decodes one ETCD_WATCH_EVENTS. Returns the same as etcd_decode_kv(). */
+/* Decodes one event of a watch response (field ETCD_WATCH_EVENTS). Returns the same as
+ * etcd_decode_kv(). */
 int etcd_decode_event(struct pb_bytes in, struct etcd_event *ret);
 
 #endif

@@ -65,7 +65,7 @@ bool grpc_split_at_end(const struct grpc_split *s)
 	return s->n_head == 0;
 }
 
-/* Decodes %XX and escapes the result. A '%' without two hexadecimal digits stays. */
+/* Decodes %XX and escapes the result. A '%' without two hexadecimal digits is copied unchanged. */
 static void message_decode(const char *value, struct text *ret)
 {
 	for (const char *p = value; *p; p++) {

@@ -17,7 +17,7 @@
 #define GRPC_HEAD_SIZE	  5
 #define GRPC_MESSAGE_SIZE 160
 
-/* grpc/doc/statuscodes.md */
+/* The status codes of gRPC (grpc/doc/statuscodes.md). */
 enum grpc_code {
 	GRPC_OK,
 	GRPC_CANCELLED,
@@ -43,7 +43,8 @@ extern const char *const grpc_code_names[GRPC__COUNT];
 
 void grpc_head_encode(uint8_t head[GRPC_HEAD_SIZE], size_t message_bytes);
 
-/* Splits a body, which arrives in pieces, into messages. Begins as zero. */
+/* The state for splitting a response body into messages while the body arrives in pieces.
+ * Initialize the struct to zero. */
 struct grpc_split {
 	uint8_t head[GRPC_HEAD_SIZE];
 	size_t n_head;
@@ -58,19 +59,20 @@ int grpc_split_next(struct grpc_split *s, struct pb_bytes *piece, struct pb_byte
 /* Returns whether the body may end here, that is, between two messages. */
 bool grpc_split_at_end(const struct grpc_split *s);
 
-/* How a call ended, collected from its headers and trailers. Begins as zero. */
+/* How a call ended, collected from its headers and trailers. Initialize the struct to zero. */
 struct grpc_status {
 	unsigned http_status;
-	bool is_grpc;	 /* by its content-type */
-	bool has_status; /* there is a grpc-status, and it is a number */
+	bool is_grpc;	 /* the response has gRPC's content-type */
+	bool has_status; /* the response has a numeric grpc-status */
 	enum grpc_code code;
-	char message[GRPC_MESSAGE_SIZE]; /* escaped; may be cut */
+	char message[GRPC_MESSAGE_SIZE]; /* grpc-message, escaped and possibly truncated */
 };
 
-/* Call it for each header and trailer of the response, also for ":status". */
+/* Records a header or trailer of the response. Call this function for each of them, including
+ * ":status". */
 void grpc_status_header(struct grpc_status *s, const char *name, const char *value);
-/* Returns the call's result; use it after the stream has ended. A response that is not gRPC or has
- * no status gives GRPC_UNKNOWN. `err` has the reason, except for GRPC_OK. */
+/* Returns the call's result. Call this function after the stream has ended. A response that is not
+ * gRPC or has no status gives GRPC_UNKNOWN. `err` has the reason, except for GRPC_OK. */
 enum grpc_code grpc_status_result(const struct grpc_status *s, struct err *err);
 
 #endif

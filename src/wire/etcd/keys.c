@@ -42,7 +42,8 @@ int etcd_keys_make(const char *prefix, struct etcd_keys *ret, struct err *err)
 		path[0] = '\0'; /* each key begins with its own slash */
 	snprintf(ret->config, sizeof(ret->config), "%s/config", path);
 	snprintf(ret->leases, sizeof(ret->leases), "%s/subnets/", path);
-	/* '0' follows '/' in ASCII. */
+	/* '0' follows '/' in ASCII, so "subnets0" is the first key after all keys that begin with
+	 * "subnets/". */
 	snprintf(ret->end, sizeof(ret->end), "%s/subnets0", path);
 	return 0;
 }

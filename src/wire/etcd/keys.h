@@ -10,7 +10,7 @@
 
 struct etcd_keys {
 	char config[ETCD_KEYS_KEY_SIZE]; /* "<prefix>/config" */
-	char leases[ETCD_KEYS_KEY_SIZE]; /* "<prefix>/subnets/": all leases begin with this */
+	char leases[ETCD_KEYS_KEY_SIZE]; /* "<prefix>/subnets/", the start of each lease key */
 	char end[ETCD_KEYS_KEY_SIZE];	 /* the first possible key after all leases */
 };
 

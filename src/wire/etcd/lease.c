@@ -8,8 +8,8 @@
 #include "wire/backend_data.h"
 #include "wire/gojson.h"
 
-/* Bytes of a refused key or value that a message shows, escapes included. Both fit into a struct
- * err. */
+/* The most bytes of an invalid key or value that an error message quotes, including escapes. A key
+ * and a value of this size fit into one struct err. */
 #define SHOWN_SIZE 130
 
 #define ALSO_KEY "LodenAlso"
@@ -159,7 +159,7 @@ static int object_decode(json_t *object, struct lease *ret, struct offer *ret_of
 	    backend_data_text_decode(gojson_get(object, data_keys[IPV4]), &offer, err) < 0)
 		return err_wrap(err, -EINVAL, "%s", data_keys[IPV4]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		/* If the backend has no members, whatever is there is ignored. */
+		/* Ignore the backend data if the backend defines no JSON members. */
 		if (r == 0 && backend_data_exists(l.backend))
 			r = data_decode(object, v6, &l, &offer, err);
 		l.half[v6].subnet = ret->half[v6].subnet;

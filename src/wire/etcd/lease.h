@@ -19,8 +19,9 @@
 #include "model/lease.h"
 #include "wire/pb.h"
 
-#define ETCD_LEASE_KEY_SIZE   100 /* both subnets and a terminator, without the prefix */
-#define ETCD_LEASE_VALUE_SIZE 640 /* the longest value that we write, with a terminator */
+/* Bytes for a lease key with both subnets and a terminator, but without the prefix. */
+#define ETCD_LEASE_KEY_SIZE   100
+#define ETCD_LEASE_VALUE_SIZE 640 /* bytes of the longest value that Loden writes, with its NUL */
 
 /* Formats the key without "<prefix>/subnets/": "10.5.52.0-24". */
 void etcd_lease_key_format(const struct lease *l, struct text *ret);
@@ -29,12 +30,13 @@ int etcd_lease_key_parse(struct pb_bytes key, struct lease *ret, struct err *err
 
 /* Formats the value of this node's lease. */
 void etcd_lease_value_format(const struct claim *c, struct text *ret);
-/* Sets everything in `ret` but its subnets. JSON follows Go's rules: names match in any case,
- * unknown names are ignored, null leaves a field unset. A backend that this build does not have
- * becomes BACKEND_NONE. 0 or -EINVAL. */
+/* Decodes a lease's JSON value, and sets everything in `ret` except the subnets. JSON follows Go's
+ * rules: names match in any case, unknown names are ignored, null leaves a field unset. A backend
+ * that this build does not have becomes BACKEND_NONE. Returns 0 or -EINVAL. */
 int etcd_lease_value_decode(struct pb_bytes value, struct lease *ret, struct err *err);
 
-/* Decodes key and value. An error message shows both. `ret_offer` may be NULL. */
+/* Decodes a lease from its etcd key and value. An error message quotes both. `ret_offer` may be
+ * NULL. */
 int etcd_lease_decode(struct pb_bytes key, struct pb_bytes value, struct lease *ret,
 		      struct offer *ret_offer, struct err *err);
 
