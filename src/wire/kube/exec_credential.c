@@ -32,8 +32,8 @@ static bool is(const char **p, const char *one_of)
 	return yes;
 }
 
-/* Days from 1970-01-01 to a Gregorian date, from year 0 on. Here years begin in March, so that the
- * leap day is the last day of a year. */
+/* Returns the days from 1970-01-01 to a Gregorian date in year 0 or later. In this calculation,
+ * years begin in March, so that the leap day is the last day of a year. */
 static int64_t days(int64_t year, int64_t month, int64_t day)
 {
 	const int64_t y = month <= 2 ? year + 399 : year + 400;

@@ -15,17 +15,18 @@
 
 struct exec_credential {
 	const char *token;	/* "" = none */
-	const char *cert, *key; /* PEM; both or none; "" = none */
+	const char *cert, *key; /* client certificate and key in PEM; both "" = none */
 	int64_t expires_s;	/* Unix time; INT64_MAX = not known */
 };
 
-/* Decodes the output. `want` is the version that the kubeconfig names. Copies texts into `a`. 0, or
- * -EINVAL: `err` shows no values that may be secret. */
+/* Decodes a credential plugin's output. `want` is the API version that the kubeconfig names. The
+ * strings are copied into `a`. Returns 0 or -EINVAL. The message in `err` never shows a value that
+ * may be secret. */
 int exec_credential_decode(const char *json, size_t n, enum kubeconfig_version want,
 			   struct arena *a, struct exec_credential *ret, struct err *err);
 
-/* Encodes the input, the value of KUBERNETES_EXEC_INFO. `ca` has the CA certificates in PEM, from
- * the kubeconfig or from a file that it names. */
+/* Encodes a credential plugin's input, the value of KUBERNETES_EXEC_INFO. `ca` has the CA
+ * certificates in PEM, from the kubeconfig or from a file that the kubeconfig names. */
 const char *exec_credential_info(const struct kubeconfig *c, const struct kubeconfig_data *ca,
 				 struct arena *a);
 

@@ -3,8 +3,9 @@
 #define WIRE_KUBE_FIELDS_H
 
 /* The numbers of the protobuf fields of Kubernetes that Loden uses. A name consists of the message
- * and the field in generated.proto of the package above it: POD_SPEC_NODE_NAME is nodeName in
- * PodSpec. The names have no prefix, so only source files include this header. */
+ * and the field in generated.proto, and the comment above each enum names the package. For example,
+ * POD_SPEC_NODE_NAME is nodeName in PodSpec. The names have no prefix, so only source files include
+ * this header. */
 
 /* The fields that many messages share: objects such as Pod, their lists, and entries of maps. */
 enum {

@@ -42,7 +42,7 @@ static const struct field cluster_fields[] = {
 	FIELD("certificate-authority-data", DATA, ca_data),
 	FIELD("insecure-skip-tls-verify", BOOL, insecure),
 	FIELD("tls-server-name", TEXT, tls_server_name),
-	/* It may contain a password. */
+	/* The proxy's URL is a secret, because it may contain a password. */
 	FIELD("proxy-url", SECRET, proxy_url),
 };
 
@@ -115,7 +115,8 @@ static void get_field(struct yaml_tree *t, const yaml_node_t *map, const struct 
 	}
 }
 
-/* Sets all fields, also if `map` is NULL. */
+/* Reads all `fields` from `map` into `c`. If `map` is NULL, the fields are still set, to empty
+ * values. */
 static void get_fields(struct yaml_tree *t, const yaml_node_t *map, const struct field *fields,
 		       size_t n, struct kubeconfig *c)
 {
@@ -211,7 +212,7 @@ static const char *get_cluster_config(struct yaml_tree *t, const yaml_node_t *cl
 /* Contexts, clusters and users are lists of {name, KEY: {…}}. */
 struct kind {
 	const char *list, *key;
-	const char *by; /* the key that names the item */
+	const char *by; /* the key that refers to an item, such as "current-context" */
 };
 
 static const struct kind a_context = {"contexts", "context", "current-context"};
@@ -225,7 +226,8 @@ static const yaml_node_t *name_of(struct yaml_tree *t, const yaml_node_t *item)
 	return name && name->type == YAML_SCALAR_NODE ? name : NULL;
 }
 
-/* Adds `; there are: "a", "b" and 3 more`. */
+/* Appends the names of the list's items to an error message, as in `; there are: "a", "b" and 3
+ * more`. */
 static void add_names(struct yaml_tree *t, const yaml_node_t *list, struct text *to)
 {
 	size_t n = 0;
@@ -245,8 +247,8 @@ static void add_names(struct yaml_tree *t, const yaml_node_t *list, struct text 
 		text_add(to, "none");
 }
 
-/* Returns the list item that `from` refers to. Returns NULL if `from` refers to none, or if the
- * item is missing, which is reported. */
+/* Returns the list item that `from` refers to. Returns NULL if `from` refers to no item. If the
+ * item is missing from the list, reports a problem and returns NULL. */
 static const yaml_node_t *find_named(struct yaml_tree *t, const yaml_node_t *root,
 				     const yaml_node_t *from, const struct kind *kind,
 				     const char **ret_name)
@@ -284,7 +286,7 @@ static const yaml_node_t *enter(struct yaml_tree *t, const yaml_node_t *item,
 	const yaml_node_t *name = name_of(t, item);
 	struct text where = TEXT(t->where);
 
-	if (!name) /* there is no item, or no steps are left to find its name again */
+	if (!name) /* there is no item, or the limit of key comparisons is reached */
 		return NULL;
 	text_add(&where, "%s ", kind->key);
 	yaml_tree_show(name, &where);

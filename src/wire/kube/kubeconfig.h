@@ -14,9 +14,9 @@
 #include "base/arena.h"
 #include "base/err.h"
 
-#define LIMIT_KUBECONFIG_BYTES (1 << 20) /* real ones have 5 to 50 kB */
+#define LIMIT_KUBECONFIG_BYTES (1 << 20) /* real kubeconfigs have 5 to 50 kB */
 
-/* bytes NULL = none. */
+/* A certificate or key that is embedded in the kubeconfig. `bytes` is NULL if there is none. */
 struct kubeconfig_data {
 	const uint8_t *bytes;
 	size_t n;
@@ -38,20 +38,20 @@ extern const char *const kubeconfig_version_names[KUBECONFIG_EXEC__COUNT];
 /* A credential plugin: a program that prints credentials. */
 struct kubeconfig_exec {
 	enum kubeconfig_version version;
-	const char *command;	 /* "" = none; without a slash: to be found in PATH */
-	const char *const *args; /* without the command */
+	const char *command;	 /* "" = no plugin. A name without a slash is searched in PATH */
+	const char *const *args; /* the arguments, not including the command name */
 	size_t n_args;
 	const struct kubeconfig_env *env;
 	size_t n_env;
 	const char *install_hint;
 	const char *interactive_mode; /* "Never", "IfAvailable", "Always" or "" */
-	bool with_cluster;	      /* its input must describe the cluster */
-	const char *cluster_config;   /* JSON from the cluster's entry, for the plugin; "" = none */
+	bool with_cluster; /* provideClusterInfo: the plugin's input describes the cluster */
+	const char *cluster_config; /* JSON from the cluster's entry, for the plugin; "" = none */
 };
 
-/* An absent text is "". Paths are absolute if the path of the kubeconfig is. */
+/* An absent text is "". Paths are absolute if the kubeconfig's own path is absolute. */
 struct kubeconfig {
-	const char *context, *cluster, *user; /* names */
+	const char *context, *cluster, *user; /* the names of the entries in use */
 
 	const char *server;
 	const char *ca_file;
@@ -65,12 +65,13 @@ struct kubeconfig {
 	const char *token, *token_file;
 	const char *username, *password;
 	struct kubeconfig_exec exec;
-	const char *unsupported; /* a key of the user that Loden does not support; "" = none */
+	const char *unsupported; /* an unsupported key in the user entry; "" = none */
 };
 
 /* Decodes a kubeconfig. Copies all strings into `a`, also in case of an error. `path` is the file's
- * name, for messages and for relative paths. 0, or -EINVAL: `err` begins with "PATH:LINE:COLUMN: "
- * if the problem has such a place, and shows no secret. O(n). */
+ * name, for messages and for relative paths. Takes O(n) time, and returns 0 or -EINVAL. The message
+ * in `err` shows no secret. It begins with "PATH:LINE:COLUMN: " if the problem has a position in
+ * the file. */
 int kubeconfig_decode(const char *bytes, size_t n, const char *path, struct arena *a,
 		      struct kubeconfig *ret, struct err *err);
 

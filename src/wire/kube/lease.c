@@ -6,7 +6,7 @@
 
 #include "wire/backend_data.h"
 
-/* Bytes of a value that a message shows, escapes included. */
+/* The most bytes of a value that an error message quotes, including escapes. */
 #define SHOWN_SIZE 100
 
 #define IPV6_KEY_SINCE "0.4.0" /* the first version with LodenIPv6FromIPv4 */
@@ -23,7 +23,8 @@ static int complain(struct err *err, const struct kube_node *n, const char *fiel
 	return err_set(err, -EINVAL, "node \"%s\": %s: %s: \"%s\"", name, field, what, shown);
 }
 
-/* Joins the results of two halves, each 0 or -EINVAL with its message. */
+/* Combines the results of decoding the IPv4 and IPv6 halves of a lease. `r` and `r6` are each 0, or
+ * -EINVAL with a message in `e` or `e6`. */
 static int join(int r, const struct err *e, int r6, const struct err *e6, struct err *err)
 {
 	if (r == 0 && r6 == 0)
@@ -160,7 +161,7 @@ void kube_lease_take_annotation(struct kube_node *n, const char *suffix, const c
 	}
 }
 
-/* The annotations of each half. */
+/* The annotations for the IPv4 half and for the IPv6 half of a lease. */
 static const struct half {
 	bool v6;
 	enum kube_ann ip, overwrite, data;
@@ -246,7 +247,8 @@ static enum lease_ipv6_key ipv6_key_decode(const struct kube_anns *anns)
 	const char *subnet = kube_anns_get(anns, KUBE_ANN_IPV6_SUBNET);
 	char version[REACH_VERSION_SIZE];
 
-	/* Check the version first, because the annotation survives a rollback. */
+	/* Check the agent's version first, because the IPv6 subnet's annotation stays on the Node
+	 * after a rollback to an older version. */
 	kube_lease_version(anns, version);
 	if (strverscmp(version, IPV6_KEY_SINCE) < 0)
 		return LEASE_KEY_UNKNOWN;
@@ -274,7 +276,8 @@ static int data_decode(const struct kube_node *n, enum kube_ann ann, uint8_t bac
 
 	if (r < 0)
 		return r;
-	/* Discard the message of gojson_parse(): it quotes the input, and so does complain(). */
+	/* Discard the message of gojson_parse(). That message quotes the input, which complain()
+	 * would then quote a second time. */
 	if (gojson_parse(text, strlen(text), &data, NULL) < 0)
 		return complain(err, n, kube_ann_suffixes[ann], "no JSON", text);
 	r = backend_data_decode(backend, json_is_object(data) ? data : NULL, ret, ret_offer, &why);
@@ -302,8 +305,8 @@ static int text_decode(const struct kube_node *n, struct offer *ret, struct err 
 	return r < 0 ? complain(err, n, field, why.text, text) : 0;
 }
 
-/* Fills in the rest of a half whose subnet is known. If the half is missing or bad, its subnet
- * becomes unset. A missing half is no error. */
+/* Decodes the annotations of a lease's IPv4 or IPv6 half. The caller has set half->subnet. If the
+ * half is missing or bad, its subnet becomes unset. A missing half is no error. */
 static int half_decode(const struct kube_node *n, const struct half *h, uint8_t backend,
 		       struct lease_half *half, struct offer *offer, struct err *err)
 {
@@ -346,7 +349,7 @@ static void also_decode(const struct kube_node *n, struct lease *l, struct offer
 	const char *text = kube_anns_get(&n->anns, KUBE_ANN_ALSO);
 	json_t *also;
 
-	l->changes = text && strcmp(text, "{}") == 0; /* the usual value, which needs no parser */
+	l->changes = text && strcmp(text, "{}") == 0; /* skip parsing this usual value */
 	if (!text || l->changes || gojson_parse(text, strlen(text), &also, NULL) < 0)
 		return;
 	backend_data_decode_also(also, l, offer);
@@ -431,7 +434,7 @@ static void half_publish(const struct half *h, const struct claim *c, const stru
 	if (!ip_is_set(&l->public_ip) && (h->v6 || !backend_data_is_text(c->lease.backend)))
 		return;
 	backend_data_format(c, h->v6, &t);
-	kube_anns_set(ret, h->data, data[0] ? data : "null"); /* as flannel writes it */
+	kube_anns_set(ret, h->data, data[0] ? data : "null"); /* flannel also writes "null" */
 	if (!ip_is_set(&l->public_ip))
 		return;
 	trim(kube_anns_get(have, h->overwrite), said);

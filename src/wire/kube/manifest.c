@@ -8,12 +8,14 @@
 #include "base/encoding.h"
 
 #define CHUNK_BYTES 4096
-#define BOM_BYTES   2 /* of UTF-16 */
+#define BOM_BYTES   2 /* the size of a UTF-16 byte-order mark */
 
 struct input {
 	struct arena arena;
-	uint8_t raw[BOM_BYTES + CHUNK_BYTES + 2]; /* the file's first bytes stay in front */
-	const char *text;			  /* what is left of the chunk, in UTF-8 */
+	/* One chunk of the file. The file's first two bytes, which may be a byte-order mark, stay
+	 * in front of each later chunk. */
+	uint8_t raw[BOM_BYTES + CHUNK_BYTES + 2];
+	const char *text; /* what is left of the chunk, in UTF-8 */
 	size_t n;
 	char first, last; /* the first and the latest character that is not blank */
 	char recent[4];
@@ -29,7 +31,7 @@ struct stream {
 	struct arena nodes_arena, document, item;
 	struct arena *a; /* for the contents of new nodes: `document` or `item` */
 	size_t n, room;	 /* of nodes */
-	json_t *anchors; /* name: id */
+	json_t *anchors; /* maps the name of each anchor to its node id */
 	int last_anchor;
 	const char *list; /* the kind of the document; "" = not yet known */
 };
@@ -57,10 +59,10 @@ static void read_chunk(struct stream *s)
 		yaml_tree_bad(s->t, NULL, "", why.text, true);
 }
 
-/* Feeds the input to libyaml, and works around two differences of JSON. First, objects may follow
- * each other without "---", as jq prints them. The input then ends, and a new parser continues.
- * Second, libyaml refuses escaped surrogates. No name or label contains one, so they are replaced
- * by other characters. */
+/* Feeds the input to libyaml, and works around two JSON forms that libyaml refuses. First, objects
+ * may follow each other without "---", as jq prints them. This function then signals the end of the
+ * input, and a new parser reads the next object. Second, libyaml refuses escaped surrogates. No
+ * name or label contains a surrogate, so surrogates are replaced by other characters. */
 static int give_bytes(void *arg, unsigned char *buf, size_t size_bytes, size_t *ret_n)
 {
 	struct stream *s = arg;
@@ -82,7 +84,7 @@ static int give_bytes(void *arg, unsigned char *buf, size_t size_bytes, size_t *
 		in->last = strchr(" \t\r\n", c) ? in->last : c;
 		in->first = in->first ? in->first : in->last;
 	}
-	if (in->n_tags > LIMIT_YAML_ANCHORS) /* libyaml's time is quadratic in their number */
+	if (in->n_tags > LIMIT_YAML_ANCHORS) /* libyaml takes quadratic time for %TAG */
 		yaml_tree_bad(s->t, NULL, "", "has too many %TAG directives", true);
 	return !s->t->failed;
 }
@@ -104,7 +106,8 @@ static int refuse(struct stream *s, const char *what)
 	return 0;
 }
 
-/* Ids count from 1. The pointer is valid until the next node is added. */
+/* Returns the YAML node with this id. Ids count from 1. The pointer is valid until the next node is
+ * added. */
 static yaml_node_t *node_at(struct stream *s, int id)
 {
 	return &s->t->doc.nodes.start[id - 1];
@@ -143,10 +146,10 @@ static int add_node(struct stream *s)
 	} while (0)
 
 enum role {
-	ROLE_SKIPPED, /* only its anchored parts are kept */
+	ROLE_SKIPPED, /* the node is discarded, except for parts with an anchor */
 	ROLE_VALUE,
 	ROLE_OBJECT,
-	ROLE_ITEMS, /* of a List */
+	ROLE_ITEMS, /* the node holds the items of a List */
 };
 
 static int compose(struct stream *s, enum role role, unsigned depth);
@@ -160,7 +163,8 @@ static void pass_on(struct stream *s, const yaml_node_t *object, const char *lis
 	arena_reset(s->t->a);
 }
 
-/* Returns 0, or the id of an item that must wait for the kind of its List. */
+/* Reads one item of a List. Returns the item's node id if the item cannot be handled until the
+ * List's kind is known. Otherwise returns 0. */
 static int compose_item(struct stream *s, unsigned depth)
 {
 	const size_t n_before = s->n;
@@ -207,12 +211,13 @@ static enum role role_of(struct stream *s, const yaml_node_t *key, const char *k
 	return ROLE_SKIPPED;
 }
 
-/* Returns the kind that `value` names. The kind of the root is also that of the document. */
+/* Returns the kind that `value` names. If `is_root` is set, also records the kind as the document's
+ * kind. */
 static const char *take_kind(struct stream *s, int value, const char *earlier, bool is_root)
 {
 	const char *kind;
 
-	if (earlier[0]) /* the first kind has already decided what is skipped */
+	if (earlier[0]) /* the first "kind" key has already decided which values are skipped */
 		refuse(s, "kind is given twice: put a line --- between two objects");
 	kind = arena_strdup(s->a, yaml_tree_text(s->t, node_at(s, value), "kind", false));
 	if (is_root)
@@ -245,10 +250,11 @@ static void compose_mapping(struct stream *s, int id, bool is_object, unsigned d
 	}
 }
 
-/* Reads the node that begins with the current event. Returns its id; 0 = it is not kept. */
+/* Reads the node that begins with the current event. Returns its id; 0 = the node is discarded. */
 static int compose(struct stream *s, enum role role, unsigned depth)
 {
-	const char *anchor = (const char *)s->event.data.alias.anchor; /* first in all 4 events */
+	/* `anchor` is the first member of alias, scalar, sequence and mapping events alike. */
+	const char *anchor = (const char *)s->event.data.alias.anchor;
 	int id;
 
 	if (s->event.type == YAML_ALIAS_EVENT)

@@ -10,8 +10,9 @@
 #include "wire/kube/fields.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define MIRROR	     "kubernetes.io/config.mirror" /* the UID that kubelet uses for a static pod */
-#define LIMIT_WORD   317			   /* a label's key is the longest */
+/* The annotation of a mirror pod that holds the UID which kubelet uses for the static pod. */
+#define MIRROR	     "kubernetes.io/config.mirror"
+#define LIMIT_WORD   317 /* bytes; the longest valid word is a label key */
 #define SHOWN(bytes) (int)(bytes).n, (bytes).n ? (const char *)(bytes).p : ""
 
 const struct kube_netpol_resource kube_netpol_resources[NETPOL_KIND__COUNT] = {
@@ -61,7 +62,7 @@ static bool next(struct reader *r, struct pb_bytes *rest, uint32_t number, struc
 	return true;
 }
 
-/* Returns a field's bytes. `p` is NULL if the field is absent, which differs from an empty one. */
+/* Returns a field's bytes. `p` is NULL if the field is absent, but not if the field is empty. */
 static struct pb_bytes field(struct reader *r, struct pb_bytes message, uint32_t number)
 {
 	struct pb_bytes value = {0};
@@ -130,7 +131,8 @@ static void flaw(struct reader *r, const char *what, struct pb_bytes value)
 		r->flaw = arena_printf(r->a, value.p ? "%s: \"%s\"" : "%s", what, shown);
 }
 
-/* Returns the number of TCP (the default), UDP or SCTP, and 0 for any other name. */
+/* Returns the IP protocol number for "TCP", "UDP" or "SCTP". An empty name means TCP. Returns 0 for
+ * any other name. */
 static uint8_t protocol_of(struct pb_bytes name)
 {
 	return !name.n || is(name, "TCP") ? IPPROTO_TCP
@@ -165,7 +167,8 @@ bool kube_netpol_add_value(struct text *t, struct pb_bytes value, bool is_last)
 
 /* ---- policies ---- */
 
-/* Allocates room for a repeated field's values. Over the limit, it empties the message instead. */
+/* Allocates room for a repeated field's values. If the policy exceeds LIMIT_NETPOL_ENTRIES, empties
+ * *message instead. */
 static void *new_entries(struct reader *r, struct pb_bytes *message, uint32_t number, size_t size)
 {
 	size_t n = count(r, *message, number);
@@ -308,7 +311,7 @@ static struct netpol_port read_port(struct reader *r, struct pb_bytes message)
 	return p;
 }
 
-/* Reads a rule of either direction: an egress rule has the same field numbers. */
+/* Reads an ingress or egress rule. Both kinds of rule have the same field numbers. */
 static struct netpol_rule read_rule(struct reader *r, struct pb_bytes message)
 {
 	struct netpol_port *ports =
@@ -332,7 +335,8 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 	struct pb_bytes rest = spec, part;
 
 	p->pods = read_selector(&r, field(&r, spec, NETWORK_POLICY_SPEC_POD_SELECTOR));
-	/* The API server fills policyTypes in. A file may lack them. */
+	/* Apply the defaults for policyTypes. The API server always sets that field, but a policy
+	 * from a file may lack it. */
 	p->of[NETPOL_IN].isolates = !count(&r, spec, NETWORK_POLICY_SPEC_POLICY_TYPES);
 	p->of[NETPOL_OUT].isolates = !count(&r, spec, NETWORK_POLICY_SPEC_POLICY_TYPES) &&
 				     count(&r, spec, NETWORK_POLICY_SPEC_EGRESS);
@@ -343,7 +347,8 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 			flaw(&r, "policyTypes has another word than Ingress or Egress", part);
 	}
 	for (uint32_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		const uint32_t number = NETWORK_POLICY_SPEC_INGRESS + d; /* egress is the next */
+		/* The field number of egress is that of ingress plus 1. */
+		const uint32_t number = NETWORK_POLICY_SPEC_INGRESS + d;
 		struct pb_bytes side = spec;
 		struct netpol_rule *rules = new_entries(&r, &side, number, sizeof(*rules));
 
@@ -424,11 +429,13 @@ static void add_ports(struct reader *r, struct pb_bytes container, struct text *
 	}
 }
 
-/* Returns the named ports; NULL = the pod has no node, or uses that node's network. It takes one
- * pass, because a spec is most of a Pod. Among init containers, only sidecars count. */
+/* Returns the pod's named ports, or NULL if the pod is unscheduled or uses the host network. Reads
+ * the spec in one pass, because the spec is the largest part of a Pod. Among init containers, only
+ * sidecars count. */
 static const char *read_spec(struct reader *r, struct pb_bytes spec)
 {
-	struct text ports = new_text(r, 2 * spec.n); /* a line is less than twice its port */
+	/* The text line for a port is less than twice as long as the port's protobuf encoding. */
+	struct text ports = new_text(r, 2 * spec.n);
 	bool has_node = false;
 	struct pb_field f;
 
@@ -576,7 +583,8 @@ static void add_subnet(struct reader *r, struct pb_bytes text, struct netpol_ite
 		gateways[i].ip[!ip_is_v4(&subnet.ip)] = ip_add(&subnet.ip, i);
 }
 
-/* Sets the gateway addresses from a Node's subnets. The annotation's prefix is configurable. */
+/* Sets the gateway addresses from a Node's subnets. Annotations are matched by their suffix,
+ * because their prefix is configurable. */
 static void read_subnets(struct reader *r, struct pb_bytes object, struct netpol_item *gateways)
 {
 	struct pb_bytes meta = field(r, object, RESOURCE_METADATA);

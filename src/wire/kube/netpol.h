@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_NETPOL_H
 #define WIRE_KUBE_NETPOL_H
-/* NetworkPolicies, Namespaces and Pods in protobuf → the items of model/netpol/netpol.h. The field
- * numbers are in wire/kube/fields.h. */
+/* Decodes NetworkPolicies, Namespaces and Pods from protobuf into the items of
+ * model/netpol/netpol.h. The field numbers are in wire/kube/fields.h. */
 
 #include "model/flows/flow_entry.h"
 #include "model/netpol/netpol.h"
@@ -15,8 +15,9 @@ struct kube_netpol_resource {
 
 extern const struct kube_netpol_resource kube_netpol_resources[NETPOL_KIND__COUNT];
 
-/* Adds "&fieldSelector=…" for Pods. With `node` NULL, NETPOL_POD selects the pods of all nodes. It
- * is inline because each agent needs it, and the decoders are cold (static/cold.ld). */
+/* Adds "&fieldSelector=…" for Pods. With `node` NULL, NETPOL_POD selects the pods of all nodes. The
+ * function is inline because every agent calls it, while the decoders are linked as rarely used
+ * code (static/cold.ld). */
 static inline void kube_netpol_selector(enum netpol_kind kind, const char *node, struct text *t)
 {
 	if (kind != NETPOL_OWN_POD && kind != NETPOL_POD)
@@ -25,7 +26,8 @@ static inline void kube_netpol_selector(enum netpol_kind kind, const char *node,
 		    "status.phase!%%3DFailed");
 	if (node)
 		text_add(t, ",spec.nodeName%s%%3D%s", kind == NETPOL_POD ? "!" : "", node);
-	/* A Pod has no address until it is bound, and its id changes then. */
+	/* Skip unscheduled Pods. A Pod has no address until it is bound to a node, and its item id
+	 * changes when it is bound. */
 	if (node && kind == NETPOL_POD)
 		text_add(t, ",spec.nodeName!%%3D");
 }
@@ -57,7 +59,7 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 
 /* Returns whether an object of any kind has a deletionTimestamp. */
 bool kube_netpol_is_being_deleted(struct pb_bytes object);
-/* If this Pod is an agent's, adds the name of its DaemonSet. */
+/* If `pod` is a Loden agent's Pod, appends the name of its DaemonSet to `ret`. */
 void kube_netpol_daemonset_of(struct pb_bytes pod, struct text *ret);
 /* Returns whether the DaemonSet's pod template lacks the agent label. */
 bool kube_netpol_makes_others(struct pb_bytes daemonset);
@@ -65,10 +67,10 @@ bool kube_netpol_makes_others(struct pb_bytes daemonset);
 /* Returns whether the text has only characters that are valid in names, labels and label values. */
 bool kube_netpol_is_word(struct pb_bytes text);
 
-/* These write a LabelSelector as text (model/netpol/netpol.h), for the decoders of protobuf and
- * JSON. They return false if a part is not valid; the text is then useless. An entry of matchLabels
- * takes one call. One of matchExpressions takes a call for its operator, and then one for each
- * value. */
+/* These functions write a LabelSelector as text (model/netpol/netpol.h), for the protobuf and JSON
+ * decoders. They return false if a part is invalid, and the text must then be discarded. An entry
+ * of matchLabels takes one call. An entry of matchExpressions takes one call for its operator, and
+ * then one call for each value. */
 bool kube_netpol_add_label(struct text *t, struct pb_bytes key, struct pb_bytes value);
 bool kube_netpol_add_operator(struct text *t, struct pb_bytes key, struct pb_bytes op,
 			      size_t n_values);

@@ -7,7 +7,7 @@
 #include "wire/kube/netpol.h"
 
 #define PRIORITY_MAX 1000
-#define NAME_BYTES   100 /* of a rule */
+#define NAME_BYTES   100 /* the most bytes of a rule's name that are kept */
 
 static const struct {
 	const char *key;
@@ -25,7 +25,7 @@ struct reader {
 	struct arena *a;
 	struct netpol_policy *policy;
 	enum netpol_direction d;
-	size_t number; /* of the rule, from 1 */
+	size_t number; /* the number of the current rule, counted from 1 */
 	const char **mistake;
 	struct netpol_rule rule;
 	struct netpol_peer *peers;
@@ -91,7 +91,7 @@ static const char *read_selector(struct reader *r, json_t *selector)
 	const json_t *expressions = json_object_get(selector, "matchExpressions");
 	const size_t n_known = (size_t)json_is_object(labels) + json_is_array(expressions);
 	bool valid = json_is_object(selector) && json_object_size(selector) == n_known;
-	/* A line is less than twice its JSON. */
+	/* A selector as text is less than twice as long as its JSON. */
 	const size_t bytes = valid ? 2 * json_dumpb(selector, NULL, 0, JSON_COMPACT) + 1 : 1;
 	struct text t = {arena_calloc(r->a, 1, bytes), bytes};
 	const char *key;
@@ -203,7 +203,7 @@ static bool read_numbers(struct reader *r, uint8_t protocol, const json_t *from)
 }
 
 /* Reads an entry of `protocols`. A named port is added for every protocol, because the pod's spec
- * decides which one it has. */
+ * decides which protocol the port has. */
 static bool read_protocol(struct reader *r, const json_t *from)
 {
 	const char *name = json_string_value(json_object_get(from, "destinationNamedPort"));
@@ -258,7 +258,8 @@ static void read_protocols(struct reader *r, const json_t *list)
 		fail_ports(r, "has an invalid or unsupported protocol or port");
 }
 
-/* Checks for unknown fields, which may narrow a rule in another CRD version, as `ports` did. */
+/* Returns whether the rule has an unknown field. In another version of the CRD, such a field may
+ * restrict the rule, as `ports` once did. */
 static bool has_unknown_field(const struct reader *r, const json_t *rule)
 {
 	const char *const keys[] = {"name", "action", "protocols",

@@ -18,7 +18,7 @@ static const char *text_at(const json_t *list, size_t i, const char *key)
 	return lines_json_text(json_array_get(list, i), key);
 }
 
-/* Validates an API version, because it is used in request paths and in messages. */
+/* Validates an API version, because the version is used in request paths and in messages. */
 static bool is_version(const char *text)
 {
 	const size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-");

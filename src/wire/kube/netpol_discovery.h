@@ -5,7 +5,7 @@
 
 #include "wire/pb.h"
 
-#define KUBE_NETPOL_DISCOVERY_VERSION_SIZE 64 /* it is a DNS label */
+#define KUBE_NETPOL_DISCOVERY_VERSION_SIZE 64 /* an API version is a DNS label */
 #define LIMIT_KUBE_GROUP_VERSIONS	   16
 
 struct kube_netpol_discovery_versions {
@@ -13,10 +13,11 @@ struct kube_netpol_discovery_versions {
 	size_t n;
 };
 
-/* Reads the first versions of a metav1.APIGroup. Returns 0 or -EBADMSG. */
+/* Reads up to LIMIT_KUBE_GROUP_VERSIONS versions from a metav1.APIGroup. Returns 0 or -EBADMSG. */
 int kube_netpol_discovery_read_group(struct pb_bytes json,
 				     struct kube_netpol_discovery_versions *ret);
-/* Reads a metav1.APIResourceList. Returns 1 if it has ClusterNetworkPolicies, 0, or -EBADMSG. */
+/* Reads a metav1.APIResourceList. Returns 1 if the list has ClusterNetworkPolicies, 0 if not, or
+ * -EBADMSG. */
 int kube_netpol_discovery_read_version(struct pb_bytes json);
 
 #endif

@@ -7,8 +7,8 @@
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_cluster.h"
 
-#define SPEC_BYTES (3u << 19) /* etcd takes no larger object */
-#define MERGES_MAX 100	      /* mappings that "<<" brings into one selector */
+#define SPEC_BYTES (3u << 19) /* 1.5 MiB, the largest object that etcd accepts */
+#define MERGES_MAX 100	      /* the most mappings that "<<" may merge into one selector */
 
 enum shape {
 	SHAPE_TEXT,
@@ -18,14 +18,15 @@ enum shape {
 	SHAPE_MESSAGE,
 };
 
-/* A table ends with a row without a key. */
+/* Describes one YAML key of a policy. A table of these structs ends with a row whose `name` is
+ * NULL. */
 struct key {
 	const char *name;
 	uint32_t number;
 	enum shape shape;
 	bool repeated;
 	const struct key *message;
-	const char *choices; /* of a text, one a line; NULL = any */
+	const char *choices; /* the valid values of a string, one on each line; NULL = any */
 };
 
 static const struct key expression[] = {
@@ -134,7 +135,8 @@ struct reader {
 	struct netpol_yaml *y;
 	struct yaml_tree tree;
 	struct pb_out out;
-	/* Budget for all specs; aliases could expand far beyond the file's size. */
+	/* The bytes that are left of LIMIT_NETPOL_YAML_BYTES. YAML aliases could otherwise expand
+	 * the specs far beyond the file's size. */
 	size_t left_bytes;
 };
 
@@ -146,7 +148,7 @@ static bool goes_on(const struct reader *r)
 static void put_message(struct reader *r, const struct key *keys, const yaml_node_t *map,
 			const char *name);
 
-/* Returns whether kubectl reads the value as a string. It reads an unquoted true or 1.0 as a
+/* Returns whether kubectl reads the value as a string. kubectl reads an unquoted true or 1.0 as a
  * boolean or number, which the API server then refuses. */
 static bool is_text(struct reader *r, const yaml_node_t *node, const char *name)
 {
@@ -178,8 +180,8 @@ static void put_label(struct reader *r, const struct labels *l, const yaml_node_
 	pb_end(&r->out, begin);
 }
 
-/* Writes the labels in `part`, which is the label mapping itself or something that it merges in. A
- * key may be written twice. */
+/* Writes the labels in `part`, which is the label mapping itself or a value that the mapping merges
+ * in (<<). The output may have the same key twice. */
 static void put_labels(struct reader *r, struct labels *l, const yaml_node_t *part)
 {
 	if (!part)
@@ -292,7 +294,8 @@ static void check_keys(struct reader *r, const struct key *keys, const yaml_node
 	}
 }
 
-/* An item of a list that is null counts as {}, as it does for the API server. */
+/* Encodes a YAML mapping as a protobuf message. A null list item counts as {}, as it does for the
+ * API server. */
 static void put_message(struct reader *r, const struct key *keys, const yaml_node_t *map,
 			const char *name)
 {
@@ -449,7 +452,8 @@ static void read_cluster_policy(struct reader *r, const yaml_node_t *root)
 		add_policy(r->y, &item);
 }
 
-/* Checks kind and apiVersion first, because Antrea also has a kind ClusterNetworkPolicy. */
+/* Reads a ClusterNetworkPolicy. Checks kind and apiVersion first, because Antrea also has a kind
+ * ClusterNetworkPolicy. */
 static void read_cluster_object(struct reader *r, const yaml_node_t *root, const char *kind)
 {
 	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);

@@ -9,27 +9,30 @@
 #include "model/netpol/netpol.h"
 #include "wire/kube/manifest.h"
 
-#define LIMIT_NETPOL_YAML_BYTES (16u << 20) /* of all specs in a file, as protobuf */
+/* Limits the total size of all specs in a file, encoded as protobuf. */
+#define LIMIT_NETPOL_YAML_BYTES (16u << 20)
 
 struct netpol_yaml {
-	const char *path;      /* for messages */
-	const char *namespace; /* of policies that name none */
+	const char *path;      /* the file's name, for error messages */
+	const char *namespace; /* the default for policies without a namespace */
 	struct arena *a;
-	/* If set, receives the policies instead of `v`, and also Namespaces. Items are borrowed. */
+	/* An optional callback. If set, it receives the policies and Namespaces of the file, and
+	 * `v` stays empty. `item` is only borrowed. */
 	void (*put)(void *arg, const struct netpol_item *item);
 	void *arg;
 	/* Results: */
 	struct netpol_item *v;
 	size_t n, room;
-	size_t n_others;    /* objects of other kinds */
-	size_t n_defaulted; /* policies that name no namespace */
+	size_t n_others;    /* number of objects that are not policies */
+	size_t n_defaulted; /* number of policies without a namespace */
 };
 
 /* Reads the policies of a file. Returns 0 or -EINVAL. */
 int netpol_yaml_stream(struct netpol_yaml *y, kube_manifest_read_fn *read, void *file,
 		       struct err *err);
 
-/* Returns the id that a policy of this namespace and name has if it comes from a file. */
+/* Returns the id of a policy that comes from a file. The id depends on the policy's namespace and
+ * name. */
 uint64_t netpol_yaml_id(const struct netpol_item *policy);
 
 #endif

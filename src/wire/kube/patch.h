@@ -13,7 +13,9 @@
 #include "model/kube.h"
 
 #define KUBE_PATCH_TYPE "application/strategic-merge-patch+json"
-#define KUBE_PATCH_SIZE 26624 /* the longest annotations, six characters for each byte (\u0000) */
+/* Bytes for a patch with the longest annotations. JSON may escape each byte as six characters
+ * (\u0000). */
+#define KUBE_PATCH_SIZE 26624
 
 /* Writes {"metadata":{"annotations":{…}}} with the annotations in `bits`, except truncated ones.
  * `prefix` is from kube_prefix_parse(). */
@@ -23,9 +25,9 @@ void kube_patch_annotations(const char *prefix, const struct kube_anns *anns, un
 /* Writes a patch that sets the annotation KUBE_NEW_PODS. */
 void kube_patch_new_pods(const char *prefix, const char *value, struct text *ret);
 
-/* {"status":{"conditions":[{"type":"NetworkUnavailable",…}]}} */
+/* The values for the patch {"status":{"conditions":[{"type":"NetworkUnavailable",…}]}}. */
 struct kube_patch_condition {
-	bool unavailable;   /* status: True */
+	bool unavailable;   /* the condition's status is True */
 	const char *reason; /* one word, CamelCase */
 	const char *message;
 	int64_t now_s;	      /* Unix time: lastHeartbeatTime */
@@ -34,10 +36,10 @@ struct kube_patch_condition {
 
 void kube_patch_condition(const struct kube_patch_condition *c, struct text *ret);
 
-/* A complete Event of type Warning, for server-side apply. The first patch creates it, and later
- * ones increase its count. */
+/* A complete Event of type Warning, for server-side apply. The first patch creates the Event, and
+ * later patches increase its count. */
 #define KUBE_APPLY_TYPE	     "application/apply-patch+yaml" /* JSON is YAML */
-#define KUBE_EVENT_NAMESPACE "default"			    /* of Events of Nodes */
+#define KUBE_EVENT_NAMESPACE "default" /* the namespace of Events about Nodes */
 
 struct kube_patch_event {
 	const char *name;
@@ -46,7 +48,7 @@ struct kube_patch_event {
 	const char *message;
 	int64_t first_s, last_s; /* Unix time */
 	unsigned count;
-	const char *problem_id; /* its label "problem"; NULL = none */
+	const char *problem_id; /* the value of the Event's label "problem"; NULL = no label */
 };
 
 void kube_patch_event(const struct kube_patch_event *e, struct text *ret);
@@ -56,13 +58,14 @@ void kube_patch_event(const struct kube_patch_event *e, struct text *ret);
 #define KUBE_PATCH_REMOVE_NO_CANARY \
 	"{\"metadata\":{\"labels\":{\"" KUBE_NO_CANARY_LABEL "\":null}}}"
 
-/* Marks an Event's problem as resolved. It also clears lastTimestamp, because older versions of the
- * kubectl plugin treat any Event with a recent one as a problem. */
+/* A patch that marks an Event's problem as resolved. The patch also clears lastTimestamp, because
+ * older kubectl plugins treat every Event with a recent lastTimestamp as a problem. */
 #define KUBE_PATCH_EVENT_END \
 	"{\"type\":\"Normal\",\"reason\":\"NetworkRecovered\",\"lastTimestamp\":null}"
 
-/* Returns a whole Lease with a report (model/health/status_report.h), to be applied. The Node owns
- * it, so Kubernetes deletes both together. Release it with free(3). */
+/* Returns a complete Lease object with a status report (model/health/status_report.h), for
+ * server-side apply. The Node owns the Lease, so Kubernetes deletes both together. Release the
+ * result with free(3). */
 char *kube_patch_report(const char *node, const char *uid, const char *summary, int64_t now_s);
 
 #endif

@@ -72,7 +72,8 @@ static const struct pb_want port_fields[] = {
 	PB_WANT_END,
 };
 
-/* Adds the port if it is a host port for TCP or UDP, and the pod has room for it. */
+/* Adds the port if it is a host port for TCP or UDP, and the pod has fewer than NODE_POD_HOST_PORTS
+ * host ports. */
 static void add_host_port(struct pb_bytes bytes, struct node_pod *pod)
 {
 	struct raw_port raw = {0};
@@ -155,7 +156,8 @@ static enum node_pod_state state_of(const struct raw_pod *pod)
 		return is_kube_proxy ? NODE_POD_KUBE_PROXY : NODE_POD_OTHER;
 	if (!pod->start_time.n || pod->deletion_timestamp.n)
 		return NODE_POD_OTHER;
-	/* podIP may be left from an old sandbox, as after a reboot. */
+	/* Prefer the condition to podIP, because podIP may be left from an old sandbox, as after a
+	 * reboot. */
 	return is_true(pod, "PodReadyToStartContainers", pod->pod_ip[0]) ? NODE_POD_STARTED
 									 : NODE_POD_WAITING;
 }

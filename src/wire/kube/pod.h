@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_POD_H
 #define WIRE_KUBE_POD_H
-/* A Pod in protobuf → model/node_pod.h. Field numbers are those of k8s.io/api, core/v1. */
+/* Decodes a Pod from protobuf into the struct of model/node_pod.h. Field numbers are those of
+ * k8s.io/api, core/v1. */
 
 #include "model/node_pod.h"
 #include "wire/pb.h"

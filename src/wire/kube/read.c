@@ -19,27 +19,29 @@ const char *const kube_event_names[] = {
 };
 static_assert(ARRAY_SIZE(kube_event_names) == KUBE_EVENT__COUNT, "an event without name");
 
-/* Before each object: k8s.io/apimachinery, pkg/runtime/serializer/protobuf. */
+/* The magic bytes in front of each object (k8s.io/apimachinery,
+ * pkg/runtime/serializer/protobuf). */
 static const uint8_t magic[4] = {'k', '8', 's', 0};
 
 enum read_state {
 	READ_BEGIN, /* the first bytes of a body or frame */
 	READ_WALK,
-	READ_TEXT, /* of a failure */
-	READ_DONE, /* ignores the rest */
+	READ_TEXT, /* collects the body of an error response as text */
+	READ_DONE, /* ignores the rest of the body */
 	READ_BROKEN,
 };
 
 /* ---- tables ---- */
 
-/* Ids of the rows below. step() handles them, and error messages use their names. */
+/* Ids for the rows of the decoding tables. step() acts on each id, and error messages use the id's
+ * name. */
 enum part {
-	PART_ANSWER, /* no id */
+	PART_ANSWER, /* 0, the id of rows that have none */
 	PART_KIND,
 	PART_OBJECT,
 	PART_EVENT_TYPE,
 	PART_EVENT_OBJECT,
-	PART_EVENT_RAW, /* the bytes of that object */
+	PART_EVENT_RAW, /* the raw bytes of a watch event's object */
 	PART_LIST,
 	PART_LIST_VERSION,
 	PART_LIST_CONTINUE,
@@ -99,7 +101,7 @@ static const char *const part_names[] = {
 };
 static_assert(ARRAY_SIZE(part_names) == PART__COUNT, "a part without a name");
 
-/* Offsets count from struct kube_read. */
+/* These two macros define table rows that store a field in a member of struct kube_read. */
 #define INT(number, member, ...)   PB_WANT_INT(number, struct kube_read, member, __VA_ARGS__)
 #define TEXT_(number, member, ...) PB_WANT_TEXT(number, struct kube_read, member, __VA_ARGS__)
 
@@ -250,7 +252,8 @@ static const struct pb_want type_wants[] = {
 	PB_WANT_END,
 };
 
-/* runtime.Unknown. The kind in its typeMeta chooses the table for its raw bytes. */
+/* The decoding table for runtime.Unknown. The kind in typeMeta selects the table for the raw
+ * bytes. */
 static const struct pb_want unknown_wants[] = {
 	PB_WANT_MESSAGE(UNKNOWN_TYPE_META, type_wants, PART_KIND),
 	PB_WANT_MESSAGE(UNKNOWN_RAW, nothing, PART_OBJECT),
@@ -288,7 +291,7 @@ static bool is_node(const struct pb_want *object)
 	return object == node_wants || object == partial_wants || object == pod_wants;
 }
 
-/* Begins a new item. `object` is its table; NULL = not known yet. */
+/* Begins a new item. `object` is the item's decoding table; NULL = not known yet. */
 static void item_begin(struct kube_read *r, const struct pb_want *object)
 {
 	r->node = (struct kube_node){.metadata_only = object != node_wants};
@@ -297,7 +300,8 @@ static void item_begin(struct kube_read *r, const struct pb_want *object)
 	r->wrong = NULL;
 }
 
-/* Starts to copy the object's bytes for kube_read_whole(). Call it when the message begins. */
+/* Starts to copy the object's bytes for kube_read_whole(). Call this function when the object's
+ * message begins. */
 static void keep_bytes(struct kube_read *r)
 {
 	const uint64_t n = r->walk.level[r->walk.depth].left;
@@ -322,7 +326,8 @@ static void spoil(struct kube_read *r, const struct pb_step *s, const char *how)
 
 static int bad(const struct kube_read *r, struct err *err, const char *what, const char *how)
 {
-	/* If a name must be escaped, it is cut, so that `err` also has room for the reason. */
+	/* A name that grows by escaping is truncated, so that `err` still has room for the
+	 * reason. */
 	char name[KUBE_NAME_SIZE] = "", uid[4 * KUBE_UID_SIZE] = "";
 	struct text t = TEXT(name), u = TEXT(uid);
 	const char *kind = r->kind ? r->kind : "Node";
@@ -449,7 +454,8 @@ static int invalid(struct kube_read *r, const struct pb_step *s, struct err *err
 	return 0;
 }
 
-/* Handles one step of the walk. A message causes two: when it begins and when it ends. */
+/* Handles one step of the walk. A protobuf message causes two steps: one at its start, and one at
+ * its end. */
 static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 {
 	const bool begins = s->type == PB_STEP_ENTER;
@@ -548,7 +554,7 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 	case PART_POD_CIDR:
 	case PART_STATUS:
 	case PART__COUNT:
-		break; /* only for error messages */
+		break; /* these ids only name parts in error messages */
 	}
 	return 0;
 }
@@ -664,8 +670,8 @@ static int event_end(struct kube_read *r, struct err *err)
 	return 0;
 }
 
-/* Handles all steps in the piece. It goes on when the piece is used up, because the steps at the
- * end of a message need no more bytes. */
+/* Handles all steps in the piece. The loop continues even when the piece is used up, because the
+ * steps at the end of a message need no more bytes. */
 static int walk(struct kube_read *r, struct pb_bytes *piece, struct err *err)
 {
 	int ret = 0;

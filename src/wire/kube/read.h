@@ -9,7 +9,7 @@
  * a length (32 bits, big-endian) and a metav1.WatchEvent, which contains such an object. The field
  * numbers are in wire/kube/fields.h.
  *
- * The memory does not depend on the input: a list of 58 MB or a Node of 100 MB needs only this
+ * Memory use does not depend on the input: a list of 58 MB or a Node of 100 MB needs only this
  * struct.
  *
  * An error inside an object affects only that object (KUBE_READ_BAD). An error outside of objects
@@ -27,7 +27,8 @@ enum kube_read_mode {
 	KUBE_READ_MODE_FAILURE, /* a response with another HTTP status than 2xx */
 };
 
-/* The results of kube_read_next(); in brackets, the members that are valid until the next call. */
+/* The results of kube_read_next(). Each comment lists in brackets the members of struct kube_read
+ * that the result sets. These members are valid until the next call. */
 enum kube_read_type {
 	KUBE_READ_ITEM = 1, /* [event, node, bytes] an object of any kind */
 	KUBE_READ_BOOKMARK, /* [node.resource_version] */
@@ -45,30 +46,31 @@ enum kube_event {
 	KUBE_EVENT__COUNT,
 };
 
-extern const char *const kube_event_names[KUBE_EVENT__COUNT]; /* "LISTED", and types of events */
+/* The name of each value: "LISTED", or the type of the watch event. */
+extern const char *const kube_event_names[KUBE_EVENT__COUNT];
 
-#define KUBE_SERVER_SIZE       64   /* an IPv6 address in brackets and a port have 47 */
-#define LIMIT_KUBE_TOKEN_BYTES 4095 /* of `continue`; real tokens have about 300 */
-#define LIMIT_KUBE_TEXT_BYTES  4096 /* of a failure's body; the rest is ignored */
-/* The largest watch event; objects in etcd have at most 1.5 MiB. A body that is text is detected by
- * this limit, because its first four characters read as a larger length. */
+#define KUBE_SERVER_SIZE       64   /* "[IPv6 address]:port" has at most 47 characters */
+#define LIMIT_KUBE_TOKEN_BYTES 4095 /* of a list's continue token; usually about 300 */
+#define LIMIT_KUBE_TEXT_BYTES  4096 /* kept of an error response; the rest is ignored */
+/* Limits the size of a watch event. Objects in etcd have at most 1.5 MiB. The limit also detects a
+ * plain-text body, whose first four characters decode to a larger frame length. */
 #define LIMIT_KUBE_FRAME_BYTES (128u << 20)
 
-#define LIMIT_KUBE_OBJECT_BYTES (8u << 20) /* with kube_read_whole() */
+#define LIMIT_KUBE_OBJECT_BYTES (8u << 20) /* limits an object that kube_read_whole() keeps */
 
 /* metav1.ListMeta. */
 struct kube_list {
 	char resource_version[KUBE_VERSION_SIZE];
-	bool continue_cut; /* the token is longer than the limit: request the list without pages */
+	bool continue_cut; /* continue_token was too long, so list again without pagination */
 	char continue_token[LIMIT_KUBE_TOKEN_BYTES + 1]; /* "" = this was the last page */
 };
 
-/* Values that are stored before it is known whether they are needed. */
+/* Temporary values. The reader stores them before it knows whether they are needed. */
 struct kube_read_raw {
 	char kind[32];
 	char event[16];
-	char key[320];		       /* of an annotation; it has at most 317 bytes */
-	char value[NETPOL_EARLY_SIZE]; /* of an annotation, or a manager's fields */
+	char key[320];		       /* an annotation key, which has at most 317 bytes */
+	char value[NETPOL_EARLY_SIZE]; /* an annotation value, or a managedFields entry */
 	bool value_cut;
 	char cidr[KUBE_CIDR_SIZE];
 	char condition_type[32];
@@ -81,46 +83,50 @@ struct kube_read_raw {
 struct json_t;
 typedef void kube_read_item_fn(void *arg, const struct json_t *item);
 
-/* Made by kube_read_init(). The members before `mode` are for the caller. */
+/* The state of a response reader. kube_read_init() initializes the struct. Callers read only the
+ * members before `mode`. */
 struct kube_read {
 	enum kube_event event;
 	struct kube_node node;
 	/* spec.nodeName, if `node` is the metadata of a Pod; "" = none. */
 	char pod_node[KUBE_NAME_SIZE];
-	char server[KUBE_SERVER_SIZE]; /* "10.0.0.1:6443", not escaped; "" = none, or too long */
+	/* The API server's address, such as "10.0.0.1:6443". The text is not escaped. It is "" if
+	 * the address is missing or too long. */
+	char server[KUBE_SERVER_SIZE];
 	struct kube_status status;
 	struct kube_list list;
-	struct pb_bytes bytes; /* the object, with kube_read_whole() */
-	uint64_t n_unknown;    /* ignored events of unknown types */
+	struct pb_bytes bytes; /* the encoded object, if kube_read_whole() was called */
+	uint64_t n_unknown;    /* number of watch events ignored for their unknown type */
 
 	enum kube_read_mode mode;
-	const char *prefix; /* of annotations, from kube_prefix_parse(); borrowed */
+	const char *prefix; /* the annotation prefix, from kube_prefix_parse(); borrowed */
 	size_t n_prefix;
 	const char *kind;    /* the kind whose objects are kept as bytes; NULL = none */
-	struct arena *arena; /* for those bytes */
-	uint8_t *to;	     /* where they are copied to; NULL = not copying now */
+	struct arena *arena; /* holds the bytes of kept objects */
+	uint8_t *to;	     /* where an object's bytes are being copied; NULL = nowhere */
 	unsigned state;	     /* enum read_state */
 	uint8_t begin[4];    /* the magic of an object, or the length of a frame */
 	size_t n_begin;
 	struct pb_walk walk;
-	uint8_t magic[4]; /* of an event's object */
-	/* Table of the object in the runtime.Unknown; NULL = none yet, or an unexpected kind. */
+	uint8_t magic[4]; /* the first bytes of a watch event's object, normally "k8s\0" */
+	/* The decoding table for the object inside the runtime.Unknown; NULL = no object has begun,
+	 * or its kind is unexpected. */
 	const struct pb_want *object;
 	bool in_item;
 	bool whole;	   /* the object or list of this body is complete */
 	const char *wrong; /* the invalid field of the item or event; NULL = none */
 	const char *wrong_how;
 	struct kube_read_raw raw;
-	uint8_t text[LIMIT_KUBE_TEXT_BYTES]; /* FAILURE: a body that is not protobuf */
+	uint8_t text[LIMIT_KUBE_TEXT_BYTES]; /* the body of an error response, if not protobuf */
 	size_t n_text;
 
 	struct kube_read_json {
 		bool used, broken;
 		bool in_string, escaped, in_items;
-		int depth; /* of braces */
+		int depth; /* the nesting depth of braces */
 		kube_read_item_fn *on_item;
 		void *arg;
-		char *text; /* of the item or event under way; in `arena` */
+		char *text; /* the item or event being collected, allocated from `arena` */
 		size_t n, room;
 	} json;
 };
@@ -129,7 +135,7 @@ void kube_read_init(struct kube_read *r, enum kube_read_mode mode, const char *p
 /* Makes the reader expect objects of `kind` instead of Nodes. `node` then has only an object's
  * metadata, and `bytes` has the whole object. Each object resets the arena. */
 void kube_read_whole(struct kube_read *r, const char *kind, struct arena *a);
-/* Expects a list or a watch in JSON (wire/kube/read_json.h). Call it after kube_read_whole(). */
+/* Expects a list or a watch in JSON (wire/kube/read_json.h). Call kube_read_whole() first. */
 void kube_read_custom(struct kube_read *r);
 /* Passes a list's items to `on_item` instead of returning them. Call after kube_read_custom(). */
 void kube_read_items(struct kube_read *r, kube_read_item_fn *on_item, void *arg);

@@ -97,7 +97,8 @@ static int take_part(struct kube_read *r, struct err *err)
 	return ret;
 }
 
-/* Returns 1 for a brace that opens, -1 for one that closes, else 0. */
+/* Scans one character of JSON. Returns 1 for an opening brace and -1 for a closing brace, if
+ * outside of a string. Otherwise returns 0. */
 static int scan(struct kube_read_json *j, char c)
 {
 	if (j->escaped)
@@ -115,7 +116,8 @@ static int scan(struct kube_read_json *j, char c)
 
 static int take_char(struct kube_read *r, char c, struct err *err)
 {
-	const int outer = r->mode == KUBE_READ_MODE_WATCH ? 0 : 1; /* the depth around a part */
+	/* The depth of braces outside of a watch event or list item. */
+	const int outer = r->mode == KUBE_READ_MODE_WATCH ? 0 : 1;
 	struct kube_read_json *j = &r->json;
 	const int change = scan(j, c);
 

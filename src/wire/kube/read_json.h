@@ -10,7 +10,7 @@
 
 #include "wire/kube/read.h"
 
-/* As kube_read_next() and kube_read_end(). */
+/* These two functions are the JSON variants of kube_read_next() and kube_read_end(). */
 int kube_read_json_next(struct kube_read *r, struct pb_bytes *piece, struct err *err);
 int kube_read_json_end(const struct kube_read *r, struct err *err);
 

@@ -13,7 +13,8 @@ void kube_read_node_label(const struct kube_read_raw *raw, struct kube_node *nod
 		node->has_no_canary_label = true;
 }
 
-/* Stores the number of pods. Kubernetes writes a multiple of 1,000 with a suffix, as in "1k". */
+/* Stores the Node's allocatable number of pods. Kubernetes writes a multiple of 1,000 with a
+ * suffix, as in "1k". */
 void kube_read_node_allocatable(const struct kube_read_raw *raw, struct kube_node *node)
 {
 	const char *rest = raw->value;
@@ -32,7 +33,8 @@ void kube_read_node_condition(const struct kube_read_raw *raw, struct kube_node 
 	if (strcmp(raw->condition_type, "Ready") == 0) {
 		node->ready = strcmp(raw->condition.status, "True") == 0;
 		node->not_ready = !node->ready;
-		/* The API reports this only in the message, not in a field. */
+		/* That the runtime's network is not ready appears only in the Ready condition's
+		 * message. The API has no field for it. */
 		node->runtime_lacks_network = strstr(raw->condition.message, "NetworkReady=false");
 	}
 	if (strcmp(raw->condition_type, "DiskPressure") == 0 ||

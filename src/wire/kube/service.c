@@ -95,7 +95,7 @@ void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 			s->target_port = (uint16_t)raw.port;
 	}
 	while (pb_next_message(&object, ENDPOINT_SLICE_ENDPOINTS, &endpoint)) {
-		struct raw_service raw = {.ready = true}; /* the API's default */
+		struct raw_service raw = {.ready = true}; /* an endpoint is ready by default */
 
 		s->n_ready += pb_decode(endpoint_fields, endpoint, &raw) == 0 && raw.ready;
 		if (!ip_is_set(&s->endpoint))
@@ -105,7 +105,8 @@ void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s)
 
 bool kube_service_are_metrics_cut(const char *metrics)
 {
-	/* Metrics are sorted by name, and this one follows those of kube-proxy. */
+	/* Metrics are sorted by name, and kubernetes_build_info comes after all of kube-proxy's own
+	 * metrics. */
 	return !strstr(metrics, "\nkubernetes_build_info");
 }
 
@@ -115,8 +116,8 @@ bool kube_service_is_proxy_unsynced(const char *metrics)
 
 	if (!queued || kube_service_are_metrics_cut(queued))
 		return false;
-	/* Before the first sync, the timestamp is missing, or 0 in versions without the label
-	 * ip_family. */
+	/* Before kube-proxy's first sync, its sync timestamp is missing. In versions without the
+	 * label ip_family, the timestamp is 0 instead. */
 	return !strstr(queued, SYNC_METRIC "timestamp_seconds") ||
 	       strstr(queued, SYNC_METRIC "timestamp_seconds 0\n");
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_SERVICE_H
 #define WIRE_KUBE_SERVICE_H
-/* Services and EndpointSlices in protobuf → model/service.h. Field numbers are those of k8s.io/api,
- * core/v1 and discovery/v1. */
+/* Decodes Services and EndpointSlices from protobuf into the structs of model/service.h. Field
+ * numbers are those of k8s.io/api, core/v1 and discovery/v1. */
 
 #include "model/service.h"
 #include "wire/pb.h"
@@ -13,9 +13,10 @@ bool kube_service_decode(struct pb_bytes object, const struct service_query *que
 			 struct probed_service *ret);
 /* Adds an EndpointSlice's ready endpoints to s->n_ready, and sets s->target_port. */
 void kube_service_decode_slice(struct pb_bytes object, struct probed_service *s);
-/* Returns whether kube-proxy's metrics show that it has never synced. They may be truncated. */
+/* Returns whether kube-proxy's metrics show that kube-proxy has never synced its rules. The text
+ * `metrics` may be truncated. */
 bool kube_service_is_proxy_unsynced(const char *metrics);
-/* Returns whether the text ends before kube-proxy's metrics do. */
+/* Returns whether `metrics` is truncated before the last of kube-proxy's own metrics. */
 bool kube_service_are_metrics_cut(const char *metrics);
 
 #endif

@@ -27,7 +27,7 @@ void kube_status_set_retry(struct kube_status *s, int64_t retry_after_s)
 	s->retry_after_s = (uint32_t)MAX(0, MIN(retry_after_s, UINT32_MAX));
 }
 
-/* Decodes a Status in JSON. Returns false if it has neither a reason nor a message. */
+/* Decodes a Status in JSON. Returns false if the Status has neither a reason nor a message. */
 static bool json_decode(const json_t *o, struct kube_status *ret)
 {
 	const char *reason = "", *message = "";
@@ -49,7 +49,7 @@ static bool json_decode(const json_t *o, struct kube_status *ret)
 
 static bool is_gzip(struct pb_bytes b)
 {
-	return b.n >= 2 && b.p[0] == 0x1f && b.p[1] == 0x8b; /* RFC 1952, 2.3.1 */
+	return b.n >= 2 && b.p[0] == 0x1f && b.p[1] == 0x8b; /* the gzip magic (RFC 1952, 2.3.1) */
 }
 
 static char first_visible(struct pb_bytes b)

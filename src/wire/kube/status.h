@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_STATUS_H
 #define WIRE_KUBE_STATUS_H
-/* The body of an answer that is an error: its reason and message.
+/* Extracts the reason and message from the body of an error response.
  *
  * The API server sends a metav1.Status, in protobuf (wire/kube/read.h) or, for some errors, in JSON
  * although the request asked for protobuf. Its flow control sends a line of text. Proxies and load
- * balancers in front of it send HTML.
- */
+ * balancers in front of it send HTML. */
 
 #include "base/text.h"
 #include "wire/pb.h"
@@ -19,12 +18,12 @@ struct kube_status {
 	char message[300];
 };
 
-/* These two set members from the fields of a Status. The texts are escaped. */
+/* These two functions set members of `s` from the fields of a Status. The texts are escaped. */
 void kube_status_set(struct kube_status *s, const char *reason, const char *message);
 void kube_status_set_retry(struct kube_status *s, int64_t retry_after_s);
 
-/* Decodes a body that is not protobuf, or the beginning of one. Without a Status in JSON, the first
- * printable words become the message. */
+/* Decodes a response body that is not protobuf. The body may be truncated. If the body is not a
+ * Status in JSON, its first printable words become the message. */
 void kube_status_decode(struct pb_bytes body, struct kube_status *ret);
 
 /* Describes a body by its beginning: "HTML, not protobuf: …". */
