@@ -12,10 +12,10 @@
 #include "model/firewall/nft.h"
 #include "wire/nl/nl.h"
 
-/* The attribute with the name of the table, in each message that has one. */
+/* The type of the attribute that holds the table name. The type is the same in all messages. */
 #define NFT_BATCH_TABLE 1
 
-/* These two return the kernel's number for a family or a hook. */
+/* These two functions return the kernel's number for a family or a hook. */
 uint8_t nft_batch_proto(enum fw_family family);
 uint32_t nft_batch_hook(enum fw_hook hook);
 /* Begins a message of nf_tables outside of a batch. */
@@ -23,10 +23,11 @@ void nft_batch_message(struct nl_buf *b, uint32_t seq, unsigned type, unsigned f
 		       uint8_t proto);
 
 /* All messages of a batch have the same seq. The first request asks for an acknowledgement, because
- * the kernel acknowledges the end only since Linux 6.10. The kernel also answers each request that
- * fails. It does not answer an empty batch. */
+ * the kernel acknowledges the end of a batch only since Linux 6.10. The kernel also answers each
+ * request that fails. It does not answer an empty batch. */
 
-/* A batch that is being written. If it does not fit, all of it is removed. */
+/* A batch that is being written. If the batch does not fit into the buffer, the whole batch is
+ * removed. */
 struct nft_batch {
 	struct nl_buf *b;
 	uint32_t seq;
@@ -37,15 +38,16 @@ struct nft_batch {
 
 /* Begins a batch that is valid only for this ruleset generation; 0 = any. */
 struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t generation);
-/* Begins a request about a table. The caller writes its attributes, and ends it with nl_end(). */
+/* Begins a request about a table. The caller adds the attributes, and ends the request with
+ * nl_end(). */
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
 			const struct nft_table *table);
-/* Ends the batch. Returns false if it does not fit into the buffer. */
+/* Ends the batch. Returns false if the batch does not fit into the buffer. */
 bool nft_batch_end(struct nft_batch *t);
 
 /* Writes bytes as the NFTA_DATA_VALUE in an attribute. */
 void nft_batch_value(struct nl_buf *b, uint16_t type, const void *value, size_t n);
-/* Writes a comment as user data: of a rule, a table, a chain or an element. */
+/* Writes a comment as the user data of a rule, table, chain or set element. */
 void nft_batch_comment(struct nl_buf *b, uint16_t type, const char *comment);
 /* Reads the comment in user data; "" if there is none. */
 void nft_batch_read_comment(struct nl_bytes userdata, char ret[NFT_COMMENT_SIZE]);

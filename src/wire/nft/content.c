@@ -12,8 +12,9 @@
 
 #include "wire/nft/batch.h"
 
-/* An expression that loads or sets a field. It has the attribute types of the destination and
- * source registers, and of up to three attributes that select the field. */
+/* Describes an nftables expression that loads or sets a packet field. The struct holds the
+ * attribute types of the destination and source registers, and of up to three attributes that
+ * select the field. */
 struct loader {
 	const char *name;
 	uint16_t reg, from_reg, which[3];
@@ -27,7 +28,8 @@ static const struct loader payload = {"payload",
 			   fib = {"fib", NFTA_FIB_DREG, 0, {NFTA_FIB_RESULT, NFTA_FIB_FLAGS}},
 			   ct = {"ct", NFTA_CT_DREG, NFTA_CT_SREG, {NFTA_CT_KEY}};
 
-/* Offsets: RFC 791, 8200, 768, 9293, 4443, 7348, IEEE 802.3. */
+/* How to load each field. The header offsets are from RFC 791, 8200, 768, 9293, 4443 and 7348, and
+ * from IEEE 802.3. */
 static const struct field {
 	const struct loader *by;
 	uint32_t which[3];
@@ -80,7 +82,8 @@ static const int32_t verdicts[] = {
 
 static const union {
 	struct xt_conntrack_mtinfo3 info;
-	uint8_t aligned[(sizeof(struct xt_conntrack_mtinfo3) + 7) / 8 * 8]; /* XT_ALIGN() */
+	/* Pads the size as XT_ALIGN() does. */
+	uint8_t aligned[(sizeof(struct xt_conntrack_mtinfo3) + 7) / 8 * 8];
 } established = {{
 	.match_flags = XT_CONNTRACK_STATE,
 	.state_mask =
@@ -101,7 +104,7 @@ static uint32_t reg_at(size_t bytes)
 	return n % 4 ? NFT_REG32_00 + n : NFT_REG_1 + n / 4;
 }
 
-/* Returns the register for the next field after the first n of a key. */
+/* Returns the register for the next field after the first `n` fields of a concatenated key. */
 static uint32_t reg_after(const enum nft_field *key, size_t n)
 {
 	size_t bytes = 0;
@@ -138,7 +141,7 @@ static void end(struct nl_buf *b, struct expr e)
 	nl_nest_end(b, e.elem);
 }
 
-/* Loads the field into the register, or sets it from there. */
+/* Loads the field into the register, or with `set`, writes the register to the field. */
 static void put_field(struct nl_buf *b, enum nft_field field, bool set, uint32_t reg)
 {
 	const struct field *f = &fields[field];
@@ -348,19 +351,20 @@ void nft_content_put(struct nl_buf *b, enum fw_family family, const struct nft_r
 #define LIMIT_MATCHES 32
 #define ABSENT	      UINT32_MAX
 
-/* Each function that reads an expression returns whether it has a form that Loden writes. */
+/* The state for decoding a rule. Each function that reads an expression returns whether the
+ * expression has a form that Loden writes. */
 struct reader {
 	enum fw_family family;
 	struct arena *arena;
-	struct nl_bytes attrs; /* of the expression */
+	struct nl_bytes attrs; /* the attributes of the current expression */
 	bool is_last;
 	struct nft_rule rule;
 	struct nft_match done[LIMIT_MATCHES];
-	struct nft_match open; /* its fields are loaded, but not yet tested */
+	struct nft_match open; /* the current match, whose fields are loaded but not yet tested */
 	size_t n_loaded;
 	size_t bytes;		   /* how many bytes of the last field are loaded */
-	struct nl_bytes immediate; /* what the expression before has loaded; n 0 = nothing */
-	bool link_loaded;	   /* a property of a link, but not its name */
+	struct nl_bytes immediate; /* the previous expression's constant; empty = none */
+	bool link_loaded;	   /* an interface property other than the name was loaded */
 };
 
 static uint32_t number(struct nl_bytes attrs, uint16_t type)
@@ -392,7 +396,8 @@ static const char *text(struct reader *r, struct nl_bytes attrs, uint16_t type)
 	return s[0] ? arena_strdup(r->arena, s) : NULL;
 }
 
-/* Reads a value for the last loaded field. A name may be shorter if it has its terminator. */
+/* Reads a value for the last loaded field. An interface name may be shorter than the field if the
+ * name is NUL-terminated. */
 static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
 {
 	const struct nl_bytes v = inner(inner(r->attrs, type), NFTA_DATA_VALUE);
@@ -406,7 +411,8 @@ static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
 	return true;
 }
 
-/* Returns how many bytes of `field` the expression loads; 0 = it loads another field. */
+/* Returns how many bytes of `field` the expression loads; 0 = the expression loads another
+ * field. */
 static size_t loads(const struct reader *r, enum nft_field field)
 {
 	const struct field *f = &fields[field];
@@ -422,7 +428,7 @@ static size_t loads(const struct reader *r, enum nft_field field)
 			return 0;
 	}
 	if (field == NFT_FIELD_SADDR6 && bytes == 1 && r->family == FW_IP)
-		return 0; /* IPv4 has its TTL there */
+		return 0; /* in IPv4, this offset is the TTL */
 	return bytes;
 }
 
@@ -485,7 +491,7 @@ static bool read_cmp(struct reader *r)
 	const uint32_t op = number(r->attrs, NFTA_CMP_OP);
 	const struct nl_bytes v = inner(inner(r->attrs, NFTA_CMP_DATA), NFTA_DATA_VALUE);
 
-	/* A name without its terminator is a prefix: "eth*". */
+	/* An interface name without a NUL terminator matches as a prefix, such as "eth*". */
 	if (nft_field_type(r->open.key[0]) == NFT_TYPE_NAME && v.n && v.n < r->bytes &&
 	    v.p[v.n - 1]) {
 		memset(r->open.other.b + v.n, 0xff, r->bytes - v.n);
@@ -701,7 +707,7 @@ static bool read_ours(struct reader *r, const char *name)
 	return read_load(r, name);
 }
 
-/* ---- what others write ---- */
+/* ---- expressions that other programs write ---- */
 
 static bool is_one_of(const char *name, const char *lines)
 {
@@ -743,8 +749,8 @@ static bool read_udp(struct reader *r, const char *name)
 	       udp.dpts[0] == udp.dpts[1] && end_match(r, NFT_TEST_EQUAL, false);
 }
 
-/* Reads an expression that Loden does not write. An unknown one counts as a condition, because many
- * expressions end the rule if they fail. */
+/* Reads an expression that Loden does not write. An unknown expression counts as a condition,
+ * because many expressions end the rule if they fail. */
 static void read_other(struct reader *r, const char *name)
 {
 	const bool link = r->link_loaded ? is_one_of(name, "bitwise\ncmp")

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_CONTENT_H
 #define WIRE_NFT_CONTENT_H
-/* The content of a rule: struct nft_rule ↔ expressions (linux/netfilter/nf_tables.h).
+/* Converts between struct nft_rule and the expressions of a kernel rule
+ * (linux/netfilter/nf_tables.h).
  *
  * A match is up to three steps: load the fields into registers, mask them, test them. Loden writes
  * forms that nft and iptables-nft both show correctly. It also reads the forms that these tools
@@ -9,8 +10,7 @@
  *
  *	- For a /8, /16 or /24 they load only the bytes that they need. Loden does not write that,
  *	  because iptables-nft before 1.8.7 shows such a rule with a single host.
- *	- iptables writes a comment as the xt match "comment", and a name with only one zero.
- */
+ *	- iptables writes a comment as the xt match "comment", and a name with only one zero. */
 
 #include "model/firewall/nft_rule.h"
 #include "wire/nft/msg.h"

@@ -7,9 +7,9 @@
 
 /* One field of a header. The tables below list the fields in wire order, and end with {0}. */
 struct field {
-	const char *name; /* as nft calls it */
+	const char *name; /* the field's name in nft syntax */
 	unsigned n_bits;
-	enum fw_field group; /* 0 = no permit can record it */
+	enum fw_field group; /* 0 = no permit can record this field */
 };
 
 static const struct field ethernet[] = {
@@ -18,7 +18,8 @@ static const struct field ethernet[] = {
 	{0},
 };
 
-/* RFC 791 3.1. Fragments and packets with options are never fast. */
+/* The fields of the IPv4 header (RFC 791 3.1). Fragments and packets with IP options are never
+ * accelerated. */
 static const struct field ipv4[] = {
 	{"hdrlength", 8, FW_FIELD_FLOW},
 	{"dscp", 6, FW_FIELD_DSCP},
@@ -34,7 +35,7 @@ static const struct field ipv4[] = {
 	{0},
 };
 
-/* RFC 8200 3 */
+/* The fields of the IPv6 header (RFC 8200 3). */
 static const struct field ipv6[] = {
 	{"version", 4, FW_FIELD_FLOW},
 	{"dscp", 6, FW_FIELD_DSCP},
@@ -47,7 +48,7 @@ static const struct field ipv6[] = {
 	{0},
 };
 
-/* RFC 9293 3.1 */
+/* The fields of the TCP header (RFC 9293 3.1). */
 static const struct field tcp[] = {
 	{"sport", 16, FW_FIELD_SOURCE_PORT},
 	{"dport", 16, FW_FIELD_FLOW},
@@ -64,7 +65,7 @@ static const struct field tcp[] = {
 	{0},
 };
 
-/* RFC 768 */
+/* The fields of the UDP header (RFC 768). */
 static const struct field udp[] = {
 	{"sport", 16, FW_FIELD_SOURCE_PORT},
 	{"dport", 16, FW_FIELD_FLOW},

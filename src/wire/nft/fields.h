@@ -12,16 +12,17 @@ struct nft_fields_bytes {
 	uint32_t base, offset, len;
 };
 
-/* Sets the unrecorded bits of these bytes in `ret_mask`, which has room for `len`. Returns the name
- * of the first such field, or NULL if there is none. */
+/* Marks in `ret_mask` each bit of `bytes` that the packet's permit does not record. `ret_mask` must
+ * have room for bytes.len bytes. Returns the name of the first unrecorded header field, or NULL if
+ * there is none. */
 const char *nft_fields_unrecorded(const struct fw_packet *p, struct nft_fields_bytes bytes,
 				  uint8_t *ret_mask);
 /* Returns whether a TCP option of this kind can occur after the handshake. */
 bool nft_fields_option_varies(unsigned kind);
 /* Returns whether an iptables match or target uses only fields that the fast path compares, so that
- * packets may safely skip it. */
+ * packets may safely skip that match or target. */
 bool nft_fields_xt_is_repeatable(const struct fw_packet *p, const char *name);
-/* Returns whether the packet's permit does not record its source port. */
+/* Returns whether the packet's permit does not record the source port. */
 bool nft_fields_lacks_source_port(const struct fw_packet *p);
 
 #endif

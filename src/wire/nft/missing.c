@@ -9,16 +9,18 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Returns the module of an expression, without "nft_". NULL: it is a part of nf_tables. */
+/* Returns the name of the kernel module that an expression needs, without "nft_". Returns NULL if
+ * the expression is built into nf_tables. */
 static const char *module_of(const char *expression, uint8_t family)
 {
 	static const char *const built_in[] = {"bitwise", "cmp",  "counter", "immediate",
 					       "lookup",  "meta", "payload"};
 
-	/* With CONFIG_NFT_BRIDGE_META=m, each "meta" in the bridge family needs that module. */
+	/* With CONFIG_NFT_BRIDGE_META=m, each "meta" expression in the bridge family needs the
+	 * module nft_meta_bridge. */
 	if (family == NFPROTO_BRIDGE && strcmp(expression, "meta") == 0)
 		return "meta_bridge";
-	if (strcmp(expression, "match") == 0) /* of iptables */
+	if (strcmp(expression, "match") == 0) /* an iptables match */
 		return "compat";
 	for (size_t i = 0; i < ARRAY_SIZE(built_in); i++) {
 		if (strcmp(built_in[i], expression) == 0)
@@ -27,8 +29,9 @@ static const char *module_of(const char *expression, uint8_t family)
 	return expression;
 }
 
-/* Returns the module of the expression to which the error's offset points. Before Linux 5.9 there
- * is no offset: then that of the first expression that needs one. */
+/* Returns the module of the expression to which the error's offset points. Before Linux 5.9 the
+ * error has no offset. The result is then the module of the first expression that needs a
+ * module. */
 static const char *find_expression(const struct nl_msg *m, const struct nl_ack *ack)
 {
 	const uint8_t *start = m->body.p - sizeof(struct nlmsghdr);

@@ -10,8 +10,8 @@
 
 #define NFT_MODULE_SIZE 32
 
-/* Names the missing module. `sent` is the batch, and `ack` its first error. Returns false if the
- * error has another cause. */
+/* Names the missing module. `sent` is the batch, and `ack` is the kernel's first error for that
+ * batch. Returns false if the error has another cause. */
 bool nft_missing(const struct nl_buf *sent, const struct nl_ack *ack,
 		 char ret_module[NFT_MODULE_SIZE]);
 

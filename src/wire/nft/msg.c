@@ -235,7 +235,8 @@ static bool family_from(uint8_t proto, enum fw_family *ret)
 	return false;
 }
 
-/* NFT_MSG_DESTROY… of Linux 6.3, which deletes without an error for what is absent. */
+/* The message types NFT_MSG_DESTROY…, added in Linux 6.3. They delete an object, and succeed even
+ * if the object is absent. */
 enum {
 	DESTROY_TABLE = 26,
 	DESTROY_CHAIN,
@@ -357,7 +358,9 @@ bool nft_msg_has_limits(const struct nft_msg_elements *e)
 	return false;
 }
 
-#define DEVICE_PREFIX 2 /* NFTA_DEVICE_PREFIX: "eth*", which old headers do not have */
+/* NFTA_DEVICE_PREFIX, which old kernel headers lack. The attribute holds an interface name prefix,
+ * as in "eth*". */
+#define DEVICE_PREFIX 2
 
 bool nft_msg_has_link(struct nl_bytes links, const char *link)
 {

@@ -22,11 +22,11 @@
 
 bool nft_msg_get_gen(struct nl_buf *b, uint32_t seq);
 bool nft_msg_get_tables(struct nl_buf *b, uint32_t seq);
-/* The answer is -ENOENT if there is no such table. */
+/* Requests one table. The kernel answers -ENOENT if there is no such table. */
 bool nft_msg_get_table(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
 bool nft_msg_get_chains(struct nl_buf *b, uint32_t seq);
-/* Requests the rules of a table; if `chain` is not NULL, only of that chain. Old kernels ignore
- * both names. */
+/* Requests the rules of a table, or only those of `chain` if `chain` is not NULL. Old kernels
+ * ignore both names, and send all rules. */
 bool nft_msg_get_rules(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 		       const char *chain);
 bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
@@ -34,7 +34,7 @@ bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, con
 bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			  const char *set);
 /* Requests one element. The kernel looks the key up as it does for a packet, also in ranges. The
- * answer is the element, or -ENOENT. An empty key asks for the element that catches all others. */
+ * answer is the element, or -ENOENT. An empty key requests the catch-all element. */
 bool nft_msg_get_element(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			 const char *set, struct nl_bytes key);
 
@@ -54,9 +54,9 @@ enum nft_msg_type {
 struct nft_msg_table {
 	enum fw_family family;
 	bool dormant;
-	bool owned;	     /* only its owner's socket may change it */
-	uint32_t owner_port; /* netlink port of that socket, usually the owner's pid */
-	uint32_t use;	     /* number of chains, sets, objects and flowtables in it */
+	bool owned;	     /* only the netlink socket that owns the table may change it */
+	uint32_t owner_port; /* netlink port of the owning socket, usually the owner's pid */
+	uint32_t use;	     /* number of chains, sets, objects and flowtables in the table */
 	uint64_t handle;     /* changes when the table is recreated */
 	char name[NFT_NAME_SIZE];
 };
@@ -64,12 +64,14 @@ struct nft_msg_table {
 struct nft_msg_chain {
 	enum fw_family family;
 	bool base, nat, policy_drop;
-	enum fw_hook hook; /* of base chains */
+	enum fw_hook hook; /* set only for a base chain */
 	int32_t priority;
-	uint32_t hook_number;  /* the kernel's number, whose meaning depends on the family */
-	uint32_t use;	       /* its rules, and jumps to it */
-	struct nl_bytes links; /* borrowed from the message, for nft_msg_has_link() */
-	uint64_t n_packets;    /* packets that reached the chain's policy, if counted */
+	uint32_t hook_number; /* the kernel's hook number; its meaning depends on the family */
+	uint32_t use;	      /* number of the chain's rules, plus jumps to the chain */
+	/* The interfaces that the chain is attached to, for nft_msg_has_link(). The bytes are
+	 * borrowed from the message. */
+	struct nl_bytes links;
+	uint64_t n_packets; /* packets that reached the chain's policy, if counted */
 	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
 };
 
@@ -83,11 +85,14 @@ struct nft_msg_rule {
 
 struct nft_msg_gen {
 	uint32_t id;
-	uint32_t pid;  /* of the process that made it; 0 in answers, or if the kernel has no pid */
-	char comm[16]; /* TASK_COMM_LEN; a process can choose its name */
+	/* The process that changed the ruleset. The pid is 0 in answers to requests, and if the
+	 * kernel reports no pid. */
+	uint32_t pid;
+	char comm[16]; /* the process name (TASK_COMM_LEN), which a process can choose freely */
 };
 
-/* wire/nft/set.h decodes the details of these two structs. */
+/* A set, and below it a list of set elements. wire/nft/set.h decodes the details of both
+ * structs. */
 struct nft_msg_set {
 	enum fw_family family;
 	uint32_t flags, key_type, key_bytes, data_type, data_bytes;
@@ -104,8 +109,9 @@ struct nft_msg_elements {
 struct nft_msg {
 	enum nft_msg_type type;
 	enum fw_family family;
-	const char *in_table; /* points into this struct; NULL for NFT_IS_GEN and NFT_IS_OTHER */
-	bool deleted;	      /* a notification that it is gone */
+	/* The table's name, which points into this struct; NULL for NFT_IS_GEN and NFT_IS_OTHER. */
+	const char *in_table;
+	bool deleted; /* the message reports that the object was deleted */
 
 	union {
 		struct nft_msg_table table;
@@ -117,13 +123,13 @@ struct nft_msg {
 	};
 };
 
-/* Decodes a message. Returns false if it is an invalid nf_tables message. */
+/* Decodes a message. Returns false for an invalid nf_tables message. */
 bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret);
 /* Like nft_msg_decode(), but also decodes the family netdev, which Loden does not use. */
 bool nft_msg_decode_any(const struct nl_msg *m, struct nft_msg *ret);
 /* Returns whether an ingress or egress chain with these `links` is attached to `link`. */
 bool nft_msg_has_link(struct nl_bytes links, const char *link);
-/* Returns NFTA_SET_ELEM_DATA of the first element; empty = it has none. */
+/* Returns NFTA_SET_ELEM_DATA of the first element; empty = the element has no data. */
 struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e);
 /* Returns whether an element has an expression that may decide a match, such as a limit. */
 bool nft_msg_has_limits(const struct nft_msg_elements *e);

@@ -42,8 +42,8 @@ struct plan nft_ops_next_set(struct plan *rest)
 	return part;
 }
 
-/* Writes an op on a set. A set's types cannot change, so OP_SET recreates it. That first deletes
- * all rules of the table, because they may use the set. The next plan restores them. */
+/* Writes an op on a set. A set's types cannot change, so OP_SET recreates the set. All rules of the
+ * table are deleted first, because they may use the set. The next plan restores the rules. */
 static void put_set(struct nft_batch *t, const struct op *op)
 {
 	const struct nft_set *set = op->object.nft_set;
@@ -117,7 +117,7 @@ void nft_ops_put(struct nft_batch *t, const struct plan *plan)
 		put_chain(t, &plan->ops[i]);
 }
 
-/* Writes one of our accept rules. Each matches one network, as source or destination
+/* Writes one of our accept rules. Each accept rule matches one network, as source or destination
  * (core/want/fw.h). */
 static void put_accept(struct nft_batch *t, const struct nft_chain *c, uint64_t before,
 		       const struct fw_rule *ours)

@@ -3,8 +3,8 @@
 #define WIRE_NFT_OPS_H
 /* Writes ops of a plan into a batch of nf_tables.
  *
- * An op also creates any missing table or set that contains its object, and any chain that it jumps
- * to. So it does not depend on an earlier batch. */
+ * Each op also creates the table or set that contains its object, and each chain that the object
+ * jumps to, if these are missing. So an op does not depend on an earlier batch. */
 
 #include "model/firewall/fw_walk.h"
 #include "model/plan.h"
@@ -22,7 +22,7 @@ struct plan nft_ops_next_set(struct plan *rest);
 void nft_ops_put(struct nft_batch *t, const struct plan *plan);
 
 /* Writes an op on OBJECT_FW_CHAIN, which replaces or deletes our accept rules in a foreign chain.
- * If the chain is flannel's, deletes it and the jumps to it. */
+ * If the chain is flannel's, the op deletes the chain and all jumps to the chain. */
 void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct fw_place *at);
 
 #endif

@@ -21,7 +21,7 @@ struct expr {
 	char name[32], set[256];
 };
 
-#define REG_NONE UINT32_MAX /* absent */
+#define REG_NONE UINT32_MAX /* the expression has no such register attribute */
 
 #define REG_BYTES 64
 
@@ -31,18 +31,22 @@ struct machine {
 	struct fw_act *act;
 	bool ended;
 	uint8_t value[REG_BYTES], known[REG_BYTES]; /* known: a mask of the known bits */
-	/* What could not be evaluated since the first register was loaded; NULL = all unknown bits
-	 * are ones that the packet leaves unspecified. `last` and `end` delimit the last load. */
+	/* `unread` names what could not be evaluated since the first register was loaded. It is
+	 * NULL if all unknown bits are bits that the packet leaves unspecified. `last` and `end`
+	 * are the register offsets at which the last load begins and ends. */
 	const char *unread;
 	size_t last, end;
 	/* A mask of the register bits that come from header fields which a permit does not record.
-	 * The rule must see every packet, unless it masks them or is decided without them. */
+	 * The rule must see every packet, unless it masks these bits out, or its result does not
+	 * depend on them. */
 	uint8_t unrecorded[REG_BYTES];
 	const char *unrecorded_name;
-	struct nft_fields_bytes loaded; /* by the last payload expression */
+	/* The header bytes that the last payload expression loaded. */
+	struct nft_fields_bytes loaded;
 };
 
-/* Returns a register's offset. The old register numbers count 16 bytes, the new ones 4. */
+/* Returns a register's byte offset. NFT_REG_1 to NFT_REG_4 have 16 bytes each, and the newer
+ * NFT_REG32_… registers have 4 bytes each. */
 static size_t reg_at(uint32_t reg)
 {
 	if (reg >= NFT_REG_1 && reg <= NFT_REG_4)
@@ -68,7 +72,7 @@ static void watch_unrecorded(struct machine *m, size_t at, size_t n)
 	}
 }
 
-/* Loads n bytes into a register. With `value` NULL, they are unspecified. */
+/* Loads n bytes into a register. If `value` is NULL, the bytes are unspecified. */
 static void load(struct machine *m, uint32_t dreg, const void *value, size_t n)
 {
 	size_t at = reg_at(dreg), pad = (room_at(at, n) + 3) & ~(size_t)3;
@@ -120,8 +124,8 @@ static void condition(struct machine *m, bool known, bool yes)
 	fw_act_condition(m->act, !known ? doubt : yes ? FW_MEETS_YES : FW_MEETS_NO, m->unread);
 }
 
-/* Adds a condition on n bytes of the registers. If its result is known, their unrecorded bits have
- * no effect. */
+/* Adds a condition on n bytes of the registers. If the condition's result is known, the unrecorded
+ * bits in these bytes have no effect. */
 static void condition_on(struct machine *m, size_t at, size_t n, bool known, bool yes)
 {
 	if (known)
@@ -141,10 +145,10 @@ static struct nl_bytes data_value(struct nl_bytes data)
 
 struct header {
 	uint8_t value[48], known[48];
-	bool given[48]; /* by struct fw_packet, as known or as unspecified */
+	bool given[48]; /* struct fw_packet defines this byte, as known or as unspecified */
 };
 
-/* Sets a header field. With `value` NULL, it is unspecified. */
+/* Sets a header field. If `value` is NULL, the field is unspecified. */
 static void fill(struct header *h, size_t at, const void *value, size_t n)
 {
 	memset(h->given + at, true, n);
@@ -257,7 +261,7 @@ static void run_exthdr(struct machine *m, const struct expr *e)
 	    nft_fields_option_varies(e->option))
 		fw_act_watch(m->act, "tcp option");
 	if (e->sreg != REG_NONE || e->dreg == REG_NONE)
-		return; /* it writes to the packet */
+		return; /* the expression writes to the packet */
 	if (e->op != NFT_EXTHDR_OP_IPV6)
 		load_unread(m, e->dreg, e->len, "option");
 	else if (e->flags & NFT_EXTHDR_F_PRESENT)
@@ -335,7 +339,8 @@ static void run_ct(struct machine *m, const struct expr *e)
 
 	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
 		fw_act_watch(m->act, "ct bytes");
-	/* The reply's destination port is the source port, too. */
+	/* Both keys can read the flow's source port, because the source port is also the
+	 * destination port of the reply direction. */
 	if ((e->key == NFT_CT_PROTO_SRC || e->key == NFT_CT_PROTO_DST) &&
 	    nft_fields_lacks_source_port(p))
 		fw_act_watch(m->act, "ct port");
@@ -364,7 +369,8 @@ static void run_notrack(struct machine *m, const struct expr *e _unused_)
 	m->packet->notes[FW_NOTE_UNTRACKED] = (struct fw_bits){1, 0};
 }
 
-/* Evaluates fib as if the reverse path were right. The routes are checked elsewhere. */
+/* Evaluates a fib expression, and assumes that the reverse path check passes. Routes are checked
+ * elsewhere. */
 static void run_fib(struct machine *m, const struct expr *e)
 {
 	const struct fw_packet *p = m->packet;
@@ -399,14 +405,15 @@ static void run_bitwise(struct machine *m, const struct expr *e)
 		watch_unrecorded(m, to, n);
 	for (size_t i = 0; i < n; i++) {
 		m->unrecorded[to + i] = m->unrecorded[from + i] & mask.p[i];
-		if (m->unrecorded[to + i] & xor.p[i]) /* written back, it would change the field */
+		if (m->unrecorded[to + i] & xor.p[i]) /* writing this back would change the field */
 			fw_act_watch(m->act, m->unrecorded_name);
 		m->value[to + i] = (m->value[from + i] & mask.p[i]) ^ xor.p[i];
 		m->known[to + i] = m->known[from + i] | (uint8_t)~mask.p[i];
 	}
 }
 
-/* Evaluates byteorder, which interval sets need because they hold numbers in network order. */
+/* Evaluates a byteorder expression. Lookups in interval sets use this expression, because such sets
+ * hold numbers in network order. */
 static void run_byteorder(struct machine *m, const struct expr *e)
 {
 	const size_t at = reg_at(e->sreg), n = room_at(at, e->len);
@@ -443,7 +450,7 @@ static void run_cmp(struct machine *m, const struct expr *e)
 	int c = compare(m, reg_at(e->sreg), data_value(e->data), &known);
 
 	if (c != 0 && e->op <= NFT_CMP_NEQ)
-		known = true; /* it differs, whatever the unknown bytes are */
+		known = true; /* the values differ, whatever the unknown bytes are */
 	yes |= e->op == NFT_CMP_EQ && c == 0;
 	yes |= e->op == NFT_CMP_NEQ && c != 0;
 	yes |= e->op == NFT_CMP_LT && c < 0;
@@ -464,7 +471,7 @@ static void run_range(struct machine *m, const struct expr *e)
 		     in != (e->op == NFT_RANGE_NEQ));
 }
 
-/* ---- ends ---- */
+/* ---- verdicts, lookups and actions ---- */
 
 static void run_verdict(struct machine *m, struct nl_bytes data)
 {
@@ -607,7 +614,8 @@ static void run_object(struct machine *m, const struct expr *e)
 
 static const struct kind {
 	const char *name;
-	void (*run)(struct machine *m, const struct expr *e); /* NULL = it decides nothing */
+	/* Evaluates the expression; NULL = the expression does not affect the verdict. */
+	void (*run)(struct machine *m, const struct expr *e);
 	struct nl_field fields[6];
 } kinds[] = {
 	{"payload",

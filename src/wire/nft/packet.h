@@ -18,7 +18,8 @@ struct nft_packet_sets {
 	enum fw_meets (*look_up)(void *arg, const char *set, struct nl_bytes key,
 				 struct nl_bytes *ret_data);
 	void *arg;
-	/* Returns whether an element has a limit or a quota. Only called if p->recorded is set. */
+	/* Returns whether an element of the set has a limit or a quota. Only called if p->recorded
+	 * is set. */
 	bool (*has_limits)(void *arg, const char *set);
 };
 
@@ -26,8 +27,8 @@ struct nft_packet_sets {
 void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, struct nft_packet_sets sets,
 		    struct fw_act *ret);
 
-/* These two evaluate an xtables match or target, as iptables-legacy and iptables-nft use them.
- * `info` is the extension's struct. */
+/* These two functions evaluate an xtables match or target, as iptables-legacy and iptables-nft use
+ * them. `info` is the extension's struct. */
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
 			 struct nl_bytes info, struct fw_act *act);
 void nft_packet_xt_target(struct fw_packet *p, const char *name, unsigned revision,

@@ -42,7 +42,7 @@ static enum fw_meets in_ranges(const struct fw_packet *p, const struct xt_udp *m
 		   in_range(fw_packet_port(p, false), m->dpts, inverted & XT_UDP_INV_DSTPT));
 }
 
-/* Compares the TCP flags. Those that a permit does not record may have any value. */
+/* Compares the TCP flags. Flags that a permit does not record may have any value. */
 static enum fw_meets match_flags(const struct fw_packet *p, const struct xt_tcp *m)
 {
 	const struct nft_fields_bytes field = {NFT_PAYLOAD_TRANSPORT_HEADER, 13, 1};
@@ -77,7 +77,8 @@ static enum fw_meets match_udp(const struct fw_packet *p, unsigned revision _unu
 	return p->protocol == IPPROTO_UDP ? in_ranges(p, m, m->invflags) : FW_MEETS_NO;
 }
 
-/* Evaluates struct ipt_icmp or ip6t_icmp: type (255 = any), first and last code, inverted. */
+/* Evaluates an ICMP match. The four bytes of struct ipt_icmp or ip6t_icmp are the type (255 = any),
+ * the first code, the last code, and the invert flag. */
 static enum fw_meets match_icmp(const struct fw_packet *p, unsigned revision _unused_,
 				const void *info)
 {
@@ -166,7 +167,7 @@ static enum fw_meets match_mark(const struct fw_packet *p, unsigned revision, co
 
 static enum fw_meets match_connmark(const struct fw_packet *p, unsigned revision, const void *info)
 {
-	return match_bits(p->notes[FW_NOTE_CT_MARK], revision, info); /* the same struct */
+	return match_bits(p->notes[FW_NOTE_CT_MARK], revision, info); /* same layout as "mark" */
 }
 
 static bool has_type(uint16_t types, bool local, bool inverted)
@@ -195,7 +196,8 @@ static enum fw_meets match_pkttype(const struct fw_packet *p _unused_, unsigned 
 	return meets((m->pkttype == PACKET_HOST) != (m->invert != 0));
 }
 
-/* Evaluates rpfilter as if the reverse path were right. The routes are checked elsewhere. */
+/* Evaluates the match rpfilter, and assumes that the reverse path check passes. Routes are checked
+ * elsewhere. */
 static enum fw_meets match_rpfilter(const struct fw_packet *p _unused_, unsigned revision _unused_,
 				    const void *info)
 {
@@ -207,7 +209,7 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 {
 	static const struct {
 		const char *name;
-		size_t size; /* of what is read */
+		size_t size; /* the bytes of the match's struct that `match` reads */
 		enum fw_meets (*match)(const struct fw_packet *p, unsigned revision,
 				       const void *info);
 	} matches[] = {
@@ -227,7 +229,9 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 
 	_Alignas(uint64_t) uint8_t copy[sizeof(struct xt_conntrack_mtinfo2)];
 
-	if (strcmp(name, "comment") == 0 || strcmp(name, "rt") == 0) /* no routing header */
+	/* "comment" always matches. "rt" never matches, because the packet has no IPv6 routing
+	 * header. */
+	if (strcmp(name, "comment") == 0 || strcmp(name, "rt") == 0)
 		return meets(name[0] == 'c');
 	for (size_t i = 0; i < ARRAY_SIZE(matches); i++) {
 		if (strcmp(name, matches[i].name) != 0)
@@ -251,11 +255,12 @@ static void watch_tcp(const struct fw_packet *p, struct nl_bytes info, struct fw
 		fw_act_watch(act, "tcp option");
 }
 
-/* Returns whether a match reads the source port from conntrack, or may look it up in an ipset. The
- * port is the second dimension of each set type that has an address, too. */
+/* Returns whether a match reads the source port from conntrack, or may look the source port up in
+ * an ipset. In each ipset type with both an address and a port, the port is the second
+ * dimension. */
 static bool uses_source_port(const char *name, unsigned revision, struct nl_bytes info)
 {
-	struct xt_conntrack_mtinfo2 conntrack = {0}; /* revisions 1 and 3 have these flags, too */
+	struct xt_conntrack_mtinfo2 conntrack = {0}; /* revisions 1 and 3 have the same flags */
 	struct xt_set_info set = {0};
 
 	if (strcmp(name, "conntrack") == 0 && revision > 0)
@@ -297,7 +302,7 @@ void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned r
 static void run_dnat(const struct fw_packet *p, unsigned revision, struct nl_bytes info,
 		     struct fw_act *act)
 {
-	struct nf_nat_range range = {0}; /* revision 2 begins with it, too */
+	struct nf_nat_range range = {0}; /* the struct of revision 2 has the same beginning */
 	struct ip to = {0};
 
 	if (revision > 0 && info.n >= sizeof(range))

@@ -19,7 +19,8 @@ static bool take_net(const struct nft_match *m, struct cidr *net, bool *negated)
 
 	while (c.len < 8 * n && !(m->other.b[c.len / 8] & 0x80 >> c.len % 8))
 		c.len++;
-	/* struct ip cannot hold ::ffff:a.b.c.d, and :: means "unset". */
+	/* Refuse a second address match, and addresses that struct ip cannot represent:
+	 * ::ffff:a.b.c.d would become IPv4, and :: means "unset". */
 	if (cidr_is_set(net) || !cidr_is_set(&c) || ip_is_v4(&c.ip) != (n == 4))
 		return false;
 	again = nft_match_saddr(&c);

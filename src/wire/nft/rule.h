@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_RULE_H
 #define WIRE_NFT_RULE_H
-/* What a foreign rule means: its content (wire/nft/content.h) → struct fw_rule, and its effect on a
- * packet (struct fw_step, model/firewall/fw_walk.h).
+/* Interprets another program's rule. Converts its content (wire/nft/content.h) to struct fw_rule,
+ * and its effect on a packet to struct fw_step (model/firewall/fw_walk.h).
  *
  * iptables writes a comment as the xt match "comment", which is read, too. So our accept rules are
- * recognised after iptables-save | iptables-restore.
- */
+ * recognised after iptables-save | iptables-restore. */
 
 #include "model/firewall/fw.h"
 #include "model/firewall/fw_walk.h"

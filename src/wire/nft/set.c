@@ -69,7 +69,8 @@ void nft_set_put(struct nft_batch *t, const struct nft_set *set)
 {
 	nft_batch_in_table(t, NFT_MSG_NEWSET, NLM_F_CREATE, &set->table);
 	nl_put_str(t->b, NFTA_SET_NAME, set->name);
-	nl_put_be32(t->b, NFTA_SET_ID, (uint32_t)t->b->len); /* any that is unique in the batch */
+	/* The set id only has to be unique in the batch, so the buffer offset serves as the id. */
+	nl_put_be32(t->b, NFTA_SET_ID, (uint32_t)t->b->len);
 	nl_put_be32(t->b, NFTA_SET_KEY_TYPE, id_of(set->key));
 	nl_put_be32(t->b, NFTA_SET_KEY_LEN, (uint32_t)nft_set_bytes(set->key));
 	if (set->data[0]) {
@@ -124,7 +125,8 @@ void nft_set_put_elements(struct nft_batch *t, bool del, const struct nft_elemen
 
 /* ---- reading ---- */
 
-/* Decodes a type id. Returns false if a type is unknown, or if their length is not `bytes`. */
+/* Decodes a type id. Returns false if a type is unknown, or if the total length of the types is not
+ * `bytes`. */
 static bool get_types(uint32_t id, uint32_t bytes, enum nft_type ret[NFT_KEY_FIELDS])
 {
 	memset(ret, 0, NFT_KEY_FIELDS * sizeof(*ret));
