@@ -14,7 +14,8 @@ int nl_addr_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl
 	if (r != 0)
 		return r;
 	dev = devmap_find(ours->map, a.ifindex);
-	/* The kernel gives a link-local address to each link that is up. */
+	/* Ignore addresses of other programs' links and of the uplink. Also ignore IPv6 link-local
+	 * addresses, which the kernel gives to each link that is up. */
 	if (dev == DEV_NONE || dev == DEV_UPLINK ||
 	    (!ip_is_v4(&a.cidr.ip) && ip_is_link_local(&a.cidr.ip)))
 		return NL_NOT_OURS;
@@ -41,7 +42,8 @@ void nl_addr_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uin
 		 sizeof(head));
 	nl_put_ip(b, IFA_LOCAL, &c->ip);
 	nl_put_ip(b, IFA_ADDRESS, &c->ip);
-	/* As flannel and the CNI plugins do. /31 and /32 have no broadcast address (RFC 3021). */
+	/* Set the broadcast address, as flannel and the CNI plugins do. /31 and /32 have no
+	 * broadcast address (RFC 3021). */
 	if (op->verb != OP_DEL && ip_is_v4(&c->ip) && c->len < 31) {
 		struct ip last = cidr_last(c);
 

@@ -33,7 +33,7 @@ bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool 
 	return nl_end(b);
 }
 
-/* Returns the attribute `inner` that is nested in `outer`, or an empty one. */
+/* Returns the attribute `inner` that is nested in `outer`, or an empty attribute. */
 static struct nl_attr find_in(struct nl_bytes attrs, uint16_t outer, uint16_t inner)
 {
 	struct nl_attr nest = {0}, a = {0};

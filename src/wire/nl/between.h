@@ -11,50 +11,52 @@ bool between_get_queues(struct nl_buf *b, uint32_t seq);
 /* Requests a link's tc filters: for egress if `out`, otherwise for ingress. */
 bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool out);
 
-/* A queue or a filter. */
+/* A qdisc or a tc filter. */
 struct between_tc {
 	uint32_t ifindex;
 	bool is_filter;
-	char kind[16];	     /* "netem", "bpf" */
-	char program[64];    /* of a filter; "" = none */
-	uint16_t priority;   /* of a filter */
-	uint32_t program_id; /* of a filter with an eBPF program; 0 = none */
-	uint32_t n_drops;    /* of a queue, so far */
+	char kind[16];	     /* the type, such as "netem" or "bpf" */
+	char program[64];    /* the name of a filter's eBPF program; "" = none */
+	uint16_t priority;   /* set only for a filter */
+	uint32_t program_id; /* the id of a filter's eBPF program; 0 = none */
+	uint32_t n_drops;    /* packets that a qdisc has dropped so far */
 };
 
-/* Decodes a qdisc or a filter. Also returns false for the head of a list of filters. */
+/* Decodes a qdisc or a filter. Returns false for any other message, including the message that only
+ * introduces a list of filters. */
 bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret);
 
 struct between_link {
-	uint32_t xdp;	   /* the id of its program; 0 = none */
-	int32_t namespace; /* of its other end; -1 = this one */
-	bool no_arp;	   /* IFF_NOARP: it neither sends nor answers ARP requests */
-	bool stp, vlans;   /* whether a bridge runs STP, and whether it filters by VLAN */
+	uint32_t xdp;	   /* the id of the link's XDP program; 0 = none */
+	int32_t namespace; /* netns id of the link's other end; -1 = the current namespace */
+	bool no_arp;	   /* IFF_NOARP: the link neither sends nor answers ARP requests */
+	bool stp, vlans;   /* whether a bridge runs STP, and VLAN filtering */
 	const char *held;  /* STP state of a port that is up but not forwarding; else NULL */
 	bool locked;	   /* the port accepts only MAC addresses that are already in the FDB */
-	bool unflooded;	   /* a port does not get broadcasts, or multicasts */
+	bool unflooded;	   /* the bridge does not flood broadcasts or multicasts to this port */
 };
 
 bool between_decode_link(const struct nl_msg *m, struct between_link *ret);
 
-/* These two request the links and addresses of another network namespace, which needs
- * CAP_NET_ADMIN. `namespace` is its id in this namespace, as in struct between_link. */
+/* These two functions request the links and addresses of another network namespace, which needs
+ * CAP_NET_ADMIN. `namespace` is the netns id of the other namespace, as in struct between_link. */
 bool between_get_links_in(struct nl_buf *b, uint32_t seq, int32_t namespace);
 bool between_get_addresses_in(struct nl_buf *b, uint32_t seq, int32_t namespace, bool v6);
 
-/* Decodes the name of an nf_tables table. Returns false unless its family is arp. */
+/* Decodes the name of an nf_tables table. Returns false unless the table's family is arp. */
 bool between_decode_arp_table(const struct nl_msg *m, char *ret, size_t size_bytes);
 
-/* Requests all IPsec policies. Send it on a NETLINK_XFRM socket. */
+/* Requests all IPsec policies. Send the request on a NETLINK_XFRM socket. */
 bool between_get_policies(struct nl_buf *b, uint32_t seq);
 
 struct between_policy {
 	struct cidr from, to;
 	const char *direction; /* "in", "out", "fwd" */
-	bool blocks;	       /* false = the policy requires encryption */
+	bool blocks; /* the policy drops packets; false = the policy requires encryption */
 };
 
-/* Also returns false for a policy that lets packets pass unchanged, and for a socket's policy. */
+/* Decodes an IPsec policy. Returns false for other messages, for a policy that lets packets pass
+ * unchanged, and for a per-socket policy. */
 bool between_decode_policy(const struct nl_msg *m, struct between_policy *ret);
 
 #endif

@@ -149,8 +149,9 @@ static uint8_t tcp_flags(struct nl_bytes info)
 	return tcp_byte(info, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL);
 }
 
-/* Returns whether conntrack has missed the TCP handshake. It then lacks the window scale, and is
- * liberal: it checks no window. The fast path makes it liberal, too, but with a known scale. */
+/* Returns whether conntrack has missed the TCP handshake. Conntrack then has no window scale, and
+ * sets the flag BE_LIBERAL to skip window checks. The fast path also sets BE_LIBERAL, but on
+ * entries that have a window scale. */
 static bool is_picked_up(struct nl_bytes info)
 {
 	return (tcp_flags(info) & (IP_CT_TCP_FLAG_BE_LIBERAL | IP_CT_TCP_FLAG_WINDOW_SCALE)) ==
@@ -273,8 +274,8 @@ static void put_tuple(struct nl_buf *b, uint16_t type, const struct tuple *t)
 	nl_nest_end(b, tuple);
 }
 
-/* Moves one end of the reply tuple into a request for NAT, and puts the original in its place: the
- * kernel translates the tuple itself. */
+/* Writes a NAT attribute from *ip and *port, which are one end of the reply tuple. Then resets that
+ * end to its value before NAT, because the kernel translates the tuple itself. */
 static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *port,
 		    const struct ip *ip_before, uint16_t port_before)
 {
@@ -282,7 +283,7 @@ static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *po
 	size_t ports;
 
 	nl_put_ip(b, ip_is_v4(ip) ? CTA_NAT_V4_MINIP : CTA_NAT_V6_MINIP, ip);
-	if (*port && port_before) { /* a ping has none, and keeps its identifier */
+	if (*port && port_before) { /* a ping has no ports, and keeps its identifier */
 		ports = nl_nest(b, CTA_NAT_PROTO);
 		nl_put_be16(b, CTA_PROTONAT_PORT_MIN, *port);
 		nl_nest_end(b, ports);
@@ -292,7 +293,8 @@ static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *po
 	*port = port_before;
 }
 
-/* Sets and clears TCP flags in both directions. Sets the state, unless it is TCP_CONNTRACK_NONE. */
+/* Sets and clears TCP flags in both directions. Sets the state, unless `state` is
+ * TCP_CONNTRACK_NONE. */
 static void put_tcp(struct nl_buf *b, uint8_t state, uint8_t set, uint8_t clear)
 {
 	const struct nf_ct_tcp_flags flags = {set, set | clear};
@@ -372,8 +374,8 @@ bool nl_ct_get_same(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 
 /* ---- for the fast path ---- */
 
-/* A spare bit for labelling an entry. The kernel stores it in the TCP flags of a direction, but
- * only tests it in another field. */
+/* A spare bit with which the agent labels a conntrack entry. The kernel stores the bit in the TCP
+ * flags of a direction, but tests the bit only in a different field. */
 #define FAST_LABEL IP_CT_EXP_CHALLENGE_ACK
 
 static void begin_fast(struct nl_buf *b, uint32_t seq, unsigned type, const struct fast_tuple *t)

@@ -11,7 +11,7 @@
 
 #define READ(fields, attrs, ret) nl_read(fields, ARRAY_SIZE(fields), attrs, ret)
 
-/* Returns the address of a prefix of length 0, which messages leave out. */
+/* Returns the all-zero address of the family. Messages omit the address of a prefix of length 0. */
 static struct ip zero(uint8_t family)
 {
 	return family == AF_INET ? ip_from_v4(0) : (struct ip){0};
@@ -42,7 +42,7 @@ const char *const nl_link_kind_names[] = {
 struct raw_link {
 	struct nl_link l;
 	struct nl_bytes info, data, port;
-	char kind[16], master_kind[16]; /* a longer one becomes "" */
+	char kind[16], master_kind[16]; /* a name that does not fit becomes "" */
 	uint16_t short_mode;
 };
 
@@ -179,7 +179,8 @@ int nl_link_decode(const struct nl_msg *m, struct nl_link *ret)
 	l->ifindex = (uint32_t)head.ifi_index;
 	l->type = head.ifi_type;
 	l->up = head.ifi_flags & IFF_UP;
-	/* IFF_RUNNING alone lags behind the carrier: a new veth has it while its peer is down. */
+	/* Also require IFF_LOWER_UP, because IFF_RUNNING lags behind the carrier. A new veth has
+	 * IFF_RUNNING even while its peer is down. */
 	l->running = (head.ifi_flags & IFF_RUNNING) && (head.ifi_flags & IFF_LOWER_UP);
 	l->promisc = head.ifi_flags & IFF_PROMISC;
 	l->allmulti = head.ifi_flags & IFF_ALLMULTI;
@@ -216,7 +217,8 @@ int nl_addr_decode(const struct nl_msg *m, struct nl_addr *ret)
 	raw.flags = head.ifa_flags;
 	if (!READ(addr_fields, attrs, &raw))
 		return -EBADMSG;
-	/* On point-to-point links IFA_ADDRESS is the other end's. IPv6 often has no IFA_LOCAL. */
+	/* Prefer IFA_LOCAL, because on a point-to-point link IFA_ADDRESS is the remote address.
+	 * IPv6 messages often have only IFA_ADDRESS. */
 	cidr = (struct cidr){ip_is_set(&raw.local) ? raw.local : raw.address, head.ifa_prefixlen};
 	if (!is_prefix(&cidr))
 		return -EBADMSG;
@@ -225,7 +227,7 @@ int nl_addr_decode(const struct nl_msg *m, struct nl_addr *ret)
 		.cidr = cidr,
 		.global = head.ifa_scope == RT_SCOPE_UNIVERSE,
 		.permanent = raw.flags & IFA_F_PERMANENT,
-		/* For IPv4 the same bit means "secondary". */
+		/* For IPv4, the bit IFA_F_TEMPORARY means "secondary" instead. */
 		.temporary = head.ifa_family == AF_INET6 && (raw.flags & IFA_F_TEMPORARY),
 		.deprecated = raw.flags & IFA_F_DEPRECATED,
 		.no_prefix_route = raw.flags & IFA_F_NOPREFIXROUTE,

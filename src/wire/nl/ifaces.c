@@ -10,8 +10,8 @@
 
 #include "model/netstate.h"
 
-/* Returns whether the link belongs to flannel, or to a Loden agent of any instance. Pod interfaces
- * have longer aliases. */
+/* Returns whether the link belongs to flannel, or to a Loden agent of any instance. The length
+ * check excludes pod interfaces, which have longer aliases. */
 static bool is_overlay(const struct nl_link *l)
 {
 	return (text_begins(l->alias, "loden") && strlen(l->alias) < LINK_ALIAS_SIZE) ||
@@ -33,7 +33,8 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 		.up = l.up,
 		.running = l.running,
 		.master = l.master,
-		/* A link in a VRF keeps its addresses. Only its routes move to another table. */
+		/* A link in a VRF does not count as a port, because the link keeps its addresses.
+		 * Only its routes move to another table. */
 		.port = l.master && l.master_kind != NL_LINK_VRF,
 		.isolated = l.isolated,
 		.routed = port_is_routed(l.alias),
@@ -83,7 +84,7 @@ static int decode_route(const struct nl_msg *m, bool of_main, struct host_route 
 		.ours = r.protocol == ROUTE_PROTO_LODEN,
 		.advertised = r.dst.len == 0 && r.v6 && r.protocol == RTPROT_RA,
 	};
-	/* IPv4 reaches a gateway only by a route of scope link. */
+	/* In IPv4, a gateway is only reachable through a route of scope link or host. */
 	ret->on_link = ret->unicast && r.oif != 0 && !ip_is_set(&r.via) && !r.indirect &&
 		       (r.v6 || r.scope >= RT_SCOPE_LINK);
 	*ret_hops = r.hops;

@@ -8,7 +8,7 @@
 #include <net/if.h>
 #include <string.h>
 
-/* LINK_OTHER is never created. */
+/* The kernel's kind for each kind of link that Loden creates. LINK_OTHER is never created. */
 static const enum nl_link_kind kinds[LINK__COUNT] = {
 	[LINK_VXLAN] = NL_LINK_VXLAN,
 	[LINK_BRIDGE] = NL_LINK_BRIDGE,
@@ -87,7 +87,8 @@ bool nl_link_dump_counters(struct nl_buf *b, uint32_t seq)
 
 bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint64_t ret_packets[2])
 {
-	const size_t n_bytes = 2 * sizeof(uint64_t); /* the beginning of struct rtnl_link_stats64 */
+	/* rx_packets and tx_packets, the first two members of struct rtnl_link_stats64. */
+	const size_t n_bytes = 2 * sizeof(uint64_t);
 	struct if_stats_msg h;
 	struct nl_bytes attrs;
 	struct nl_attr a;
@@ -102,8 +103,8 @@ bool nl_link_decode_counters(const struct nl_msg *m, uint32_t *ret_ifindex, uint
 
 /* ---- writing ---- */
 
-/* Writes the range of UDP source ports. Newer kernels use its last port, and older ones do not
- * (udp_flow_src_port). */
+/* Writes the range of UDP source ports. Newer kernels include the last port of the range, and older
+ * kernels exclude that port (udp_flow_src_port). */
 static void put_source_ports(struct nl_buf *b, struct link_ports ports)
 {
 	const struct ifla_vxlan_port_range range = {

@@ -5,11 +5,12 @@
 #include <sys/socket.h>
 
 #define METRIC_LINK   1
-#define METRIC_MARKER 1000000 /* plus the index */
+#define METRIC_MARKER 1000000 /* a marker route's metric is this number plus the ifindex */
 #define LOOPBACK      1	      /* LOOPBACK_IFINDEX of Linux */
 
-/* The type of the route on the link. The route must stay in use if the pod makes the link lose its
- * carrier. Linux allows that for the type local in IPv6, and for the scope host in IPv4. */
+/* The route type for the liveness route on the pod's link. That route must stay usable even if the
+ * pod makes the link lose its carrier. Linux keeps such a route usable if its type is local (IPv6),
+ * or its scope is host (IPv4). */
 #define TYPE_LINK(v6) ((v6) ? RTN_LOCAL : RTN_ANYCAST)
 
 static struct rtmsg head_of(bool v6)

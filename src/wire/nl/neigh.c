@@ -65,8 +65,8 @@ void nl_neigh_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 }
 
 /* Encodes an FDB op. A MAC can have several destinations, so a deletion includes the destination.
- * An entry with its own port or VNI (not `permanent` in struct fdb) would need these, too, so all
- * destinations of its MAC are deleted. */
+ * Deleting an entry with its own port or VNI (not `permanent` in struct fdb) would also need that
+ * port and VNI. For such an entry, all destinations of the MAC are deleted instead. */
 void nl_neigh_encode_fdb(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq)
 {
 	const struct fdb *f = op->object.fdb;

@@ -29,7 +29,8 @@ bool nl_nflog_bind(struct nl_buf *b, uint32_t seq, uint16_t group)
 	return nl_end(b);
 }
 
-/* The fragment header is left out, because conntrack has reassembled the packet. */
+/* Returns whether `type` is an IPv6 extension header. The fragment header is not listed, because
+ * conntrack has reassembled the packet. */
 static bool is_extension_header(uint8_t type)
 {
 	return type == IPPROTO_HOPOPTS || type == IPPROTO_ROUTING || type == IPPROTO_DSTOPTS;
@@ -68,7 +69,8 @@ static uint32_t port_of(struct nl_bytes attrs, uint16_t physical, uint16_t logic
 	return nl_get_be32(&link);
 }
 
-/* struct nfulnl_msg_packet_hdr begins with the EtherType. */
+/* Returns whether the logged packet is an IP packet without a VLAN tag. struct
+ * nfulnl_msg_packet_hdr begins with the EtherType. */
 static bool is_untagged_ip(struct nl_bytes attrs)
 {
 	struct nl_attr a;
@@ -81,8 +83,9 @@ static bool is_untagged_ip(struct nl_bytes attrs)
 	return type == ETH_P_IP || type == ETH_P_IPV6;
 }
 
-/* Returns whether the packet was logged at prerouting, which only the source check of ptp pods
- * does. In the packet header attribute, the hook follows the EtherType. */
+/* Returns whether the packet was logged at the prerouting hook. Only the rule that checks the
+ * source address of ptp pods logs there. In the packet header attribute, the hook follows the
+ * EtherType. */
 static bool is_at_prerouting(struct nl_bytes attrs)
 {
 	struct nl_attr a;

@@ -343,10 +343,11 @@ bool nl_ack_decode(const struct nl_msg *m, struct nl_ack *ret)
 	if ((m->type != NLMSG_ERROR && m->type != NLMSG_DONE) || rest.n < sizeof(code))
 		return false;
 	memcpy(&code, rest.p, sizeof(code));
-	ack.code = code > 0 ? 0 : code; /* in NLMSG_DONE the number may be a length */
+	ack.code = code > 0 ? 0 : code; /* in NLMSG_DONE, a positive code may be a length */
 	advance(&rest, sizeof(code));
 	if (m->type == NLMSG_ERROR) {
-		/* The request is echoed here. With NETLINK_CAP_ACK, only its header is. */
+		/* An NLMSG_ERROR continues with a copy of the request. With NETLINK_CAP_ACK, only
+		 * the request's header is copied. */
 		if (rest.n < sizeof(echoed))
 			return false;
 		memcpy(&echoed, rest.p, sizeof(echoed));

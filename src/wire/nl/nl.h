@@ -23,7 +23,7 @@
 struct nl_buf {
 	uint8_t *bytes; /* borrowed */
 	size_t size_bytes;
-	size_t len;   /* of the complete messages and the open one */
+	size_t len;   /* bytes used by the complete messages and the open message */
 	size_t begin; /* offset of the open message */
 	size_t last;  /* offset of the last complete message */
 	bool full;    /* the open message does not fit */
@@ -34,19 +34,19 @@ struct nl_buf {
  * contain a copy of a route from a dump. */
 #define NL_REQUEST    NL_BUF((uint8_t[4096]){0})
 
-/* Begins a message: netlink header, then the family's header (n bytes). The caller gives all flags,
- * also NLM_F_REQUEST. */
+/* Begins a message: writes the netlink header, and then the `n` bytes of the family's `header`.
+ * `flags` must have all flags, including NLM_F_REQUEST. */
 void nl_begin(struct nl_buf *b, uint16_t type, uint16_t flags, uint32_t seq, const void *header,
 	      size_t n);
-/* Ends the message. Returns false if it did not fit; the buffer is then as it was before
- * nl_begin(). */
+/* Ends the open message. Returns false if the message did not fit. The buffer is then restored to
+ * its state before nl_begin(). */
 bool nl_end(struct nl_buf *b);
 
 void nl_put(struct nl_buf *b, uint16_t type, const void *value, size_t n);
 void nl_put_u8(struct nl_buf *b, uint16_t type, uint8_t v);
 void nl_put_u16(struct nl_buf *b, uint16_t type, uint16_t v);
 void nl_put_u32(struct nl_buf *b, uint16_t type, uint32_t v);
-/* These three convert `v` from host to network byte order. */
+/* These three functions convert `v` from host to network byte order. */
 void nl_put_be16(struct nl_buf *b, uint16_t type, uint16_t v);
 void nl_put_be32(struct nl_buf *b, uint16_t type, uint32_t v);
 void nl_put_be64(struct nl_buf *b, uint16_t type, uint64_t v);
@@ -69,21 +69,21 @@ struct nl_bytes {
 struct nl_msg {
 	uint16_t type, flags;
 	uint32_t seq;
-	uint32_t port;	      /* of the socket whose request caused the message; 0 = the kernel */
+	uint32_t port;	      /* netlink port of the requesting socket; 0 = the kernel */
 	struct nl_bytes body; /* family header and attributes */
 };
 
 struct nl_attr {
-	uint16_t type; /* without its two flag bits */
+	uint16_t type; /* without NLA_F_NESTED and NLA_F_NET_BYTEORDER */
 	struct nl_bytes value;
 };
 
-/* These two remove the next message or attribute from `rest`. They return false at the end. If
- * rest->n is not 0 then, the remaining bytes are truncated or have a wrong length. */
+/* These two functions remove the next message or attribute from `rest`. They return false at the
+ * end. If rest->n is not 0 then, the remaining bytes are truncated or have a wrong length. */
 bool nl_msg_next(struct nl_bytes *rest, struct nl_msg *ret);
 bool nl_attr_next(struct nl_bytes *rest, struct nl_attr *ret);
-/* Copies the family header (n bytes); *ret_attrs is what follows it and its padding. Returns false
- * if the body is too short. */
+/* Copies the `n` bytes of the family header, and sets *ret_attrs to the attributes after the
+ * header. Returns false if the body is too short. */
 bool nl_header(const struct nl_msg *m, void *ret_header, size_t n, struct nl_bytes *ret_attrs);
 /* Finds the first attribute of a type. Returns false, and leaves *ret unchanged, if there is
  * none. */
@@ -91,17 +91,18 @@ bool nl_attr_find(struct nl_bytes attrs, uint16_t type, struct nl_attr *ret);
 
 uint8_t nl_get_u8(const struct nl_attr *a);
 uint32_t nl_get_u32(const struct nl_attr *a);
-uint16_t nl_get_be16(const struct nl_attr *a); /* in host order */
+uint16_t nl_get_be16(const struct nl_attr *a); /* returns host byte order */
 uint32_t nl_get_be32(const struct nl_attr *a);
 uint64_t nl_get_be64(const struct nl_attr *a);
-struct ip nl_get_ip(const struct nl_attr *a); /* 4 or 16 bytes; unset for any other size */
-/* Copies a string, which need not be terminated. If it does not fit, sets dst to "" and returns
- * false. */
+struct ip nl_get_ip(const struct nl_attr *a); /* unset unless the value has 4 or 16 bytes */
+/* Copies a string attribute, which need not be NUL-terminated. If the string does not fit, sets
+ * `dst` to "" and returns false. */
 bool nl_get_str(const struct nl_attr *a, char *dst, size_t size_bytes);
 
 /* ---- tables ---- */
 
-/* How an attribute becomes a member of a struct; in brackets, the type of that member. */
+/* How an attribute is converted to a struct member. Each comment has the member's type in
+ * brackets. */
 enum nl_type {
 	NL_BOOL,    /* u8 on the wire [bool] */
 	NL_U8,	    /* [uint8_t] */
@@ -143,14 +144,16 @@ bool nl_read(const struct nl_field *fields, size_t n, struct nl_bytes attrs, voi
 
 /* The kernel's answer to a request: NLMSG_ERROR or NLMSG_DONE. */
 struct nl_ack {
-	int code;		     /* 0 or -errno */
-	uint32_t seq;		     /* of the request */
-	uint16_t type;		     /* of the request; 0 for NLMSG_DONE */
-	uint32_t len, offset;	     /* of the request, and of its bad attribute; 0 = unknown */
+	int code;      /* 0 or -errno */
+	uint32_t seq;  /* sequence number of the request */
+	uint16_t type; /* message type of the request; 0 for NLMSG_DONE */
+	/* The request's length, and the offset of its invalid attribute; 0 = unknown. */
+	uint32_t len, offset;
 	char text[NL_ACK_TEXT_SIZE]; /* the kernel's explanation (extended ack), escaped; or "" */
 };
 
-/* Returns false if `m` has another type, or is too short. */
+/* Decodes an NLMSG_ERROR or NLMSG_DONE message. Returns false if `m` has another type, or is too
+ * short. */
 bool nl_ack_decode(const struct nl_msg *m, struct nl_ack *ret);
 
 #endif

@@ -13,7 +13,7 @@
 #include "wire/nl/link.h"
 #include "wire/nl/port.h"
 
-/* RFC 2863, IfOperStatus; linux/if.h IF_OPER_*. */
+/* The names of the operational states IF_OPER_* of linux/if.h (ifOperStatus in RFC 2863). */
 static const char *const operstates[] = {
 	"unknown", "not-present", "down", "lower-layer-down", "testing", "dormant", "up",
 };
@@ -150,7 +150,7 @@ bool nl_pod_add_link(struct nl_buf *b, const struct nl_pod_new *l, uint32_t seq)
 }
 
 /* Requests one queue in each direction. Otherwise Linux >= 5.15 allocates a queue for each CPU,
- * then reduces them to one, and waits until all CPUs have seen that (veth_init_queues()). */
+ * then reduces them to one, and waits until all CPUs have seen the change (veth_init_queues()). */
 static void put_one_queue(struct nl_buf *b)
 {
 	nl_put_u32(b, IFLA_NUM_TX_QUEUES, 1);

@@ -5,9 +5,8 @@
  * pod.
  *
  * The agent names links by their roles (wire/nl/link.h). A plugin's links come and go with pods, so
- * here a link is named by its index, or by its name as long as it has no index. Functions that
- * write append one message; false: it does not fit.
- */
+ * here a link is named by its index, or by its name as long as it has no index. Each encoder
+ * appends one message, and returns false if the message does not fit. */
 
 #include "model/cni.h"
 #include "wire/nl/link.h"
@@ -17,14 +16,16 @@ const char *nl_pod_operstate_name(uint8_t operstate);
 
 bool nl_pod_del(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 
-/* What to change at a link, all at once. */
+/* The changes to make to a link, in one request. */
 struct nl_pod_change {
-	int netns_fd;		    /* move it there; -1 = leave it */
-	const char *name;	    /* NULL = leave it; needs a link that is down, or is moved */
-	const char *alias;	    /* NULL = leave it */
-	uint32_t mtu_bytes, master; /* 0 = leave it */
-	struct mac mac;		    /* unset = leave it */
-	bool up;		    /* false = leave it */
+	int netns_fd; /* the namespace to move the link to; -1 = do not move */
+	/* The new name; NULL = unchanged. To be renamed, the link must be down, or be moved to
+	 * another namespace. */
+	const char *name;
+	const char *alias;	    /* NULL = unchanged */
+	uint32_t mtu_bytes, master; /* 0 = unchanged */
+	struct mac mac;		    /* unset = unchanged */
+	bool up;		    /* set the link up; false = unchanged */
 };
 
 bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_change *c, uint32_t seq);
@@ -33,11 +34,12 @@ bool nl_pod_set_gso(struct nl_buf *b, uint32_t ifindex, struct nl_gso_sizes size
 /* Sets a link up or down. */
 bool nl_pod_set_up(struct nl_buf *b, uint32_t ifindex, bool up, uint32_t seq);
 
-/* Creates a bridge. mtu_bytes 0 = the kernel's default. A bridge with its own MAC keeps it when
- * ports come and go. `filter_vlans` turns on VLAN filtering. */
+/* Creates a bridge. mtu_bytes 0 = the kernel's default. A bridge with its own MAC keeps that
+ * address when ports are added or removed. `filter_vlans` turns on VLAN filtering. */
 bool nl_pod_add_bridge(struct nl_buf *b, const char *name, uint32_t mtu_bytes,
 		       const struct mac *mac, bool filter_vlans, uint32_t seq);
-/* Sets a bridge up; sets it promiscuous if `promisc`, and its MAC if `mac` is set. */
+/* Sets a bridge up. Also turns on promiscuous mode if `promisc` is true, and sets the MAC address
+ * if `mac` is set. */
 bool nl_pod_set_bridge(struct nl_buf *b, uint32_t ifindex, bool promisc, const struct mac *mac,
 		       uint32_t seq);
 
@@ -46,11 +48,11 @@ struct nl_pod_new {
 	enum nl_link_kind kind;
 	const char *name;
 	uint32_t lower;	    /* the parent link, in the namespace of the request; 0 = none */
-	uint32_t mode;	    /* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID */
-	uint32_t queue_len; /* macvlan: for broadcasts; 0 = the kernel's default */
+	uint32_t mode;	    /* the macvlan or ipvlan mode (linux/if_link.h), or the VLAN ID */
+	uint32_t queue_len; /* length of a macvlan's broadcast queue; 0 = the default */
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	struct mac mac;	    /* unset = the kernel's choice */
-	int netns_fd;	    /* create it there; -1 = in the namespace of the request */
+	int netns_fd;	    /* the new link's namespace; -1 = the namespace of the request */
 };
 
 bool nl_pod_add_link(struct nl_buf *b, const struct nl_pod_new *l, uint32_t seq);
@@ -61,16 +63,16 @@ struct nl_pod_veth {
 	struct mac host_mac, pod_mac;
 	uint32_t mtu_bytes; /* 0 = the kernel's default */
 	uint32_t master;    /* the bridge of the host's end; 0 = none */
-	int netns_fd;	    /* of the pod; -1 = both ends are in this namespace */
+	int netns_fd;	    /* the pod's namespace; -1 = both ends stay in this namespace */
 	struct nl_gso_sizes gso;
 };
 
-/* Creates the host's end in this namespace, up, and the pod's end in the pod, down: the kernel
- * cannot create it up. Since Linux 6.2 the answer has an RTM_NEWLINK with the host's end before the
- * acknowledgement. */
+/* Creates a veth pair. The host's end is in this namespace, and is up. The pod's end is in the pod,
+ * and is down, because the kernel cannot create that end up. Since Linux 6.2, the kernel sends an
+ * RTM_NEWLINK for the host's end before the acknowledgement. */
 bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq);
-/* Sets the alias of the host's end, and the two flags of its bridge port. If both flags are false
- * they are not sent, because that is the default of a new port. */
+/* Sets the alias of a veth's host end, and the bridge port flags `hairpin` and `isolated`. If both
+ * flags are false they are not sent, because that is the default of a new port. */
 bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool hairpin,
 		     bool isolated, uint32_t seq);
 
@@ -90,8 +92,8 @@ bool nl_pod_add_route(struct nl_buf *b, uint32_t ifindex, const struct cni_route
 bool nl_pod_set_route_mtu(struct nl_buf *b, const struct nl_route *r, uint32_t mtu_bytes,
 			  uint32_t seq);
 
-/* Request the addresses of one link, and the routes of all tables. Old kernels ignore `ifindex`:
- * the caller must check it in the answer. */
+/* These two functions request the addresses of one link, and the routes of all tables. Old kernels
+ * ignore `ifindex`, so the caller must check the link of each address. */
 bool nl_pod_dump_addrs(struct nl_buf *b, bool v6, uint32_t ifindex, uint32_t seq);
 bool nl_pod_dump_routes(struct nl_buf *b, bool v6, uint32_t seq);
 

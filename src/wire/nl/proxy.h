@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_PROXY_H
 #define WIRE_NL_PROXY_H
-/* rtnetlink messages of proxy entries, as `ip neigh show proxy` lists them. Functions that
- * write append one message; false: it does not fit. */
+/* rtnetlink messages of proxy entries, as `ip neigh show proxy` lists them. Each encoder appends
+ * one message, and returns false if the message does not fit. */
 
 #include "wire/nl/decode.h"
 

@@ -7,7 +7,8 @@
 #define MTU_LOCK (1u << RTAX_MTU)
 
 /* Returns whether the route has an attribute that Loden never sets. Loden's only metric is a locked
- * MTU. Without the lock, IPv6 ignores it for forwarded pod packets (ip6_dst_mtu_maybe_forward). */
+ * MTU. Without the lock, IPv6 ignores the route's MTU for forwarded pod packets
+ * (ip6_dst_mtu_maybe_forward). */
 static bool is_special(const struct nl_route *r)
 {
 	return r->indirect || r->selective || ip_is_set(&r->src) || r->other_metrics ||
@@ -29,7 +30,7 @@ static enum route_type route_type(const struct nl_route *r)
 #define SUBNET_LEN6_MAX 126
 
 /* Returns whether a foreign route to `dst` could occupy the slot of a peer's route. This filters
- * out most routes of a host that has one for each pod, or that runs a routing daemon. */
+ * out most routes of a host that has a route for each pod, or that runs a routing daemon. */
 static bool may_be_in_our_slot(const struct nl_ours *ours, const struct cidr *dst)
 {
 	if (dst->len > (ip_is_v4(&dst->ip) ? SUBNET_LEN_MAX : SUBNET_LEN6_MAX))
@@ -51,7 +52,8 @@ int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 
 	if (code != 0)
 		return code;
-	/* A route with a TOS does not replace ours, which have none. */
+	/* Ignore other tables, cached routes, and routes with a TOS. A route with a TOS cannot
+	 * replace Loden's routes, which have no TOS. */
 	if (r.table != RT_TABLE_MAIN || r.tos != 0 || r.cloned)
 		return NL_NOT_OURS;
 	dev = devmap_find(ours->map, r.oif);
@@ -67,7 +69,8 @@ int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 		.rtn = r.type,
 		.mtu_bytes = is_special(&r) ? 0 : r.mtu_bytes,
 	};
-	/* The kernel finds a route with several hops by the first one. */
+	/* Keep only the first hop, because the kernel identifies a multipath route by its first
+	 * hop. */
 	nl_route_hop(&r.hops, &r.oif, &r.via);
 	/* A route with a nexthop object repeats the values of that object: ignore them. */
 	if (r.nhid == 0 && ret->route.type != ROUTE_BLACKHOLE &&
@@ -110,7 +113,7 @@ void nl_route_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 		[ROUTE_UNICAST] = RTN_UNICAST,
 		[ROUTE_BLACKHOLE] = RTN_BLACKHOLE,
 		[ROUTE_UNREACHABLE] = RTN_UNREACHABLE,
-		[ROUTE_OTHER] = RTN_UNSPEC, /* only to delete */
+		[ROUTE_OTHER] = RTN_UNSPEC, /* used only to delete a route */
 	};
 	const struct route *r = op->object.route;
 	struct rtmsg head = {

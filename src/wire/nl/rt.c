@@ -11,7 +11,7 @@ typedef int decode_fn(const struct nl_msg *m, const struct nl_ours *ours, struct
 typedef void encode_fn(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);
 
 static const struct {
-	uint16_t new, del; /* message types; FDB entries share theirs with neighbours */
+	uint16_t new, del; /* RTM_… types; FDB entries use the same types as neighbours */
 	decode_fn *decode;
 	encode_fn *encode;
 } kinds[OBJECT__COUNT] = {

@@ -14,13 +14,14 @@ int nl_addr_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl
 int nl_neigh_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
 int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
 
-/* `ifindex` is the link of the object's role; 0 = it has no role. */
+/* These functions encode an op. `ifindex` is the link that has the object's role (enum dev); 0 =
+ * the object has no role. */
 void nl_addr_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);
 void nl_neigh_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);
 void nl_neigh_encode_fdb(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);
 void nl_route_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);
 
-/* Flags for an op: delete the object, or create or replace it. */
+/* Returns the netlink flags for an op. Every op but a deletion creates or replaces its object. */
 static inline uint16_t nl_op_flags(const struct op *op)
 {
 	return op->verb == OP_DEL ? NLM_F_REQUEST : NLM_F_REQUEST | NLM_F_CREATE | NLM_F_REPLACE;

@@ -51,8 +51,9 @@ bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq)
 
 /* ---- routes ---- */
 
-/* Sends a route from a dump back, for `table`. All flags but onlink are cleared, because the kernel
- * refuses flags that only describe a state, such as RTNH_F_LINKDOWN. */
+/* Encodes a request from a dumped route, with its table changed to `table`. All flags but onlink
+ * are cleared, because the kernel refuses flags that only describe a state, such as
+ * RTNH_F_LINKDOWN. */
 static bool put_route(struct nl_buf *b, uint16_t type, uint16_t flags, const struct nl_route *r,
 		      uint32_t table, uint32_t seq)
 {

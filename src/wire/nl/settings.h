@@ -17,7 +17,7 @@ enum nl_setting {
 struct nl_settings {
 	unsigned has; /* which members have a value: bits 1 << enum nl_setting */
 	struct mac mac;
-	bool promisc, allmulti; /* as set on the link; a program such as tcpdump does not count */
+	bool promisc, allmulti; /* the configured flags, which tcpdump and the like do not change */
 	uint32_t mtu_bytes, txqlen;
 };
 
@@ -26,10 +26,11 @@ static inline bool nl_settings_has(const struct nl_settings *s, enum nl_setting 
 	return s->has & 1u << which;
 }
 
-/* A link without a MAC of 6 bytes has no NL_SETTING_MAC. */
+/* Returns a link's current settings. They include NL_SETTING_MAC only if the link has a 6-byte MAC
+ * address. */
 struct nl_settings nl_settings_of(const struct nl_link *l);
 
-/* Changes one setting of a link to its value in `s`. False: the message does not fit. */
+/* Changes one setting of a link to its value in `s`. Returns false if the message does not fit. */
 bool nl_settings_put(struct nl_buf *b, uint32_t ifindex, const struct nl_settings *s,
 		     enum nl_setting which, uint32_t seq);
 

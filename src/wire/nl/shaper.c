@@ -14,9 +14,9 @@
 #include <sys/socket.h>
 
 #define KIND_SIZE	16	   /* IFNAMSIZ */
-#define HANDLE_SHAPER	0x00010000 /* 1:0 */
-#define HANDLE_INGRESS	0xffff0000 /* ffff:0 */
-#define CLASS		0x00010001 /* 1:1 */
+#define HANDLE_SHAPER	0x00010000 /* the tc handle 1:0 */
+#define HANDLE_INGRESS	0xffff0000 /* the tc handle ffff:0 */
+#define CLASS		0x00010001 /* the tc class 1:1 */
 #define FILTER_PRIORITY 1
 
 /* ---- links ---- */
@@ -160,7 +160,7 @@ static void put_redirect(struct nl_buf *b, uint32_t to, int how)
 
 struct redirect {
 	uint16_t priority, protocol;
-	struct tc_u32_key key; /* with the mask 0 it matches every packet */
+	struct tc_u32_key key; /* a key with the mask 0 matches every packet */
 	int how;
 };
 

@@ -4,8 +4,8 @@
 /* rtnetlink messages that limit the rate of a link: qdiscs, a filter, and links of type ifb.
  *
  * A qdisc shapes only egress traffic. So ingress traffic is redirected to an ifb and shaped there,
- * and then continues on its normal path. Functions that write append one message; false: it does
- * not fit. */
+ * and then continues on its normal path. Each encoder appends one message, and returns false if the
+ * message does not fit. */
 
 #include "model/shaper.h"
 #include "wire/nl/nl.h"
@@ -36,13 +36,13 @@ bool nl_shaper_dump(struct nl_buf *b, uint32_t seq);
 
 struct nl_shaper {
 	uint32_t ifindex;
-	struct shaper shaper; /* without burst_bytes */
-	uint32_t burst_ticks; /* see core/cni/bandwidth.h */
+	struct shaper shaper; /* shaper.burst_bytes is not set */
+	uint32_t burst_ticks; /* the burst as a time in kernel ticks (core/cni/bandwidth.h) */
 };
 
 /* NL_SHAPER_OTHER: the message is not about the shaper of a link. */
 #define NL_SHAPER_OTHER 1
-/* 0, NL_SHAPER_OTHER or -EBADMSG. */
+/* Decodes a link's shaper (tbf qdisc). Returns 0, NL_SHAPER_OTHER or -EBADMSG. */
 int nl_shaper_decode(const struct nl_msg *m, struct nl_shaper *ret);
 
 #endif

@@ -11,7 +11,7 @@
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
 	 OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | OBJECT_BIT(OBJECT_ROUTE))
 
-/* Returns whether the uplink is not chosen yet, so that any link may become it. */
+/* Returns whether the uplink is not chosen yet, so that any link may become the uplink. */
 static bool uplink_open(const struct nl_watch *w)
 {
 	return w->ours.map->dev[DEV_UPLINK].name[0] == '\0';
@@ -55,7 +55,8 @@ static void addr_news(const struct nl_msg *m, const struct nl_watch *w, struct n
 	struct nl_addr addr;
 	enum dev dev;
 
-	/* The kernel gives a link-local address to each link that goes up: ignore it. */
+	/* The kernel gives a link-local address to each link that goes up. Ignore these
+	 * addresses. */
 	if (nl_addr_decode(m, &addr) != 0 ||
 	    (!ip_is_v4(&addr.cidr.ip) && ip_is_link_local(&addr.cidr.ip)))
 		return;
@@ -104,8 +105,9 @@ static void netconf_news(const struct nl_msg *m, const struct nl_watch *w, struc
 		news->kinds = OBJECT_BIT(OBJECT_SYSCTL);
 }
 
-/* Returns whether this is a unicast neighbour of a VXLAN link, in any state. A dump skips NOARP,
- * but a peer's entry can get that state, as when the kernel flushes one that is in use. */
+/* Returns whether this is a unicast neighbour of a VXLAN link, in any state. The decoder for dumps
+ * skips entries in the state NUD_NOARP. But a peer's entry can get that state, for example when the
+ * kernel flushes the entry while it is in use. */
 static bool is_vxlan_neigh(const struct nl_msg *m, const struct nl_watch *w)
 {
 	struct nl_neigh n;

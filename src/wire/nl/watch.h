@@ -29,20 +29,20 @@
 
 struct nl_watch {
 	struct nl_ours ours;
-	/* Each role's link as it was last read; ifindex 0 = it did not exist. While ours.map has no
-	 * name for the uplink, any link of the host may become it. */
-	const struct nl_role *seen; /* [DEV__COUNT] */
+	/* The link of each role (enum dev) as last read; ifindex 0 = the link did not exist. While
+	 * ours.map has no name for the uplink, any link of the host may become the uplink. */
+	const struct nl_role *seen; /* an array of DEV__COUNT elements */
 	bool host_routes;	    /* the host's routes decide which peers are reached directly */
 };
 
 struct nl_news {
-	unsigned kinds; /* to read again: OBJECT_BIT()s */
+	unsigned kinds; /* the object kinds to read again, as a mask of OBJECT_BIT() */
 	bool uplink;	/* the choice of the uplink may change */
 	bool host;	/* another link of the host got or lost an address */
 	uint32_t port;	/* netlink port of the program behind the change; 0 = kernel or unknown */
 };
 
-/* Classifies a notification. Returns false if it is irrelevant or invalid. */
+/* Classifies a notification. Returns false if the notification is irrelevant or invalid. */
 bool nl_watch_decode(const struct nl_msg *m, const struct nl_watch *w, struct nl_news *ret);
 
 #endif

@@ -9,7 +9,7 @@
 
 #define READ(fields, attrs, ret) nl_read(fields, ARRAY_SIZE(fields), attrs, ret)
 
-#define PEER_BYTES   400 /* more than one op needs */
+#define PEER_BYTES   400 /* an upper bound for one encoded peer */
 /* The most peers that one message removes. For each removal, the kernel waits for all CPUs, and
  * meanwhile blocks all other network changes. */
 #define REMOVALS_MAX 16
@@ -90,8 +90,8 @@ static bool get_key(struct nl_bytes value, struct wg_key *ret)
 	return value.n == WG_KEY_BYTES;
 }
 
-/* Reads a 64-bit counter, or the seconds of a time, into 32 bits. A larger value keeps its top bit
- * set. */
+/* Reads a 64-bit counter, or the seconds of a time, into 32 bits. For a value that does not fit,
+ * the top bit of the result is set. */
 static uint32_t get_number(struct nl_bytes value)
 {
 	uint64_t n = 0;
@@ -248,8 +248,8 @@ static void put_allowed(struct nl_buf *b, const struct wg_peer *p)
 	nl_nest_end(b, list);
 }
 
-/* Returns whether the peer has an allowed IP that must be removed. That is only possible by
- * replacing all of them, and packets are lost meanwhile. */
+/* Returns whether the peer has an allowed IP that must be removed. An allowed IP can only be
+ * removed by replacing all allowed IPs of the peer, which loses packets for a moment. */
 static bool has_too_many(const struct wg_peer *want, const struct wg_peer *have)
 {
 	bool any = have->more_allowed ||
@@ -261,8 +261,8 @@ static bool has_too_many(const struct wg_peer *want, const struct wg_peer *have)
 	return any;
 }
 
-/* Writes a peer; `have` is NULL for a new one. To force a handshake, the keepalive is toggled: the
- * kernel starts one whenever the keepalive is turned on. */
+/* Writes a peer; `have` is NULL for a new peer. To force a handshake, the keepalive is toggled,
+ * because the kernel starts a handshake whenever the keepalive is turned on. */
 static void put_peer(struct nl_buf *b, const struct wg_peer *p, const struct wg_peer *have,
 		     const struct wg_key *psk)
 {

@@ -13,7 +13,8 @@ bool nl_wg_type_get(struct nl_buf *b, uint32_t seq);
 /* Returns the family id from the answer, or 0 if it is missing. */
 uint16_t nl_wg_type_decode(const struct nl_msg *m);
 
-/* Where a request goes. */
+/* The destination of a WireGuard request: the generic netlink family id (`type`), the interface
+ * name, and the sequence number. */
 struct nl_wg_to {
 	uint16_t type;
 	const char *link;
@@ -23,15 +24,16 @@ struct nl_wg_to {
 bool nl_wg_dump(struct nl_buf *b, const struct nl_wg_to *to);
 
 struct nl_wg_link {
-	struct wg_key private_key, public_key; /* unset = it has none */
+	struct wg_key private_key, public_key; /* unset = the interface has no key */
 	uint16_t port;
 };
 
 /* Reads the messages of one dump. A peer can continue in the next message. */
 struct nl_wg_reader {
-	const struct wg_key *psk; /* of the configuration; NULL = none */
+	const struct wg_key *psk; /* the configured pre-shared key; NULL = none */
 	struct cidr networks[IPV__COUNT];
-	void (*fn)(void *arg, const struct wg_peer *p); /* its dev is not set; may be NULL */
+	/* Called for each peer, unless NULL. p->dev is not set. */
+	void (*fn)(void *arg, const struct wg_peer *p);
 	void *arg;
 
 	struct nl_wg_link link;
@@ -39,17 +41,17 @@ struct nl_wg_reader {
 	bool has_peer;
 };
 
-/* 0 or -EBADMSG. */
+/* Reads one message of a WireGuard dump. Returns 0 or -EBADMSG. */
 int nl_wg_read(struct nl_wg_reader *r, const struct nl_msg *m);
-/* Calls `fn` for the last peer. Use it at the end of the dump. */
+/* Calls r->fn for the last peer. Call this function at the end of the dump. */
 void nl_wg_read_end(struct nl_wg_reader *r);
 
-/* Sets the link's listen port, and its private key unless that is NULL. */
+/* Sets the link's listen port, and its private key unless `private_key` is NULL. */
 bool nl_wg_set_link(struct nl_buf *b, const struct nl_wg_to *to, const struct wg_key *private_key,
 		    uint16_t port);
 /* Encodes the plan's first ops as one message, as long as they are for peers of the same link.
- * Returns how many it has encoded. The kernel stops at the first peer that it refuses, and does not
- * report which one. */
+ * Returns the number of encoded ops. The kernel stops at the first peer that it refuses, and does
+ * not report which peer that was. */
 size_t nl_wg_set_peers(struct nl_buf *b, const struct nl_wg_to *to, const struct plan *plan,
 		       const struct wg_key *psk);
 
