@@ -56,8 +56,9 @@ size_t datagram_finish(const struct datagram *d, size_t n, size_t sum_at, uint8_
 	uint16_t sum;
 
 	datagram_write_header(d, n, buf);
-	/* The checksum covers the pseudo header. Its addresses directly precede the payload, and
-	 * its length and protocol are put into the checksum field first. */
+	/* The checksum covers the pseudo header. The addresses already lie directly before the
+	 * payload. The sum of the length and the protocol is written into the checksum field first,
+	 * so that one pass covers everything. */
 	put_be16(payload + sum_at, more + (more >> 16));
 	sum = icmp_checksum(payload - addresses, addresses + n);
 	put_be16(payload + sum_at, sum ? sum : UINT16_MAX);

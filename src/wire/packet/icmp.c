@@ -38,7 +38,7 @@ void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq)
 	icmp_set_payload(buf, n, v6, ICMP_PAYLOAD);
 }
 
-/* Returns the ICMP header, or NULL unless `payload` follows it. */
+/* Returns the ICMP header, or NULL if the data after the header does not begin with `payload`. */
 static const struct icmp_header *find_header(const uint8_t *packet, size_t n, bool v6,
 					     const char *payload)
 {

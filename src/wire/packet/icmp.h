@@ -9,10 +9,10 @@
 #define ICMP_PAYLOAD	  "loden"
 #define ICMP_HEADER_BYTES 8
 
-/* Returns the Internet checksum (RFC 1071), which IP and TCP use, too. */
+/* Returns the Internet checksum (RFC 1071), as used by ICMP, IP and TCP. */
 uint16_t icmp_checksum(const uint8_t *p, size_t n);
-/* Writes a request of n bytes, at least ICMP_HEADER_BYTES. For IPv6 the kernel adds the
- * checksum. */
+/* Writes an echo request of `n` bytes. `n` must be at least ICMP_HEADER_BYTES. For IPv6 the kernel
+ * adds the checksum. */
 void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq);
 /* Replaces the payload of a request that icmp_request() has written. */
 void icmp_set_payload(uint8_t *buf, size_t n, bool v6, const char *payload);

@@ -6,12 +6,13 @@
 
 #include "wire/packet/packets.h"
 
-/* The hardware type, the protocol, and the lengths of their addresses. */
+/* The start of an ARP header for Ethernet and IPv4: the hardware type, the protocol type, and the
+ * lengths of both addresses. */
 static const uint8_t ethernet_ipv4[] = {0, ARPHRD_ETHER, 0x08, 0x00, 6, 4};
 
 struct solicitation {
 	struct nd_header nd;
-	uint8_t option_type, option_length; /* in units of 8 bytes */
+	uint8_t option_type, option_length; /* option_length is in units of 8 bytes */
 	struct mac source;
 };
 

@@ -31,14 +31,15 @@ struct ip6_header { /* RFC 8200 3 */
 #define IP_PROTOCOL_AT(v6) \
 	((v6) ? offsetof(struct ip6_header, next_header) : offsetof(struct ip4_header, protocol))
 
-/* Filters compare only the tail of an address: its last four bytes. */
+/* The offset of the last four bytes of an IPv6 address. Socket filters compare only these four
+ * bytes, which the macros below call the tail. */
 #define IP6_TAIL    12
 #define IP_TAIL(ip) get_be32((ip)->b + IP6_TAIL)
 #define IP_TAIL_AT(v6, address)                                 \
 	((v6) ? offsetof(struct ip6_header, address) + IP6_TAIL \
 	      : offsetof(struct ip4_header, address))
 
-struct transport_ports { /* the start of TCP, UDP and SCTP */
+struct transport_ports { /* the start of a TCP, UDP or SCTP header */
 	uint8_t source_be[2], destination_be[2];
 };
 
@@ -57,7 +58,7 @@ struct tcp_header { /* RFC 9293 3.1 */
 #define TCP_DATA_OFFSET(header_bytes) ((header_bytes) / 4 << 4)
 #define TCP_HEADER_BYTES(data_offset) ((size_t)((data_offset) >> 4) * 4)
 
-struct tcp_syn { /* with the MSS as its first option */
+struct tcp_syn { /* a SYN header with the MSS as its first option */
 	struct tcp_header tcp;
 	uint8_t option_kind, option_bytes, mss_be[2];
 };
@@ -67,8 +68,8 @@ struct icmp_header { /* RFC 792, RFC 4443 */
 	uint8_t id_be[2];
 
 	union {
-		uint8_t sequence_be[2]; /* of an echo */
-		uint8_t mtu_be[2];	/* of "packet too big" */
+		uint8_t sequence_be[2]; /* in an echo request or reply */
+		uint8_t mtu_be[2];	/* in a "packet too big" error */
 	};
 };
 

@@ -5,7 +5,7 @@
 #include "wire/packet/neighbour.h"
 #include "wire/packet/packets.h"
 
-#define WINDOW_BYTES 64240 /* as Linux sends */
+#define WINDOW_BYTES 64240 /* the window in a SYN from Linux */
 #define MSS_BYTES    1220  /* fits the smallest MTU of IPv6 */
 
 size_t syn_write(const struct syn *s, uint8_t buf[SYN_BYTES])

@@ -5,7 +5,7 @@
 
 #include "model/reach.h"
 
-#define SYN_BYTES 64 /* with IPv6 */
+#define SYN_BYTES 64 /* the size of an IPv6 SYN packet, which is the larger kind */
 
 struct syn {
 	struct ip from, to;
@@ -17,7 +17,7 @@ struct syn {
 /* Writes the packet, and returns its length. */
 size_t syn_write(const struct syn *s, uint8_t buf[SYN_BYTES]);
 /* Reads a SYN, an ESP packet, a neighbour solicitation, or an ARP request from the start of its
- * header. Sets `kind` and `syn`. Returns false for any other packet. */
+ * header. Sets ret->kind and ret->syn. Returns false for any other packet. */
 bool syn_read(const uint8_t *packet, size_t n, struct reach_seen *ret);
 
 #endif

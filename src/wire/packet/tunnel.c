@@ -9,11 +9,11 @@
 
 static_assert(sizeof(struct virtio_net_hdr) == TUNNEL_HEAD_BYTES, "");
 
-#define IP_BYTES sizeof(struct ip4_header) /* without options */
+#define IP_BYTES sizeof(struct ip4_header) /* an IPv4 header without options */
 #define TCP_ECE	 0x40			   /* RFC 3168 6.1 */
 #define TCP_CWR	 0x80
 
-/* The headers of a packet. */
+/* These two macros return a packet's IP header and TCP header. */
 #define IP(packet)  ((struct ip4_header *)(packet))
 #define TCP(packet) ((struct tcp_header *)((packet) + ip_header_bytes(packet)))
 
@@ -77,15 +77,15 @@ static uint16_t tcp_sum(const uint8_t *packet, size_t n)
 
 /* ---- headers ---- */
 
-/* Decrements the TTL as flannel does, except that of Loden's probes. */
+/* Decrements the TTL as flannel does, but leaves the TTL of Loden's probes unchanged. */
 static void count_hop(uint8_t *packet)
 {
 	if (IP(packet)->ttl != OWN_TRAFFIC_HOPS)
 		IP(packet)->ttl--;
 }
 
-/* Returns the size of the IPv4 packet at `p`, or 0 if it is invalid or its TTL allows no more
- * hop. */
+/* Returns the size of the IPv4 packet at `p`, or 0 if the packet is invalid or its TTL is 1 or
+ * less. */
 static size_t ip_size(const uint8_t *p, size_t n)
 {
 	if (n < IP_BYTES || IP_VERSION(p[0]) != 4 || IP(p)->ttl <= 1 ||
@@ -141,11 +141,12 @@ static size_t whole(struct tunnel_cut *c, uint8_t *out)
 {
 	memcpy(out, c->packet, c->n);
 	c->at = c->n;
-	if (c->sum_at) { /* the field holds the sum of the pseudo header */
+	if (c->sum_at) { /* the checksum field already holds the sum of the pseudo header */
 		const uint16_t sum =
 			(uint16_t)~sum_fold(sum_add(0, out + c->sum_from, c->n - c->sum_from));
 
-		sum_put(out + c->sum_at, sum ? sum : UINT16_MAX); /* in UDP 0 means "none" */
+		/* In UDP, 0 means "no checksum". */
+		sum_put(out + c->sum_at, sum ? sum : UINT16_MAX);
 	}
 	return c->n;
 }
@@ -233,7 +234,7 @@ static bool continues(const struct tunnel_join *j, const uint8_t *packet, size_t
 		return false;
 	return a->data_offset == b->data_offset && a->flags == (b->flags & ~TH_PUSH) &&
 	       SAME(a, b, window_be) && SAME(a, b, urgent_be) &&
-	       memcmp(a + 1, b + 1, h - IP_BYTES - sizeof(*a)) == 0; /* the options */
+	       memcmp(a + 1, b + 1, h - IP_BYTES - sizeof(*a)) == 0; /* compares the TCP options */
 }
 
 static bool is_joined(const struct tunnel_join *j)
@@ -254,7 +255,8 @@ bool tunnel_join_add(struct tunnel_join *j, const uint8_t *packet, size_t n)
 		j->open = j->header_bytes > 0;
 		return true;
 	}
-	/* Verify the checksums here, because the kernel does not verify that of a joined frame. */
+	/* Verify the checksums here, because the kernel does not verify the checksum of a joined
+	 * frame. */
 	if (!continues(j, packet, n) || tcp_sum(packet, n) != UINT16_MAX ||
 	    (!is_joined(j) && tcp_sum(first, j->n) != UINT16_MAX))
 		return false;
