@@ -7,8 +7,8 @@
 
 #include "base/commit.h"
 
-/* More than enough for an escaped label value. The longest is the name of a process: escaping turns
- * one byte into up to four. */
+/* A buffer size that is enough for any escaped label value. The longest value is the name of a
+ * process, and escaping turns one byte into up to four. */
 #define VALUE_SIZE (2 * (4 * sizeof(((struct culprit *)0)->comm) + 1))
 
 /* ---- samples ---- */
@@ -294,7 +294,8 @@ static void verified_age(struct text *t, const char *name, const struct status *
 		add_seconds(t, name, s->now_ms - s->verified_at_ms);
 }
 
-/* Adds the time since the source last answered, or since the agent's start if it never has. */
+/* Adds the time since the lease source last answered, or since the agent's start if the source has
+ * never answered. */
 static void sync_age(struct text *t, const char *name, const struct status *s)
 {
 	add_seconds(t, name, s->now_ms - (s->source_seen_ms ? s->source_seen_ms : s->started_ms));

@@ -12,13 +12,13 @@
 #include "model/health/status.h"
 
 #define METRICS_TYPE "text/plain; version=0.0.4; charset=utf-8"
-#define METRICS_MAX  20480 /* bytes; enough for any status */
+#define METRICS_MAX  20480 /* bytes; enough for the metrics of any status */
 
 struct metrics_row {
 	const char *name;
 	const char *type;   /* "gauge", "counter" */
-	const char *labels; /* for the man page: "kind,actor"; NULL = none */
-	const char *help;   /* without full stop */
+	const char *labels; /* the label names for the man page, as "kind,actor"; NULL = none */
+	const char *help;   /* the HELP text, without a final full stop */
 	void (*add)(struct text *t, const char *name, const struct status *s);
 };
 

@@ -13,7 +13,7 @@
 
 /* ---- text ---- */
 
-/* Adds a command, styled so that one click selects all of it. */
+/* Adds a command, styled so that one click selects the whole command. */
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
 	char line[LINE_SIZE];
@@ -53,11 +53,12 @@ static void add_sentence(struct text *t, const char *words)
 
 /* ---- does it work? ---- */
 
-/* The page's headline. Its texts have no name and no address, so everybody may see them. */
+/* The page's headline. The headline contains no name and no address, so it may be shown to
+ * anybody. */
 struct verdict {
 	enum page_html_health health;
 	const char *title;
-	const char *below; /* the sentence under the title; NULL = a default one */
+	const char *below; /* the sentence under the title; NULL = a default sentence */
 };
 
 static bool suspects_firewall(const struct status *s)
@@ -127,7 +128,7 @@ static void add_top(struct text *t, const struct page *p, const struct verdict *
 	text_add(t, PAGE_HTML_TOP_END);
 }
 
-/* ---- numbers that /metrics has, too ---- */
+/* ---- numbers that are also in /metrics ---- */
 
 static void add_sums(struct text *t, const struct status *s)
 {
@@ -184,8 +185,8 @@ static bool is_shown_elsewhere(const struct page *p, const struct condition *c)
 	return is_packet_loss(c) || c == top_cause(p);
 }
 
-/* Returns whether the condition gets an entry. It must be a root cause, and have a fix or a text
- * that is not shown elsewhere. */
+/* Returns whether the condition gets its own entry on the page. The condition must be a root cause,
+ * and have a fix or a text that is not shown elsewhere. */
 static bool has_entry(const struct page *p, const struct condition *c)
 {
 	return conditions_cause(&p->status->conditions, c) == c &&
@@ -196,8 +197,8 @@ static bool has_entry(const struct page *p, const struct condition *c)
 static void add_cause(struct text *t, const struct page *p, const struct condition *c)
 {
 	const struct conditions *all = &p->status->conditions;
-	/* A note's diagnosis command is hidden while there is a fault, from which it would
-	 * distract. */
+	/* Hide the diagnosis command of a mere note while the node has a fault, because the command
+	 * would distract from the fault. */
 	const bool is_urgent = condition_is_fault(c) || !top_cause(p) || c == top_cause(p);
 
 	text_add(t, "<li class=\"%s\" data-condition=\"%s\">",
@@ -207,7 +208,8 @@ static void add_cause(struct text *t, const struct page *p, const struct conditi
 	if (!is_shown_elsewhere(p, c))
 		add_sentence(t, c->text);
 	each_line(t, p, c->remedy, add_remedy_line);
-	if (c->diagnose[0] && is_urgent && !is_packet_loss(c)) /* the peer table has that one */
+	/* For packet loss, the peer table already shows the diagnosis command. */
+	if (c->diagnose[0] && is_urgent && !is_packet_loss(c))
 		add_command(t, p, c->diagnose);
 	for (const struct condition *symptom = all->first; symptom; symptom = symptom->next) {
 		if (symptom == c || is_packet_loss(symptom) || conditions_cause(all, symptom) != c)
@@ -219,12 +221,13 @@ static void add_cause(struct text *t, const struct page *p, const struct conditi
 	text_add(t, "</li>\n");
 }
 
-/* Adds the causes and their fixes, beginning with the cause of the worst fault. It suggests `loden
+/* Adds the causes and their fixes, beginning with the cause of the worst fault. Suggests `loden
  * doctor` if the agent knows no fix. */
 static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
 	const struct condition *cause = status_cause(p->status);
-	/* The table of peers has the command for lost packets. */
+	/* If only packets to peers are lost, the table of peers already shows the command to
+	 * run. */
 	const bool only_peers = p->status->n_lossy && p->status->problem_id != FAULT_PODS_CUT_OFF;
 	const bool has_fix = cause && cause->remedy[0];
 	const bool needs_doctor = v->health != PAGE_HTML_OK && !has_fix && !only_peers;
@@ -252,7 +255,7 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 
 /* ---- the paths to other nodes ---- */
 
-/* Paths with the same fault get one explanation. */
+/* The path to one peer. Paths with the same fault share one explanation on the page. */
 struct path {
 	const struct reach_peer *peer;
 	char why[240]; /* "" = there is no fault */
@@ -577,7 +580,7 @@ static void add_node(struct text *t, const struct page *p)
 void page_format(const struct page *p, struct text *t)
 {
 	const struct verdict v = judge(p->status);
-	/* While something is wrong, the numbers move below the problems. */
+	/* Show the summary numbers first, unless the page lists problems, which then come first. */
 	const bool sums_first = !p->whole || v.health == PAGE_HTML_OK;
 
 	add_top(t, p, &v);

@@ -8,15 +8,15 @@
 #include "model/health/status.h"
 #include "model/reach.h"
 
-#define PAGE_MAX	 (448u << 10) /* bytes; enough for any status */
+#define PAGE_MAX	 (448u << 10) /* bytes; enough for the page of any status */
 #define PAGE_POLICY_SIZE 300
 
 #define PAGE_FLOWS_MAX ((size_t)24)
 
-/* Longer texts are cut. */
+/* One row in the page's table of connections. Texts that do not fit are truncated. */
 struct page_flow {
 	char from[100], to[100], port[12], policies[100];
-	size_t n; /* connections that the kernel tracks */
+	size_t n; /* number of this row's connections in conntrack */
 	bool denied;
 	bool ended; /* the connection was allowed before it was denied */
 };
@@ -25,21 +25,21 @@ struct page_flows {
 	struct page_flow v[PAGE_FLOWS_MAX];
 	size_t n;
 	bool more;
-	char problem[120]; /* why connections are missing; "" = none are */
+	char problem[120]; /* why the list is incomplete; "" = the list is complete */
 };
 
 struct page {
 	const struct status *status;
-	char time[32]; /* of this answer */
-	/* If false, the page shows only numbers that /metrics also has, and ignores the members
-	 * below. */
+	char time[32]; /* when the page was generated */
+	/* If false, the page shows only numbers that /metrics also has, and the members below are
+	 * ignored. */
 	bool whole;
-	char node[65];	  /* its name */
-	char prefix[600]; /* what to write in front of "loden" to run it on this node */
-	uint16_t port;	  /* on which other agents show their whole page; 0 = they do not */
+	char node[65];	  /* the name of this node */
+	char prefix[600]; /* the command prefix that runs `loden` on this node */
+	uint16_t port;	  /* the port of other agents' full status pages; 0 = none */
 	const struct reach_peer *peers;
 	size_t n_peers;
-	const char *no_peers;		/* why there are none */
+	const char *no_peers;		/* the reason to show if `peers` is empty */
 	const struct page_flows *flows; /* NULL = the agent knows no pods */
 };
 

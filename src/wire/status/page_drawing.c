@@ -6,11 +6,14 @@
 
 #include "wire/status/page_html.h"
 
-/* page_drawing_script repeats these numbers. */
+/* The dimensions of the drawing. page_drawing_script has copies of these numbers, so change both
+ * together. */
 #define WIDTH	     820
 #define COLUMN_WIDTH 290
 #define ROW_HEIGHT   26
-#define SAG	     12 /* dashed lines sag, so that a pair's solid line does not hide them */
+/* How far a dashed line curves downwards, in pixels. A solid line between the same two rows would
+ * otherwise hide the dashed line. */
+#define SAG	     12
 
 #define LABEL_BYTES 32
 
@@ -42,7 +45,8 @@ const char page_drawing_script[] =
 struct column {
 	struct row {
 		const char *name;
-		uint32_t n_lines, sum_of_sources; /* of their row numbers */
+		/* sum_of_sources adds up the sources' row numbers. */
+		uint32_t n_lines, sum_of_sources;
 		enum flow_verdict worst;
 	} rows[PAGE_DRAWING_LINES_MAX];
 
@@ -144,7 +148,8 @@ void page_drawing_add(struct text *t, const struct page_drawing_line *lines, siz
 	qsort(to.rows, to.n, sizeof(*to.rows), by_sources);
 	text_add(t, "<svg class=\"flows\" viewBox=\"0 0 %d %zu\" aria-hidden=\"true\">\n", WIDTH,
 		 (MAX(from.n, to.n) + 1) * ROW_HEIGHT);
-	for (enum flow_verdict layer = 0; layer < FLOW_VERDICT__COUNT; layer++) { /* drops on top */
+	/* Draw one verdict after another, so that the lines of dropped connections lie on top. */
+	for (enum flow_verdict layer = 0; layer < FLOW_VERDICT__COUNT; layer++) {
 		for (size_t i = 0; i < n; i++) {
 			if (lines[i].verdict == layer)
 				add_line(t, &lines[i], i, place(&from, lines[i].from),

@@ -23,8 +23,8 @@ extern const char *const page_drawing_classes[FLOW_VERDICT__COUNT];
 void page_drawing_add(struct text *t, const struct page_drawing_line *lines, size_t n,
 		      const char *namespace);
 
-/* For pages with a script: redraw(svg, shown) keeps only the lines whose index is in that Set, and
- * closes the gaps. */
+/* JavaScript that defines redraw(svg, shown). That function keeps only the lines whose index is in
+ * the Set `shown`, and closes the gaps between the remaining rows. */
 extern const char page_drawing_script[];
 
 #endif

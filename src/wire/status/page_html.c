@@ -59,7 +59,7 @@ const char page_html_style[] =
 	".flows+table{font-size:.875rem;min-width:36rem}"
 	".flows+table td+td+td{white-space:nowrap}"
 	".flows+table td small{display:block;white-space:normal}"
-	/* Narrow screens hide the drawing. The table below it has the same information. */
+	/* Narrow screens hide the drawing. The table below the drawing has the same information. */
 	"@media(max-width:40rem){header{gap:.75rem}"
 	"header svg{width:2.5rem;height:2.5rem;padding:.55rem}"
 	"h1{font-size:1.4rem}.flows,.flows+table thead{display:none}.flows+table{min-width:0}"

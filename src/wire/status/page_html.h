@@ -21,8 +21,8 @@ void page_html_element(struct text *t, const char *name, const char *s);
 
 struct page_html_top {
 	enum page_html_health health;
-	const char *title;   /* no markup */
-	const char *subject; /* the node or cluster; NULL = none is named */
+	const char *title;   /* plain text, without HTML markup */
+	const char *subject; /* the name of the node or cluster; NULL = no name is shown */
 	const char *head;    /* more markup for <head> */
 };
 

@@ -30,7 +30,8 @@ static json_t *mac_json(const struct mac *m)
 	return mac_is_set(m) ? json_string(mac_format(m, buf)) : json_null();
 }
 
-/* Escapes a name that another process chose. It may have any bytes, but JSON must be UTF-8. */
+/* Escapes a name that another process chose. The name may have any bytes, but JSON must be
+ * UTF-8. */
 static json_t *foreign_json(const char *s)
 {
 	char buf[4 * sizeof(((struct culprit *)0)->unit) + 1];

@@ -12,21 +12,21 @@
 #include "model/health/status.h"
 
 /* Returns one indented JSON object without a final newline, or NULL if memory is exhausted. Release
- * it with free(3). */
+ * the result with free(3). */
 char *status_encode(const struct status *s);
 
-/* Writes the most important parts as text, problems first. `node` is the name of this node if
- * the reader is not on it, or else NULL. */
+/* Writes the most important parts as text, problems first. `node` is this node's name if the user
+ * reads the text on another machine, and otherwise NULL. */
 void status_format(const struct status *s, const char *node, struct text *t);
-/* Writes the line about unencrypted packets, without label and newline. Not for
- * STATUS_LEAK_GUARD_NONE. */
+/* Writes the line about unencrypted packets, without label and newline. Do not call this function
+ * if the leak guard's state is STATUS_LEAK_GUARD_NONE. */
 void status_format_leak_guard(const struct status *s, struct text *t);
-/* Writes the line about a backend change. Call it only during one. */
+/* Writes the status line about a backend change. A change must be in progress. */
 void status_format_change(const struct status *s, struct text *t);
-/* Writes the line about NetworkPolicies. Call it only if they are not off. */
+/* Writes the status line about NetworkPolicies. The policy mode must not be "off". */
 void status_format_netpol(const struct netpol_status *p, struct text *t);
-/* These two write the lines about one level of acceleration, which must be turned on in the
- * configuration. Each line ends with a newline. */
+/* These two functions write the status lines about the shortcut and the flow cache. Call each
+ * function only if the configuration enables its feature. Each line ends with a newline. */
 #define STATUS_FAST_SIZE 3000
 void status_format_shortcut(const struct fast_status *f, struct text *t);
 void status_format_flow_cache(const struct fast_status *f, struct text *t);

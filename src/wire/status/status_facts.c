@@ -13,8 +13,8 @@ static void add_line(struct text *facts, const char *name, const struct conditio
 	facts_add(facts, name, "%s", line);
 }
 
-/* Adds the conditions again, as lines without ids. `loden why` quotes these, and `loden doctor` of
- * 0.3.0 and earlier reads only these. */
+/* Adds the conditions again, as lines without ids. `loden why` quotes these lines. `loden doctor`
+ * of 0.3.0 and earlier reads the conditions only from these lines. */
 static void add_lines(const struct status *s, struct text *facts)
 {
 	const struct condition *problem = NULL, *flaw = NULL;

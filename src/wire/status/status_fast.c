@@ -4,7 +4,8 @@
 
 #define PAUSED "paused while a packet capture runs; ss --packet --processes lists it\n"
 
-/* Writes the interfaces that are not accelerated. Both levels share this list. */
+/* Writes the interfaces that are not accelerated. The shortcut and the flow cache share this
+ * list. */
 static void format_interfaces(const struct fast_status *f, struct text *t)
 {
 	size_t n_alone = 0;

@@ -2,7 +2,7 @@
 #ifndef WIRE_STATUS_STATUS_SUMMARY_H
 #define WIRE_STATUS_STATUS_SUMMARY_H
 /* The part of `loden status --json` that commands about the whole cluster need. Agents of all
- * versions write it. Its texts may have any bytes. */
+ * versions write this part. Its strings may contain any bytes. */
 
 #include "model/health/condition.h"
 
@@ -22,24 +22,26 @@ struct status_note {
 	const char *id, *severity, *text; /* "" = not known */
 	enum fault fault;
 	struct ip peer;
-	const struct status_note *cause; /* its root cause on this node, which may be itself */
+	const struct status_note *cause; /* the root cause on this node; may be this note */
 };
 
 struct status_summary {
 	bool is_ready, is_idle; /* idle: the node has no pods */
 	const char *problem;	/* "" = none; NULL = the status lacks that member */
 	enum fault problem_id;
-	const char *version;			 /* only a report has it */
-	const char *setting[SETTING__COUNT];	 /* "" = not known */
-	struct outcome outcomes[OUTCOME__COUNT]; /* reason: NULL = it is not reported */
-	struct status_note *notes;		 /* the worst first */
+	const char *version;		     /* Loden's version; set only in a status report */
+	const char *setting[SETTING__COUNT]; /* "" = not known */
+	/* An outcome whose `reason` is NULL was not reported by the agent. */
+	struct outcome outcomes[OUTCOME__COUNT];
+	struct status_note *notes; /* the agent's conditions, the worst first */
 	size_t n_notes;
 };
 
-/* Returns the summary, in `a`; NULL = the text is not a JSON object. */
+/* Parses a status into a summary, allocated from `a`. Returns NULL if `json` is not a JSON
+ * object. */
 struct status_summary *status_summary_read(const char *json, struct arena *a);
 /* Returns a status with only the members that status_summary_read() needs, and this program's
- * "version". Release it with free(3). */
+ * "version". Release the result with free(3). */
 char *status_summary_reduce(const char *json);
 
 #endif

@@ -14,7 +14,9 @@ void status_add_age(struct text *t, const struct status *s, uint64_t at_ms)
 
 #define LABEL		 "%-10s "
 #define INDENT		 11
-#define CONDITIONS_BYTES 4000 /* on the screen; the other lines need the rest */
+/* No more conditions are added once the text has this many bytes. The rest of the buffer is needed
+ * for the other status lines. */
+#define CONDITIONS_BYTES 4000
 
 /* Adds the conditions that `cause` explains. */
 static void add_symptoms(struct text *t, const struct status *s, const struct condition *cause)
@@ -65,7 +67,8 @@ static void add_verified(struct text *t, const struct status *s)
 	text_add(t, "\n");
 }
 
-/* Adds a line for each other cause. Only the first cause on the screen has a next command. */
+/* Adds a line for each other cause. Only the first cause in the output includes a command to run
+ * next. */
 static void add_other_causes(struct text *t, const struct status *s)
 {
 	const struct condition *shown = status_cause(s), *c = s->conditions.first;
@@ -351,7 +354,8 @@ static void add_repairs(struct text *t, const struct status *s)
 		if (r->who.comm[0]) {
 			text_add(t, "; by ");
 			text_add_escaped(t, r->who.comm, strlen(r->who.comm));
-			/* The kernel cuts the names of processes. */
+			/* Add "..." to a name of the maximum length, because the kernel truncates
+			 * process names. */
 			text_add(t, "%s (pid %u",
 				 strlen(r->who.comm) == sizeof(r->who.comm) - 1 ? "..." : "",
 				 r->who.pid);
@@ -365,8 +369,8 @@ static void add_repairs(struct text *t, const struct status *s)
 	}
 }
 
-/* Replaces control characters by '?'. Problems quote what servers have answered, and that could
- * move the cursor of a terminal. */
+/* Replaces control characters by '?'. Problems quote what servers have answered, and control
+ * characters in such an answer could move the cursor of a terminal. */
 static void drop_control(char *c)
 {
 	for (; *c; c++) {
