@@ -30,8 +30,8 @@ static void format_member(const struct backend_member *m, uint32_t vni,
 	}
 }
 
-/* Writes `text` as a JSON string. Returns its full length, even if it does not fit, or 0 if the
- * text is not UTF-8. */
+/* Writes `text` as a JSON string. Returns the full length of the JSON string, even if `ret` is too
+ * small, or 0 if the text is not UTF-8. */
 static size_t quote(const char *text, size_t n, char ret[OFFER_TEXT_SIZE])
 {
 	json_t *string = json_stringn(text, n);
@@ -48,7 +48,8 @@ bool backend_data_is_text(uint8_t number)
 	return b && b->commands;
 }
 
-/* The limit applies to the quoted text, because that must fit into an annotation. */
+/* The size limit applies to the data as a quoted JSON string, because that string must fit into an
+ * annotation. */
 int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err)
 {
 	char quoted[OFFER_TEXT_SIZE];
@@ -73,7 +74,8 @@ int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *
 	return backend_data_text_take(json_string_value(data), json_string_length(data), ret, err);
 }
 
-/* Writes the members as a JSON object. Writes nothing if there are none, or if one is not set. */
+/* Writes the backend data as a JSON object. Writes nothing if the backend defines no members, or if
+ * a member has no value. */
 static void format_members(const struct claim *c, uint8_t number, uint32_t vni, bool v6,
 			   struct text *ret)
 {
@@ -196,8 +198,8 @@ void backend_data_decode_also(const json_t *also, struct lease *l, struct offer 
 		    backend_data_decode(number, data, &half, &offered, NULL) < 0)
 			continue;
 		l->also_mark = half.vni_mark;
-		/* Keep the main backend's data. flannel may have taken the node over, and it does
-		 * not update or remove the record of the other backend. */
+		/* Keep the main backend's data. flannel may have replaced Loden on the node, and
+		 * flannel does not update or remove the record of the other backend. */
 		if (number == l->backend || !ip_is_set(&half.public_ip))
 			continue;
 		l->half[v6].mac = half.mac;

@@ -10,8 +10,8 @@
 #include "backend/backend.h"
 #include "wire/gojson.h"
 
-/* Writes the data of one half. Writes nothing if the backend defines no members, or if one of them
- * is not set in the half. */
+/* Writes the BackendData of the lease's IPv4 or IPv6 half. Writes nothing if the backend defines no
+ * JSON members, or if the half has no value for a member. */
 void backend_data_format(const struct claim *c, bool v6, struct text *ret);
 /* Returns whether the backend `number` defines any members. */
 bool backend_data_exists(uint8_t number);
@@ -20,16 +20,17 @@ bool backend_data_exists(uint8_t number);
 int backend_data_decode(uint8_t number, const json_t *data, struct lease_half *ret,
 			struct offer_half *ret_offer, struct err *err);
 
-/* Returns whether the backend's data is a JSON string, as it is for a backend that runs commands.
- * Both halves share that string, which is kept in offer.text. */
+/* Returns whether the backend's data is a JSON string. That is the case for a backend that runs
+ * commands. The IPv4 and IPv6 halves of a lease share the string, which is kept in offer.text. */
 bool backend_data_is_text(uint8_t number);
-/* Copies these bytes to ret->text. Returns 0, or -EINVAL with the reason. */
+/* Copies `n` bytes of backend data to ret->text. Returns 0, or -EINVAL and sets `err`. */
 int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err);
 /* Copies the JSON string `data`, which may be NULL, to ret->text. Returns 0 or -EINVAL. */
 int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *err);
 
-/* These two encode and decode the other backend on which a node accepts traffic during a change
- * (core/change/change.h). Only Loden publishes this record. It is {} if there is no other backend.
+/* These two functions encode and decode the record of the additional backend on which a node
+ * accepts traffic during a backend change (core/change/change.h). Only Loden publishes this record.
+ * The record is {} if there is no additional backend.
  *
  *	{"Type":"vxlan","Data":{"VNI":1,"VtepMAC":"…"},"V6Data":{…},"Drained":true}
  *

@@ -3,7 +3,8 @@
 #define WIRE_COMMAND_H
 /* Commands of the configuration, as flannel reads them. There is no shell: the text is split at
  * white space (Go's strings.Fields), and then $NAME and ${NAME} are replaced in each word (Go's
- * os.Expand). So a value never makes more words, and quotes mean nothing. */
+ * os.Expand). So the value of a variable is never split into words, and quotes are ordinary
+ * characters. */
 
 #include "base/arena.h"
 

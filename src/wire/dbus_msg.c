@@ -33,7 +33,7 @@ enum field {
 
 /* ---- addresses ---- */
 
-/* Copies a value up to ',' or ';', and replaces %XX. */
+/* Copies a value up to ',' or ';', and decodes %XX escapes. */
 static bool copy_value(const char *s, char *dst, size_t size)
 {
 	size_t n = 0;
@@ -110,7 +110,7 @@ static void put_string(struct writer *w, const char *s)
 	put(w, 1, s, strlen(s) + 1);
 }
 
-/* Writes a signature. Unlike a string, it has a length field of one byte. */
+/* Writes a signature. Unlike a string, a signature has a length field of one byte. */
 static void put_signature(struct writer *w, const char *s)
 {
 	const uint8_t n = (uint8_t)strlen(s);
@@ -222,7 +222,7 @@ static uint32_t get_u32(struct reader *r)
 static const char *get_text(struct reader *r, size_t n)
 {
 	const char *s = (const char *)take(r, 1, n);
-	const uint8_t *terminator = take(r, 1, 1); /* n + 1 may not fit a size_t */
+	const uint8_t *terminator = take(r, 1, 1); /* taken separately, as n + 1 may overflow */
 
 	if (!s || !terminator || *terminator || strlen(s) != n) {
 		r->bad = true;

@@ -18,11 +18,11 @@
 
 /* An assignment. Key and value point into the text and are not terminated. */
 struct envfile_item {
-	const char *key, *value; /* value NULL: a line without '=' */
+	const char *key, *value; /* `value` is NULL for a line without '=' */
 	size_t key_len, value_len;
 };
 
-/* Parses the next assignment, and moves *text past it. Returns false at the end. */
+/* Parses the next assignment, and moves *text past the assignment. Returns false at the end. */
 bool envfile_next(const char **text, size_t *n, struct envfile_item *ret);
 bool envfile_key_is(const struct envfile_item *item, const char *key);
 
@@ -33,19 +33,20 @@ enum envfile_part {
 
 /* Appends the lines of one part of the file to `t`, unchanged. A line that sets one of the agent's
  * variables is ENVFILE_OURS. Other variables and comments, such as those for Docker, are
- * ENVFILE_THEIRS, and so is any other text after the first of them. The remaining lines are
- * corrupt. They count as ENVFILE_OURS, so that the agent replaces them. */
+ * ENVFILE_THEIRS, and so is any other text after the first such variable or comment. The remaining
+ * lines are corrupt. They count as ENVFILE_OURS, so that the agent replaces them. */
 void envfile_pick(const char *text, size_t n, enum envfile_part part, struct text *t);
 
 /* The values that the previous agent wrote. The networks have their host bits cleared. A network is
- * unset if the file has no valid one, or more than one. */
+ * unset unless the file has exactly one valid value for that network. */
 struct envfile_previous {
 	struct cidr network, subnet;
 	struct cidr network6, subnet6;
 	uint32_t mtu_bytes; /* 0 = absent or invalid */
 };
 
-/* Values may be lists with commas. Invalid entries are skipped: this cannot fail. */
+/* Reads the previous agent's values from subnet.env. A value may be a comma-separated list. Invalid
+ * entries are skipped, so the function cannot fail. */
 void envfile_decode_previous(const char *text, size_t n, struct envfile_previous *ret);
 
 #endif

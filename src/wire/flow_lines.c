@@ -209,7 +209,7 @@ bool flow_lines_parse(const char *text, struct arena *a, struct flow_line *ret)
 	struct reader r = {text};
 	struct flow_line line;
 
-	memset(&line, 0, sizeof(line)); /* also the unused bytes of unions */
+	memset(&line, 0, sizeof(line)); /* also zeroes the unused bytes of unions */
 	line.type = TAKE_ONE_OF(&r, type_names);
 	switch (line.type) {
 	case FLOW_LINE_PERIOD:

@@ -19,7 +19,7 @@
 
 #define FLOW_LINE_SIZE (LIMIT_WORKLOAD_LABELS + 1100)
 
-/* Adds the line, with its line feed. */
+/* Formats one line of flow history, and appends it to `t` with a line feed. */
 void flow_lines_format(const struct flow_line *line, struct text *t);
 /* Parses one line. A workload's strings are allocated from `a`. Returns false if the line is
  * damaged or comes from a later version. */

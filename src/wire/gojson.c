@@ -10,15 +10,16 @@
 #include "base/encoding.h"
 #include "base/text.h"
 
-#define INTEGER_DIGITS 18 /* a number of so many digits fits into 64 bits, with its sign */
+#define INTEGER_DIGITS 18 /* a number with at most 18 digits fits into an int64_t */
 
 /* ---- reading ---- */
 
-/* Rewrites JSON that Go accepts and jansson refuses, so that jansson accepts it, too. */
+/* The state for rewriting JSON that Go accepts but jansson refuses into a form that jansson
+ * accepts. */
 struct repair {
 	const unsigned char *s;
 	size_t n, i;
-	char *out; /* room for 3 n + 1 */
+	char *out; /* the output, with room for 3 * n + 1 bytes */
 	size_t len;
 	bool in_string;
 	size_t odd; /* offset of the first non-ASCII byte outside of strings; n = none */
@@ -86,7 +87,7 @@ static size_t number_len(const struct repair *r)
 	return n;
 }
 
-/* Parses the exponent of a number. It stops once the value is too large for any double. */
+/* Parses the exponent of a number. Parsing stops once the value is too large for any double. */
 static int exponent_of(const char *s, size_t n)
 {
 	const bool negative = n > 0 && *s == '-';
@@ -100,9 +101,9 @@ static int exponent_of(const char *s, size_t n)
 	return negative ? -v : v;
 }
 
-/* An integer that is too large for jansson becomes a double, as in Go's maps. A number that is too
- * large for a double becomes 1e99. That is harmless: keys that Loden reads need an integer, so 1e99
- * is refused there, and the value of any other key is ignored. */
+/* Copies a number. An integer that is too large for jansson becomes a double, as in Go's maps. A
+ * number that is too large for a double becomes 1e99. That is harmless: keys that Loden reads need
+ * an integer, so 1e99 is refused there, and the value of any other key is ignored. */
 static void repair_number(struct repair *r, size_t n)
 {
 	const char *s = (const char *)r->s + r->i;
@@ -513,7 +514,8 @@ static void add_array(struct out *o, const json_t *v, unsigned depth)
 	add(o, "]", 1);
 }
 
-/* 15 digits print a number as it was written; 17 digits are enough for any double. */
+/* Writes a double. With 15 digits, a number appears as it was written. If 15 digits lose precision,
+ * 17 are used, which are enough for any double. */
 static void add_real(struct out *o, double value)
 {
 	char number[40];
@@ -528,7 +530,7 @@ static void add_real(struct out *o, double value)
 	add_str(o, number);
 }
 
-/* Depth is bounded by jansson's parser (JSON_PARSER_MAX_DEPTH, 2048). */
+/* Writes a value recursively. jansson's parser limits the depth (JSON_PARSER_MAX_DEPTH, 2048). */
 static void add_value(struct out *o, const json_t *v, unsigned depth)
 {
 	char number[40];

@@ -31,9 +31,9 @@ int gojson_get_text(const json_t *o, const char *key, const char **ret, struct e
 int gojson_get_object(const json_t *o, const char *key, json_t **ret, struct err *err);
 int gojson_get_array(const json_t *o, const char *key, json_t **ret, struct err *err);
 
-/* These two check the type of an array element. If the element is null, gojson_text() leaves *ret
- * alone, and gojson_check_object() accepts it as an object without keys. -EINVAL: `err` names no
- * key. */
+/* These two functions check the type of an array element. If the element is null, gojson_text()
+ * leaves *ret alone, and gojson_check_object() accepts it as an object without keys. For a wrong
+ * type they return -EINVAL, with a message that names no key. */
 int gojson_text(const json_t *v, const char **ret, struct err *err);
 int gojson_check_object(const json_t *v, struct err *err);
 
@@ -46,7 +46,8 @@ enum gojson_style {
 	GOJSON_SORTED = 2, /* keys in byte order; otherwise in the order in which they were added */
 };
 
-/* Returns terminated text. *ret_n, which may be NULL, is its length without the terminator. */
+/* Returns `v` as NUL-terminated JSON. Unless `ret_n` is NULL, *ret_n is the length without the
+ * NUL. */
 char *gojson_print(const json_t *v, unsigned style, struct arena *a, size_t *ret_n);
 
 /* Returns `s` in quotes and escaped, as Go prints it with %q. */

@@ -10,10 +10,11 @@ json_t *lines_json(const char *text);
 
 /* Returns a JSON string. Text that is not UTF-8 is escaped, because JSON must be UTF-8. */
 json_t *lines_json_string(const char *s);
-/* The same, but returns JSON's null for NULL and "". */
+/* Like lines_json_string(), but returns JSON's null for NULL and "". */
 json_t *lines_json_or_null(const char *s);
 
-/* Return a member of `o`, which may be NULL; "" or 0 if it is missing or of another type. */
+/* These two functions return a member of the object `o`, which may be NULL. They return "" or 0 if
+ * the member is missing or has another type. */
 const char *lines_json_text(const json_t *o, const char *key);
 uint64_t lines_json_count(const json_t *o, const char *key);
 

@@ -67,7 +67,7 @@ const char *netconf_type_wants(enum netconf_type type)
 	return type_wants[type];
 }
 
-#define SHOWN_MAX 60 /* bytes of a value: enough to find it */
+#define SHOWN_MAX 60 /* the most bytes of an invalid value that an error message quotes */
 
 static bool mentions_psk(const char *text)
 {
@@ -76,8 +76,8 @@ static bool mentions_psk(const char *text)
 	return *text;
 }
 
-/* Reports a wrong value, and returns 1. `v` is NULL for a secret. Objects and anything that
- * mentions a PSK are not shown either, because they may contain one. */
+/* Reports an invalid value, and returns 1. The caller passes NULL as `v` for a secret. The message
+ * also omits objects and values that mention a PSK, because they may contain a pre-shared key. */
 static int complain(struct text *t, const char *prefix, const char *key, const char *wanted,
 		    const json_t *v)
 {
@@ -117,7 +117,8 @@ static bool decode_network(const json_t *v, bool v4, struct cidr *ret)
 	const char *text = decode_text(v);
 	struct cidr c;
 
-	/* "::/0" means "none". netconf_derive() refuses it if the family is enabled. */
+	/* "::/0" decodes to an unset network. netconf_derive() refuses an unset network if its IP
+	 * family is enabled. */
 	if (!text || !cidr_parse(text, &c) || (cidr_is_set(&c) && ip_is_v4(&c.ip) != v4))
 		return false;
 	*ret = c;
@@ -172,7 +173,8 @@ static bool decode_value(const json_t *v, const struct netconf_key *key, void *b
 	abort(); /* no key has such a type */
 }
 
-/* Describes what the key accepts. Kubernetes and k3s join dual-stack networks with a comma. */
+/* Describes what the key accepts. A network with a comma gets a special hint, because Kubernetes
+ * and k3s write dual-stack networks that way. */
 static const char *key_wants(const struct netconf_key *key, const json_t *v)
 {
 	if (key->type == NETCONF_NETWORK && json_is_string(v) && strchr(json_string_value(v), ','))
@@ -207,8 +209,8 @@ static void list_backends(struct text *t)
 			 backend_name(i));
 }
 
-/* Returns whether the text is unambiguous without quotes. Non-ASCII text is not, because letters of
- * other alphabets can look the same. */
+/* Returns whether a message can show the text without quotes. Non-ASCII text needs quotes and
+ * escapes, because letters of other alphabets can look like Latin letters. */
 static bool is_word(const char *s)
 {
 	return *s && !strchr(s, ' ') && !strcmp(s, TEXT_ESCAPED(s));
@@ -281,18 +283,18 @@ static bool is_v6(int field)
 	return strstr(keys[field].key, "IPv6") != NULL;
 }
 
-/* Returns whether `field` is checked against `other`. In each family a field is checked against
- * those before it in keys[]: SubnetMin against SubnetLen. */
+/* Returns whether `field` is checked against `other`. In each family a field is checked against the
+ * earlier fields in keys[]. For example, SubnetMin is checked against SubnetLen. */
 static bool depends_on(int field, int other)
 {
 	if (field < 0 || other < 0)
 		return false;
 	return (is_v6(field) == is_v6(other) && other < field) ||
-	       keys[field].type == NETCONF_BOOL; /* "neither IPv4 nor IPv6 is enabled" */
+	       keys[field].type == NETCONF_BOOL; /* for "neither IPv4 nor IPv6 is enabled" */
 }
 
-/* Returns whether there is already a complaint about the field that `line` begins with, or about
- * one that this field is checked against. A complaint about Backend covers all its keys. */
+/* Returns whether there is already a complaint about the field that `line` begins with, or about a
+ * field that this field is checked against. A complaint about Backend covers all its keys. */
 static bool is_reported(const char *reported, const char *line)
 {
 	size_t n = strcspn(line, ":");
@@ -309,7 +311,8 @@ static bool is_reported(const char *reported, const char *line)
 }
 
 /* Derives and checks the configuration. A field that could not be decoded still has its default, so
- * complaints about it, and about fields checked against it, would mislead and are left out. */
+ * complaints about that field, and about fields that are checked against it, would mislead. These
+ * complaints are omitted. */
 static int derive(struct netconf *c, const char *reported, struct text *complaints)
 {
 	char buf[2048] = "";
@@ -438,7 +441,7 @@ void netconf_encode(const struct netconf *c, struct text *ret)
 	text_add(ret, "{");
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		encode_value(&keys[i], c, ret);
-	/* This is the name of a known backend, so it needs no escaping. */
+	/* backend_text is the name of a known backend, so it needs no escaping. */
 	text_add(ret, ",\"Backend\":{\"Type\":\"%s\"", c->backend_text);
 	for (size_t i = 0; i < b->n_keys; i++)
 		encode_value(&b->keys[i], c->backend_conf, ret);

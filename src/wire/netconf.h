@@ -11,19 +11,22 @@
 #include "base/text.h"
 #include "model/netconf.h"
 
-#define LIMIT_NETCONF_BYTES 65536 /* real ones have a few hundred; etcd allows 1.5 MiB */
+/* A real configuration has a few hundred bytes. etcd would allow 1.5 MiB. */
+#define LIMIT_NETCONF_BYTES 65536
 
-/* Decodes n bytes. Missing keys have flannel's defaults, and netconf_derive() checks the result.
- * Adds at most one line for each key to `complaints`, "<key>: <what is wrong>: <value>\n" with the
- * value escaped, and returns how many. 0 = `ret` is set. */
+/* Decodes `n` bytes of configuration. Missing keys get flannel's defaults, and netconf_derive()
+ * checks the result. For each invalid key, appends one line to `complaints`: "<key>: <what is
+ * wrong>: <escaped value>\n". Returns the number of these lines. `ret` is set if that number is
+ * 0. */
 int netconf_decode(const char *json, size_t n, struct netconf *ret, struct text *complaints);
 /* Like netconf_decode(), for clusters where Kubernetes assigns the subnets. The keys about subnets
  * have no effect, but their values must have the right type. */
 int netconf_decode_given(const char *json, size_t n, struct netconf *ret, struct text *complaints);
 
 /* Writes a configuration that was decoded, with all derived values, as JSON. Decoding this JSON
- * gives the same configuration, except that it always names the backend. It contains secrets. */
-#define NETCONF_JSON_SIZE (1000 + 6 * BACKEND_CONF_BYTES) /* an escape has six bytes */
+ * gives the same configuration, except that the backend is always named. The JSON contains
+ * secrets. */
+#define NETCONF_JSON_SIZE (1000 + 6 * BACKEND_CONF_BYTES) /* a JSON escape takes six bytes */
 void netconf_encode(const struct netconf *c, struct text *ret);
 
 /* Returns the top-level keys. The keys of Backend are in the backend's row (backend/backend.h). */

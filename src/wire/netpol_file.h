@@ -18,7 +18,8 @@
 
 #define LIMIT_NETPOL_FILE_BYTES (256u << 20)
 
-/* These three encode the parts of the file, in this order. The results are allocated from `a`. */
+/* These three functions encode the parts of the file, in this order. The results are allocated from
+ * `a`. */
 struct pb_bytes netpol_file_head(struct arena *a);
 struct pb_bytes netpol_file_item(const struct netpol_item *item, struct arena *a);
 struct pb_bytes netpol_file_tail(unsigned kinds, struct arena *a);

@@ -39,8 +39,8 @@ struct choice {
 	int value;
 };
 
-/* Finds the choice that the text's only word names, in any case. Returns false if there is none. An
- * empty text leaves *ret unchanged. */
+/* Finds the choice whose word equals the only word in `text`, ignoring case. Returns false if no
+ * choice matches. An empty text leaves *ret unchanged. */
 static bool find_choice(const struct choice *choices, const char *text, size_t n, int *ret)
 {
 	struct pb_bytes rest = {(const uint8_t *)text, n}, word, more;

@@ -14,8 +14,8 @@
 #define ACCELERATION_KEY	"acceleration"
 #define LIMIT_NETPOL_MODE_BYTES 4096
 
-/* These three parse a mode or an on/off switch. They also accept "true" and "false", because YAML
- * converts an unquoted on and off to these. An empty text leaves *ret unchanged. */
+/* These three functions parse a mode or an on/off switch. They also accept "true" and "false",
+ * because YAML converts an unquoted on or off to a boolean. An empty text leaves *ret unchanged. */
 int netpol_mode_decode(const char *text, size_t n, enum netpol_mode *ret, struct err *err);
 int netpol_mode_cluster(const char *text, size_t n, enum netpol_mode *ret, struct err *err);
 int netpol_mode_switch(const char *key, const char *text, size_t n, bool *ret, struct err *err);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #define NUMBER_MAX ((1u << 29) - 1)
-#define VARINT_MAX 10 /* bytes of 7 bits that hold 64 */
+#define VARINT_MAX 10 /* bytes of the longest varint: 64 bits, at 7 bits in each byte */
 
 /* Decodes a varint. Returns the bytes used; 0 = incomplete; -EBADMSG = more than 64 bits. */
 static int long_varint_decode(const uint8_t *p, size_t n, uint64_t *ret)
@@ -70,7 +70,7 @@ int pb_head_decode(struct pb_bytes in, struct pb_field *ret)
 			return 0;
 		value = fixed_decode(p, (size_t)more);
 		break;
-	default: /* groups, and two types that do not exist */
+	default: /* the deprecated groups, and the undefined wire types 6 and 7 */
 		return -EBADMSG;
 	}
 	*ret = (struct pb_field){(uint32_t)(tag >> 3), (enum pb_type)(tag & 7), value};
@@ -116,7 +116,7 @@ int pb_next(struct pb_bytes *in, struct pb_field *ret)
 	return r == 0 ? -EBADMSG : r;
 }
 
-/* Collects the bytes of the stream's field. 1 = the field is complete. */
+/* Collects the bytes of the stream's field. Returns 1 once the field is complete. */
 static int bytes_collect(struct pb_stream *s, struct pb_bytes *piece, struct pb_field *ret)
 {
 	size_t n = (size_t)MIN(s->left, piece->n);
@@ -152,7 +152,7 @@ int pb_stream_next(struct pb_stream *s, struct pb_bytes *piece, struct pb_field 
 			return r;
 	}
 	while (piece->n > 0) {
-		/* This cannot overflow: pb_head_decode() needs at most two varints. */
+		/* s->head cannot overflow, because pb_head_decode() needs at most two varints. */
 		s->head[s->n_head++] = piece->p[0];
 		skip(piece, 1);
 		r = pb_head_decode((struct pb_bytes){s->head, s->n_head}, &f);
@@ -315,7 +315,8 @@ void pb_end(struct pb_out *o, size_t begin)
 	size_t n_body = o->n - begin;
 	size_t n_length = varint_encode(n_body, length);
 
-	/* The length comes before the body, but is known only now: move the body. */
+	/* The length precedes the body, but is known only now. So move the body to make room for
+	 * the length. */
 	put_raw(o, length, n_length);
 	if (o->cut)
 		return;

@@ -36,21 +36,24 @@ struct pb_bytes {
 struct pb_field {
 	uint32_t number;
 	enum pb_type type;
-	uint64_t value;	       /* of a number; 0 for bytes */
-	struct pb_bytes bytes; /* of PB_BYTES; borrowed from the input or the stream's buffer */
-	bool cut;	       /* longer than the stream's buffer: `bytes` is only the beginning */
+	uint64_t value; /* the value of a numeric field; 0 for PB_BYTES */
+	/* The content of a PB_BYTES field. It points into the input or into the stream's buffer. */
+	struct pb_bytes bytes;
+	bool cut; /* the field exceeds the stream's buffer, so `bytes` is truncated */
 };
 
-/* Removes the first field from `in`. Returns 1, 0 if `in` is empty, or -EBADMSG. */
+/* Decodes the first field, and removes it from `in`. Returns 1 on success, 0 if `in` is empty, or
+ * -EBADMSG. */
 int pb_next(struct pb_bytes *in, struct pb_field *ret);
 
 /* Skips to the next nested message in field `number`, and consumes it. Returns false at the end. */
 bool pb_next_message(struct pb_bytes *in, uint32_t number, struct pb_bytes *ret);
 
-#define PB_HEAD_MAX 20 /* two varints: a tag, and a value or a length */
+#define PB_HEAD_MAX 20 /* bytes of two varints: a field's tag, and its value or length */
 
-/* Decodes the first field of `in` without its bytes; their length is in ret->value. Returns the
- * size of this head; 0 = incomplete; -EBADMSG. */
+/* Decodes the head of the first field in `in`: the tag, and the value or length. For PB_BYTES,
+ * ret->value is the length. Returns the size of the head, 0 if the head is incomplete, or
+ * -EBADMSG. */
 int pb_head_decode(struct pb_bytes in, struct pb_field *ret);
 
 /* Reads a message that arrives in pieces. The caller sets `buf` and `size_bytes`; the other members
@@ -73,23 +76,30 @@ int pb_stream_next(struct pb_stream *s, struct pb_bytes *piece, struct pb_field 
 int pb_stream_end(struct pb_stream *s);
 
 enum pb_kind {
-	PB_KIND_INT64,	 /* int64_t or uint64_t; also enums and bools, which are varints too */
-	PB_KIND_BYTES,	 /* struct pb_bytes, borrowed */
-	PB_KIND_TEXT,	 /* char[]; terminated, cut if longer; not escaped */
-	PB_KIND_MESSAGE, /* a nested message; with PB_WANT_WRAPPED, its prefix fills the member */
+	PB_KIND_INT64, /* int64_t or uint64_t; also enums and bools, which are varints too */
+	PB_KIND_BYTES, /* struct pb_bytes, borrowed */
+	PB_KIND_TEXT,  /* char[]; terminated, cut if longer; not escaped */
+	/* A nested message. With PB_WANT_WRAPPED, the bytes in front of the message are stored in
+	 * the member. */
+	PB_KIND_MESSAGE,
 };
 
-/* One wanted field; made by the macros below. A table of them ends with PB_WANT_END. */
+/* Describes one protobuf field to decode. Create the struct with the PB_WANT_… macros. A table of
+ * these structs ends with PB_WANT_END. */
 struct pb_want {
 	uint32_t number;
 	enum pb_kind kind;
 	uint32_t offset;
-	uint32_t size_bytes;	       /* of the member */
-	const struct pb_want *message; /* table of a MESSAGE; offsets count from the same struct */
-	unsigned id;		       /* of the row, for the steps of pb_walk.h; 0 = no steps */
+	uint32_t size_bytes; /* of the member */
+	/* The table for a nested message. Its offsets refer to the same struct as the outer table's
+	 * offsets. */
+	const struct pb_want *message;
+	/* Identifies this row in the steps that pb_walk_next() returns; 0 = the row causes no
+	 * steps. */
+	unsigned id;
 };
 
-/* An id may follow the arguments of each macro. */
+/* Each PB_WANT_… macro takes an optional last argument, which sets pb_want.id. */
 #define PB_WANT_(number, kind, type, member, message, ...) \
 	{number, kind, offsetof(type, member), sizeof(((type *)0)->member), message, __VA_ARGS__}
 #define PB_WANT_INT(number, type, member, ...) \
@@ -105,14 +115,15 @@ struct pb_want {
 
 /* Returns the row of field `number`, or NULL if the field is not wanted. */
 const struct pb_want *pb_want_find(const struct pb_want *wants, uint32_t number);
-/* Stores a field in the struct `ret` if the table lists it. A truncated field is stored in part.
- * Returns 0, or -EBADMSG for a wrong wire type or an invalid nested message. */
+/* Stores a field in the struct `ret` if the table `wants` lists the field. A truncated field is
+ * stored in part. Returns 0, or -EBADMSG for a wrong wire type or an invalid nested message. */
 int pb_apply(const struct pb_want *wants, const struct pb_field *field, void *ret);
 /* Calls pb_apply() for each field. The caller must clear `ret` first. On -EBADMSG the fields before
- * the invalid one are set, so that an error message can name the object. */
+ * the invalid field are set, so that an error message can name the object. */
 int pb_decode(const struct pb_want *wants, struct pb_bytes in, void *ret);
 
-/* Writes into the caller's buffer. What does not fit sets `cut`, and nothing more is written. */
+/* The state for encoding into the caller's buffer. If a field does not fit, `cut` is set, and
+ * nothing more is written. */
 struct pb_out {
 	uint8_t *buf;
 	size_t size_bytes;
@@ -123,7 +134,7 @@ struct pb_out {
 #define PB_OUT(array) ((struct pb_out){.buf = (array), .size_bytes = sizeof(array)})
 
 void pb_put_int(struct pb_out *o, uint32_t number, int64_t value);
-/* Writes tag and length of n bytes that the caller writes. */
+/* Writes only the tag and length of a field. The caller then writes the field's `n` bytes. */
 void pb_put_head(struct pb_out *o, uint32_t number, size_t n);
 void pb_put_bytes(struct pb_out *o, uint32_t number, struct pb_bytes bytes);
 void pb_put_text(struct pb_out *o, uint32_t number, const char *text);

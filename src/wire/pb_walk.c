@@ -28,7 +28,7 @@ static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field 
 	struct pb_level *l = &w->level[w->depth];
 	int r;
 
-	/* Most heads lie within one piece. */
+	/* Usually the field's tag and length lie within one piece of input, and need no copy. */
 	if (w->n_head == 0) {
 		r = pb_head_decode((struct pb_bytes){piece->p, (size_t)MIN(piece->n, l->left)},
 				   ret);
@@ -39,7 +39,7 @@ static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field 
 		}
 	}
 	while (piece->n > 0 && l->left > 0) {
-		/* This cannot overflow: pb_head_decode() needs at most two varints. */
+		/* w->head cannot overflow, because pb_head_decode() needs at most two varints. */
 		w->head[w->n_head++] = piece->p[0];
 		skip(piece, 1);
 		l->left--;

@@ -28,8 +28,8 @@ enum pb_step_type {
 
 struct pb_step {
 	enum pb_step_type type;
-	/* The id of the field's row. For WRONG and BROKEN without one: the enclosing message's
-	 * id. */
+	/* The id of the field's row in the table. If the row of a PB_STEP_WRONG or PB_STEP_BROKEN
+	 * has no id, this is the id of the enclosing message. */
 	unsigned id;
 	bool cut; /* for PB_STEP_FIELD: the value was truncated to fit its member */
 };
@@ -37,13 +37,13 @@ struct pb_step {
 #define PB_WALK_DEPTH 10
 #define PB_WALK_OPEN  UINT64_MAX /* length of a message that ends where the input ends */
 
-/* Made by pb_walk_start(). */
+/* The state of a walk through one message. pb_walk_start() initializes the struct. */
 struct pb_walk {
 	void *into; /* the caller's struct, borrowed */
 
 	struct pb_level {
 		const struct pb_want *wants;
-		uint64_t left; /* bytes, without those of the open field and of deeper levels */
+		uint64_t left; /* unread bytes, excluding the open field and deeper levels */
 		unsigned id;
 	} level[PB_WALK_DEPTH];
 
@@ -52,23 +52,23 @@ struct pb_walk {
 	uint8_t head[PB_HEAD_MAX]; /* the incomplete head of a field */
 	size_t n_head;
 	bool in_bytes;		    /* `left` bytes of a field are still to come */
-	const struct pb_want *want; /* row of that field; NULL: skip it */
+	const struct pb_want *want; /* table row of the field being read; NULL = skip the field */
 	uint64_t left;
 	size_t n_stored;
 	bool cut;
 };
 
-/* Begins a message of `n` bytes. The walker never clears the struct `into`. Tables may have INT,
- * TEXT, MESSAGE and WRAPPED. */
+/* Begins a message of `n` bytes. The walker never clears the struct `into`. The tables may use
+ * every PB_WANT_… macro except PB_WANT_BYTES. */
 void pb_walk_start(struct pb_walk *w, const struct pb_want *wants, void *into, uint64_t n);
 /* Stores the next step in *ret. Returns false if the piece is used up, or if the message has ended.
  * Bytes after the end of the message stay in `piece`. */
 bool pb_walk_next(struct pb_walk *w, struct pb_bytes *piece, struct pb_step *ret);
-/* After PB_STEP_ENTER: reads the message by this table instead of the one in the row; NULL = skips
- * the message. PB_STEP_LEAVE follows in both cases. */
+/* Chooses the table for the message that has just begun with PB_STEP_ENTER, instead of the table in
+ * its row. If `wants` is NULL, the message is skipped. PB_STEP_LEAVE follows in both cases. */
 void pb_walk_choose(struct pb_walk *w, const struct pb_want *wants);
-/* Returns whether the message has ended. If its length is unknown, returns whether it may end
- * here. */
+/* Returns whether the message has ended. If the length is unknown, returns whether the message may
+ * end here. */
 bool pb_walk_at_end(const struct pb_walk *w);
 
 #endif

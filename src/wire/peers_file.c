@@ -16,7 +16,7 @@
 /* An upper bound for an encoded lease. Its addresses take 77 bytes, its numbers and tags less than
  * 73, and the tags of its offer less than 16. */
 #define LEASE_BYTES    (150 + sizeof(struct offer) + 16)
-#define HEAD_INT_BYTES 256 /* of the head, without its texts */
+#define HEAD_INT_BYTES 256 /* an upper bound for the file's head without its strings */
 
 /* ---- checksum ---- */
 
@@ -46,8 +46,8 @@ struct raw_lease {
 	struct pb_bytes public_ip, public_ip6;
 	struct pb_bytes vtep_mac, vtep_mac6;
 	int64_t backend, node, since;
-	int64_t overwritten;			/* 1 = IPv4, 2 = IPv6 */
-	struct pb_bytes key, key6, text, local; /* the offer */
+	int64_t overwritten;			/* a bit mask of IP families: 1 = IPv4, 2 = IPv6 */
+	struct pb_bytes key, key6, text, local; /* members of struct offer */
 	int64_t port, port6;
 	int64_t other_backend, also, vni_mark, also_mark;
 	int64_t change; /* bits 0 to 5: changes, drained, moved, held, windows, relay_confirmed */
@@ -80,7 +80,8 @@ static const struct pb_want lease_wants[] = {
 	PB_WANT_END,
 };
 
-/* Decodes an address. A missing field leaves `ret` unset, here and in the next two functions. */
+/* Decodes an address. A missing field is valid, and leaves `ret` unset. The next two functions do
+ * the same. */
 static bool get_ip(struct pb_bytes in, struct ip *ret)
 {
 	if (in.n == 0)
@@ -327,7 +328,8 @@ int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err 
 	uint32_t version;
 	int r;
 
-	/* Check the version first: a later one may have another checksum, or none. */
+	/* Check the version before the checksum, because a later version may have a different
+	 * checksum, or none. */
 	if (bytes.n < START_BYTES)
 		return err_set(err, -EBADMSG, "is cut short after %zu bytes", bytes.n);
 	if (memcmp(bytes.p, PEERS_FILE_MAGIC, MAGIC_BYTES) != 0)

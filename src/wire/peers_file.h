@@ -25,8 +25,8 @@
 
 #define PEERS_FILE_MAGIC       "LodenPf\n"
 #define PEERS_FILE_VERSION     1
-/* Room for 65,536 dual-stack leases of 111 bytes, their offers, and a configuration of 64 KiB.
- * Readers of the file must stop here. */
+/* The maximum file size, which readers must enforce. It is enough for 65,536 dual-stack leases of
+ * 111 bytes each, their offers, and a configuration of 64 KiB. */
 #define LIMIT_PEERS_FILE_BYTES (32 << 20)
 
 struct peers_file {
@@ -38,42 +38,44 @@ struct peers_file {
 	struct pb_bytes second; /* JSON of the second transport (core/change/change.h); "" = none */
 	/* The MTU that pods still have from an earlier backend; 0 = none. */
 	uint32_t pods_mtu_bytes;
-	/* The public addresses that the operator has set at the source; unset = none. */
+	/* The public addresses that an administrator has set for this node in the lease source;
+	 * unset = none. */
 	struct ip told_ip, told_ip6;
 	struct lease own;
 	int64_t own_expires_s; /* Unix time; -1 = never */
 	uint64_t n_leases;
 
-	struct pb_bytes rest; /* for peers_file_next() */
+	struct pb_bytes rest; /* the encoded leases that peers_file_next() has not yet read */
 };
 
 enum peers_file_outcome {
-	PEERS_FILE_NEWER = 1, /* a later version has written it */
+	PEERS_FILE_NEWER = 1, /* a later version of Loden has written the file */
 };
 
 /* Validates the whole file, including each lease, in O(n). Returns 0 and sets `ret`, which points
  * into `bytes`. Otherwise returns PEERS_FILE_NEWER, or -EBADMSG if the file is truncated, damaged
  * or of another format; `err` has the details. */
 int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err *err);
-/* Returns one lease after another; false = there are no more. `ret_offer` may be NULL. */
+/* Decodes the next lease of the file. Returns false if no lease is left. `ret_offer` may be
+ * NULL. */
 bool peers_file_next(struct peers_file *f, struct lease *ret, struct offer *ret_offer);
 
-/* Writes n bytes, at most 4 KiB. 0 or -errno. */
+/* Writes `n` bytes to the file; `n` is at most 4 KiB. Returns 0 or -errno. */
 typedef int peers_file_write_fn(void *arg, const void *bytes, size_t n);
 
 struct peers_file_out {
 	peers_file_write_fn *fn;
 	void *arg;
-	int code; /* of the first failure; nothing is written after it */
+	int code; /* the first error of `fn`, after which nothing more is written */
 	uint32_t crc;
-	size_t n_leases; /* still to be added */
-	uint8_t backend; /* of our own lease */
+	size_t n_leases; /* number of leases that the caller must still add */
+	uint8_t backend; /* the backend of this node's lease */
 	size_t n;
 	uint8_t buf[4096];
 };
 
-/* Starts a file with head->n_leases leases. Then add each lease, and end the file.
- * peers_file_end() returns 0, or the first failure of `fn`. */
+/* Starts a file with head->n_leases leases. Then call peers_file_add() for each lease, and finally
+ * peers_file_end(). peers_file_end() returns 0, or the first failure of `fn`. */
 void peers_file_begin(struct peers_file_out *o, const struct peers_file *head,
 		      peers_file_write_fn *fn, void *arg);
 void peers_file_add(struct peers_file_out *o, const struct lease *l, const struct offer *offer);

@@ -11,7 +11,7 @@ static const char *next_line(const char *s)
 	return s + (*s == '\n');
 }
 
-/* Skips `n` words, but stays in the line. */
+/* Skips `n` words, but never moves past the end of the line. */
 static const char *skip_words(const char *s, unsigned n)
 {
 	for (s += strspn(s, " "); n; n--) {
@@ -30,9 +30,9 @@ static uint64_t hex_number(const char *s, size_t max_digits)
 	return n;
 }
 
-/* "12: 0100007F:2118 00000000:0000 07 … 1000 0 5678 …" has a number, the local address and port,
- * the remote ones, and the state; later the uid, the timeout, and the inode. Each 32 bits of an
- * address are in the host's byte order. */
+/* A line such as "12: 0100007F:2118 00000000:0000 07 … 1000 0 5678 …" has a number, the local
+ * address and port, the remote address and port, and the state. Later columns are the uid, the
+ * timeout, and the inode. Each 32 bits of an address are in the host's byte order. */
 bool proc_net_parse_socket(const char *line, struct proc_net_socket *ret)
 {
 	const char *local = skip_words(line, 1);

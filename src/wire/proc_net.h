@@ -14,14 +14,14 @@ struct proc_net_socket {
 	uint16_t port;
 	uint8_t state;
 	uint32_t uid;
-	unsigned long inode; /* its number in /proc/PID/fd */
+	unsigned long inode; /* the socket's inode number, as shown in /proc/PID/fd */
 };
 
 /* Parses a line of the files tcp, tcp6, udp and udp6. Returns false for the heading. */
 bool proc_net_parse_socket(const char *line, struct proc_net_socket *ret);
 
 /* Sums up the column with this name in netstat, snmp, or a file in stat/. Returns false if there is
- * none. */
+ * no such column. */
 bool proc_net_parse_counter(const char *table, const char *name, uint64_t *ret);
 
 #endif

@@ -16,7 +16,8 @@ const char *proxy_environment(char *const environment[], const char *name)
 	return "";
 }
 
-/* "foo" matches foo and all its subdomains; ".foo" and "*.foo" match only the subdomains. */
+/* Returns whether `host` matches a NO_PROXY domain. "foo" matches foo and all its subdomains;
+ * ".foo" and "*.foo" match only the subdomains. */
 static bool is_below(const char *host, const char *domain)
 {
 	const size_t n = strlen(host);

@@ -3,8 +3,9 @@
 #define WIRE_PROXY_H
 /* Determines whether a Go program, such as flannel, would reach a server through a proxy.
  *
- * Loden uses no proxy. If it cannot connect, it names the variable that sets one. HTTPS_PROXY,
- * HTTP_PROXY and NO_PROXY (or in small letters) are read as in golang.org/x/net/http/httpproxy. */
+ * Loden uses no proxy. If Loden cannot connect, its error message names the variable that
+ * configures a proxy. HTTPS_PROXY, HTTP_PROXY and NO_PROXY (also in lower case) are read as in
+ * golang.org/x/net/http/httpproxy. */
 
 #include "model/ip.h"
 

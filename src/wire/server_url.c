@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 
-/* Reads ":2379", if it is there. *ret_rest begins with the path. */
+/* Parses an optional port, such as ":2379". *ret_rest then points to the URL's path. */
 static bool port_parse(const char *text, uint16_t *ret, const char **ret_rest)
 {
 	unsigned port = 0;
@@ -23,7 +23,7 @@ static bool port_parse(const char *text, uint16_t *ret, const char **ret_rest)
 	return port > 0;
 }
 
-/* Accepts the characters of RFC 3986, 3.3. */
+/* Copies a URL's path. Returns false for characters that RFC 3986, 3.3 does not allow. */
 static bool path_parse(const char *text, char ret[SERVER_URL_PATH_SIZE])
 {
 	static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -58,7 +58,8 @@ static bool host_split(const char *text, char *ret_host, size_t size, const char
 	return true;
 }
 
-/* Accepts the characters of RFC 1123, 2.1, and underscores, which DNS allows and people use. */
+/* Returns whether `host` has only the characters of a host name (RFC 1123, 2.1). Underscores are
+ * also accepted, because DNS allows them and people use them. */
 static bool is_name(const char *host)
 {
 	static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -74,7 +75,8 @@ bool server_url_is_host(const char *host)
 	return strlen(host) < SERVER_URL_HOST_SIZE && (ip_parse(host, &ip) || is_name(host));
 }
 
-/* Splits "fe80::1%eth0", or "fe80::1%25eth0" as RFC 6874 writes it in a URL. */
+/* Splits the zone off an address such as "fe80::1%eth0", or "fe80::1%25eth0" as RFC 6874 writes it
+ * in a URL. */
 static bool zone_split(char *host, char ret[LINK_NAME_SIZE])
 {
 	char *zone = strchr(host, '%');

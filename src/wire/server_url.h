@@ -7,7 +7,7 @@
 #include "model/ip.h"
 #include "model/link.h"
 
-#define SERVER_URL_HOST_SIZE	  256 /* 255: RFC 1035, 2.3.4 */
+#define SERVER_URL_HOST_SIZE	  256 /* a DNS name has at most 255 bytes (RFC 1035, 2.3.4) */
 #define SERVER_URL_AUTHORITY_SIZE (SERVER_URL_HOST_SIZE + 8)
 #define SERVER_URL_PATH_SIZE	  256
 
@@ -19,16 +19,17 @@ enum server_url_scheme {
 
 struct server_url {
 	enum server_url_scheme scheme;
-	char host[SERVER_URL_HOST_SIZE]; /* without brackets; an address in its usual form */
+	char host[SERVER_URL_HOST_SIZE]; /* a name, or a normalized address without brackets */
 	struct ip ip;			 /* unset = the host is a name */
-	char zone[LINK_NAME_SIZE];	 /* of a link-local address: "eth0", "2"; "" = none */
-	uint16_t port;			 /* 0 = none is given */
+	/* The zone of a link-local address, such as "eth0" or "2"; "" = none. */
+	char zone[LINK_NAME_SIZE];
+	uint16_t port;			 /* 0 = the URL has no port */
 	char path[SERVER_URL_PATH_SIZE]; /* "" or "/k8s/c-1": no slash at the end */
 };
 
 /* Parses a URL, ignoring white space around it and the case of the scheme. Returns 0 or -EINVAL.
- * The error message shows the escaped `text`, unless it may contain a password. It may also show
- * `example`, which must be a valid URL. */
+ * The error message shows the escaped `text`, unless `text` may contain a password. The message may
+ * also show `example`, which must be a valid URL. */
 int server_url_parse(const char *text, const char *example, struct server_url *ret,
 		     struct err *err);
 
@@ -38,11 +39,11 @@ int server_url_parse(const char *text, const char *example, struct server_url *r
 #define SERVER_URL_SHOWN(s)   server_url_shown((s), (char[SERVER_URL_SHOWN_SIZE]){0})
 const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE]);
 
-/* Formats "10.0.0.1:6443" or "[fd00::1]:6443", without the port if it is 0. */
+/* Formats "10.0.0.1:6443" or "[fd00::1]:6443", or only the host if `port` is 0. */
 void server_url_authority(const char *host, uint16_t port, char ret[SERVER_URL_AUTHORITY_SIZE]);
 
-/* Returns whether `host` is a host name or an address. A certificate can be valid only for
- * these. */
+/* Returns whether `host` is a host name or an address. A TLS certificate cannot be valid for any
+ * other text. */
 bool server_url_is_host(const char *host);
 
 #endif

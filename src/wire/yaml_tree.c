@@ -8,7 +8,7 @@
 #include "base/encoding.h"
 
 #define SHOWN_MAX   60	    /* bytes of a value that a message shows */
-#define STEPS_MAX   2000000 /* comparisons of keys; a file of 1 MiB needs a tenth of these */
+#define STEPS_MAX   2000000 /* limits key comparisons; a 1 MiB file needs about 200,000 */
 #define TAGS_MAX    16
 #define MERGE_DEPTH 16
 
@@ -103,7 +103,7 @@ bool yaml_tree_is_null(const yaml_node_t *node)
 
 /* ---- by key ---- */
 
-/* Counts one step. False: the limit is reached. */
+/* Counts one step against STEPS_MAX. Returns false once the limit is reached. */
 static bool spend(struct yaml_tree *t)
 {
 	t->steps -= t->steps > 0;
@@ -129,7 +129,8 @@ static const yaml_node_t *find_merged(struct yaml_tree *t, const yaml_node_t *me
 	return found;
 }
 
-/* Returns the value of the mapping's own key, or else of a merged key. It may be YAML's null. */
+/* Returns the value of the mapping's own key, or else of a merged key. The value may be YAML's
+ * null. */
 static const yaml_node_t *find(struct yaml_tree *t, const yaml_node_t *map, const char *key,
 			       unsigned depth)
 {
@@ -200,7 +201,7 @@ const char *yaml_tree_get_text(struct yaml_tree *t, const yaml_node_t *map, cons
 	return node ? yaml_tree_text(t, node, key, secret) : "";
 }
 
-/* The words of YAML 1.1, which Go's library accepts. */
+/* The words for false and true in YAML 1.1, which Go's library accepts. */
 static const char *const no[] = {"n",	"N",   "no",	"No",	 "NO",	 "off",
 				 "Off", "OFF", "false", "False", "FALSE"};
 static const char *const yes[] = {"y",	"Y",  "yes",  "Yes",  "YES", "on",
@@ -316,7 +317,7 @@ void yaml_tree_not_yaml(struct yaml_tree *t, const yaml_parser_t *p)
 			problem);
 }
 
-/* The size of the file's tree. It is checked before libyaml allocates that tree. */
+/* The size of the file's tree. The size is checked before libyaml allocates the tree. */
 struct measure {
 	unsigned nodes, anchors, depth;
 	bool done;
@@ -387,9 +388,9 @@ static void parser_init(yaml_parser_t *p, const char *bytes, size_t n)
 	yaml_parser_set_input_string(p, (const unsigned char *)bytes, n);
 }
 
-/* Returns whether the file has too many %TAG directives. libyaml compares each with all earlier
- * ones, so 75,000 take 12 s. "%T" is counted anywhere, because YAML has many kinds of line ends.
- * Zero bytes between the letters are skipped, for UTF-16. */
+/* Returns whether the file has too many %TAG directives. libyaml compares each directive with all
+ * earlier directives, so 75,000 directives take 12 s. "%T" is counted anywhere, because YAML has
+ * many kinds of line ends. Zero bytes between the letters are skipped, for UTF-16. */
 static bool has_many_tags(const char *bytes, size_t n)
 {
 	unsigned count = 0;
@@ -441,7 +442,8 @@ const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t
 int yaml_tree_end(struct yaml_tree *t)
 {
 	yaml_document_delete(&t->doc);
-	if (t->steps == 0) /* this is the cause of any other problem */
+	/* The step limit may have caused the other errors, so report the limit. */
+	if (t->steps == 0)
 		return err_set(t->err, -EINVAL, "%s: too many merge keys (<<)", t->path);
 	return t->failed ? -EINVAL : 0;
 }

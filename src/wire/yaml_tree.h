@@ -29,19 +29,22 @@
 #define LIMIT_YAML_NODES      20000
 #define LIMIT_YAML_DEPTH      64
 #define LIMIT_YAML_ANCHORS    1000
-#define LIMIT_YAML_COPY_BYTES (2 << 20) /* of all texts: each use of an alias copies its text */
+/* Limits the total size of all copied strings. Each use of an alias copies its string again. */
+#define LIMIT_YAML_COPY_BYTES (2 << 20)
 
 /* The caller sets the first three members; the others are 0. */
 struct yaml_tree {
 	const char *path; /* the file's name, for messages */
-	struct arena *a;  /* for the texts */
+	struct arena *a;  /* for the strings that the getters return */
 	struct err *err;  /* may be NULL */
-	char where[120];  /* the part that the caller reads, for messages: "cluster \"prod\": " */
+	/* A prefix for error messages that names the part being read, such as `cluster "prod":
+	 * `. */
+	char where[120];
 	size_t lines_before; /* lines of the file before this document */
-	bool failed;	     /* `err` has the first problem */
+	bool failed;	     /* a problem was found; `err` describes the first one */
 	yaml_document_t doc;
-	unsigned steps;	   /* that are left */
-	size_t copy_bytes; /* that are left */
+	unsigned steps;	   /* key comparisons that are still allowed */
+	size_t copy_bytes; /* what is left of LIMIT_YAML_COPY_BYTES */
 };
 
 /* Returns the root; NULL = an error. yaml_tree_end() must follow in both cases. */
@@ -49,8 +52,8 @@ const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t
 /* Frees the nodes; texts stay in the arena. Returns 0, or -EINVAL if a problem was reported. */
 int yaml_tree_end(struct yaml_tree *t);
 
-/* These two are for callers that build `doc` themselves. The first resets the limits, and the
- * second reports the parser's error. */
+/* These two functions are for callers that build t->doc themselves. yaml_tree_renew() resets the
+ * limits, and yaml_tree_not_yaml() reports the parser's error. */
 void yaml_tree_renew(struct yaml_tree *t);
 void yaml_tree_not_yaml(struct yaml_tree *t, const yaml_parser_t *p);
 
@@ -74,7 +77,8 @@ size_t yaml_tree_n_keys(const yaml_node_t *map);
 const yaml_node_t *yaml_tree_key(struct yaml_tree *t, const yaml_node_t *map, size_t i);
 
 /* Copies a node to JSON as Go's libraries do: words without quotes may become numbers, booleans or
- * null. The caller must json_decref() it. NULL = it cannot be JSON, which is reported. */
+ * null. The caller must json_decref() the result. If the node cannot be converted, reports a
+ * problem and returns NULL. */
 json_t *yaml_tree_json(struct yaml_tree *t, const yaml_node_t *node, const char *key);
 
 /* Returns a scalar's text. Error messages refer to the node as `key`. */
@@ -83,7 +87,8 @@ const char *yaml_tree_text(struct yaml_tree *t, const yaml_node_t *node, const c
 bool yaml_tree_is(const yaml_node_t *node, const char *text);
 bool yaml_tree_is_null(const yaml_node_t *node);
 
-/* Reports a problem: "PATH:LINE:COLUMN: WHERE KEY: WHAT: \"value\"". `node` NULL = the file. */
+/* Reports a problem: "PATH:LINE:COLUMN: WHERE KEY: WHAT: \"value\"". If `node` is NULL, the problem
+ * is about the whole file. */
 void yaml_tree_bad(struct yaml_tree *t, const yaml_node_t *node, const char *key, const char *what,
 		   bool secret);
 /* Adds the beginning of a scalar, in quotes and escaped. */
