@@ -36,7 +36,7 @@ struct cause_trace cause_read_trace(const char *json, bool has_proof, struct are
 {
 	json_auto_t *why = json_loads(json, JSON_DISABLE_EOF_CHECK, NULL);
 	const char *result = lines_json_text(why, "result"), *id = lines_json_text(why, "cause");
-	const char *name = lines_json_text(why, "fault"); /* since 0.7.0 */
+	const char *name = lines_json_text(why, "fault"); /* agents send "fault" since 0.7.0 */
 	struct cause_trace t = {
 		.observed = fault_with_why_id(id),
 		.fault = log_error_quote(*name ? name : id, a),

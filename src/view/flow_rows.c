@@ -63,7 +63,7 @@ enum {
 
 struct listed_rows {
 	const struct flow_row *v;
-	uint32_t now_s; /* 0 = they are not of the flow history */
+	uint32_t now_s; /* the current time; 0 = the rows are not from the flow history */
 };
 
 /* Writes an age as kubectl does. */

@@ -9,11 +9,13 @@
 #include "base/buffer.h"
 #include "model/flows/flow_row.h"
 
-/* Returns the verdict of a row of current connections, by its `policies`, `ended` and `audited`. */
+/* Returns the verdict for a row of current connections. It uses the row's members `policies`,
+ * `ended` and `audited`. */
 enum flow_row_verdict flow_rows_verdict(const struct flow_row *row, bool is_denied,
 					bool is_enforced);
 
-/* Compares the verdicts by their names, so those that deny come first. */
+/* Compares two rows for sorting. Verdicts are compared by name, which puts denying verdicts
+ * first. */
 int flow_rows_order(const struct flow_row *a, const struct flow_row *b);
 
 void flow_rows_print(const struct flow_row *rows, size_t n, struct buffer *out);
@@ -21,8 +23,8 @@ void flow_rows_print(const struct flow_row *rows, size_t n, struct buffer *out);
 void flow_rows_print_recorded(const struct flow_row *rows, size_t n, uint32_t now_s,
 			      bool with_policies, struct buffer *out);
 
-/* These three encode a row for `loden flows`, for the merged output of several nodes, and for the
- * flow history. Other programs rely on the JSON members. */
+/* These three functions encode a row for `loden flows`, for the merged output of several nodes, and
+ * for the flow history. Other programs rely on the JSON members. */
 json_t *flow_rows_json(const struct flow_row *row);
 json_t *flow_rows_json_merged(const struct flow_row *row);
 json_t *flow_rows_json_recorded(const struct flow_row *row);
@@ -31,7 +33,8 @@ struct flow_row flow_rows_from_json(const json_t *o, bool is_enforced);
 
 /* Writes the tag @flow, and for connections on the fast path the tag @fast. */
 void flow_rows_tag(const struct flow_row *row, struct buffer *out);
-/* Parses what follows @flow. It splits `value` in place, and the result points into it. */
+/* Parses the text after the tag @flow. Splits `value` in place, so the result points into
+ * `value`. */
 struct flow_row flow_rows_from_tag(char *value);
 
 #endif

@@ -2,8 +2,8 @@
 #ifndef VIEW_JSON_WRITER_H
 #define VIEW_JSON_WRITER_H
 /* Writes one JSON object with long arrays, an element on each line. Elements are written one by
- * one, because a jansson tree of all would take ten times the memory. The functions release the
- * values that they get. */
+ * one, because a jansson tree of all elements would take ten times the memory. The functions take
+ * ownership of each json_t argument. */
 
 #include <jansson.h>
 

@@ -8,7 +8,7 @@
 #define COLUMNS_MIN 40 /* a narrower terminal has no room for an indent */
 #define INDENT_MAX  32
 
-/* Lists of words, each followed by '|'. */
+/* The colour (an SGR escape code) for each list of labels. Each label is followed by '|'. */
 static const struct {
 	const char *sgr, *labels;
 } colours[] = {
@@ -26,7 +26,7 @@ static bool is_upper(char c)
 	return c >= 'A' && c <= 'Z';
 }
 
-/* Returns the length of the word of `list` with which `s` begins; 0 = none. */
+/* Returns the length of the word in `list` that `s` begins with, or 0 if there is no such word. */
 static size_t match(const char *list, const char *s)
 {
 	for (size_t n; *list; list += n + 1) {
@@ -54,7 +54,7 @@ static size_t find_indent(const struct layout *l, const char *line, size_t label
 }
 
 /* Returns whether a command begins at `at`. A program name directly after a label does not count,
- * because it begins a sentence, such as "iptables drops". */
+ * because there the name begins a sentence, such as "iptables drops". */
 static bool is_command(const char *line, const char *text, const char *at)
 {
 	const bool is_first = at == line + strspn(line, " ");

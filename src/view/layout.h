@@ -11,8 +11,8 @@ struct layout {
 	struct buffer *out;
 	uint32_t columns; /* 0 = lines are not wrapped */
 	bool colour;
-	bool in_yaml, in_fix; /* the previous line was in YAML, or in a fix */
-	size_t indent;	      /* of the previous line */
+	bool in_yaml, in_fix; /* the previous line was part of YAML, or of a suggested fix */
+	size_t indent;	      /* the indent of the previous line, in columns */
 };
 
 /* Writes one line. `line` has no line feed. */

@@ -35,7 +35,8 @@ const char *log_error_quote(const char *text, struct arena *a)
 	return arena_printf(a, "%.*s" GAP "%s", half, line, line + n - half);
 }
 
-/* Returns whether the line begins like "E0104 ", with one of these letters for its level. */
+/* Returns whether the line begins like "E0104 ", with one of the letters in `levels` as its log
+ * level. */
 static bool is_klog(const char *line, const char *levels)
 {
 	return *line && strchr(levels, *line) && strspn(line + 1, "0123456789") == 4 &&
@@ -54,8 +55,8 @@ static bool is_error(const char *line)
 	return is_klog(line, "EF") || (*line == '{' && strstr(line, "\"err\":"));
 }
 
-/* Returns whether kube-proxy could not collect a metric. That error affects no Service, and it is
- * logged again for every request for metrics, including the agent's. */
+/* Returns whether kube-proxy could not collect a metric. That error affects no Service, and
+ * kube-proxy logs it again for every request for metrics, including the agent's. */
 static bool is_about_metrics(const char *line)
 {
 	return strstr(line, "\"failed to collect nfacct counter\"");

@@ -19,7 +19,8 @@ struct merge_item {
 	const char *text;
 	struct merge_name *first, *last;
 	size_t n_nodes;
-	const struct merge_item *cause; /* on another node; NULL = none */
+	/* Another node's finding that explains this finding; NULL = none. */
+	const struct merge_item *cause;
 };
 
 struct merge_table {
@@ -28,10 +29,10 @@ struct merge_table {
 	size_t n, room;
 };
 
-/* Finds an item or a table by the hash of its text. */
+/* An entry of the maps that find an item or a table by the hash of its text. */
 struct place {
 	uint64_t hash;
-	size_t number; /* its index + 1 */
+	size_t number; /* the index of the item or table, plus 1 */
 };
 
 static const struct record_field finding_fields[] = {
@@ -56,8 +57,8 @@ void merge_fini(struct merge *m)
 
 /* ---- findings ---- */
 
-/* Returns whether the finding can be merged into item `i`. It cannot if the current node is already
- * in that item, or if only the hashes are equal. */
+/* Returns whether the finding can be merged into item `i`. Returns false if the current node is
+ * already in that item, or after a hash collision. */
 static bool can_join(const struct merge *m, const struct merge_item *i,
 		     const struct merge_finding *f, const char *text)
 {
@@ -69,8 +70,8 @@ static bool can_join(const struct merge *m, const struct merge_item *i,
 static struct merge_item *find_item(struct merge *m, const struct merge_finding *f,
 				    const char *text)
 {
-	/* Hash hints as risks, so that they merge. The same finding can be a hint on one node, and
-	 * a risk on the node that has denied a packet. */
+	/* Give a hint the same hash as a risk, so that both are merged. The same finding can be a
+	 * hint on one node, and a risk on the node that has denied a packet. */
 	const uint64_t rank = f->rank == TAGS_HINT && *f->key ? TAGS_RISK : f->rank;
 	const uint64_t hash = hash_text(HASH_SEED + rank, *f->key ? f->key : text);
 	struct place *place = MAP_GET(&m->item_places, struct place, &hash);
@@ -96,7 +97,7 @@ static void add_finding(struct merge *m, const struct merge_finding *f, const ch
 	struct merge_item *i = find_item(m, f, text);
 	struct merge_name *name = arena_new(&m->a, struct merge_name);
 
-	if (place_of(f) < place_of(&i->finding)) { /* only the node with the packet has the proof */
+	if (place_of(f) < place_of(&i->finding)) { /* keep the text with the best evidence */
 		i->finding = *f;
 		i->text = arena_strdup(&m->a, text);
 	}
@@ -122,7 +123,7 @@ void merge_finding(struct merge *m, const struct merge_finding *f, const char *t
 
 /* ---- connections ---- */
 
-/* Makes the table with this title the one that gets the rows. */
+/* Selects the table with this title, so that later rows are added to that table. */
 static void choose_table(struct merge *m, const char *title)
 {
 	const uint64_t hash = hash_text(HASH_SEED, title);
@@ -167,7 +168,8 @@ static int by_flow(const void *one, const void *other)
 	return ends ?: strcmp(a->port, b->port) ?: flow_rows_order(a, b);
 }
 
-/* Sorts by flow, then by count. The last key makes the order the same with each C library. */
+/* Sorts by flow, then by count, then by policies. The policies break ties, so that the order is the
+ * same with each C library's qsort(). */
 static int by_flow_and_count(const void *one, const void *other)
 {
 	const struct flow_row *a = one, *b = other;
@@ -268,14 +270,14 @@ static void print_names(const struct merge_item *i, struct buffer *out)
 		buffer_printf(out, "%s%s", name == i->first ? "" : ", ", name->node);
 }
 
-/* Returns whether to print only the finding's headline. The output of `why` omits the rest if it
- * would tell the user to run `why` again. */
+/* Returns whether to print only the finding's headline. The output of `why` omits the details if
+ * they would tell the user to run `why` again. */
 static bool is_brief(const struct merge *m, const struct merge_item *i)
 {
 	return m->conf.last_rank && i->finding.needs_trace;
 }
 
-/* Returns the finding that isolates this node, or NULL. */
+/* Returns the finding that explains why the pods of `node` are unreachable, or NULL. */
 static const struct merge_item *find_isolating(const struct merge *m, const char *node)
 {
 	for (const struct merge_item *i = m->items; node && i < m->items + m->n_items; i++) {
@@ -324,7 +326,7 @@ static void print_item(const struct merge *m, const struct merge_item *i)
 	}
 }
 
-/* Lists the nodes on which doctor has run, and so has written a summary. */
+/* Prints the nodes on which doctor has run. Each of these nodes has sent a summary. */
 static void print_checked(const struct merge *m)
 {
 	bool any = false;
@@ -403,7 +405,8 @@ static void begin_json(struct merge *m)
 }
 
 /* Keeps the worst cause among doctor's findings. Each node lists its worst finding first. At equal
- * severity, a lost peer weighs less than any other fault, such as that peer's own. */
+ * severity, any other fault takes precedence over an unreachable peer, because the other fault may
+ * be that peer's own. */
 static void weigh_findings(struct merge *m, const json_t *findings)
 {
 	const json_t *worst = json_array_get(findings, 0);

@@ -30,10 +30,10 @@ struct node_fact {
 	char *value;
 };
 
-/* Splits a line in place. Returns false if it is about no node. */
+/* Splits a line in place. Returns false if the line is not about a node. */
 bool node_facts_split(char *line, struct node_fact *ret);
-/* These two read a line from an agent's list of Nodes, or from an old plugin. They ignore other
- * lines. */
+/* These two functions read a line from an agent's list of Nodes, or from an old plugin. They ignore
+ * other lines. */
 void node_facts_read_node(struct node_fact f, struct node_records *all);
 void node_facts_read_old_plugin(struct node_fact f, struct node_records *all);
 

@@ -7,7 +7,9 @@
 #include "backend/node_of.h"
 #include "wire/kube/lease.h"
 
-#define EXIT_NOT_READY 1 /* of `loden status`; with a higher code it has no status */
+/* The exit code of `loden status` if the agent is not ready. With a higher code, the command prints
+ * no status. */
+#define EXIT_NOT_READY 1
 
 struct named_address {
 	struct ip ip;
@@ -62,7 +64,8 @@ struct node_object node_records_object(const struct kube_node *n, struct arena *
 		o.drained = l.also && l.drained;
 		o.changes = l.changes;
 	}
-	/* Clouds and other networks write this condition, too. */
+	/* Cloud controllers and other network plugins also write NetworkUnavailable. So take the
+	 * message only if the condition is True, or has the reason that Loden writes. */
 	if (o.is_unavailable || strcmp(c->reason, KUBE_UP_REASON) == 0)
 		o.problem = strcmp(c->message, KUBE_UP_MESSAGE) ? arena_strdup(a, c->message) : "";
 	return o;
@@ -89,14 +92,15 @@ void node_records_addresses(const struct kube_node *n, struct ip ret[NODE_ADDRES
 void node_records_add_node(struct node_records *all, const struct kube_node *n)
 {
 	struct node_object *o = &node_records_get(all, n->name)->object;
-	const bool is_windows = o->is_windows; /* older plugins also set it for other systems */
+	/* Older kubectl plugins set is_windows for every system other than Linux. */
+	const bool is_windows = o->is_windows;
 
 	*o = node_records_object(n, &all->a);
 	o->is_windows |= is_windows;
 	node_records_add_addresses(all, n);
 }
 
-/* ---- what agents say ---- */
+/* ---- data from agents ---- */
 
 void node_records_add_event(struct node_records *all, const char *name, struct node_event e)
 {

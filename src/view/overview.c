@@ -25,7 +25,7 @@ const struct overview_setting overview_settings[SETTING__COUNT] = {
 	[SETTING_CLUSTER_POLICIES] = {"cluster-policies", "on|audit|off"},
 };
 
-/* ---- texts that others choose ---- */
+/* ---- untrusted strings ---- */
 
 static const char *escaped(const char *text, struct arena *a)
 {
@@ -44,7 +44,8 @@ static void copy_notes(const struct status_summary *from, struct arena *a, struc
 	}
 }
 
-/* Copies what is shown of a record. Without a status, only the backend is known, from the lease. */
+/* Copies the parts of a record that the overview shows. If the node has no status, its only known
+ * setting is the backend, which comes from its lease. */
 static struct overview_node copy_record(const struct node_record *r, struct arena *a)
 {
 	struct overview_node n = {escaped(r->name, a), r, r->object};
@@ -85,7 +86,7 @@ static bool is_running(const struct node_record *r)
 }
 
 /* Returns whether the node has a current status. A report counts only while the agent's pod runs,
- * because it can outlive the agent. */
+ * because a report can outlive the agent. */
 static bool has_answered(const struct node_record *r)
 {
 	return r->source == NODE_SOURCE_ANSWER ||
@@ -93,7 +94,7 @@ static bool has_answered(const struct node_record *r)
 }
 
 /* Returns whether the agent has stopped renewing its report. An expired report of another version
- * does not count, because a rollback leaves one behind. */
+ * does not count, because a rollback leaves such a report behind. */
 static bool has_expired(const struct node_record *r)
 {
 	return r->expired_version && strcmp(r->expired_version, r->object.version ?: "") == 0;
@@ -111,7 +112,8 @@ static void judge_answer(struct overview_node *n, struct arena *a)
 		set(n, OVERVIEW_PROBLEM,
 		    arena_printf(a, "the agent works, but its pod is %s", r->pod_state));
 	} else if (r->failure) {
-		/* The node may have died since its report. */
+		/* The report shows no fault, but the node may have failed since the report was
+		 * written. */
 		set(n, OVERVIEW_NOT_KNOWN,
 		    arena_printf(a, "its agent reports no fault, but could not be queried: %s",
 				 r->failure));
@@ -154,7 +156,7 @@ static void judge_reports(struct overview_node *n, bool has_open_event, struct a
 	} else if (o->problem && *o->problem) {
 		set(n, o->is_unavailable ? OVERVIEW_NOT_READY : OVERVIEW_PROBLEM, o->problem);
 		n->old = true;
-		if (has_open_event) /* the Node's condition has no id */
+		if (has_open_event) /* only the Event has the fault's id */
 			take_event(n, n->state);
 	} else if (r->failure) {
 		set(n, OVERVIEW_NOT_KNOWN,
@@ -166,8 +168,8 @@ static void judge_reports(struct overview_node *n, bool has_open_event, struct a
 	}
 }
 
-/* Returns the root cause of the node's problem. An agent lists its problem as its first
- * condition. */
+/* Returns the root cause of the node's problem. The problem is the first condition in an agent's
+ * status. */
 static const struct status_note *find_cause(const struct overview_node *n, struct arena *a)
 {
 	const struct status_summary *s = &n->status;
@@ -222,8 +224,8 @@ static const struct overview_node *node_at(const struct map *addresses, const st
 	return k && ip_is_set(ip) ? k->node : NULL;
 }
 
-/* Adds node names: "192.168.0.2" becomes "b (192.168.0.2)". It skips addresses with a port or a
- * prefix length, and those in a command. */
+/* Returns `why` with node names added: "192.168.0.2" becomes "b (192.168.0.2)". Addresses with a
+ * port or a prefix length, and addresses in a command, stay unchanged. */
 static const char *with_names(const char *why, const struct map *addresses, struct arena *a)
 {
 	char buf[2 * FACT_VALUE_SIZE] = "";
@@ -262,7 +264,7 @@ static void name_addresses(struct overview_node *n, const struct map *addresses,
 
 /* ---- all nodes ---- */
 
-/* Returns whether the fault of `peer` explains that `n` cannot reach it. */
+/* Returns whether the fault of `peer` explains why `n` cannot reach `peer`. */
 static bool is_to_blame(const struct overview_node *peer, const struct overview_node *n,
 			const struct map *addresses)
 {

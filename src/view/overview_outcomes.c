@@ -42,8 +42,8 @@ static bool could_hide_outage(const struct overview_node *n)
 	return !n->status.is_idle && !overview_needs_attention(n);
 }
 
-/* Returns a node on which the outcome is unknown, if possible one that could hide an outage; NULL =
- * none. */
+/* Returns a node on which the outcome is unknown, or NULL. Prefers a node that looks healthy and
+ * may have pods, because such a node could hide an outage. */
 static const struct overview_node *find_unknown(const struct overview *o, enum outcome_id id)
 {
 	const struct overview_node *other = NULL;
@@ -69,7 +69,8 @@ void overview_outcomes_add_unknown(const struct overview *o, struct text *t)
 		if (!n || !could_hide_outage(n) || (id == OUTCOME_POD_TO_POD && o->n == 1))
 			continue;
 		text_add(t, "%s%s", first ? ", " : " Unknown: ", subjects[id]);
-		/* These two need `test`, because `doctor` opens no connection between pods. */
+		/* Only `kubectl loden test` can check pod-to-pod traffic and Services, because
+		 * `doctor` opens no connection between pods. */
 		needs_test |= id == OUTCOME_POD_TO_POD || id == OUTCOME_SERVICES;
 		first = first ?: n;
 	}

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef VIEW_OVERVIEW_OUTCOMES_H
 #define VIEW_OVERVIEW_OUTCOMES_H
-/* Sums up the outcomes of all Linux nodes. What an agent has not reported is unknown. */
+/* Sums up the outcomes of all Linux nodes. An outcome that an agent has not reported counts as
+ * unknown. */
 
 #include "view/overview.h"
 

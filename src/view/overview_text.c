@@ -15,15 +15,15 @@ static_assert(ARRAY_SIZE(labels) == OVERVIEW__COUNT, "a state without a label");
 
 /* ---- the nodes ---- */
 
-/* The nodes for which `has` returns true. */
+/* Selects the nodes for which the callback `has` returns true. */
 struct selection {
 	bool (*has)(const struct overview_node *n, const void *arg);
 	const void *arg;
-	bool all; /* else only the first OVERVIEW_NAMES are named */
+	bool all; /* name all selected nodes; false = only the first OVERVIEW_NAMES */
 };
 
-/* Writes the names of the nodes between `before` and `after`. Returns false, and writes nothing, if
- * there are none. */
+/* Writes `before`, the names of the selected nodes, and `after`. Returns false, and writes nothing,
+ * if no node is selected. */
 static bool add_names(const struct overview *o, struct selection s, const char *before,
 		      const char *after, struct text *t)
 {
@@ -144,7 +144,7 @@ static void add_faults(const struct overview *o, bool all, struct text *t)
 			 n_entries - OVERVIEW_FAULTS);
 }
 
-/* Writes a line for each state that is no fault. */
+/* Writes a line for each state that is not a fault. */
 static void add_others(const struct overview *o, bool all, struct text *t)
 {
 	for (const struct overview_node *v = o->v + o->n_faults; v < o->v + o->n; v++) {
@@ -162,8 +162,8 @@ static void add_others(const struct overview *o, bool all, struct text *t)
 
 /* ---- the other conditions ---- */
 
-/* Returns whether the note is a cause that no entry shows. FAULT_PEER_DOWN needs no line, because
- * the NotReady peer has its own entry. */
+/* Returns whether the note is a root cause that no overview entry shows, and so needs its own line.
+ * FAULT_PEER_DOWN needs no line, because the NotReady peer has its own entry. */
 static bool needs_line(const struct overview_node *n, const struct status_note *note)
 {
 	return note->cause == note && note != n->cause && note->fault != FAULT_PEER_DOWN;
@@ -172,7 +172,7 @@ static bool needs_line(const struct overview_node *n, const struct status_note *
 /* The notes of different nodes share a line if they have the same key. */
 struct note_key {
 	enum fault fault;
-	unsigned number; /* among the node's notes of that fault */
+	unsigned number; /* the position among the node's notes with the same fault */
 };
 
 static struct note_key key_of(const struct overview_node *n, const struct status_note *note)
@@ -259,7 +259,8 @@ static void add_outcomes(const struct overview *o, bool all, struct text *t)
 
 /* ---- settings ---- */
 
-/* Returns the setting's least value that is greater than `last`, or NULL. */
+/* Returns the next value of the setting among all nodes, in string order: the smallest value that
+ * is greater than `last`. Returns NULL if there is no such value. */
 static const char *next_value(const struct overview *o, size_t setting, const char *last)
 {
 	const char *next = NULL;
@@ -298,7 +299,8 @@ static void add_setting(const struct overview *o, size_t setting, bool all, stru
 
 	if (!first)
 		return;
-	/* --for and JSON keep the released name of the flow cache. */
+	/* Show the name "flow cache". The flag --for and JSON output keep the older name of this
+	 * setting, for compatibility. */
 	text_add(t, LABEL,
 		 setting == SETTING_FAST_PATH ? "flow cache" : overview_settings[setting].name);
 	if (*next_value(o, setting, NULL) && !next_value(o, setting, first)) {
@@ -385,8 +387,9 @@ static void add_change(const struct overview *o, struct text *t)
 	}
 }
 
-/* Writes where the data comes from. It names the nodes whose report is used because their agent did
- * not answer. It counts the nodes that look healthy only from their Node and Events. */
+/* Writes where the overview's data comes from. Names the nodes whose stored report is used because
+ * their agent did not answer. Counts the nodes that look healthy only according to their Node
+ * object and Events. */
 static void add_source(const struct overview *o, struct text *t)
 {
 	size_t n = 0;
@@ -416,7 +419,7 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	add_notes(o, all, t);
 	add_outcomes(o, all, t);
 	for (size_t i = 0; i < SETTING__COUNT; i++) {
-		if (i != SETTING_CLUSTER_POLICIES) /* most clusters have none */
+		if (i != SETTING_CLUSTER_POLICIES) /* usually unused, so not shown */
 			add_setting(o, i, all, t);
 	}
 	add_change(o, t);

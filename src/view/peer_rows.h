@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef VIEW_PEER_ROWS_H
 #define VIEW_PEER_ROWS_H
-/* Reads the `answer` of one node to `loden nodes --json` (wire/status/nodes.h). */
+/* These functions read `answer`, one node's output of `loden nodes --json`
+ * (wire/status/nodes.h). */
 
 #include <jansson.h>
 

@@ -8,7 +8,7 @@
 #include "wire/lines_json.h"
 
 /* Returns the node's record. If no Node was listed for it, assumes a ready node with a running
- * agent, because only its existence is known. */
+ * agent, because nothing else is known about the node. */
 static struct node_record *find_listed(struct node_records *all, const char *name)
 {
 	struct node_record *r = node_records_get(all, name);

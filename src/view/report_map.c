@@ -8,8 +8,11 @@
 #include "wire/status/page_drawing.h"
 #include "wire/status/page_html.h"
 
-#define ROWS_MAX    20000 /* of all tables; a row and its line take about 400 bytes */
-#define OPEN_ROWS   60	  /* namespaces start collapsed if this and OPEN_SPACES are exceeded */
+/* The most rows in all tables together. A row and its line in the drawing take about 400 bytes. */
+#define ROWS_MAX    20000
+/* The namespaces are collapsed at first if the map has more than OPEN_ROWS rows that are not
+ * routine, and more than OPEN_SPACES namespaces. */
+#define OPEN_ROWS   60
 #define OPEN_SPACES 4
 #define GAPS_MAX    10
 #define DNS_PORT    53
@@ -51,12 +54,13 @@ const char report_map_script[] =
 	"  filter();\n"
 	"}\n";
 
-/* One namespace. A record is listed in the namespaces of both its ends. */
+/* The data of one namespace. A flow record is listed in the namespaces of both its source and its
+ * destination. */
 struct space {
 	const char *name;
 	size_t n_workloads;
 	struct flow_record *records;
-	size_t n, room, n_busy; /* n_busy: all but routine ones */
+	size_t n, room, n_busy; /* n_busy counts the records for which is_routine() is false */
 	unsigned long long counts[FLOW_VERDICT__COUNT];
 };
 
@@ -69,7 +73,7 @@ struct report_map {
 };
 
 /* Returns whether the record is an answered DNS query or probe from the pod's own node. Almost
- * every workload has these, so they would hide the others. */
+ * every workload has such records, so they would distract from the other records. */
 static bool is_routine(const struct flow_record *r)
 {
 	return r->verdict == FLOW_ALLOWED && r->answered &&
@@ -167,8 +171,8 @@ static int by_interest(const void *one, const void *other)
 	return b->verdict - a->verdict ?: is_routine(a) - is_routine(b) ?: flow_words_compare(a, b);
 }
 
-/* Returns the end's label in the drawing. All nodes share one, and so do all outside addresses; the
- * table tells them apart. */
+/* Returns the label of a source or destination in the drawing. All nodes share one label, and all
+ * outside addresses share another. Only the table shows them separately. */
 static const char *point_of(const struct flow_end *e, struct arena *a)
 {
 	if (e->kind == FLOW_END_NODE)
@@ -258,7 +262,7 @@ static void add_space(struct text *t, const struct space *s, size_t n_rows, bool
 	text_add(t, "</details>\n");
 }
 
-/* ---- all of them ---- */
+/* ---- all namespaces ---- */
 
 static void add_coverage(const struct report_map *m, struct text *t)
 {

@@ -17,7 +17,8 @@ const struct report_map *report_map_new(const struct flow_history *h, const char
 void report_map_add_tiles(const struct report_map *m, struct text *t);
 void report_map_add(const struct report_map *m, struct text *t);
 
-/* The script that filters the map in the browser. It needs page_drawing_script. */
+/* The script that filters the map in the browser. The page must also include
+ * page_drawing_script. */
 extern const char report_map_script[];
 
 #endif

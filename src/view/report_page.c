@@ -9,13 +9,13 @@
 #include "wire/status/page_html.h"
 
 #define ENTRY_SIZE (64u << 10)
-#define WIDE_NODES 6 /* with more, the matrix has narrow columns */
+#define WIDE_NODES 6 /* with more nodes, the matrix of paths has narrow columns */
 
 static const char style[] =
 	"[hidden],.gone{display:none!important}.sums{margin-top:1.25rem}.sums b{color:var(--now)}"
 	"h2{margin-top:1.5rem}.faults li:first-child{margin-top:1.25rem}"
 	".faults p:first-child{font-weight:600}.faults li p+p{margin-top:.15rem}"
-	/* the nodes */
+	/* the table of nodes */
 	".nodes{font-size:.875rem;white-space:nowrap}.nodes tbody th{min-width:0}"
 	".nodes td,.nodes th{vertical-align:middle;padding:.25rem .6rem .25rem 0}"
 	".nodes .to{text-align:center;padding:.25rem .4rem}.nodes span,.nodes b{margin:0}"
@@ -27,7 +27,8 @@ static const char style[] =
 	".many .to{padding:0;min-width:1.25rem}.many thead th.to{vertical-align:bottom}"
 	".many thead span{writing-mode:vertical-rl;rotate:180deg}"
 	".nodes:not(.many) thead span::before{content:'to '}"
-	/* On a phone the matrix has only signs, and the settings are left out. */
+	/* On a narrow screen, the matrix of paths shows only symbols, and the columns with settings
+	 * are hidden. */
 	"@media(max-width:40rem){.nodes tr>:nth-child(3),.nodes tr>:nth-child(4){display:none}"
 	".nodes tbody th{white-space:normal;min-width:5.5rem}"
 	".nodes thead th{vertical-align:bottom}"
@@ -35,7 +36,7 @@ static const char style[] =
 	".nodes:not(.many) td.to{font-size:0;min-width:1.5rem;padding:0}"
 	".nodes:not(.many) td.to[title]::before{font-size:.875rem;content:var(--sign)}"
 	"td.soft{--sign:'?'}td.ok{--sign:'\\2713'}td.part{--sign:'!'}td.bad{--sign:'\\d7'}}"
-	/* the map */
+	/* the map of workloads */
 	"#filter{display:flex;flex-wrap:wrap;gap:.5rem 1rem;align-items:center;margin:.6rem 0}"
 	"#words{flex:1;min-width:18rem;font:inherit;padding:.35rem .7rem;color:inherit;"
 	"background:var(--card);border:1px solid var(--soft);border-radius:.4rem}"
@@ -57,7 +58,7 @@ static const struct {
 
 enum health {
 	HEALTH_OK,
-	HEALTH_AFFECTED, /* its only problem is that a faulty node is unreachable */
+	HEALTH_AFFECTED, /* the node's only problem is that it cannot reach a faulty node */
 	HEALTH_DEGRADED,
 	HEALTH_UNKNOWN,
 	HEALTH_NOT_READY,
@@ -105,8 +106,8 @@ static struct tally tally_of(const struct report_input *in)
 	return sum;
 }
 
-/* Chooses the headline. It says "works" only if a probe was answered, and claims that only for the
- * queried nodes. */
+/* Chooses the headline. The headline says "works" only if a probe was answered, and is only about
+ * the queried nodes. */
 static struct page_html_top top_of(const struct report_input *in, const struct tally *sum)
 {
 	if (sum->n_nodes[HEALTH_NOT_READY])
@@ -202,7 +203,7 @@ static void add_matrix(struct text *t, const struct report_input *in)
 		    "cell was not probed.</small></div>\n");
 }
 
-/* Writes the entries of the overview. The first one has the next command. */
+/* Writes the entries of the overview. The first entry includes the command to run next. */
 static void add_faults(struct text *t, const struct overview *o, struct arena *a)
 {
 	_cleanup_(buffer_fini) struct buffer copy = {0};

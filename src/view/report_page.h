@@ -8,9 +8,9 @@
 #include "view/report_input.h"
 
 struct report_page {
-	const char *cluster;	 /* its name; NULL = none */
-	const char *namespace;	 /* the only one on the map; NULL = all */
-	const char *no_policies; /* why they could not be read; NULL = no such failure */
+	const char *cluster;	 /* the cluster's name; NULL = none */
+	const char *namespace;	 /* the only namespace to show on the map; NULL = all */
+	const char *no_policies; /* why the policies could not be read; NULL = no failure */
 	int64_t now_s;
 	struct report_input input;
 	struct flow_history history;

@@ -30,11 +30,11 @@ static enum outcome_id failed_outcome(enum fault f)
 	return OUTCOME__COUNT;
 }
 
-/* Returns the root cause of the node's worst condition that makes traffic fail; NULL = none does.
- * The condition `ignored` does not count. */
+/* Returns the root cause of the node's worst condition that makes traffic fail; NULL = there is no
+ * such condition. Conditions with the fault `ignored` are skipped. */
 static const struct status_note *find_root(const struct overview_node *n, enum fault ignored)
 {
-	/* Only a current status has a problem with an id. */
+	/* Skip a node that has no problem, or whose problem is from an earlier report. */
 	if (n->problem == FAULT_NONE || n->old)
 		return NULL;
 	for (size_t i = 0; i < n->status.n_notes; i++) {
@@ -103,8 +103,9 @@ static struct symptom of_stray_query(const struct overview *o)
 	return (struct symptom){0};
 }
 
-/* Returns the symptom of a node whose last probe was lost, and whose agent reports no fault yet. It
- * leaves out the outside, which may be unreachable on purpose. */
+/* Returns the symptom of a node whose last probe was lost, and whose agent reports no fault yet.
+ * Probes to destinations outside the cluster are ignored, because these may be blocked on
+ * purpose. */
 static struct symptom of_lost_probe(const struct overview *o)
 {
 	static const enum outcome_id inside[] = {OUTCOME_SERVICES, OUTCOME_DNS};

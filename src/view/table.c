@@ -8,7 +8,7 @@
 static void print_row(const struct table *t, const size_t widths[], const char *const cells[],
 		      struct buffer *out)
 {
-	size_t n_blanks = 0; /* printed only before a cell, to avoid trailing blanks */
+	size_t n_blanks = 0; /* pending padding; never printed at the end of a line */
 
 	for (size_t i = 0; i < TABLE_COLUMNS_MAX; i++) {
 		const char *cell = cells[i] ?: "";

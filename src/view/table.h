@@ -16,8 +16,8 @@ struct table_column {
 
 struct table {
 	struct table_column columns[TABLE_COLUMNS_MAX];
-	/* Sets a cell for each column. It is called twice for each row. `a` is reset after each
-	 * call. */
+	/* Fills `ret` with one cell for each column of `row`. table_print() calls this function
+	 * twice for each row, and resets `a` after each call. */
 	void (*cells)(const void *arg, size_t row, struct arena *a, const char *ret[]);
 	const void *arg;
 	size_t n_rows;
