@@ -49,16 +49,18 @@ enum kube_event {
 /* The name of each value: "LISTED", or the type of the watch event. */
 extern const char *const kube_event_names[KUBE_EVENT__COUNT];
 
-#define KUBE_SERVER_SIZE       64   /* "[IPv6 address]:port" has at most 47 characters */
-#define LIMIT_KUBE_TOKEN_BYTES 4095 /* of a list's continue token; usually about 300 */
-#define LIMIT_KUBE_TEXT_BYTES  4096 /* kept of an error response; the rest is ignored */
+#define KUBE_SERVER_SIZE       64 /* "[IPv6 address]:port" has at most 47 characters */
+/* Limits the length of a list's continue token. Real tokens have about 300 bytes. */
+#define LIMIT_KUBE_TOKEN_BYTES 4095
+/* The reader keeps this many bytes of an error response's body, and ignores the rest. */
+#define LIMIT_KUBE_TEXT_BYTES  4096
 /* Limits the size of a watch event. Objects in etcd have at most 1.5 MiB. The limit also detects a
  * plain-text body, whose first four characters decode to a larger frame length. */
 #define LIMIT_KUBE_FRAME_BYTES (128u << 20)
 
 #define LIMIT_KUBE_OBJECT_BYTES (8u << 20) /* limits an object that kube_read_whole() keeps */
 
-/* metav1.ListMeta. */
+/* The metadata of a list response (metav1.ListMeta). */
 struct kube_list {
 	char resource_version[KUBE_VERSION_SIZE];
 	bool continue_cut; /* continue_token was too long, so list again without pagination */
