@@ -17,7 +17,7 @@ struct node_object {
 	bool ready, leased, is_windows;
 	struct ip ip[IPV__COUNT]; /* the addresses by which other nodes know this node */
 	const char *version;	  /* the version of Loden on the node */
-	/* These two members and the next two have the same meaning as in struct lease. */
+	/* `backend`, `also`, `drained` and `changes` have the same meaning as in struct lease. */
 	const char *backend, *also;
 	bool drained, changes;
 	bool is_unavailable; /* the Node's condition NetworkUnavailable is True */
