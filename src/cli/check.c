@@ -28,10 +28,11 @@
 #include "wire/lines_json.h"
 #include "wire/netconf.h"
 
-#define NODES_NAMED 5 /* the most nodes with a bad lease that are named */
+#define NODES_NAMED 5 /* the most nodes with a bad lease that the report names */
 
 #define VXLAN_PORT		8472
-/* Cilium can serve kube-proxy's health port, but not this one. */
+/* kube-proxy's metrics port, which shows that kube-proxy itself runs. The health port does not show
+ * that, because Cilium can serve it instead. */
 #define KUBE_PROXY_METRICS_PORT 10249
 
 enum verdict {
@@ -46,9 +47,9 @@ static const char *const ids[VERDICT__COUNT] = {"stops", "unknown", "differs", "
 
 struct check {
 	char lines[VERDICT__COUNT][8192];
-	json_t *items; /* owned; the same results for --json */
+	json_t *items; /* the results in `lines` as JSON, for --json; owned by this struct */
 	char **facts;
-	struct text settings; /* flags for Helm */
+	struct text settings; /* the flags to suggest for `helm install` */
 	struct opts opts;
 	struct netconf net;
 	size_t n_nodes, n_bad;
@@ -72,7 +73,8 @@ _printf_(3, 4) static void say(struct check *c, enum verdict v, const char *fmt,
 		text_add(&t, "%-8s %s\n", part == line ? labels[v] : "", part);
 }
 
-/* Returns the value of the first fact of this name that contains `part`, or NULL. */
+/* Returns the value of the first NAME=VALUE argument that has this name, and whose value contains
+ * `part`. Returns NULL if there is none. */
 static const char *fact(const struct check *c, const char *name, const char *part)
 {
 	const size_t n = strlen(name);
@@ -137,7 +139,7 @@ static bool check_flags(struct check *c, int argc, char *argv[])
 		    TEXT_VALUE(argv[0]));
 		return false;
 	}
-	for (int i = 0; i < argc; i++) { /* the migration removes these */
+	for (int i = 0; i < argc; i++) { /* the migration removes the logtostderr flags */
 		if (!strstr(argv[i], "logtostderr"))
 			argv[n++] = argv[i];
 	}
@@ -203,7 +205,8 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		default_backend_set(&c->net, l.backend);
 }
 
-/* Takes the backend of this node's lease, as the agent does. check_nodes() reports API errors. */
+/* Chooses the backend if the configuration names none. As in the agent, the backend of this node's
+ * lease is used. API errors are ignored here, because check_nodes() reports them. */
 static void find_unnamed_backend(struct check *c)
 {
 	struct kube_ask *ask = NULL;
@@ -368,8 +371,8 @@ static void check_kube_proxy(struct check *c)
 		    "--config of your kubeadm init");
 }
 
-/* Reports if Calico uses its nftables data plane. With nftablesMode Auto, only Calico's table on a
- * node shows that. */
+/* Reports if Calico uses its nftables data plane. With nftablesMode Auto, only the presence of
+ * Calico's nftables table on a node shows which data plane is in use. */
 static void check_calico_data_plane(struct check *c)
 {
 	static char facts[256u << 10];
@@ -377,7 +380,8 @@ static void check_calico_data_plane(struct check *c)
 	struct fact f;
 
 	collect_within(collect_firewall, COLLECT_MS, &TEXT(facts));
-	/* Felix makes its table for ARP with the iptables data plane, too. */
+	/* Ignores Calico's ARP table, because Felix also creates it with the iptables data
+	 * plane. */
 	for (const char *at = facts; facts_next(&at, "firewall/table-of/calico/", &f);)
 		has_table |= !fact_says(&f, "family", "arp");
 	if (has_table)
@@ -391,7 +395,7 @@ static void check_calico_data_plane(struct check *c)
 		    "nftables tables cannot be read");
 }
 
-/* Chooses a free UDP port, and makes doctor check that one. */
+/* Chooses a free UDP port for VXLAN, and makes the checks of `loden doctor` use that port. */
 static void choose_port(struct check *c)
 {
 	char json[100], complaints[200] = "";

@@ -4,9 +4,9 @@
 /* `loden cluster check FACT… -- WORD…`, for `kubectl loden check`: reports whether Loden could
  * replace flannel, and what would differ.
  *
- * It runs in a pod with the ServiceAccount, variables and files of a flannel pod. WORDs are that
- * pod's command. They, net-conf.json and the Nodes are parsed by the same code as in the agent.
- * FACTs are what such a pod cannot see, as NAME=VALUE:
+ * It runs in a pod with the ServiceAccount, variables and files of a flannel pod. The WORDs are the
+ * flannel pod's command line. The agent's own code parses the WORDs, net-conf.json and the Nodes.
+ * The FACTs are findings of the kubectl plugin that a pod cannot see, as NAME=VALUE:
  *
  *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm
  *	node=NAME	twice=NAME	other-cpu=NAME		other-os=NAME
@@ -17,8 +17,8 @@
  *	network=Cilium	kube-proxy	set=podCidr=10.244.0.0/16
  *	stops=TEXT	unknown=TEXT	differs=TEXT	ok=TEXT
  *
- * The fact "json" selects JSON. Changes nothing.
- * Exit code 0: it fits, 1: it does not, 3: not known. */
+ * The fact "json" selects JSON output. The command changes nothing.
+ * The exit code is 0 if Loden can be used, 1 if it cannot, and 3 if that is unknown. */
 
 int check_main(int argc, char *argv[]);
 

@@ -18,7 +18,7 @@
 #include "wire/kube/netpol.h"
 
 #define EXIT_USAGE 2
-#define WAIT_S	   120 /* as long as the plugin lets such a pod live by default */
+#define WAIT_S	   120 /* the default lifetime of a temporary pod of the kubectl plugin */
 
 static int list_pods(const struct opts *o, const char *space, const char *selector)
 {
@@ -39,7 +39,8 @@ static void print_node(void *out, const struct kube_node *n)
 	node_facts_write(n, out);
 }
 
-/* Prints the selector terms of a Service that is in `names`, which ends with NULL. */
+/* Prints the selector terms of the Service `object`, if the Service is listed in `names`. That
+ * array ends with NULL. */
 static void print_selector(void *names, struct pb_bytes object)
 {
 	_cleanup_(arena_fini) struct arena a = {0};

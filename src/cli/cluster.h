@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_CLUSTER_H
 #define CLI_CLUSTER_H
-/* `loden cluster`: what `kubectl loden` (src/kubectl) runs in a pod. It is not for people.
+/* `loden cluster`: the internal subcommands that `kubectl loden` (src/kubectl) runs in a pod.
  *
  *	pods NAMESPACE LABELS	the API server's table of these pods, as JSON
  *	nodes [NS/SERVICE]…	view/node_facts.h for each Node, "selector NS/SERVICE TERM" for
@@ -11,7 +11,7 @@
  *	wait			keeps a temporary pod running, for `kubectl exec`
  *	check FACT… -- WORD…	cli/check.h
  *
- * Only the plugins of 0.3.0 and 0.4.0 run these:
+ * Only the kubectl plugins of releases 0.3.0 and 0.4.0 run these:
  *
  *	overview [FLAG]…	view/overview.h; --all, --json, --wait, --for=SETTINGS.
  *				Exit code 1: a node has a fault, or with --wait is not done.
@@ -23,7 +23,7 @@
  * line "end" must follow, because some proxies lose the end of a stream, or a part of it. Both
  * commands list the Nodes themselves. */
 
-#define CLUSTER_CANNOT 3 /* the exit code if the result is unknown */
+#define CLUSTER_CANNOT 3 /* the exit code if a command cannot determine its result */
 
 int cluster_main(int argc, char *argv[]);
 

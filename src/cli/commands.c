@@ -44,7 +44,8 @@ static void warn_about(const struct opts_row *row)
 	abort();
 }
 
-/* Returns free memory to the kernel early. The price is a system call for each large allocation. */
+/* Makes malloc() return free memory to the kernel early. This costs a system call for each large
+ * allocation. */
 static void tune_malloc(void)
 {
 	mallopt(M_MMAP_THRESHOLD, 64 << 10);
@@ -67,7 +68,7 @@ int commands_agent(int argc, char *argv[])
 		return 0;
 	}
 	if (o.version) {
-		/* On standard error, as flanneld prints it. */
+		/* Prints the version on standard error, as flanneld does. */
 		fprintf(stderr, "%s\n", LODEN_VERSION);
 		return 0;
 	}

@@ -21,7 +21,9 @@
 #define EXIT_USAGE   2
 #define EXIT_UNKNOWN 3
 #define SETTLE_MS    8000
-#define TEXT_SIZE    (4u << 20) /* 5,000 nodes and the objects of the test need about 1 MiB */
+/* The size of the text buffer. The input for 5,000 nodes, with the test's objects, needs about 1
+ * MiB. */
+#define TEXT_SIZE    (4u << 20)
 
 static char buffer[TEXT_SIZE];
 
@@ -69,7 +71,7 @@ static int report(const struct conntest *test, bool json, struct arena *a)
 	return test->result == CONNTEST_UNKNOWN ? EXIT_UNKNOWN : test->result == CONNTEST_BROKEN;
 }
 
-/* Declares the addresses of a client pod. This step runs in the agent's pod. */
+/* Declares the addresses of a test's client pod to the agent. This step runs in the agent's pod. */
 static int declare(char *addresses[])
 {
 	struct opts o;

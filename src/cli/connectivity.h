@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_CONNECTIVITY_H
 #define CLI_CONNECTIVITY_H
-/* `loden connectivity`: the steps of `kubectl loden test`. It is not for people.
+/* `loden connectivity`: the internal steps of `kubectl loden test`.
  *
  *	nodes		"NODE POD" of each node to test, and its client pod
- *	manifests	diag/wire/conntest/output.h. The plugin of 0.4.0 creates them; later ones
- *			write the same themselves, and only check whether there is a policy
+ *	manifests	the test's objects (diag/wire/conntest/output.h), which the plugin of 0.4.0
+ *			creates. Later plugins write their own, and only check here for a policy
  *	serve NAME	the process of each test pod
  *	declare IP…	in the agent's pod: declares the addresses of a client pod
- *	probe POD	in that pod: runs its checks, and prints their results
+ *	probe POD	in the client pod POD: runs its checks, and prints their results
  *	failures	"KEY A B" of each failure that `why A B` should explain
  *	report [--json]	exit code: 0 passed, 1 a check fails, 3 unknown
  *

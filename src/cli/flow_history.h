@@ -4,7 +4,7 @@
 /* `loden flows` with flags that select the flow history. Two flags are for the kubectl plugin:
  *
  *	--export	prints this node's history, with --since only its recent part
- *	--merge		for the plugin of 0.4.0: reads those of all nodes (cli/flow_input.h)
+ *	--merge		for the plugin of 0.4.0: reads all nodes' histories (cli/flow_input.h)
  */
 
 #include <stdbool.h>

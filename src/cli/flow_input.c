@@ -35,10 +35,11 @@ static int ask_agent(const struct opts *o, line_fn *on_line, void *arg, struct e
 		return -ENOTCONN;
 	while (code == 0 && read_line(answer, text) && !ferror(answer) && !feof(answer))
 		on_line(arg, text);
-	/* Agents up to 0.5.0 mark the end only by the last line. */
+	/* Checks that the response is complete. Agents up to release 0.5.0 show that only by a last
+	 * line "end". */
 	if (agent_socket_close(answer, NULL) < 0 || (text[0] && strcmp(text, "end") != 0))
 		return err_set(err, -EPIPE, "the agent's flow history is truncated. Try again");
-	if (!text[0]) /* history is off, or the agent is too old to have one */
+	if (!text[0]) /* flow history is off, or the agent is too old to record it */
 		on_line(arg, FLOW_QUERY_OFF);
 	return 0;
 }
@@ -130,8 +131,8 @@ static void note_workloads(void *arg, const char *text)
 		MAP_GET(&r->workloads, uint64_t, &key->to.workload);
 }
 
-/* Returns whether the first pass has seen this entry's workloads. The entry may have been added
- * since. */
+/* Returns whether the first pass over the history has seen the workloads of this entry. That fails
+ * for an entry that the agent has added between the two passes. */
 static bool are_noted(const struct recent *r, const struct flow_key *k)
 {
 	return (k->from_kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &k->from.workload)) &&

@@ -35,7 +35,8 @@
 
 #define LIMIT_FLOWS    5000
 #define UNJUDGED_SHOWN 5
-#define PART_FLOWS     15000 /* flows in each part of the JSON output; they take about 6 MiB */
+/* The number of flows in each part of the JSON output. A part takes about 6 MiB. */
+#define PART_FLOWS     15000
 
 enum {
 	EXIT_ENDS = 1,
@@ -79,16 +80,19 @@ struct run {
 	struct opts o;
 	struct policies p;
 	enum netpol_mode mode;
-	struct node_name *nodes; /* sorted */
+	struct node_name *nodes; /* sorted by address */
 	size_t n_nodes, n_connections;
-	struct review review, before; /* `before`: without the files of policy try */
-	/* Like `before`, but without the cluster's versions of the files' policies if these are
-	 * only audited. */
+	/* `review` evaluates flows with the files of `policy try`, and `before` without them. */
+	struct review review, before;
+	/* Like `before`, but in audit mode it also leaves out the cluster's policies that the files
+	 * replace. */
 	struct review unaudited;
 	struct traffic traffic;
-	struct flow_query query;    /* for policy try; only its time is used */
-	struct templates templates; /* of policy try, if flow history is on */
-	/* If n_parts > 0, only the flows of `part` are read, without a limit. */
+	struct flow_query query; /* for `policy try`, which uses only the start time */
+	/* The workloads' pod templates, for `policy try` with flow history. */
+	struct templates templates;
+	/* Splits the flows for the JSON output. If n_parts > 0, only the flows of part number
+	 * `part` are read, and LIMIT_FLOWS does not apply. */
 	size_t part, n_parts;
 };
 
@@ -137,7 +141,7 @@ static void on_sample(void *packets, const struct netpol_flow *flow, const struc
 }
 
 /* Loads the policies, and the pods that this node's connections need. Conntrack is read twice, so
- * that it need not fit into memory: here, and then to judge each connection. */
+ * that it need not fit into memory: once here, and again to evaluate each connection. */
 static int load(struct run *r, bool samples, struct err *err)
 {
 	_cleanup_(flows_stop) struct flows_walk *walk = NULL;
@@ -182,7 +186,8 @@ static bool is_ptp(void *arg _unused_, const struct ip *pod)
 	return ptp_pods_link(pod);
 }
 
-/* Gives all addresses of a pod or of another node one hash, because their flows share a row. */
+/* Adds one end of a flow to `hash`. All addresses of one pod hash alike, and so do all node
+ * addresses, because their flows share an output row. */
 static uint64_t hash_end(const struct run *r, uint64_t hash, const struct ip *ip)
 {
 	const struct netpol_item *pod = store_pod_at(&r->p.store, ip);
@@ -222,7 +227,7 @@ static bool is_of_deleted_pod(struct run *r, const struct ip *ip)
 }
 
 /* Returns whether one end of the flow is a deleted pod. Conntrack keeps the closed connections of a
- * finished job, and no selector matches its address. */
+ * finished job, and no selector matches the job's former address. */
 static bool has_deleted_pod(void *arg, const struct review_flow *f)
 {
 	return !review_has_via(f) &&
@@ -277,7 +282,7 @@ static struct flow_row row_of(const struct review_row *r, enum netpol_mode mode)
 	return row;
 }
 
-/* Prints a table, or tagged lines for the kubectl plugin. */
+/* Prints the flows as a table, or as tagged lines if the kubectl plugin reads the output. */
 static void print_rows(const struct flow_row *rows, size_t n)
 {
 	if (!tags_node())
@@ -321,8 +326,9 @@ static void print_json_rows(struct run *r, struct json_writer *w)
 	}
 }
 
-/* Prints all flows. If the first pass has hit the limit, it splits the flows into parts, and reads
- * conntrack again for each. So any number of flows fits into the memory of the agent's pod. */
+/* Prints all flows. If the first pass has hit the limit, this function splits the flows into parts,
+ * and reads conntrack again for each part. So any number of flows fits into the memory of the
+ * agent's pod. */
 static int print_json(struct run *r, struct err *err)
 {
 	struct json_writer w = {terminal_stdout()};
@@ -450,11 +456,12 @@ static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
 	return r;
 }
 
-/* Selects policies from the store, which has both the cluster's and those of the files. */
+/* Selects which policies to evaluate. The store holds both the cluster's policies and the policies
+ * from the files of `policy try`. */
 enum selection {
 	OF_CLUSTER,
 	WITH_FILES,
-	WITHOUT_REPLACED, /* the cluster's, but not those that the files replace */
+	WITHOUT_REPLACED, /* the cluster's policies, except those that the files replace */
 };
 
 /* Keeps only the selected policies in `v`. Returns how many are left. */
@@ -485,7 +492,8 @@ static struct review review_of(struct policies *p, enum selection namespaced, en
 	return r;
 }
 
-/* Prepares the two reviews without the files, and returns the one with them. */
+/* Prepares r->before and r->unaudited, which evaluate flows without the policy files. Returns the
+ * review that includes the files. */
 static struct review begin_reviews(struct run *r)
 {
 	r->before = review_of(&r->p, OF_CLUSTER, OF_CLUSTER);
@@ -494,8 +502,8 @@ static struct review begin_reviews(struct run *r)
 	return review_of(&r->p, WITH_FILES, WITH_FILES);
 }
 
-/* Prints the connections that the files would end if `denied` is true, and otherwise those that
- * they would allow. Returns the number of rows. */
+/* Prints the connections whose verdict the policy files would change: those that would be denied if
+ * `denied` is true, and otherwise those that would be allowed. Returns the number of rows. */
 static size_t print_changes(struct run *r, const struct review_row *rows, size_t n_rows,
 			    bool denied)
 {
@@ -530,7 +538,8 @@ static void print_namespaces(const struct run *r)
 	}
 }
 
-/* Prints that nothing would end. The plugin replaces this line with a verdict for all nodes. */
+/* Prints `line`, which states that no connection would end. The kubectl plugin replaces that line
+ * with a verdict for all nodes. */
 static void print_clear(const char *scope, const char *line)
 {
 	if (tags_node())
@@ -556,7 +565,8 @@ static void print_unjudged(const struct flow_history *h, struct arena *a)
 		printf("  and %zu more\n", n - UNJUDGED_SHOWN);
 }
 
-/* Prints the recorded connections that the files would deny. Returns the number of rows. */
+/* Prints the connections in the flow history that the policy files would deny. Returns the number
+ * of rows. */
 static size_t print_recorded_changes(struct run *r, struct flow_history *h)
 {
 	struct flow_row *rows;
@@ -620,8 +630,8 @@ static const char *namespaces_of_files(struct run *r)
 	return all;
 }
 
-/* Adds a pod for each CronJob that has none now, so that its policies are not reported as
- * mistakes. */
+/* Adds a placeholder pod for each CronJob that has no pod now. Otherwise the CronJob's policies
+ * would be reported as selecting no pod. */
 static void add_idle_cron_jobs(struct run *r)
 {
 	for (size_t i = 0; i < r->templates.by_id.n; i++) {
@@ -665,8 +675,8 @@ static void print_closings(struct run *r, uint32_t from_s)
 	}
 }
 
-/* Checks the flow history, and the policies for mistakes. These need far more of the cluster than
- * current connections do, so they come last. Returns the exit code. */
+/* Checks the policy files against the flow history, and for mistakes. Both checks need far more API
+ * objects than the check of current connections, so they run last. Returns the exit code. */
 static int check_beyond_connections(struct run *r, struct err *err)
 {
 	struct combine c = {.a = &r->p.arena, .since_s = r->query.since_s, .keeps_pods = true};
@@ -698,7 +708,7 @@ static int check_beyond_connections(struct run *r, struct err *err)
 	return n_ended ? EXIT_ENDS : 0;
 }
 
-/* Prints what the files would change. Returns the exit code. */
+/* Prints what the policy files would change. Returns the exit code. */
 static int compare(struct run *r, struct err *err)
 {
 	struct review_row *rows;

@@ -6,14 +6,15 @@
 #include "agent/options/opts.h"
 #include "wire/status/metrics.h"
 
-#define WIDTH 79 /* the width of a terminal, minus one column for a full stop */
+#define WIDTH 79 /* the output width: 80 columns, less one for a final full stop */
 
 static void write_plain(FILE *out, const char *text, size_t n)
 {
 	fwrite(text, 1, n, out);
 }
 
-/* Escapes what roff would read as a request, a hyphen or an escape. */
+/* Writes text for a man page. It escapes the characters that roff would read as a request, a hyphen
+ * or an escape sequence. */
 static void write_roff(FILE *out, const char *text, size_t n)
 {
 	if (n > 0 && (*text == '.' || *text == '\''))
@@ -56,7 +57,8 @@ static bool is_setting(const struct opts_row *row)
 	       row->offset != offsetof(struct opts, help);
 }
 
-/* Returns the default to print; NULL = there is none, or the help text describes it. */
+/* Returns the default to print. Returns NULL if the flag has no default, or if its help text
+ * describes the default. */
 static const char *default_of(const struct opts_row *row)
 {
 	if (!is_setting(row) || row->follows)

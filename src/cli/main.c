@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The program loden: one program with several commands. Called as `flanneld` it is the agent;
- * called as `install-conf` it is the program of that name in flannel's image. */
+/* The program loden, which has several commands. Under the name `flanneld`, it runs the agent.
+ * Under the name `install-conf`, it replaces the program of that name in flannel's image. */
 
 #define PCRE2_CODE_UNIT_WIDTH 8
 
@@ -73,10 +73,10 @@ static int pause_main(int argc, char *argv[])
 static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
-	const char *help;      /* NULL: not listed */
-	int no_memory;	       /* exit code for memory_limit_enforce(); 0 = no limit */
-	bool wraps;	       /* its output is laid out for a terminal */
-	unsigned pipe_columns; /* see terminal_start() */
+	const char *help;      /* the command's line in `loden help`; NULL = not listed */
+	int no_memory;	       /* the exit code if memory runs short; 0 = memory is not checked */
+	bool wraps;	       /* the command's output is laid out for a terminal */
+	unsigned pipe_columns; /* the width at which piped output is wrapped; 0 = not wrapped */
 } commands[] = {
 	{"agent", commands_agent, "run the node agent; takes flanneld's flags"},
 	{"status", commands_status, "show whether this node's pod network works", .wraps = true},
@@ -167,7 +167,7 @@ static const struct command *find(const char *name)
 	return NULL;
 }
 
-/* "loden help uninstall" is "loden uninstall --help". */
+/* Prints help. "loden help uninstall" does the same as "loden uninstall --help". */
 static int help_main(int argc, char *argv[])
 {
 	const struct command *command = argc > 1 ? find(argv[1]) : NULL;
@@ -179,8 +179,8 @@ static int help_main(int argc, char *argv[])
 	return 0;
 }
 
-/* Returns whether the arguments are flanneld's flags. A container without a command passes them to
- * the image's entry point. */
+/* Returns whether the arguments are flanneld's flags. A container without a command passes these
+ * flags to the image's entry point. */
 static bool are_agent_flags(int argc, char *argv[])
 {
 	struct opts o;
@@ -197,7 +197,8 @@ static bool has_flag(char *argv[], const char *name)
 	return false;
 }
 
-/* Takes --terminal out of the arguments. Returns false if its value is invalid. */
+/* Chooses the layout of the output, and removes --terminal from the arguments. Returns false if the
+ * value of --terminal is invalid. */
 static bool choose_layout(const struct command *command, int *argc, char *argv[])
 {
 	static const char *const verbatim[] = {"json", "facts", "watch", "fix"};
@@ -229,7 +230,8 @@ int main(int argc, char *argv[])
 		help(stderr);
 		return 2;
 	}
-	command = find(argv[1] + strspn(argv[1], "-")); /* --help, -h, --version */
+	/* Skips the dashes of --help, -h and --version. */
+	command = find(argv[1] + strspn(argv[1], "-"));
 	if (!command && are_agent_flags(argc, argv))
 		return commands_agent(argc, argv);
 	if (!command) {

@@ -18,7 +18,7 @@ static void write_key(FILE *out, const char *key, const char *value, const char 
 	fputs(".TP\n.BR ", out);
 	help_roff(out, key);
 	fputs(" \" (", out);
-	for (; *value; value++) { /* a quote would end the argument of .BR */
+	for (; *value; value++) { /* an unescaped quote would end the argument of .BR */
 		if (*value == '"')
 			fputs("\\(dq", out);
 		else
@@ -116,10 +116,10 @@ static const char netconf_tail[] =
 	".SH SEE ALSO\n"
 	".BR loden (8)\n";
 
-/* Describes the values of a key. */
+/* Returns a description of the values that the key accepts. */
 static const char *key_values(const struct netconf_key *k)
 {
-	if (k->type == NETCONF_UINT32) /* the key's help has the limits */
+	if (k->type == NETCONF_UINT32) /* the key's help text states the range */
 		return "a whole number";
 	return k->values ?: netconf_type_wants(k->type);
 }

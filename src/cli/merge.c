@@ -13,7 +13,8 @@
 struct reader {
 	struct merge merge;
 	bool json;
-	struct buffer node, errors, text; /* of the node that is being read */
+	/* The name, errors and output of the node that is being read. */
+	struct buffer node, errors, text;
 	int exit_code;
 	struct buffer before; /* for --json: the text before the first node */
 };

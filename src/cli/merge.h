@@ -8,11 +8,11 @@
  *	--namespace=NAME	keep only the flows with an end in this namespace
  *	--common		print the text that nodes have in common once
  *
- * That plugin adds these tags:
+ * The kubectl plugin adds these tags:
  *
  *	@node NAME		the following lines are from this node
  *	@faults RANK		show only findings up to this rank
- *	@exit CODE, @error TEXT	for --json: the node's exit code; why it was not queried */
+ *	@exit CODE, @error TEXT	for --json: the node's exit code, and why it was not queried */
 
 int merge_main(int argc, char *argv[]);
 

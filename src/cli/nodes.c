@@ -16,15 +16,16 @@
 #include "os/probe/ping.h"
 #include "wire/status/nodes.h"
 
-#define EVERY_MS 50 /* 20 packets a second */
+#define EVERY_MS 50 /* the pause between two probes: 20 packets a second */
 #define LAST_MS	 500
 #define NO_NODE	 "No other node is known yet."
 
 struct tour {
 	struct ping ping;
-	struct survey_node *nodes; /* owned */
+	struct survey_node *nodes; /* allocated with realloc() */
 	size_t n, room;
-	uint64_t *sent_us; /* owned; when each node's probe was sent, by ping_now_us() */
+	/* For each node, when its probe was sent, by ping_now_us(). Allocated with realloc(). */
+	uint64_t *sent_us;
 	uint16_t pass;
 };
 
@@ -81,7 +82,8 @@ static bool make_pass(struct tour *t)
 		ping_send(&t->ping, &t->nodes[i].to, t->pass, size);
 		wait_ms(t, EVERY_MS);
 	}
-	/* Most replies have arrived by now. Wait for those of the last nodes. */
+	/* Waits for the replies of the nodes that were probed last. The other replies have arrived
+	 * by now. */
 	for (unsigned ms = 0; asks && ms < LAST_MS; ms += EVERY_MS) {
 		bool waits = false;
 
@@ -129,8 +131,8 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 	return code == CONTROL_READY ? 0 : -EPROTO;
 }
 
-/* Adds each peer's last handshake, and returns false if the backend has none. Call it after the
- * probes, because they cause handshakes. */
+/* Adds the time of each peer's last WireGuard handshake. Returns false if the backend has no
+ * handshakes. Call it after the probes, because probes cause handshakes. */
 static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t n)
 {
 	int code;

@@ -29,7 +29,8 @@ static void print_obstacle(const struct finding *f)
 	}
 }
 
-/* Prints the problems on this node that would cut pods off with this net-conf.json. */
+/* Prints the problems on this node that would disconnect pods if the node used the net-conf.json in
+ * `json`. */
 static void foresee(const char *json, struct opts *o)
 {
 	static collect_fn *const collectors[] = {collect_kernel, collect_links, collect_firewall};
@@ -40,7 +41,8 @@ static void foresee(const char *json, struct opts *o)
 	struct netconf net;
 
 	target_choose(o);
-	/* Without Backend the node keeps its type, which only the agent knows. */
+	/* Skips the checks if the configuration has no Backend. The node then keeps its current
+	 * backend, which only the agent knows. */
 	if (netconf_decode_given(json, strlen(json), &net, &TEXT(complaints)) != 0 ||
 	    net.backend_unnamed || !pod_network()->joined || !pod_network_suppose(&net))
 		return;
@@ -55,7 +57,7 @@ static void foresee(const char *json, struct opts *o)
 	arena_fini(&arena);
 }
 
-/* Writes the request for a plan with the configuration in `file`, as one line. */
+/* Writes the one-line request that asks the agent for a plan with the configuration in `file`. */
 static int request_plan(const char *file, char ret_request[SERVE_REQUEST_MAX], struct err *err)
 {
 	static char text[LIMIT_NETCONF_BYTES + 1];

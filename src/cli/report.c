@@ -14,7 +14,7 @@
 #include "view/report_page.h"
 
 #define EXIT_CANNOT 2
-/* Only the pages of these buffers that are written count as memory. */
+/* The sizes of static buffers. Only the pages that are actually written use memory. */
 #define INPUT_SIZE  (4u << 20)
 #define OUTPUT_SIZE (16u << 20)
 

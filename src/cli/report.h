@@ -10,9 +10,9 @@
  * the lines "@status", "@nodes" and "@flows". */
 int report_records(const struct opts *o);
 
-/* `loden report-page [--cluster=NAME] [--namespace=NAME] [--since=TIME]`, for the plugin of 0.4.0.
- * It reads the parts of view/report_input.h, a line "@flows", and the input of
- * cli/flow_input.h. Exit code 2: there is no page. */
+/* `loden report-page [--cluster=NAME] [--namespace=NAME] [--since=TIME]`, for the kubectl plugin of
+ * release 0.4.0. Standard input has the parts of view/report_input.h, a line "@flows", and the
+ * input of cli/flow_input.h. Exit code 2 means that no page could be written. */
 int report_main(int argc, char *argv[]);
 
 #endif

@@ -17,7 +17,7 @@
 #include "diag/wire/suggested.h"
 
 #define EXIT_CANNOT 2
-#define OUTPUT_SIZE (8u << 20) /* only the pages that are written count as memory */
+#define OUTPUT_SIZE (8u << 20) /* only the pages that are written use memory */
 
 struct asked {
 	struct arena *a;
@@ -71,7 +71,8 @@ static int print(const struct suggestion *s, bool json, struct err *err)
 	return 0;
 }
 
-/* Reads the flags that both commands have, the flow history on standard input, and the cluster. */
+/* Reads the flags that suggest-policies and allow-drops share, the flow history on standard input,
+ * and the cluster's objects. */
 static int load(int argc, char *argv[], struct flow_query_flags *flags, struct asked *all,
 		struct err *err)
 {
@@ -133,7 +134,8 @@ static int find_service(const struct suggest_cluster *c, struct view_end *end, s
 #define MORE_ARE_MANAGED 1
 
 /* Fetches the policies that `s` extends, because the store does not have their metadata. If another
- * program manages some of them, it adds these to *managed, and returns MORE_ARE_MANAGED. */
+ * program manages some of these policies, this function adds them to *managed, and returns
+ * MORE_ARE_MANAGED. */
 static int ask_existing(struct asked *all, struct suggestion *s, const char **managed,
 			struct err *err)
 {

@@ -14,13 +14,14 @@
 #include "view/node_facts.h"
 #include "view/overview_json.h"
 
-/* The command shares 32 MiB with the agent. Only the pages that are written count as memory. */
+/* The size of the report buffer. The command shares a limit of 32 MiB with the agent, but only the
+ * pages that are written use memory. */
 #define REPORT_SIZE (6u << 20)
 
 /* ---- the records ---- */
 
-/* Adds the local agent's settings, which costs no API request. In a large cluster the plugin
- * queries no agent. */
+/* Adds the local agent's settings, which costs no API request. They are needed because the kubectl
+ * plugin queries no agent in a large cluster. */
 static void add_own_status(const struct opts *o, struct node_records *all)
 {
 	FILE *answer = agent_socket_ask(o->run_dir, "status json\n", &(int){0}, NULL);
@@ -58,7 +59,8 @@ static void add_node(void *all, const struct kube_node *n)
 	node_records_add_node(all, n);
 }
 
-/* Reads the input and the Nodes, and builds the overview. Its memory belongs to `all`. */
+/* Reads standard input and the Nodes, and builds the overview. The overview's memory belongs to
+ * `all`. */
 static int gather(const struct opts *o, struct node_records *all, struct overview *ret)
 {
 	struct kube_ask *ask = NULL;

@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "view/layout.h"
 
-/* Output passes through these members in order. */
+/* The stages of a command's output, which passes through these members from first to last. */
 struct terminal {
 	struct buffer written;
 	struct layout layout;

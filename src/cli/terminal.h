@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_TERMINAL_H
 #define CLI_TERMINAL_H
-/* The standard output of commands. */
+/* Lays out the standard output of commands for a terminal. */
 
 #include "base/buffer.h"
 
-/* Routes stdout through view/layout.h, if it is a terminal. `forced` is the value of --terminal,
- * "COLUMNS" or "COLUMNS,color", for a terminal behind `kubectl exec`; NULL = not given. A pipe is
- * wrapped at `pipe_columns`; 0 = not at all. Returns false if `forced` is invalid. */
+/* Sends stdout through view/layout.h if stdout is a terminal. `forced` is the value of --terminal,
+ * or NULL. It describes a terminal behind `kubectl exec`, as "COLUMNS" or "COLUMNS,color". Output
+ * to a pipe is wrapped at `pipe_columns`, unless that is 0. Returns false if `forced` is
+ * invalid. */
 bool terminal_start(const char *forced, unsigned pipe_columns);
 /* Returns a buffer that passes each complete line on to stdout. */
 struct buffer *terminal_stdout(void);

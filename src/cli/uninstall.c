@@ -49,7 +49,7 @@
 #define OVERLAYS_MAX  16
 #define EXIT_FAILED   1
 #define EXIT_USAGE    2
-#define HOST_ROOT     "/host" /* as in the pods of `kubectl debug node` */
+#define HOST_ROOT     "/host" /* where the pods of `kubectl debug node` mount the node's root */
 #define KINDS_REMOVED (OBJECT_ALL & ~OBJECT_BIT(OBJECT_SYSCTL))
 
 extern char **environ;
@@ -60,16 +60,16 @@ struct job {
 	struct os *os;
 	struct adopt adopt;
 	struct os_names names;
-	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* interface names */
+	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* the names of our overlay interfaces */
 	size_t n_overlays;
-	struct link found; /* by the last look(); all zeroes = no such link */
+	struct link found; /* the result of the last look(); all zeroes = no such link */
 	size_t removed[OBJECT__COUNT];
 	size_t n_failed;
-	bool pods_stay; /* pods remain, so all that they need is kept */
-	bool lease;	/* --lease */
+	bool pods_stay; /* pods remain on the node, so everything that they need is kept */
+	bool lease;	/* --lease was given */
 	bool lease_failed;
-	bool cni;	    /* --cni */
-	bool flannel_rules; /* flannel's firewall rules are there */
+	bool cni;	    /* --cni was given */
+	bool flannel_rules; /* the node has firewall rules of flannel */
 };
 
 /* --- finding what is ours --------------------------------------------------------------------- */
@@ -117,7 +117,7 @@ static void print_unmarked(const struct job *j, const char *what, const char *na
 		       what, name, name);
 }
 
-/* A name that no interface has. With it, a dump finds the interface by its mark. */
+/* No interface has this name. Looking it up finds our interface by its alias instead. */
 #define NO_NAME "?"
 
 static bool is_found(const struct job *j, const char *name)
@@ -166,7 +166,7 @@ static int find_overlays(struct job *j, struct err *err)
 	return r < 0 ? r : find_renamed(j, DEV_OVERLAY6, err);
 }
 
-/* Counts the links that are attached to the bridge. Nearly all are pods. */
+/* Counts the links that are attached to the bridge. Nearly all of these links belong to pods. */
 static size_t count_ports(const char *bridge)
 {
 	char path[80];
@@ -183,7 +183,7 @@ static size_t count_ports(const char *bridge)
 	return n;
 }
 
-/* Removes our mark from a bridge that stays for its pods: another program may take it over. */
+/* Removes our alias from a bridge that stays for its pods, so another program can take it over. */
 static int unmark_bridge(struct job *j, struct err *err)
 {
 	struct os_names names = j->names;
@@ -209,7 +209,7 @@ static int unmark_bridge(struct job *j, struct err *err)
 	return r;
 }
 
-/* Decides whether the bridge is removed, and prints why if it is not. */
+/* Decides whether the bridge is removed, and prints the reason if the bridge stays. */
 static int judge_bridge(struct job *j, bool all, struct err *err)
 {
 	size_t ports;
@@ -244,9 +244,9 @@ static void on_firewall(void *arg, const struct object *o)
 	j->flannel_rules |= adopt_is_flannel_firewall(o);
 }
 
-/* Fails if flannel may be running: after a rollback, it uses the interface and the plugins that
- * still have our marks. A flannel inside another program, as in k3s, is detected only by its
- * firewall rules. They cannot be old, because our agent had deleted them. */
+/* Fails if flannel may be running: after a rollback, flannel uses the interface and the plugins
+ * that still have our marks. A flannel inside another program, as in k3s, is detected only by its
+ * firewall rules. Such rules cannot be leftovers, because our agent deletes flannel's old rules. */
 static int refuse_beside_flannel(struct job *j, struct err *err)
 {
 	const struct os_dump what = {OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
@@ -359,7 +359,7 @@ static int sweep_all(struct job *j, struct err *err)
 	return r;
 }
 
-/* Removes a file and reports that. Returns false if the file is still there. */
+/* Removes a file, and prints the result. Returns false if the file is still there. */
 static bool remove_file(const char *dir, const char *name)
 {
 	char path[FILE_PATH_SIZE];
@@ -392,8 +392,8 @@ static void print_table(void *arg, const char *table, bool v6, int r)
 	j->n_failed += r < 0;
 }
 
-/* Removes the tables of the portmap plugin, unless pods remain. The plugin's DEL then removes their
- * ports, even without an agent. */
+/* Removes the tables of the portmap plugin, unless pods remain. If pods remain, the plugin's DEL
+ * removes their host ports later, even without an agent. */
 static int remove_hostports(struct job *j, struct err *err)
 {
 	static uint8_t rx[NLSOCK_RX_BYTES];
@@ -411,7 +411,7 @@ static int remove_hostports(struct job *j, struct err *err)
 
 /* --- the lease in etcd ------------------------------------------------------------------------ */
 
-/* Prints the command that deletes a lease which is still there. */
+/* Prints the etcdctl command that deletes the remaining lease `key`. */
 static void print_command(const struct opts *o, const char *key)
 {
 	struct etcd_keys keys;
@@ -422,7 +422,7 @@ static void print_command(const struct opts *o, const char *key)
 		       SERVER_URL_SHOWN(o->etcd_endpoints), keys.leases, key);
 }
 
-/* Deletes the lease in etcd. Returns false if it may still be there. */
+/* Deletes the lease in etcd. Returns false if the lease may still exist. */
 static bool withdraw(const struct job *j, const struct opts *o, const struct lease_record *record)
 {
 	const struct source_withdrawal w = {
@@ -457,8 +457,8 @@ static bool withdraw(const struct job *j, const struct opts *o, const struct lea
 	return true;
 }
 
-/* Deletes the lease with --lease, or else reports that it stays. This comes before the network is
- * removed, so that peers stop sending to this node. */
+/* Deletes the lease if --lease was given, and otherwise reports that the lease stays. Call it
+ * before the network is removed, so that peers stop sending to this node. */
 static void handle_lease(struct job *j, struct opts *o)
 {
 	struct lease_record record;
@@ -482,7 +482,7 @@ static void handle_lease(struct job *j, struct opts *o)
 
 /* --- files ------------------------------------------------------------------------------------ */
 
-/* Returns whether there is a CNI configuration, and stores the path of one in `ret_name`. */
+/* Returns whether any CNI configuration file exists, and stores its path in `ret_name`. */
 static bool find_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 {
 	DIR *dir = opendir(o->cni_conf_dir);
@@ -499,12 +499,12 @@ static bool find_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 	return found;
 }
 
-/* Removes our conflist, or restores the one that it has replaced. Returns false on failure. */
+/* Removes our conflist, or restores the original from its backup. Returns false on failure. */
 static bool remove_conflist(const struct opts *o, const char *conflist, bool is_there)
 {
 	char path[FILE_PATH_SIZE];
-	/* flannel's configuration has the same name. The flannel plugin's mark shows whether it is
-	 * ours. */
+	/* flannel's own conflist has the same file name as ours. So the conflist counts as ours
+	 * only if the installed flannel plugin has Loden's mark. */
 	const bool has_plugin = install_is_ours(file_in_dir(o->cni_bin_dir, "flannel", path));
 
 	if (!is_there && !has_plugin)
@@ -529,9 +529,9 @@ static bool remove_conflist(const struct opts *o, const char *conflist, bool is_
 	       remove_file(o->cni_conf_dir, CNI_FILES_RECORD);
 }
 
-/* Removes the plugins with our mark, but keeps the flannel plugin if it has no backup. Releases
- * before 0.5.0 replaced it without one. On an overlay file system, removing ours would then hide
- * the image's plugin permanently. */
+/* Removes the CNI plugins that have our mark, but keeps our flannel plugin if the original has no
+ * backup. Releases before 0.5.0 made none. On an overlay file system, removing our plugin would
+ * then hide the OS image's original permanently. */
 static void remove_plugins(struct job *j, const char *dir)
 {
 	char path[FILE_PATH_SIZE], backup[FILE_PATH_SIZE];
@@ -578,7 +578,8 @@ static void remove_cni_files(struct job *j)
 		return;
 	}
 	remove_plugins(j, o->cni_bin_dir);
-	/* The manifests install into both of these. */
+	/* Also cleans the other standard plugin directory, because the manifests install into
+	 * both. */
 	if (!strcmp(o->cni_bin_dir, CNI_FILES_USUAL_DIR))
 		remove_plugins(j, CNI_FILES_DEBIAN_DIR);
 	else if (!strcmp(o->cni_bin_dir, CNI_FILES_DEBIAN_DIR))
@@ -605,8 +606,8 @@ static void print_unreached(const struct opts *o)
 		     ", as with kubectl debug: loden uninstall --host");
 }
 
-/* Removes the private key. It also removes flannel's key file if that holds the same key, because
- * nothing else shows that the file is ours. */
+/* Removes the private key. It also removes flannel's key file if that file holds the same key. Only
+ * the equal key shows that Loden has written that file. */
 static void remove_key(const struct opts *o)
 {
 	char path[FILE_PATH_SIZE], ours[400], flannels[400];
@@ -764,7 +765,7 @@ int uninstall_main(int argc, char *argv[])
 		fprintf(stderr, "loden uninstall: %sNothing was done.\n", complaints);
 		return EXIT_USAGE;
 	}
-	/* As in the agent: a bad value is reported, and the default is used. */
+	/* Reports a variable with an invalid value and uses the default, as the agent does. */
 	if (opts_env(environ, &o, &bad) > 0)
 		fprintf(stderr, "loden uninstall: %s", complaints);
 	if (conf_from_opts(&o, &j.conf, &err) < 0) {
@@ -779,7 +780,7 @@ int uninstall_main(int argc, char *argv[])
 	}
 	if (!host)
 		print_unreached(&o);
-	/* Without a run directory no agent runs. Do not make one only for the lock. */
+	/* Takes the agent's lock. Without a run directory no agent runs, so no lock is needed. */
 	r = access(o.run_dir, F_OK) < 0 ? 0 : process_lock(&process, o.run_dir, &err);
 	if (r == 1)
 		fprintf(stderr,
