@@ -11,9 +11,11 @@
 #include "os/net/ask.h"
 
 #define PAUSE_MAX_MS 64
-#define NOT_YET	     '1' /* the first line of the answer; agent/control/control.h */
+/* The agent's first response line if the pod must still wait (agent/control/control.h). */
+#define NOT_YET	     '1'
 
-/* Returns `text` as one word of the request, or "-" if it is missing or has white space. */
+/* Returns `text` for use as one word of the request. Returns "-" if `text` is missing or contains
+ * white space. */
 static const char *word(const char *text)
 {
 	return text && text[0] && !strpbrk(text, " \n") ? text : "-";
@@ -63,8 +65,8 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 	send_request(a);
 }
 
-/* Reads the response, and returns whether the pod may start. An agent that does not understand the
- * request enforces no policies, so that counts as approval. */
+/* Reads the agent's response, and returns whether the pod may start. An agent that does not
+ * understand the request enforces no policies, so its error response counts as approval. */
 static bool is_admitted(struct admit *a, struct err *why)
 {
 	char answer[sizeof(why->text)] = "";

@@ -11,17 +11,17 @@
 struct admit {
 	const struct call *c;
 	const struct flannel_env *env;
-	char request[800]; /* the pending request; "" = none */
-	int fd;		   /* the socket for the response, or -errno */
+	char request[800]; /* the pending request to the agent; "" = none */
+	int fd;		   /* the socket for the agent's response, or -errno */
 };
 
-/* Sends the request early, so that the agent and the plugin work in parallel. Call it when the
- * node's end of the pod's veth is complete. `a` may be NULL. */
+/* Sends the admission request to the agent without waiting, so that the agent and the plugin work
+ * in parallel. Call it when the node's end of the pod's veth is configured. `a` may be NULL. */
 void admit_ask(struct admit *a, const char *link, const struct cni_result *result);
 
-/* Waits for the agent's approval. Returns 0, or a negative number with c->error set. A container
- * that is not a Kubernetes pod needs no approval. In audit mode this only notifies the agent, and
- * neither waits nor fails. */
+/* Waits until the agent allows the pod to start. Returns 0, or a negative number with c->error set.
+ * A container that is not a Kubernetes pod needs no approval. In audit mode this only notifies the
+ * agent, and neither waits nor fails. */
 int admit_pod(struct call *c, const struct cni_result *result);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "model/firewall/own_traffic.h"
 
-#define LEGACY_GSO_BYTES 65536u /* GSO_LEGACY_MAX_SIZE */
+#define LEGACY_GSO_BYTES 65536u /* the GSO limit without BIG TCP (GSO_LEGACY_MAX_SIZE) */
 
 struct search {
 	uint32_t bridge;
@@ -23,8 +23,9 @@ static bool kernel_checks_sizes(void)
 	return uname(&system) == 0 && strverscmp(system.release, "6.12") >= 0;
 }
 
-/* Returns whether the interface of a default route has BIG TCP. This spares most nodes the list of
- * all interfaces. The addresses are for documentation, and no packet is sent. */
+/* Returns whether the interface of a default route has BIG TCP. On most nodes this quick check
+ * avoids a dump of all interfaces. The route lookups use addresses that are reserved for
+ * documentation, and send no packet. */
 static bool uplink_has_big_tcp(struct nlsock *host)
 {
 	static const char *const outside[] = {"198.51.100.1", "2001:db8::1"};
@@ -75,7 +76,7 @@ struct nl_gso_sizes big_tcp_sizes(struct nlsock *host, uint32_t bridge)
 
 	if (!kernel_checks_sizes() || !uplink_has_big_tcp(host))
 		return (struct nl_gso_sizes){0};
-	/* An interrupted dump is accepted. Other ADDs may interrupt it, but it still lists all
+	/* Accepts an interrupted dump. Parallel ADDs may interrupt the dump, but it still lists all
 	 * unchanged interfaces. */
 	if (!nl_link_dump(&b, nlsock_seq(host)) || nlsock_dump(host, &b, on_link, &s, NULL) < 0)
 		return (struct nl_gso_sizes){0};

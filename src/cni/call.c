@@ -71,7 +71,7 @@ static void on_signal(int signo)
 
 void call_catch_signals(void)
 {
-	/* Without SA_RESTART, so that a signal also ends a wait for a lock. */
+	/* SA_RESTART is not set, so that a signal also interrupts a wait for a lock. */
 	const struct sigaction stop = {.sa_handler = on_signal};
 	const struct sigaction ignore = {.sa_handler = SIG_IGN};
 

@@ -23,8 +23,10 @@
 #include "wire/cni/flannel.h"
 #include "wire/cni/result.h"
 
-#define BUSY_TRIES   6	       /* a second apart, while another program writes the plugin's file */
-#define LIMIT_OUTPUT (4 << 20) /* bytes of a plugin's stdout or stderr */
+/* How often to try to execute a plugin while another program writes its file. The tries are a
+ * second apart. */
+#define BUSY_TRIES   6
+#define LIMIT_OUTPUT (4 << 20) /* the most bytes read from a plugin's stdout or stderr */
 
 static int plain(struct call *c, const char *text)
 {
@@ -43,10 +45,10 @@ static const char *path_list(const char *path, struct arena *a)
 	return list;
 }
 
-/* Returns whether the file is this program or a copy of it; `loden install-cni` makes a copy for
- * each name. It compares the ELF program headers, which have the exact size of each segment, with
- * those in our memory. A build that differs only in a constant also matches. That is harmless,
- * because it is Loden's plugin, too. */
+/* Returns whether the file is this program or a copy of it. `loden install-cni` makes a copy for
+ * each plugin name. The function compares the file's ELF program headers, which have the exact size
+ * of each segment, with the headers in our memory. A build that differs only in a constant also
+ * matches. That is harmless, because such a file is also Loden's plugin. */
 static bool is_us(const char *path)
 {
 	const void *ours = (const void *)(uintptr_t)getauxval(AT_PHDR);
@@ -61,8 +63,9 @@ static bool is_us(const char *path)
 	return same;
 }
 
-/* Finds the plugin's file. Sets *ret_plugin if the plugin can be called as a function, because it
- * is built in or is_us(); otherwise NULL. */
+/* Finds the plugin's file. If the plugin can be called as a function, *ret_plugin is set to it, and
+ * otherwise to NULL. That is possible if the plugin is built in, or if its file is a copy of this
+ * program. */
 static int find(struct call *c, const char *type, const char **ret_path,
 		const struct cni_plugin **ret_plugin)
 {
@@ -98,14 +101,14 @@ static int find(struct call *c, const char *type, const char **ret_path,
 /* ---- running ---- */
 
 struct stream {
-	char *text; /* terminated */
+	char *text; /* ends with a NUL byte */
 	size_t n, size_bytes;
 };
 
 /* The output of a plugin, and how it ended. */
 struct output {
 	struct stream out, err;
-	int status; /* of waitpid() */
+	int status; /* the status from waitpid() */
 };
 
 /* Returns a copy of our environment with CNI_COMMAND set to `verb`. */
@@ -145,7 +148,7 @@ static void close_pair(int fd[2])
 }
 
 /* Starts the plugin, and stores the error of execve() in *ret_errno. After vfork() the child shares
- * our memory, so it can store that error. */
+ * our memory, so the child can pass that error back in a variable. */
 static pid_t spawn(const char *path, char **env, int in, int out, int err, int *ret_errno)
 {
 	char *argv[] = {(char *)(uintptr_t)path, NULL};
@@ -164,7 +167,8 @@ static pid_t spawn(const char *path, char **env, int in, int out, int err, int *
 	return pid;
 }
 
-/* Reads once. False: end of file, an error, or more than LIMIT_OUTPUT. */
+/* Appends the result of one read() to `s`. Returns false at the end of the file, after an error, or
+ * once LIMIT_OUTPUT is reached. */
 static bool read_some(int fd, struct stream *s, struct arena *a)
 {
 	const size_t step = 4096;
@@ -185,8 +189,8 @@ static bool read_some(int fd, struct stream *s, struct arena *a)
 	return n > 0 && s->n < LIMIT_OUTPUT;
 }
 
-/* Reads both streams to their ends. If this process gets a signal to stop, it sends SIGTERM to the
- * plugin, and keeps reading. */
+/* Reads the plugin's stdout and stderr to their ends. If this process gets a signal to stop, it
+ * sends SIGTERM to the plugin, and keeps reading. */
 static void read_output(pid_t pid, int out, int err, struct output *o, struct arena *a)
 {
 	struct pollfd fds[2] = {{.fd = out, .events = POLLIN}, {.fd = err, .events = POLLIN}};
@@ -206,7 +210,8 @@ static void read_output(pid_t pid, int out, int err, struct output *o, struct ar
 	}
 }
 
-/* Runs the plugin, and collects its output. Returns 0, or -errno if it could not be started. */
+/* Runs the plugin, and collects its output. Returns 0, or -errno if the plugin could not be
+ * started. */
 static int run_once(struct call *c, const char *path, char **env, struct output *ret)
 {
 	int out[2] = {-1, -1}, err[2] = {-1, -1}, in, failed = 0;
@@ -250,8 +255,8 @@ static const char *status_text(int status, struct arena *a)
 	return arena_printf(a, "exit status %d", WEXITSTATUS(status));
 }
 
-/* Sets the plugin's error object as the error of this call. If it printed none, describes the
- * failure. */
+/* Sets the plugin's error object as the error of this call. If the plugin has printed no error
+ * object, the error describes how the plugin has failed. */
 static int plugin_error(struct call *c, const struct output *o)
 {
 	struct cni_error theirs;
@@ -346,7 +351,8 @@ int delegate_ask_ours(struct call *c, enum cni_verb verb, const char *type)
 	if (r < 0)
 		return r;
 	if (!plugin) {
-		/* During an upgrade it may be another version of Loden's. */
+		/* Checks the file for Loden's mark. During an upgrade, the file may be another
+		 * version of Loden's plugin. */
 		r = install_look(path, "/proc/self/exe", 0, NULL);
 		if (r != INSTALL_SAME && r != INSTALL_OURS)
 			return 0;
@@ -359,7 +365,8 @@ int delegate_gc_ipam(struct call *c)
 	return *c->conf.ipam_type ? delegate_ask_ours(c, CNI_GC, c->conf.ipam_type) : 0;
 }
 
-/* Does not free the JSON: the result points into it. */
+/* Decodes a plugin's output into a result. The parsed JSON is never freed, because the result
+ * points into it. */
 static int decode_output(struct call *c, const struct output *o, struct cni_result *ret)
 {
 	enum cni_version version;
@@ -378,8 +385,8 @@ static int decode_output(struct call *c, const struct output *o, struct cni_resu
 }
 
 /* Reduces a result to what a plugin could print before CNI 0.3.0, because a plugin called as a
- * function returns more. Routes then have only a destination and a gateway, and exist only for IP
- * families with an address. */
+ * function returns more fields. Routes then have only a destination and a gateway, and exist only
+ * for IP families with an address. */
 static void keep_printable(struct cni_result *r)
 {
 	bool has[IPV__COUNT] = {false};

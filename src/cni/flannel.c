@@ -6,9 +6,9 @@
  * works without subnet.env. The file is removed only after the delegate's DEL was successful.
  *
  * The file's name does not contain the interface, so a second attachment of the same container
- * replaces the file. So DEL may find no file, an invalid one, or that of another network. It then
- * checks whether host-local has an address for the attachment. If so, it derives the configuration
- * for the delegate's DEL from its own configuration. */
+ * replaces the file. DEL may find no file, an invalid file, or the file of another network. DEL
+ * then checks whether host-local has an address for the attachment. If so, DEL derives the
+ * delegate's configuration from the flannel plugin's configuration. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -31,8 +31,9 @@
 #define DIR_MODE      0700
 #define SCRATCH_MODE  0600
 
-/* Returns whether this is a Kubernetes pod on a node without br_netfilter. With the reference
- * bridge, it would reach no Service endpoint on its own node. */
+/* Returns whether this is a Kubernetes pod on a node without br_netfilter. Such a pod needs the
+ * built-in bridge plugin: with the reference plugin, the pod would reach no Service endpoint on its
+ * own node. */
 static bool needs_builtin(struct call *c)
 {
 	const char *args = c->env.args ? c->env.args : "";
@@ -108,7 +109,8 @@ static const char *type_of(const struct call *d)
 
 /* ---- the saved configuration ---- */
 
-/* Opens the data directory. Sets *ret_fd to -1 if it is missing and `create` is false. */
+/* Opens the data directory. Sets *ret_fd to -1 if the directory is missing and `create` is
+ * false. */
 static int open_dir(struct call *c, const char *path, bool create, int *ret_fd)
 {
 	struct err err = {0};
@@ -133,7 +135,8 @@ static int save(struct call *c, int dir_fd, const char *text)
 	int r;
 
 	r = file_create(dir_fd, name, SCRATCH_MODE, text, &err);
-	/* If the process is killed between the two steps, there is no file. DEL works without. */
+	/* Replaces an existing file. If the process is killed after the unlink, there is no file,
+	 * but DEL also works without the file. */
 	if (r == FILE_EXISTS && unlinkat(dir_fd, name, 0) == 0)
 		r = file_create(dir_fd, name, SCRATCH_MODE, text, &err);
 	if (r == 0)
@@ -142,8 +145,9 @@ static int save(struct call *c, int dir_fd, const char *text)
 			r == FILE_EXISTS ? "a file of this name exists" : err.text);
 }
 
-/* Loads the saved configuration. *ret_root is NULL if it is missing, invalid or of another network.
- * *ret_ours is true if the file may be deleted, because it is not another network's. */
+/* Loads the saved configuration. *ret_root is NULL if the file is missing or invalid, or belongs to
+ * another network. *ret_ours is true if the file may be deleted, which means that it does not
+ * belong to another network. */
 static int load_scratch(struct call *c, int dir_fd, json_t **ret_root, bool *ret_ours)
 {
 	const char *name = c->env.container_id, *network = "";
@@ -191,7 +195,8 @@ static int admit(struct call *d, const struct cni_result *result)
 }
 
 /* Records a failed ADD for the agent, or clears that record. Failures without subnet.env, as after
- * each boot, are not recorded: the agent that then sets up the node must not report them. */
+ * each boot, are not recorded. Otherwise the agent would report these failures after it has set up
+ * the node. */
 static void tell_agent(const struct call *c, const char *subnet_file, int result)
 {
 	if (result == 0)
@@ -276,9 +281,9 @@ static int flannel_del(struct call *c)
 	return r;
 }
 
-/* Calls the delegate's CHECK, if the delegate is ours. It passes the configuration saved by ADD,
- * and the prevResult, which later plugins may have changed. Without a saved configuration, there is
- * nothing to compare. */
+/* Calls the delegate's CHECK, if the delegate is one of Loden's plugins. The delegate gets the
+ * configuration saved by ADD, and the prevResult, which later plugins may have changed. Without a
+ * saved configuration, there is nothing to compare. */
 static int flannel_check(struct call *c)
 {
 	struct cni_flannel conf = {0};
@@ -315,8 +320,8 @@ static int flannel_status(struct call *c)
 	return r;
 }
 
-/* Removes saved configurations of containers that are gone, if they are of this network, and files
- * that are empty after a power cut. */
+/* Removes this network's saved configurations of containers that no longer exist. Also removes
+ * files that a power cut has left empty. */
 static int sweep(struct call *c, int dir_fd, const struct cni_attachment *valid, size_t n)
 {
 	DIR *dir = fdopendir(dir_fd);
@@ -369,8 +374,8 @@ static int flannel_gc(struct call *c)
 	r = delegate_call(c, d.root, &d);
 	if (r == 0)
 		r = delegate_ask_ours(&d, CNI_GC, type_of(&d));
-	/* Runs our GC even if the installed host-local is foreign. That one may have no GC, and
-	 * uses the same files. */
+	/* Runs our GC even if the installed host-local is another project's. That plugin may have
+	 * no GC, and it uses the same reservation files as ours. */
 	if (r == 0 && strcmp(d.conf.ipam_type, "host-local") == 0)
 		r = host_local_gc(&d);
 	if (r == 0)

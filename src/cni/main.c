@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* loden-cni: several CNI plugins in one program. The name by which it is called selects the plugin.
+/* loden-cni: several CNI plugins in one program. The name by which the program is called selects
+ * the plugin.
  *
  * A call reads the verb from the environment and the configuration from stdin, runs the plugin, and
  * writes the result or the error to stdout. Error texts and the order of the checks are those of
- * the reference plugins (github.com/containernetworking/cni, pkg/skel).
- */
+ * the reference plugins (github.com/containernetworking/cni, pkg/skel). */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +22,8 @@
 # define LODEN_VERSION "unknown"
 #endif
 
-#define LIMIT_CONFIG (64 << 20) /* far more than any configuration has */
+/* The size limit of stdin in bytes, far above any real configuration. */
+#define LIMIT_CONFIG (64 << 20)
 
 /* ---- environment ---- */
 
@@ -68,7 +69,8 @@ struct needed {
 	int (*check)(const char *value, struct cni_error *e);
 };
 
-/* The error names missing variables in this order. */
+/* The environment variables that a call needs. An error message lists the missing variables in this
+ * order. */
 static const struct needed needed[] = {
 	{"CNI_COMMAND", UINT32_MAX, NULL},
 	{"CNI_CONTAINERID", ATTACHED, check_container_id},
@@ -77,7 +79,8 @@ static const struct needed needed[] = {
 	{"CNI_PATH", CONFIGURED, NULL},
 };
 
-/* An invalid value is reported before missing variables. An unknown verb needs only CNI_COMMAND. */
+/* Checks the environment variables that the verb needs. An invalid value is reported before any
+ * missing variable. An unknown verb needs only CNI_COMMAND. */
 static int check_environment(unsigned verb_bit, struct cni_error *e)
 {
 	char buf[128] = "";
@@ -146,8 +149,8 @@ static int read_config(struct call *c)
 	return cni_decode_name(c->root, &c->conf.name, c->error);
 }
 
-/* CHECK, GC and STATUS need a newer version of the specification. The configuration may also have a
- * version that Loden does not know. */
+/* Checks that the configuration's cniVersion allows the verb: CHECK needs 0.4.0, and GC and STATUS
+ * need 1.1.0. The check also handles versions that Loden does not know. */
 static int check_verb_version(struct call *c)
 {
 	const enum cni_verb verb = c->env.verb;
@@ -175,7 +178,8 @@ static int check_verb_version(struct call *c)
 	return 0;
 }
 
-/* With CNI_NETNS of the host, a plugin would change the host's network: refuse it at once. */
+/* Refuses an ADD or DEL whose CNI_NETNS is the host's namespace, because the plugin would then
+ * change the host's network. */
 static int check_netns(struct call *c)
 {
 	const enum cni_verb verb = c->env.verb;
@@ -200,7 +204,7 @@ static int add(struct call *c, const struct cni_plugin *plugin, const char **ret
 		return r;
 	if (cni_result_encode(&result, c->conf.version, c->arena, ret_text, &err) == 0)
 		return 0;
-	/* The runtime cannot get the result, so undo the ADD. */
+	/* Undoes the ADD, because its result cannot be encoded for the runtime. */
 	call_fail(c, &err);
 	{
 		struct cni_error ignored;
@@ -256,7 +260,8 @@ static int run(struct call *c, const char *name, const char **ret_text)
 		return r;
 	if (!known)
 		return cni_fail(c->error, CNI_CODE_ENVIRONMENT, "unknown CNI_COMMAND: %s", command);
-	/* For another name, such as loden-cni, the configuration's type selects the plugin. */
+	/* If the program's name is not a plugin's name, as with loden-cni, the configuration's
+	 * "type" selects the plugin. */
 	if (!plugin && gojson_get_text(c->root, "type", &type, NULL) == 0)
 		plugin = plugins_find(type);
 	c->since = plugins_since(plugin);
@@ -289,7 +294,7 @@ static void print_about(const char *name)
 	fprintf(stderr, "\n");
 }
 
-/* Usually one write(); more if the reader is slow. */
+/* Writes `text` to stdout. This usually takes one write(), but more if the reader is slow. */
 static int print(const char *text)
 {
 	size_t len = text ? strlen(text) : 0;
@@ -322,7 +327,9 @@ int main(int argc, char **argv)
 		return 0;
 	}
 	call_catch_signals();
-	json_object_seed(1); /* saves a read of /dev/urandom; no attacker chooses these keys */
+	/* A fixed hash seed saves a read of /dev/urandom. It is safe, because no attacker chooses
+	 * the JSON keys. */
+	json_object_seed(1);
 	arena_init(&arena, 0);
 	c.env.container_id = variable("CNI_CONTAINERID");
 	c.env.netns = variable("CNI_NETNS");

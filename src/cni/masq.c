@@ -14,9 +14,12 @@ static const struct nft_table table = {
 	.comment = "Masquerading for plugins from github.com/containernetworking/plugins"};
 
 struct masq {
-	char key[CNI_OWNER_KEY_SIZE];	/* of the attachment; for GC, of the network */
+	/* The owner key of the rules to delete: the attachment's key, or for GC the network's
+	 * key. */
+	char key[CNI_OWNER_KEY_SIZE];
 	const struct call_valid *valid; /* the rules of these attachments are kept */
-	const struct cni_result *pod;	/* a new rule for each address; NULL = none */
+	/* Each of these addresses gets a new rule; NULL = add no rules. */
+	const struct cni_result *pod;
 	char comment[CNI_OWNER_COMMENT_SIZE];
 };
 

@@ -21,13 +21,14 @@
 #include "cni/call.h"
 #include "core/cni/owner.h"
 
-/* Makes one rule for each address, and deletes earlier rules of the same attachment. */
+/* Adds a masquerade rule for each address in `r`, and deletes earlier rules of the same
+ * attachment. */
 int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct arena *a,
 	     struct err *err);
 /* Deletes the attachment's rules. Also succeeds if there are none, or the kernel has no
  * nf_tables. */
 int masq_del(const struct cni_plan_owner *o, struct arena *a, struct err *err);
-/* Deletes the rules of all attachments of a network that no longer exist. */
+/* Deletes the network's masquerade rules of all attachments that are not in `valid`. */
 int masq_gc(const char *network, const struct call_valid *valid, struct arena *a, struct err *err);
 
 #endif

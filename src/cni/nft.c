@@ -13,10 +13,10 @@
 #include "os/nft/send.h"
 
 #define LIMIT_ATTEMPTS 100
-#define FIRST_BYTES    32768 /* of a batch; it grows */
+#define FIRST_BYTES    32768 /* the initial size of the batch buffer, which grows as needed */
 
-/* Delays the child's close() (nft_end()). No interface can be deleted while it runs, and the next
- * plugin is about to delete one. */
+/* How long the child of nft_end() waits before it closes the nf_tables socket. No interface can be
+ * deleted during that close(), and the next plugin is about to delete an interface. */
 #define CLOSE_AFTER_MS 50
 
 static struct nlsock sock = {.fd = -1};
@@ -52,10 +52,12 @@ static bool deletes(const struct nl_buf *b)
 
 static void make_room(struct nft_change *c, size_t size_bytes)
 {
-	const int room = (int)size_bytes * 2; /* the kernel counts its own data, too */
+	/* Doubled, because the kernel also counts its own overhead. */
+	const int room = (int)size_bytes * 2;
 
 	c->b = (struct nl_buf){arena_array(c->a, uint8_t, size_bytes), .size_bytes = size_bytes};
-	if (size_bytes > FIRST_BYTES) /* needs CAP_NET_ADMIN, as the change does */
+	/* SO_SNDBUFFORCE needs CAP_NET_ADMIN, as any nf_tables change does. */
+	if (size_bytes > FIRST_BYTES)
 		setsockopt(sock.fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
 }
 
@@ -102,7 +104,8 @@ void nft_end(void)
 	char none;
 
 	if (deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {
-		/* The runtime reads our output until all processes have closed it. */
+		/* Closes the standard streams, because the runtime waits until all processes have
+		 * closed the plugin's output. */
 		for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 			close(fd);
 		close(alive[1]);

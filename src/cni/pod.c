@@ -13,10 +13,12 @@
 #include "os/file.h"
 #include "os/netns.h"
 
-#define UP_TIMEOUT_MS  5000  /* the reference plugin waits for 2.55 s */
-#define DAD_TIMEOUT_MS 10000 /* as in the reference plugin */
+/* The longest wait for a veth to come up; the reference plugin waits 2.55 s. */
+#define UP_TIMEOUT_MS  5000
+/* The longest wait for duplicate address detection, as in the reference plugin. */
+#define DAD_TIMEOUT_MS 10000
 
-/* All sockets share this buffer. Its unused pages need no memory. */
+/* All netlink sockets share this receive buffer. Its unused pages need no memory. */
 static uint8_t rx[NLSOCK_RX_BYTES];
 
 int pod_open(struct pod *p, struct err *err)
@@ -77,7 +79,8 @@ int pod_request(struct nlsock *s, struct nl_buf *b, bool fits, const char *what,
 	return r < 0 ? pod_explain(r, &ack, what, err) : 0;
 }
 
-/* The answer to a request for a link. The socket may also receive notifications about others. */
+/* Collects the reply to a request for one interface. `seq` and `port` identify the reply, because
+ * the socket may also receive notifications about other interfaces. */
 struct looking {
 	uint32_t seq, port;
 	struct nl_link link;
@@ -179,7 +182,7 @@ int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t 
 	return r;
 }
 
-/* Without the module br_netfilter there is no such file. */
+/* Reads a sysctl of br_netfilter. Without that module the file is missing, which counts as off. */
 bool pod_is_filtered(bool v6)
 {
 	return file_is_on("/proc/sys/net/bridge/bridge-nf-call-%s", v6 ? "ip6tables" : "iptables");
@@ -201,13 +204,15 @@ struct waiting {
 	struct nlsock *s;
 	unsigned group; /* the netlink group that announces the change */
 	uint64_t timeout_ms;
-	/* Checks the condition. With NOT_YET, it sets `err` to the message for a timeout. */
+	/* Checks the awaited condition. If the callback returns NOT_YET, it also sets `err` to the
+	 * message to show after a timeout. */
 	int (*look)(struct waiting *w, struct err *err);
 	const char *name;
 	struct nl_link link;
 	const struct ip *ip;
 	bool found;
-	struct ip duplicate; /* unset = none */
+	/* An address that has failed duplicate address detection; unset = none. */
+	struct ip duplicate;
 };
 
 static int wait_until(struct waiting *w, struct err *err)
@@ -226,8 +231,8 @@ static int wait_until(struct waiting *w, struct err *err)
 			return err_set(err, r < 0 ? r : -ETIMEDOUT, "%s", why.text);
 		if (call_stopped())
 			return err_set(err, -EINTR, "stopped by a signal");
-		/* Checks again right after joining the group, because the change may have happened
-		 * before. */
+		/* Joins the netlink group, and then checks again without waiting, because the
+		 * change may have happened just before the join. */
 		r = joined ? 0 : nlsock_join(w->s, w->group, err);
 		if (r < 0)
 			return r;
@@ -339,8 +344,8 @@ static int look_at_routes(struct waiting *w, struct err *err)
 		       ip_format(w->ip, text), DAD_TIMEOUT_MS / 1000);
 }
 
-/* Returns whether the pod interface has a carrier. The end of our own veth pair always has one, but
- * may not show it yet. */
+/* Returns whether the pod interface has a carrier. A veth that this plugin has created always
+ * counts as having a carrier, even if the kernel does not report that yet. */
 static bool has_carrier(struct pod *p)
 {
 	struct nl_link link;
@@ -373,8 +378,8 @@ int pod_wait_addresses(struct pod *p, const struct cni_result *result, struct er
 	return r;
 }
 
-/* With arp_notify the kernel announces the addresses when the link gets a MAC, even the same one
- * (inetdev_event(), NETDEV_CHANGEADDR). */
+/* Sets the interface's MAC address again. With arp_notify, the kernel then announces the IPv4
+ * addresses, even though the MAC address is unchanged (inetdev_event(), NETDEV_CHANGEADDR). */
 void pod_announce(struct pod *p, const struct mac *mac)
 {
 	struct nl_buf b = NL_REQUEST;

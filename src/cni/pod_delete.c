@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Deletes an interface without waiting until the kernel has freed its memory.
  *
- * For RTM_DELLINK, the kernel sets the interface down, sends a notification of that, and unlinks it
- * from all lists. Then it waits twice until nothing refers to the device. The first wait takes 1 ms
- * or more with the rtnl lock held, and is followed by the removal of the bridge port. The second
- * takes about 20 ms without the lock. Only then does the kernel answer the request (net/core/dev.c:
- * unregister_netdevice_many_notify(), netdev_run_todo()).
+ * For RTM_DELLINK, the kernel sets the interface down, sends a notification, and unlinks the
+ * interface from all lists. Then the kernel waits twice until nothing refers to the device. The
+ * first wait takes 1 ms or more with the rtnl lock held, and is followed by the removal of the
+ * bridge port. The second takes about 20 ms without the lock. Only then does the kernel answer the
+ * request (net/core/dev.c: unregister_netdevice_many_notify(), netdev_run_todo()).
  *
  * So a child process sends the request. The parent continues as soon as the interface is unlinked.
  * A process that then queries or creates an interface, such as the next ADD or GC, waits for the
@@ -15,7 +15,8 @@
  * could read the other's replies.
  *
  * If the kernel refuses the deletion, the child reports the error. If the interface was already
- * down, the first notification is missing, and the parent waits for that of the deletion. */
+ * down, the first notification is missing, and the parent waits for the notification of the
+ * deletion. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/rtnetlink.h>
@@ -30,10 +31,10 @@
 #define LOOK_NS 50000
 
 struct deleting {
-	struct nlsock *s;    /* for the request, in the child */
-	struct nlsock watch; /* for the notification, in the parent */
+	struct nlsock *s;    /* the socket on which the child sends the request */
+	struct nlsock watch; /* the socket on which the parent receives notifications */
 	uint32_t ifindex;
-	int answer[2]; /* pipe: the child writes a struct nl_ack */
+	int answer[2]; /* a pipe, through which the child sends a struct nl_ack */
 	bool begun;    /* a notification about the interface has arrived */
 	bool done;     /* the link is deleted */
 };
@@ -58,13 +59,14 @@ static bool is_gone(const struct deleting *d)
 	return ioctl(d->watch.fd, SIOCGIFNAME, &link) < 0 && errno == ENODEV;
 }
 
-/* Runs in the child. */
+/* Sends the delete request, writes the result to the pipe, and exits. It runs in the child. */
 static void make_request(struct deleting *d)
 {
 	struct nl_ack ack = {0};
 	struct nl_buf b = NL_REQUEST;
 
-	/* The runtime reads our output until all processes have closed it. */
+	/* Closes the standard streams, because the runtime waits until all processes have closed
+	 * the plugin's output. */
 	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 		close(fd);
 	nl_pod_del(&b, d->ifindex, nlsock_seq(d->s));

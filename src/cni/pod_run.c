@@ -25,7 +25,7 @@ struct run {
 	uint32_t first_seq;
 	size_t first_op;
 	struct err *err;
-	int code; /* of the first op of the batch that failed */
+	int code; /* the error of the batch's first failed op */
 };
 
 static void describe(const struct cni_op *op, char buf[CNI_PLAN_ALIAS_SIZE])
@@ -90,8 +90,8 @@ static bool encode_inside(struct run *r, const struct cni_op *op, uint32_t seq)
 	return false;
 }
 
-/* Adds op i to the batch. If it does not fit, sends the batch first. A batch has only consecutive
- * ops, so that the sequence number of an error identifies the op. */
+/* Adds op i to the batch. If the op does not fit, the batch is sent first. A batch has only
+ * consecutive ops, so that the sequence number of an error identifies the op. */
 static int append(struct run *r, size_t i)
 {
 	const struct cni_op *op = &r->plan->ops[i];
@@ -143,7 +143,7 @@ static int add_bridge(struct run *r, const struct cni_op *op)
 			       "could not add bridge %s: this kernel's bridges have no VLANs "
 			       "(CONFIG_BRIDGE_VLAN_FILTERING)",
 			       r->names->bridge);
-	/* EEXIST: a parallel ADD has created the bridge. */
+	/* Ignores EEXIST, which means that a parallel ADD has created the bridge. */
 	if (rc < 0 && rc != -EEXIST)
 		return err_wrap(r->err, rc, "could not add bridge");
 	rc = pod_link(&r->p->host, 0, r->names->bridge, &link, r->err);
@@ -155,7 +155,7 @@ static int add_bridge(struct run *r, const struct cni_op *op)
 }
 
 /* Creates the VLAN gateway's veth pair, and attaches it to the bridge. The pair may already exist:
- * from a parallel ADD, from one that was killed, or from before the bridge was recreated. */
+ * from a parallel ADD, from a killed ADD, or from before the bridge was recreated. */
 static int add_gateway(struct run *r, const struct cni_op *op)
 {
 	const uint32_t bridge = r->p->index[CNI_PLAN_BRIDGE];
@@ -192,7 +192,8 @@ static int add_gateway(struct run *r, const struct cni_op *op)
 	return 0;
 }
 
-/* Finds out which of the two names is taken, after the kernel refused a veth pair with EEXIST. */
+/* Finds out whether the name of the pod's end or of the host's end is taken, after the kernel has
+ * refused a veth pair with EEXIST. */
 static int whose_name(struct run *r)
 {
 	struct nl_link link;
@@ -241,7 +242,8 @@ static int add_veth(struct run *r, const struct cni_op *op)
 		return pod_explain(rc, &ack, "failed to make veth pair", r->err);
 	r->p->created = true;
 	big_tcp_set_bridge(&r->p->host, bridge, veth.gso);
-	/* Before Linux 6.2 the answer does not contain the link. */
+	/* Looks the new interface up if the kernel's reply did not contain it, as is the case
+	 * before Linux 6.2. */
 	rc = made->ifindex ? 0 : pod_link(&r->p->host, 0, r->names->host, made, r->err);
 	if (rc != 0)
 		return rc < 0 ? rc
@@ -252,7 +254,8 @@ static int add_veth(struct run *r, const struct cni_op *op)
 	return 0;
 }
 
-/* Writes the request that sets alias and bridge port of the host's end. */
+/* Writes the request that sets the alias and the bridge port flags of the veth's end on the
+ * host. */
 static bool encode_port(struct run *r, struct nl_buf *b, const struct cni_op *op, uint32_t seq)
 {
 	const struct port port = {
@@ -272,7 +275,7 @@ static bool encode_port(struct run *r, struct nl_buf *b, const struct cni_op *op
 			       op->hairpin, op->isolated, seq);
 }
 
-/* Writes the request of an op that needs only one. */
+/* Writes the netlink request for an op on the host that needs only a single request. */
 static bool encode_on_host(struct run *r, const struct cni_op *op, struct nl_buf *b, uint32_t seq)
 {
 	const uint32_t ifindex = r->p->index[op->link];
@@ -326,7 +329,8 @@ static int run_on_host(struct run *r, const struct cni_op *op)
 		return spoof_add(r->names->owner, r->names->host, &op->mac, r->plan->a, r->err);
 	describe(op, what);
 	rc = pod_request(s, &b, encode_on_host(r, op, &b, nlsock_seq(s)), what, r->err);
-	/* A parallel call may have added or deleted the same address of the bridge. */
+	/* Ignores the error if a parallel call has already added or deleted the same address on the
+	 * bridge. */
 	if ((op->type == CNI_OP_ADDR_ADD && rc == -EEXIST) ||
 	    (op->type == CNI_OP_ADDR_DEL && rc == -EADDRNOTAVAIL))
 		rc = 0;

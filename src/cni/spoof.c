@@ -10,7 +10,7 @@
 
 struct spoof {
 	const char *id, *comment;
-	const char *link; /* NULL = only delete */
+	const char *link; /* the pod's bridge port; NULL = delete the rules, and add none */
 	const struct mac *mac;
 };
 
@@ -42,8 +42,8 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 		if (strcmp(have.v[i].chain, base.name) == 0)
 			nft_put_del_rule(t, &base, rule->handle);
 	}
-	/* Creates each chain before deleting it, because it may be missing. The first jumps to the
-	 * second, so it is deleted first. */
+	/* Creates each chain before deleting it, because deleting a missing chain would fail.
+	 * `of_link` jumps to `of_mac`, so `of_link` is deleted first. */
 	for (int i = 0; found && i < 2; i++) {
 		nft_put_chain(t, i ? &of_mac : &of_link);
 		nft_put_del_chain(t, i ? &of_mac : &of_link);
@@ -74,8 +74,8 @@ static int run(const struct cni_plan_owner *o, struct spoof *x, struct arena *a,
 {
 	x->id = arena_printf(a, "%s-%s", o->container_id, o->ifname);
 	x->comment = arena_printf(a, "macspoofchk-%s", x->id);
-	/* The reference plugin cannot have made rules for this id either: nft refuses such a long
-	 * comment. */
+	/* Rejects an ID whose rule comment would be too long. The reference plugin cannot have made
+	 * rules for such an ID either, because nft refuses the comment. */
 	if (strlen(x->comment) >= NFT_COMMENT_SIZE)
 		return err_set(err, -EINVAL, "the container's id is too long");
 	return nft_change(a, change, x, err);

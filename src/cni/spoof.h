@@ -20,8 +20,8 @@
 
 #include "core/cni/plan.h"
 
-/* Adds the rules, and replaces earlier ones of the same attachment. `link` is the pod's port on the
- * bridge. */
+/* Adds the macspoofchk rules, and replaces earlier rules of the same attachment. `link` is the
+ * pod's port on the bridge. */
 int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac *mac,
 	      struct arena *a, struct err *err);
 /* Deletes the attachment's rules. Also succeeds if there are none, or the kernel has no nf_tables

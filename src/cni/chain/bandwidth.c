@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin bandwidth: limits the rates at which a pod receives and sends. It follows a plugin
- * that connects the pod by a veth pair. */
+/* The plugin bandwidth: limits the rates at which a pod receives and sends. In the chain, it comes
+ * after a plugin that connects the pod by a veth pair. */
 #include <errno.h>
 #include <string.h>
 
@@ -25,7 +25,7 @@ static void on_failure(void *arg, const struct nl_ack *ack)
 		*first = *ack;
 }
 
-/* Sends the messages in `b`. `module` is the kernel module that they need, for the error
+/* Sends the messages in `b`. `module` is the kernel module that the messages need, for the error
  * message. */
 static int request(struct nlsock *s, struct nl_buf *b, const char *what, const char *module,
 		   struct err *err)
@@ -42,7 +42,8 @@ static int request(struct nlsock *s, struct nl_buf *b, const char *what, const c
 		       ack.text[0] ? ": " : "", ack.text, why[0] ? ": " : "", why);
 }
 
-/* Removes what an earlier ADD has made, even an incomplete one. `veth` is 0 if the veth is gone. */
+/* Removes the qdiscs and the ifb interface of an earlier ADD, even if that ADD did not finish.
+ * `veth` is 0 if the veth is gone. */
 static int clear(struct nlsock *s, uint32_t veth, const char *ifb, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -260,7 +261,7 @@ static int check_limit(struct nlsock *s, uint32_t ifindex, const struct cni_band
 
 	if (!l->rate_bits)
 		return 0;
-	/* An interrupted dump is complete enough: the pod's links do not change. */
+	/* Accepts an interrupted dump, because the pod's interfaces do not change meanwhile. */
 	nl_shaper_dump(&b, nlsock_seq(s));
 	r = nlsock_dump(s, &b, on_qdisc, &have, err);
 	if (r < 0)

@@ -18,15 +18,16 @@ struct firewall {
 	struct call *c;
 	struct cni_firewall conf;
 	char key[CNI_OWNER_KEY_SIZE], comment[CNI_OWNER_COMMENT_SIZE];
-	struct nft_table table;		/* of one family */
-	struct firewall_pod pod;	/* with the addresses of that family */
-	const struct call_valid *valid; /* for GC; else NULL */
-	struct firewalld *firewalld;	/* for DEL and GC; NULL = firewalld is not used */
+	struct nft_table table;	 /* the table filter of the IP family that is being processed */
+	struct firewall_pod pod; /* the pod, with its addresses of the table's IP family */
+	/* For GC, the attachments that still exist; otherwise NULL. */
+	const struct call_valid *valid;
+	struct firewalld *firewalld; /* for DEL and GC; NULL = firewalld is not used */
 };
 
 /* ---- table filter ---- */
 
-/* Reads the first `n_chains` of firewall_chains. */
+/* Reads the rules of the first `n_chains` chains in firewall_chains. */
 static int read_rules(const struct firewall *f, struct nft_change *c, size_t n_chains,
 		      struct nft_rules *ret, struct err *err)
 {
@@ -46,8 +47,8 @@ static struct nft_chain chain_of(const struct firewall *f, const char *name)
 				  .hook = FW_HOOK_FORWARD};
 }
 
-/* Writes the plan into a batch. Also creates the table and the chains of new rules, if they are
- * missing. */
+/* Writes the plan into a batch. Also creates the table and the chains of new rules, if these do not
+ * exist yet. */
 static void put(const struct firewall *f, struct nft_change *c, const struct firewall_change *plan)
 {
 	struct nft_batch *t = nft_change_batch(c, plan->shared);
@@ -69,7 +70,8 @@ static void put(const struct firewall *f, struct nft_change *c, const struct fir
 	}
 }
 
-/* Chooses the table of a family, and its addresses in prevResult. */
+/* Selects an IP family: sets f->table to the family's table, and f->pod to the pod's addresses of
+ * this family in prevResult. */
 static void choose(struct firewall *f, enum fw_family family)
 {
 	const struct cni_result *prev = &f->c->conf.prev;
@@ -89,7 +91,7 @@ static size_t n_chains(const struct firewall *f)
 	return f->pod.policy == FIREWALL_OPEN ? 2 : FIREWALL_CHAINS;
 }
 
-/* For ADD and CHECK: runs `fn` for each family of which the pod has addresses. */
+/* Runs `fn` for each IP family in which the pod has an address. ADD and CHECK use this. */
 static int for_families(struct firewall *f, nft_change_fn *fn, struct err *err)
 {
 	int r = 0;
@@ -125,8 +127,8 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 		firewall_plan_gc(f->c->conf.name, f->valid->keys, f->valid->n, &have, c->a, &plan);
 	else
 		firewall_plan_del(&f->pod, &have, c->a, &plan);
-	/* Removes the addresses from firewalld before the rules, because a repeated DEL can find
-	 * them only in the rules. */
+	/* Removes the addresses from firewalld before the rules are deleted, because a repeated DEL
+	 * can find the addresses only in the rules. */
 	for (size_t i = 0; r == 0 && f->firewalld && i < plan.n_addrs; i++)
 		r = firewalld_remove(f->firewalld, &plan.addrs[i], err);
 	put(f, c, &plan);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #define NAME	   "org.fedoraproject.FirewallD1"
-#define TIMEOUT_MS 20000 /* firewalld handles one call after the other, each up to a second */
+#define TIMEOUT_MS 20000 /* firewalld handles calls one at a time, each in up to a second */
 
 int firewalld_open(struct firewalld *ret, const char *zone, struct err *err)
 {
@@ -66,7 +66,8 @@ int firewalld_add(struct firewalld *f, const struct cidr *addr, struct err *err)
 
 int firewalld_remove(struct firewalld *f, const struct cidr *addr, struct err *err)
 {
-	struct dbus_msg_answer answer; /* ignored: an error only means an unknown zone or address */
+	/* Not checked: an error reply only means an unknown zone or address. */
+	struct dbus_msg_answer answer;
 
 	return call(f, "removeSource", addr, &answer, err);
 }

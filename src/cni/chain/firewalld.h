@@ -8,7 +8,7 @@
 
 struct firewalld {
 	struct dbus bus;
-	const char *zone; /* borrowed */
+	const char *zone; /* the zone's name; the caller owns the string */
 };
 
 /* firewalld_open() connects to firewalld. It returns FIREWALLD_NONE if firewalld does not run, and
@@ -17,9 +17,9 @@ struct firewalld {
 int firewalld_open(struct firewalld *ret, const char *zone, struct err *err);
 void firewalld_close(struct firewalld *f);
 
-/* Succeeds if the address is in the zone already. */
+/* Adds the address to the zone. Also succeeds if the zone already has the address. */
 int firewalld_add(struct firewalld *f, const struct cidr *addr, struct err *err);
-/* Succeeds if the address is not there. */
+/* Removes the address from the zone. Also succeeds if the zone does not have the address. */
 int firewalld_remove(struct firewalld *f, const struct cidr *addr, struct err *err);
 int firewalld_has(struct firewalld *f, const struct cidr *addr, bool *ret, struct err *err);
 

@@ -52,7 +52,8 @@ void inside_undo(struct inside *in)
 		const struct nl_msg *m = &in->done.v[--in->done.n];
 		struct nl_buf b = NL_REQUEST;
 
-		/* RTM_NEW… is an even number, and RTM_DEL… the next one (linux/rtnetlink.h). */
+		/* Turns RTM_NEW… into RTM_DEL…, or the reverse. The two numbers differ only in the
+		 * lowest bit (linux/rtnetlink.h). */
 		nl_begin(&b, m->type ^ 1, NLM_F_REQUEST | (m->type & 1 ? NLM_F_CREATE : 0),
 			 nlsock_seq(&in->sock), m->body.p, m->body.n);
 		pod_request(&in->sock, &b, nl_end(&b), "undo", NULL);

@@ -3,20 +3,19 @@
 #define CNI_CHAIN_INSIDE_H
 /* Netlink requests in the pod's namespace, for plugins that change nothing on the host.
  *
- * inside_enter() moves the process there for the rest of its life. Files stay those of the host,
- * except for /proc/sys/net, which is the pod's.
- */
+ * inside_enter() moves the process into that namespace until it exits. The process still sees the
+ * host's files, except for /proc/sys/net, which is the pod's. */
 
 #include "os/kernel/nlsock.h"
 
 struct inside {
 	struct nlsock sock;
-	int netns_fd;	     /* never closed, as the memory of a call is never freed */
-	struct nl_list done; /* the changes of inside_change(), for inside_undo() */
+	int netns_fd;	     /* the pod's namespace; stays open until the process exits */
+	struct nl_list done; /* the requests that inside_change() has recorded for inside_undo() */
 };
 
-/* Enters the namespace, and opens a socket. Returns NETNS_NONE (os/netns.h) if it does not
- * exist. */
+/* Enters the network namespace at the path `netns`, and opens a netlink socket there. Returns
+ * NETNS_NONE (os/netns.h) if the namespace does not exist. */
 int inside_enter(const char *netns, struct arena *a, struct inside *ret, struct err *err);
 /* Takes an exclusive lock on the pod's namespace, which is held until the process exits. The
  * reference sbr plugin takes the same lock. */

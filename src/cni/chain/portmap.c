@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin portmap: forwards ports of the node to the pod.
  *
- * Pods are elements of nf_tables sets (model/hostport.h), and each element names its attachment. So
- * DEL needs no addresses, and GC no files. Each verb reads all tables, works out what they must
- * have, and changes them in one batch. Without ports, the plugin does nothing.
- */
+ * Host ports are elements of nf_tables sets (model/hostport.h), and each element names its
+ * attachment. So DEL needs no addresses, and GC needs no files. Each verb reads all host port
+ * tables, computes their new content, and changes them in one batch. For a pod without host ports,
+ * the plugin does nothing. */
 #include "cni/chain/portmap.h"
 
 #include <errno.h>
@@ -25,8 +25,8 @@
 #include "wire/cni/portmap.h"
 #include "wire/nft/set.h"
 
-/* The file to lock. Each network namespace has its own, and only root can open it. Nothing is
- * written to it. */
+/* The file whose lock serializes the plugin's calls. Each network namespace has its own instance of
+ * this file, and only root can open it. Nothing is written to the file. */
 #define LOCK_FILE "/proc/sys/net/ipv4/route/flush"
 
 struct mapping {
@@ -34,17 +34,21 @@ struct mapping {
 	struct portmap_conf conf;
 	struct pod node;
 	char owner[CNI_OWNER_COMMENT_SIZE];
-	/* Elements with this key are removed. For GC it is the network's key. */
+	/* The owner key of the set elements to remove: the attachment's key, or for GC the
+	 * network's key. */
 	char key[CNI_OWNER_KEY_SIZE];
-	struct call_valid valid;		/* GC: attachments whose elements stay */
-	struct hostport_table want[IPV__COUNT]; /* ADD, CHECK: with the pod's elements */
-	struct ifaces addresses[IPV__COUNT];	/* ADD */
-	struct hostports_route route;		/* ADD: the pod's route, for route_localnet */
+	struct call_valid valid; /* for GC: the attachments whose elements stay */
+	/* For ADD and CHECK: tables with the pod's elements. */
+	struct hostport_table want[IPV__COUNT];
+	struct ifaces addresses[IPV__COUNT]; /* for ADD: the node's addresses */
+	struct hostports_route route;	     /* for ADD: the route to the pod, for route_localnet */
 	struct hostports_tables have, next;
-	bool again, is_second; /* see guard() */
+	/* Removing a guard element takes two batches (see guard()). `again` requests the second
+	 * batch, and `is_second` is true while that batch runs. */
+	bool again, is_second;
 };
 
-/* ---- what the tables must have ---- */
+/* ---- the desired content of the tables ---- */
 
 static struct hostport_table *find(struct hostports_tables *all, const struct nft_table *table)
 {
@@ -55,7 +59,8 @@ static struct hostport_table *find(struct hostports_tables *all, const struct nf
 	return NULL;
 }
 
-/* Reads the tables. Those that the pod needs are added if they are missing. */
+/* Reads the host port tables into x->have, and adds an entry for each missing table that the pod
+ * needs. */
 static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 {
 	const int r = hostports_read(c->s, c->a, &x->have, err);
@@ -81,8 +86,8 @@ static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 	return r;
 }
 
-/* Returns whether the new pod needs a guard, and its interface is the only one that already has
- * one. The routes of other pods then need no lookup. */
+/* Returns whether the new pod needs a guard element, and the pod's interface is the only interface
+ * that already has a guard. The routes of other pods then need no lookup. */
 static bool joins_the_guard(const struct mapping *x)
 {
 	bool guarded = false, needs = false;
@@ -105,10 +110,10 @@ static bool joins_the_guard(const struct mapping *x)
 	return x->route.added && needs && guarded;
 }
 
-/* Updates the guards: the elements that protect an interface with route_localnet. Removing a guard
- * takes two batches. The first removes the interface's last pod, so that the agent no longer
- * restores route_localnet there. Then route_localnet is cleared, and the second removes the
- * guard. */
+/* Updates the guards: the set elements that protect an interface on which route_localnet is on.
+ * Removing a guard takes two batches. The first batch removes the interface's last pod, so that the
+ * agent no longer restores route_localnet there. Then route_localnet is cleared, and the second
+ * batch removes the guard. */
 static void guard(struct mapping *x, struct arena *a)
 {
 	const bool joins = joins_the_guard(x);
@@ -139,7 +144,8 @@ static void guard(struct mapping *x, struct arena *a)
 			t->elements = hostport_merge(&t->elements, &unneeded, a);
 	}
 	for (size_t i = 0; !x->again && i < unneeded.n; i++)
-		hostports_set_localnet(unneeded.v[i].link, false, NULL); /* the link may be gone */
+		/* Errors are ignored, because the interface may be gone. */
+		hostports_set_localnet(unneeded.v[i].link, false, NULL);
 }
 
 /* ---- the batch ---- */
@@ -155,7 +161,7 @@ static void put_elements(struct nft_batch *b, const struct nft_set *sets, bool d
 }
 
 /* Writes the changes of one table. A table whose elements do not change is skipped, unless the pod
- * needs it. */
+ * needs that table. */
 static void put_table(struct nft_batch *b, const struct hostport_table *have,
 		      const struct hostport_table *next, bool needed, struct arena *a)
 {
@@ -211,8 +217,8 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 		hostports_follow(t, &x->addresses[v6], c->a);
 	}
 	guard(x, c->a);
-	/* Deletions need an unchanged ruleset: an element is deleted by its key, which another pod
-	 * may have taken over meanwhile. */
+	/* A batch with deletions must fail if the ruleset has changed meanwhile. An element is
+	 * deleted by its key, which another pod may have taken over. */
 	for (size_t i = 0; i < x->have.n; i++)
 		deletes |= hostport_minus(&x->have.v[i].elements, &x->next.v[i].elements, c->a).n;
 	b = nft_change_batch(c, deletes);
@@ -223,8 +229,8 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 }
 
 /* Deletes the stale conntrack entries of the removed ports, and of all ports in the configuration.
- * An earlier call may have been killed before this step, or the reference plugin may have made the
- * ports. */
+ * The configured ports are included because an earlier call may have been killed before this step,
+ * or the reference plugin may have set up the ports. */
 static void forget_connections(struct mapping *x, bool v6)
 {
 	struct arena *a = x->c->arena;
@@ -249,8 +255,8 @@ static void forget_connections(struct mapping *x, bool v6)
 	conntrack_forget(nft_socket(), v6, &changed, &now, a);
 }
 
-/* Takes a lock that serializes calls, because a guard and its sysctl cannot change in one batch. If
- * that fails, the call continues without the lock. */
+/* Takes a lock that serializes calls, because a guard element and the sysctl route_localnet cannot
+ * change in one batch. If locking fails, the call continues without the lock. */
 static int lock(void)
 {
 	const int fd = open(LOCK_FILE, O_WRONLY | O_CLOEXEC);
@@ -264,10 +270,10 @@ static int run_once(struct mapping *x, struct err *err)
 {
 	int fd = lock(), r;
 
-	/* The agent recognizes the plugin's changes by this process name, and does not revert
-	 * them. */
+	/* The agent recognizes the plugin's changes by this process name, and does not revert these
+	 * changes. */
 	prctl(PR_SET_NAME, HOSTPORT_PLUGIN);
-	if (x->route.added) /* without a route nobody reaches the pod */
+	if (x->route.added) /* stays true only if the node has a route to the pod */
 		x->route.added =
 			portmap_route(&x->node, &(struct hostport){.pod = x->route.pod}, &x->route);
 	r = nft_change(x->c->arena, change, x, err);
@@ -289,8 +295,8 @@ static int run(struct mapping *x, struct err *err)
 	if (r < 0 || !x->again)
 		return r;
 	x->is_second = true;
-	x->route.ifindex = 0; /* route_localnet may have changed */
-	x->conf.n_ports = 0;  /* their conntrack entries are already deleted */
+	x->route.ifindex = 0; /* forces a new read of route_localnet, which may have changed */
+	x->conf.n_ports = 0;  /* the ports' conntrack entries are already deleted */
 	return run_once(x, err);
 }
 
@@ -309,8 +315,8 @@ static int decode(struct call *c, struct mapping **ret, struct err *err)
 	return r == 0 ? cni_portmap_conf(c->root, c->arena, &x->conf, err) : r;
 }
 
-/* Computes the pod's elements in x->want. With `node`, it also adds what depends on the node's
- * routes and addresses. */
+/* Computes the pod's set elements in x->want. If `node` is not NULL, it also looks up the pod's
+ * bridge and the node's addresses. */
 static int want(struct mapping *x, struct pod *node, struct err *err)
 {
 	struct arena *a = x->c->arena;
@@ -337,7 +343,8 @@ static int want(struct mapping *x, struct pod *node, struct err *err)
 	return r;
 }
 
-/* Removes the host ports that have x->key. DEL and GC do this, and so does an ADD that fails. */
+/* Removes the host ports whose owner is x->key. It is used by DEL, by GC, and after a failed
+ * ADD. */
 static int clean(struct mapping *x, struct err *err)
 {
 	int r = pod_open(&x->node, err);
@@ -384,7 +391,8 @@ static int portmap_del(struct call *c)
 	struct err err = {0};
 	struct mapping *x;
 
-	/* The configuration may have become invalid since the ADD. */
+	/* Skips the cleanup only if the configuration is valid and has no ports. An invalid
+	 * configuration may have been valid at ADD. */
 	if (decode(c, &x, NULL) == 0 && !x->conf.n_ports)
 		return 0;
 	portmap_remove_reference(c->conf.name, c->env.container_id, c->arena);
@@ -439,7 +447,8 @@ static int portmap_gc(struct call *c)
 	struct mapping *x;
 	int r;
 
-	(void)decode(c, &x, NULL); /* as in DEL, the configuration may be invalid */
+	/* Errors are ignored: GC must work with an invalid configuration. */
+	(void)decode(c, &x, NULL);
 	r = call_decode_valid(c, &x->valid);
 	if (r < 0 || !x->valid.known)
 		return r;

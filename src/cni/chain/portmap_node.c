@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the plugin portmap has to know about the node: routes, links and addresses. */
+/* Reads the node's routes, interfaces and addresses for the portmap plugin. */
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
@@ -62,7 +62,8 @@ const char *portmap_bridge(struct pod *p, const struct call *c, const struct cid
 
 struct addresses {
 	struct arena *a;
-	struct iface *links; /* kube-proxy's interface, and one for all others */
+	/* Two entries: kube-proxy's IPVS interface, and all other interfaces. */
+	struct iface *links;
 	struct iface_addr *v[2];
 	size_t room[2];
 };
@@ -83,8 +84,8 @@ static int on_addr(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* An interrupted dump is accepted: kube-proxy may keep adding addresses for minutes, and the agent
- * updates the tables later. */
+/* Accepts an interrupted dump of the addresses, because kube-proxy may keep adding addresses for
+ * minutes. The agent corrects the tables later. */
 int portmap_addresses(struct pod *p, bool v6, struct arena *a, struct ifaces *ret, struct err *err)
 {
 	struct addresses x = {.a = a, .links = arena_array(a, struct iface, 2)};

@@ -6,8 +6,9 @@
  *	iptables-legacy	the same in tables that nf_tables does not have
  *	nftables	ip[6] cni_hostport: rules whose comment is the container's id
  *
- * A table of iptables-legacy can only be replaced as a whole, which its own program does under a
- * lock. Only here the plugin runs programs, and only if the pod has such a chain.
+ * A table of iptables-legacy can only be replaced as a whole, which the iptables program does under
+ * a lock. So the plugin runs that program, but only if the pod has a chain in iptables-legacy. This
+ * is the only place where the plugin runs another program.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -19,7 +20,8 @@
 #include "os/kernel/legacy.h"
 #include "os/shell.h"
 
-#define CHAIN_HEX 21 /* digits of the hash: iptables allows 28 characters */
+/* The number of hash digits in a chain's name. iptables limits the whole name to 28 characters. */
+#define CHAIN_HEX 21
 
 struct remains {
 	enum fw_family family;
@@ -62,8 +64,8 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 	return r;
 }
 
-/* A script that removes the chain from iptables-legacy, which old systems call just iptables. Each
- * command takes the xtables lock, so they run one after the other. */
+/* A shell script that removes the pod's chain with iptables-legacy, which old systems call just
+ * iptables. Each command takes the xtables lock, so the commands run one after the other. */
 static const char remove_legacy[] =
 	"exec </dev/null >/dev/null 2>&1\n"
 	"command -v $1-legacy && set -- $1-legacy $2\n"

@@ -16,7 +16,7 @@ struct adding {
 	struct call *c;
 	struct inside in;
 	uint32_t ifindex;
-	struct nl_route *routes; /* of the interface, in table main */
+	struct nl_route *routes; /* the interface's routes in the main table */
 	struct sbr_input input;
 };
 
@@ -67,8 +67,8 @@ static int find_link(struct inside *in, const char *ifname, uint32_t *ret, struc
 	return r;
 }
 
-/* Reads the interface's routes, and the numbers of the tables in use: those that a rule or a route
- * names. */
+/* Reads the interface's routes, and the numbers of the routing tables in use. A table is in use if
+ * a rule or a route refers to it. */
 static int read_tables(struct adding *x, struct err *err)
 {
 	struct nl_list rules = {x->c->arena};
@@ -154,7 +154,8 @@ static int run(struct adding *x, const struct sbr_plan *plan, struct err *err)
 		struct nl_buf b = NL_REQUEST;
 		int r;
 
-		/* Optional ops come last, and are not undone, so a signal does not stop them. */
+		/* A signal aborts the plan only before a required op. Optional ops come last, and
+		 * are never undone. */
 		if (!op->optional && call_stopped())
 			return err_set(err, -EINTR, "stopped by a signal");
 		r = inside_change(&x->in, &b, encode(x, op, &b), failures[op->type], err);
@@ -164,8 +165,8 @@ static int run(struct adding *x, const struct sbr_plan *plan, struct err *err)
 	return 0;
 }
 
-/* Plans only the rules. It is used if the configuration names a table, which another program
- * fills. */
+/* Returns a plan with routing rules but no routes. It is used if the configuration names a routing
+ * table, which another program then fills. */
 static struct sbr_plan rules_only(const struct adding *x, uint32_t table)
 {
 	struct sbr_plan plan = {.n = x->input.n_ips};
@@ -195,7 +196,7 @@ static int sbr_add(struct call *c, struct cni_result *ret)
 	r = choose_ips(&x, &err);
 	if (r == 0)
 		r = inside_enter(c->env.netns, c->arena, &x.in, &err);
-	/* Two calls for one pod must not choose the same table. */
+	/* Locks the pod's namespace, so that two calls do not choose the same routing table. */
 	if (r == 0)
 		r = inside_lock(&x.in, &err);
 	if (r == 0 && !conf.table)
@@ -213,8 +214,8 @@ static int sbr_add(struct call *c, struct cni_result *ret)
 
 /* ---- DEL ---- */
 
-/* Deletes the rules for the addresses of the interface. The kernel deletes routes together with the
- * interface. */
+/* Deletes the routing rules for the addresses of the interface. The kernel deletes routes together
+ * with the interface. */
 static int del_rules(struct call *c, struct inside *in, uint32_t table, struct err *err)
 {
 	struct pod_addrs addrs[IPV__COUNT];
@@ -256,7 +257,8 @@ static int sbr_del(struct call *c)
 	struct inside in;
 	int r;
 
-	/* If the configuration is invalid, this deletes the rules for any table. */
+	/* Ignores an invalid configuration. The routing rules are then deleted whichever table they
+	 * refer to. */
 	cni_sbr_conf(c->root, c->arena, &conf, NULL);
 	r = inside_enter(c->env.netns, c->arena, &in, &err);
 	if (r == 0)

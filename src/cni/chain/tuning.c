@@ -2,9 +2,8 @@
 /* The plugin tuning: sets sysctls of the pod, and settings of its interface.
  *
  * Before it changes a setting, ADD saves the old value in a file on the host:
- * "<container>_<interface>.json" in dataDir. DEL sets the old values and removes the file. Sysctls
- * end with the pod's namespace, so only an ADD that fails sets them back.
- */
+ * "<container>_<interface>.json" in dataDir. DEL restores the old values and removes the file.
+ * Sysctls end with the pod's namespace, so only an ADD that fails restores the sysctls. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -23,9 +22,10 @@
 #define ALLOWLIST	"/etc/cni/tuning/allowlist.conf"
 #define LIMIT_ALLOWLIST (1 << 20)
 #define LIMIT_SAVED	1024
-#define LIMIT_VALUE	4096 /* bytes of a sysctl; the kernel writes at most a page */
+/* The most bytes of a sysctl's value; the kernel writes at most a page. */
+#define LIMIT_VALUE	4096
 
-/* The modes that the reference plugin uses. */
+/* The permissions of directory and file, as in the reference plugin. */
 #define DIR_MODE  0600
 #define FILE_MODE 0600
 
@@ -50,7 +50,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return MIN(r, 0);
 }
 
-/* Enters the pod, and reads the settings of its interface. Without one, t->ifindex is 0. */
+/* Enters the pod, and reads the settings of its interface. If the interface does not exist,
+ * t->ifindex is 0. */
 static int enter(struct call *c, struct target *t, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -113,7 +114,8 @@ static int save(const char *dir, const char *name, const char *text, struct err 
 	return r == FILE_EXISTS ? err_set(err, -EEXIST, "%s/%s exists", dir, name) : r;
 }
 
-/* Loads the saved settings. Without a valid file, it returns no settings and the network "". */
+/* Loads the saved settings. If the file is missing or invalid, the settings are empty and
+ * *ret_network is "". */
 static struct nl_settings load(const char *dir, const char *name, struct arena *a,
 			       const char **ret_network)
 {
@@ -132,8 +134,8 @@ struct adding {
 	struct cni_tuning conf;
 	struct target target;
 	struct nl_settings old;
-	const char **old_values; /* of the sysctls; NULL = unknown, or not changed */
-	const char *dir, *name;	 /* of the file */
+	const char **old_values; /* the old value of each sysctl; NULL = unknown, or not changed */
+	const char *dir, *name;	 /* the directory and name of the file with the old settings */
 };
 
 static int decode(struct call *c, struct cni_tuning *conf, struct err *err)
@@ -149,7 +151,8 @@ static int decode(struct call *c, struct cni_tuning *conf, struct err *err)
 	return r;
 }
 
-/* Checks the sysctls against the allowlist. Without that file, all sysctls are allowed. */
+/* Checks the sysctls against the allowlist. If the allowlist file does not exist, all sysctls are
+ * allowed. */
 static int check_allowed(struct call *c, const struct cni_tuning *conf, struct err *err)
 {
 	uint8_t *list = NULL;
@@ -184,7 +187,7 @@ static int set_sysctls(struct call *c, struct adding *x, struct err *err)
 }
 
 /* Saves the old values of the settings that will change. Promiscuous mode is saved whenever it is
- * on, so that CHECK does not report what was there before ADD. */
+ * on, so that CHECK does not report a promiscuous mode that was on before ADD. */
 static int save_old(struct call *c, struct adding *x, struct err *err)
 {
 	x->old = x->target.now;
@@ -208,7 +211,7 @@ static void undo(struct call *c, struct adding *x)
 	}
 }
 
-/* The result shows the new MAC. */
+/* Copies prevResult to *ret, with the interface's new MAC address if the configuration sets one. */
 static void update_result(struct call *c, const struct cni_tuning *conf, struct cni_result *ret)
 {
 	*ret = c->conf.prev;
@@ -249,11 +252,12 @@ static int tuning_del(struct call *c)
 	struct err err = {0};
 	struct target t;
 
-	/* With an invalid configuration ADD has failed, too, and nothing is left. */
+	/* If the configuration is invalid, ADD has also failed, so there is nothing to undo. */
 	if (cni_tuning_dir(c->root, &dir, &err) < 0)
 		return 0;
 	old = load(dir, name, c->arena, &network);
-	/* A link that is gone, or refuses its old settings, must not keep the pod from ending. */
+	/* Ignores errors. An interface that is gone, or that rejects its old settings, must not
+	 * block the pod's deletion. */
 	if (old.has && enter(c, &t, NULL) == 0 && t.ifindex)
 		set_link(&t, &old, NULL);
 	return file_remove(file_in_dir(dir, name, path), &err) < 0 ? call_fail(c, &err) : 0;
@@ -270,7 +274,8 @@ static int check_sysctl(struct call *c, const struct cni_sysctl *s, struct err *
 	if (r < 0)
 		return r;
 	r = file_read(path, now, sizeof(now), err);
-	/* Some can only be written, for example net.ipv4.route.flush. */
+	/* Ignores an unreadable sysctl, because some are write-only, such as
+	 * net.ipv4.route.flush. */
 	if (r < 0)
 		return r == -ENOENT ? r : 0;
 	now[strcspn(now, "\n")] = '\0';
@@ -321,7 +326,8 @@ static int tuning_check(struct call *c)
 		r = check_sysctl(c, &conf.sysctls[i], &err);
 	if (r == 0 && !t.ifindex)
 		r = err_set(&err, -ENODEV, "Cannot find container link %s", c->env.ifname);
-	/* The link must not be promiscuous, unless the configuration says so or it was before. */
+	/* Expects promiscuous mode only if the configuration enables it, or if it was on before
+	 * ADD. */
 	conf.link.promisc |= load(dir, file_name(c->env.container_id, c->env.ifname, c->arena),
 				  c->arena, &network)
 				     .promisc;
@@ -336,7 +342,7 @@ static int tuning_check(struct call *c)
 /* ---- GC ---- */
 
 /* Removes the network's files whose names are not in `valid`. The reference plugin's files name no
- * network: they stay. */
+ * network, so they are kept. */
 static int sweep(struct call *c, const char *path, const char **valid, size_t n, struct err *err)
 {
 	DIR *dir = opendir(path);

@@ -15,7 +15,8 @@
 #include "wire/nl/rule.h"
 #include "wire/nl/vrf.h"
 
-#define SETTLE_LIMIT_MS 2000 /* the longest single wait; the total is about twice that */
+/* The longest single wait for duplicate address detection; all waits take about twice that. */
+#define SETTLE_LIMIT_MS 2000
 
 struct vrf {
 	struct call *c;
@@ -23,8 +24,9 @@ struct vrf {
 	struct cni_vrf conf;
 	struct nl_link *links; /* all interfaces of the pod */
 	size_t n_links;
-	struct nl_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
-	/* What the interface loses when it moves. */
+	/* The VRF device, and the interface CNI_IFNAME; NULL = missing. */
+	struct nl_link *device, *iface;
+	/* The addresses and routes that the interface loses when it moves into the VRF. */
 	struct nl_list addrs;
 	struct nl_route *routes;
 	size_t n_routes;
@@ -112,7 +114,7 @@ static uint32_t free_table(const struct vrf *x)
 	return table;
 }
 
-/* Creates the VRF, or checks the existing one. */
+/* Creates the VRF, or checks the VRF if it already exists. */
 static int make_device(struct vrf *x, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -176,8 +178,8 @@ static int settle(struct vrf *x, struct err *err)
 	}
 }
 
-/* Restores the addresses and routes that the interface has lost. Continues after an error; `err`
- * describes the last one. */
+/* Restores the addresses and routes that the interface has lost. Continues after an error, and
+ * `err` describes the last error. */
 static int restore(struct vrf *x, uint32_t table, struct err *err)
 {
 	int worst = 0, r;
@@ -187,7 +189,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 		bool fits = nl_vrf_restore_addr(&b, &x->addrs.v[i], nlsock_seq(&x->in.sock));
 
 		r = pod_request(&x->in.sock, &b, fits, "could not restore address", err);
-		/* With the sysctl keep_addr_on_down they are not lost. */
+		/* Ignores EEXIST: with the sysctl keep_addr_on_down, the address was never lost. */
 		if (r != -EEXIST)
 			worst = MIN(worst, r);
 	}
@@ -237,7 +239,7 @@ static int vrf_add(struct call *c, struct cni_result *ret)
 	if (!c->conf.has_prev)
 		return cni_fail(c->error, CNI_CODE_PLAIN, "missing prevResult from earlier plugin");
 	r = inside_enter(c->env.netns, c->arena, &x.in, &err);
-	/* Two calls for one pod must not choose the same table. */
+	/* Locks the pod's namespace, so that two calls do not choose the same routing table. */
 	if (r == 0)
 		r = inside_lock(&x.in, &err);
 	if (r == 0)

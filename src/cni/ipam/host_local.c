@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin host-local: addresses from configured ranges. Each reservation is a file
+/* The plugin host-local: assigns addresses from configured ranges. Each reservation is a file
  * (os/reserve.h). */
 #include <errno.h>
 #include <string.h>
@@ -31,15 +31,16 @@ static struct reserve_owner owner_of(const struct call *c)
 	return (struct reserve_owner){.container_id = c->env.container_id, .ifname = c->env.ifname};
 }
 
-/* Returns whether the entry belongs to this attachment. Files of old versions have no interface
- * name, so they match all attachments of the container. */
+/* Returns whether the entry belongs to this attachment. Reservations by old versions of host-local
+ * have no interface name, so they match all attachments of the container. */
 static bool is_of(const struct reserve_entry *e, const char *container_id, const char *ifname)
 {
 	return strcmp(e->owner.container_id, container_id) == 0 &&
 	       (!e->owner.ifname || strcmp(e->owner.ifname, ifname) == 0);
 }
 
-/* Releases one reservation. Returns the lower of `worst` and the result. */
+/* Releases one reservation. Returns the lower of its result and `worst`, so that a loop keeps an
+ * earlier error. */
 static int release(const struct reserve *store, const struct reserve_entry *e, int worst,
 		   struct err *err)
 {
@@ -48,8 +49,9 @@ static int release(const struct reserve *store, const struct reserve_entry *e, i
 	return MIN(worst, r);
 }
 
-/* Frees the addresses of pods that have ended without a DEL: by a power cut, or by the runtime's
- * crash. A reservation without an interface stays: somebody may have written it by hand. */
+/* Frees the addresses of pods that have ended without a DEL, after a power cut or a crash of the
+ * runtime. A reservation without an interface name is kept, because an administrator may have
+ * written it by hand. */
 static int free_ended(struct call *c, const struct reserve *store, const struct reserve_view *view,
 		      struct err *err)
 {
@@ -94,8 +96,9 @@ struct adding {
 	uint64_t netns;
 };
 
-/* Fails if the attachment already has an address of this set. One from an earlier boot is released
- * instead, because runtimes that restart containers after a power cut reuse their ids. */
+/* Fails if the attachment already has an address of this set. An address from an earlier boot is
+ * released instead, because runtimes that restart containers after a power cut reuse the container
+ * IDs. */
 static int refuse_second(const struct adding *x, const struct ipam_set *set, struct err *err)
 {
 	const struct reserve_owner owner = owner_of(x->c);
@@ -117,7 +120,7 @@ static int refuse_second(const struct adding *x, const struct ipam_set *set, str
 	return 0;
 }
 
-/* Removes an address from the requested ones, also if it is there several times. */
+/* Removes all occurrences of the address `given` from the list of requested addresses. */
 static void strike_off(const struct ipam_conf *conf, struct ip given)
 {
 	for (size_t i = 0; i < conf->n_requested; i++) {
@@ -202,8 +205,8 @@ static int add_all(struct adding *x, struct err *err)
 	return r;
 }
 
-/* Returns the inode of the pod's network namespace, or 0 if the path leads to none. The pod then
- * counts as running until the next boot. */
+/* Returns the inode of the pod's network namespace, or 0 if the path leads to no namespace. With 0,
+ * the pod counts as running until the next boot. */
 static uint64_t find_netns(const struct call *c)
 {
 	uint64_t inode;
@@ -241,7 +244,7 @@ static int host_local_add(struct call *c, struct cni_result *ret)
 	return 0;
 }
 
-/* ---- the other verbs: without ranges ---- */
+/* ---- the other verbs, which need no address ranges ---- */
 
 int host_local_look_up(struct call *c, struct reserve *ret_store, struct reserve_view *ret,
 		       struct err *err)
@@ -263,7 +266,7 @@ static int host_local_del(struct call *c)
 	const struct reserve_owner owner = owner_of(c);
 	struct reserve_view view = {0};
 	struct err err = {0};
-	bool named = false; /* there is a file that names this interface */
+	bool named = false; /* a reservation exists for exactly this container and interface */
 	int r, worst;
 
 	r = worst = host_local_look_up(c, &store, &view, &err);
@@ -273,7 +276,8 @@ static int host_local_del(struct call *c)
 	for (size_t i = 0; r == 0 && i < view.n_entries; i++) {
 		const struct reserve_entry *e = &view.entries[i];
 
-		/* Release files without an interface only if no file has this interface. */
+		/* Releases a reservation without an interface name only if no reservation names
+		 * this interface. */
 		if (is_of(e, owner.container_id, owner.ifname) && (e->owner.ifname || !named))
 			worst = release(&store, e, worst, &err);
 	}
@@ -326,7 +330,8 @@ int host_local_gc(struct call *c)
 		worst = free_ended(c, &store, &view, &err);
 	for (size_t i = 0; r == 0 && known && i < view.n_entries; i++) {
 		const struct reserve_entry *e = &view.entries[i];
-		/* Administrators reserve addresses with such a file: `echo printer >10.244.1.9` */
+		/* Keeps files without an interface name, because administrators reserve addresses
+		 * that way: `echo printer >10.244.1.9` */
 		bool lives = !e->owner.ifname;
 
 		for (size_t k = 0; k < n && !lives; k++)

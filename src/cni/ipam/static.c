@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin static: the addresses, routes and DNS settings of the configuration. It reserves
- * nothing. */
+/* The plugin static: returns the addresses, routes and DNS settings of the configuration. It
+ * reserves nothing. */
 #include "wire/cni/static.h"
 #include "cni/plugins.h"
 #include "wire/cni/cni.h"
@@ -20,7 +20,8 @@ static int static_del(struct call *c)
 	return 0;
 }
 
-/* An address may be missing in the previous result, but must not have another gateway there. */
+/* Fails if prevResult has the configured address with a different gateway. An address that is
+ * missing from prevResult is accepted. */
 static int compare(struct call *c, const struct cni_ip *want, const struct cni_ip *have)
 {
 	char text[IP_STRLEN];

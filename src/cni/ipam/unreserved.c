@@ -15,31 +15,34 @@
 #include "wire/cni/conf.h"
 #include "wire/nl/port.h"
 
-/* This directory has an entry for each interface, and is much cheaper than a netlink dump. An
- * interface that reuses a name gets another inode. */
+/* This directory has an entry for each interface. Listing it is much cheaper than a netlink dump. A
+ * new interface that reuses a name gets a different inode. */
 #define INTERFACES "/proc/sys/net/ipv4/conf"
 
 #define CACHE_NAME   ".loden-veths.%zu"
 #define CACHE_FLAGS  (O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK)
 #define CACHE_MODE   0600
-#define LIMIT_CACHED 1024 /* further veths are inspected at each ADD */
+#define LIMIT_CACHED 1024 /* the most veths in the cache; any others are inspected at each ADD */
 
-/* An inspected veth, as the cache file has it. */
+/* The record of an inspected veth in the cache file. */
 struct cached {
-	uint64_t inode; /* in INTERFACES */
-	struct ip ip;	/* its address in the set; unset = it belongs to another network */
-	uint64_t link;	/* the ifindex of its bridge, or else its own; 0 = another network */
-	uint64_t sum;	/* sum_of() */
+	uint64_t inode; /* the inode of the veth's entry in the directory INTERFACES */
+	/* The pod's address in the range set; unset = the pod is of another network. */
+	struct ip ip;
+	/* The ifindex of the veth's bridge, or of the veth itself if it has no bridge. 0 if the pod
+	 * belongs to another network. */
+	uint64_t link;
+	uint64_t sum; /* the record's checksum, from sum_of() */
 };
 
 struct search {
 	const struct call *c;
 	const struct ipam_set *set;
 	struct reserve_view *view;
-	uint64_t context; /* context_of() */
+	uint64_t context; /* the hash of boot ID and configuration, from context_of() */
 	struct cached *old, *new;
 	size_t n_old, n_new;
-	bool has_skipped; /* the cache has let the scan skip a veth */
+	bool has_skipped; /* the scan has skipped a veth because of its cache record */
 	bool is_open;	  /* `pod` and `bridge` are set */
 	struct pod pod;
 	struct nl_link bridge;
@@ -50,7 +53,7 @@ struct veths {
 	size_t n;
 };
 
-/* Lists the veths of the pods that have a reservation in the set, and that of the new pod. */
+/* Lists the veth names of the new pod, and of all pods that have a reservation in the range set. */
 static struct veths known_veths(const struct call *c, const struct ipam_set *set,
 				const struct reserve_view *view)
 {
@@ -94,7 +97,8 @@ static uint64_t context_of(const struct call *c, const struct ipam_set *set, con
 	return hash_bytes(h, set->ranges, set->n * sizeof(*set->ranges));
 }
 
-/* Returns a checksum that fails for a damaged record, and for one of another name or context. */
+/* Returns the checksum of a cache record. It also covers the veth's name and s->context, so a
+ * record becomes invalid if either changes. */
 static uint64_t sum_of(const struct search *s, const char *veth, const struct cached *record)
 {
 	const uint64_t h = hash_text(s->context ^ record->inode, veth);
@@ -110,7 +114,7 @@ static void read_cache(struct search *s, int dir_fd, const char *name)
 	s->n_old = n < 0 ? 0 : (size_t)n / sizeof(*s->old);
 }
 
-/* Overwrites the file in place. After O_TRUNC, ext4 would write it to disk at once. */
+/* Overwrites the cache file in place. With O_TRUNC, ext4 would flush the file to disk at once. */
 static void write_cache(const struct search *s, int dir_fd, const char *name)
 {
 	_cleanup_(file_close) int fd =
@@ -130,7 +134,8 @@ static bool is_unreserved(const struct reserve_view *view, const struct ip *ip)
 	return ip_is_set(ip);
 }
 
-/* Returns whether the veth can be skipped: its cached address is reserved, or it has none. */
+/* Returns whether the veth can be skipped. That is the case if its cache record has a reserved
+ * address, or no address. */
 static bool find_cached(const struct search *s, const struct dirent *veth, struct cached *ret)
 {
 	for (const struct cached *r = s->old; r < s->old + s->n_old; r++) {
@@ -161,9 +166,9 @@ static bool open_netlink(struct search *s)
 	return s->is_open;
 }
 
-/* Reads the pod's first address in the set. Further addresses are ignored, because a pod could
- * otherwise take all free ones. Returns whether the pod has such an address, or belongs to another
- * network. */
+/* Reads the pod's first address in the range set. Further addresses are ignored, because a pod
+ * could otherwise take all free addresses. Returns whether the pod has such an address, or belongs
+ * to another network. */
 static bool inspect(struct search *s, const char *veth, struct cached *ret)
 {
 	struct nlsock *host = &s->pod.host;
@@ -175,7 +180,8 @@ static bool inspect(struct search *s, const char *veth, struct cached *ret)
 
 	if (!open_netlink(s) || pod_link(host, 0, veth, &link, NULL) != 0 || !link.peer_elsewhere)
 		return false;
-	/* Other networks may use the same range, unless it is the node's subnet. */
+	/* Skips the veths of other networks, which may use the same range. The node's pod subnet is
+	 * an exception, because no other network may use it. */
 	if (!s->c->subnet_file && !cni_plan_is_of(s->c->conf.name, link.alias))
 		return true;
 	ret->link = link.master ?: link.ifindex;
@@ -189,7 +195,8 @@ static bool inspect(struct search *s, const char *veth, struct cached *ret)
 			return true;
 		}
 	}
-	return r == 0 && link.master && link.master != s->bridge.ifindex; /* on another bridge */
+	/* The veth is on another bridge. */
+	return r == 0 && link.master && link.master != s->bridge.ifindex;
 }
 
 static void insert_sorted(struct reserve_view *view, const struct ip *ip, struct arena *a)
@@ -207,7 +214,8 @@ static void insert_sorted(struct reserve_view *view, const struct ip *ip, struct
 	view->n_taken++;
 }
 
-/* Adds the unreserved addresses of all unknown veths to the view, and caches the others. */
+/* Inspects the veths that belong to no reservation. It adds their unreserved addresses to s->view,
+ * and caches the veths that have no such address. */
 static void scan(struct search *s)
 {
 	const struct veths known = known_veths(s->c, s->set, s->view);
@@ -260,12 +268,13 @@ static bool is_unanswered(struct nlsock *host, uint32_t ifindex, const struct ip
 	if (request_neigh(host, NL_LOOKUP_NEIGH_RESOLVE, &n) < 0 ||
 	    request_neigh(host, NL_LOOKUP_NEIGH_GET, &n) < 0 || mac_is_set(&n.mac))
 		return false;
-	/* An incomplete entry would delay packets to the new pod until the next request. */
+	/* Deletes the incomplete neighbour entry. It would delay packets to the new pod until the
+	 * kernel's next ARP request or solicitation. */
 	request_neigh(host, NL_LOOKUP_NEIGH_DELETE, &n);
 	return true;
 }
 
-/* Returns whether a veth may have taken the address since it was cached. */
+/* Returns whether a veth that was skipped may have taken this address since the veth was cached. */
 static bool is_cache_in_doubt(struct search *s, const struct ip *ip)
 {
 	struct nl_route route;
@@ -293,7 +302,7 @@ static int scan_and_choose(struct search *s, struct ipam_facts facts, struct cni
 int unreserved_choose(const struct call *c, const struct unreserved_request *request,
 		      struct reserve_view *view, struct cni_ip *ret, struct err *err)
 {
-	static struct cached old[LIMIT_CACHED], new[LIMIT_CACHED]; /* unused pages cost nothing */
+	static struct cached old[LIMIT_CACHED], new[LIMIT_CACHED]; /* unused pages need no memory */
 	const struct reserve *store = request->store;
 	const struct ipam_facts facts = {.last = reserve_last(store, request->set_index),
 					 .wanted = request->wanted};

@@ -20,10 +20,10 @@ struct unreserved_request {
 	const struct reserve *store;
 	const struct ipam_set *set;
 	size_t set_index;
-	const struct ip *wanted; /* NULL = any */
+	const struct ip *wanted; /* the requested address; NULL = any free address */
 };
 
-/* Adds the unreserved addresses to view->taken, and chooses a free one as ipam_choose() does.
+/* Adds the unreserved addresses to view->taken, and chooses a free address as ipam_choose() does.
  * Errors of the search are ignored, so they never keep a pod from starting. */
 int unreserved_choose(const struct call *c, const struct unreserved_request *request,
 		      struct reserve_view *view, struct cni_ip *ret, struct err *err);

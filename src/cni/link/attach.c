@@ -12,7 +12,7 @@
 #include "cni/spoof.h"
 #include "os/netns.h"
 
-#define NAME_TRIES 10 /* names for the host's end, as many as in the reference plugin */
+#define NAME_TRIES 10 /* how many names to try for the host's end, as in the reference plugin */
 
 bool attach_has_foreign_ipam(const struct call *c)
 {
@@ -55,8 +55,8 @@ int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT
 	return 0;
 }
 
-/* Returns whether the interface is from an ADD in this network that was killed before it set the
- * alias. */
+/* Returns whether the interface was left by an ADD for this network that was killed before it set
+ * the interface's alias. */
 static bool is_unfinished(const char *network, const struct nl_link *link)
 {
 	const struct mac marked = cni_plan_mark_mac(network, link->name, link->mac);
@@ -64,8 +64,9 @@ static bool is_unfinished(const char *network, const struct nl_link *link)
 	return !link->alias[0] && mac_eq(&marked, &link->mac);
 }
 
-/* Removes a link that has our name and mark. No pod uses it: it is from an ADD that was killed, and
- * its namespace still exists because a process keeps it open. */
+/* Removes a leftover veth that has this attachment's name and mark. No pod uses such a veth. It
+ * comes from an ADD that was killed, and still exists because a process keeps the pod's namespace
+ * open. */
 static int remove_stale(struct attach *x, bool *ret_removed, struct err *err)
 {
 	struct nl_link link;
@@ -275,7 +276,7 @@ static void take_back_link(struct attach *x)
 	struct pod *p = x->pod;
 
 	if (p->created && !p->index[CNI_PLAN_HOST] && p->index[CNI_PLAN_POD])
-		pod_enter(p, NULL); /* the link has no end on the host */
+		pod_enter(p, NULL); /* the interface has no end on the host */
 	if (p->created && x->release)
 		x->release(x, NULL);
 	else if (p->created && p->inside.fd >= 0)
@@ -283,7 +284,8 @@ static void take_back_link(struct attach *x)
 	else if (p->created)
 		pod_delete(&p->host, p->index[CNI_PLAN_HOST], NULL);
 	pod_leave(p, NULL);
-	/* Without a new link, the rules are those of an earlier ADD, whose pod may run. */
+	/* Removes the firewall rules only if this ADD has created an interface. Otherwise the rules
+	 * belong to an earlier ADD, whose pod may still run. */
 	if (p->created && x->mac_check)
 		spoof_del(&x->owner, x->c->arena, NULL);
 	if (p->created && x->ip_masq)
@@ -302,7 +304,7 @@ static void take_back_addresses(struct attach *x)
 	delegate_run(&c, CNI_DEL, c.conf.ipam_type);
 }
 
-/* Undoes ADD in reverse order. c->error keeps the cause. */
+/* Undoes the steps of a failed ADD in reverse order. c->error keeps the original error. */
 static void take_back(struct attach *x)
 {
 	const bool link_came_first = attach_has_foreign_ipam(x->c) && x->create_link;
@@ -332,8 +334,9 @@ int attach_add(struct attach *x, attach_fn *connect_pod, struct cni_result *ret)
 
 /* ---- DEL ---- */
 
-/* Deletes the host's end, found by its name and mark, if the pod's end cannot be found: the pod's
- * namespace may still exist without a path. Does not delete a foreign link of that name. */
+/* Deletes the host's end of the veth, which it finds by name and alias. This is needed if the pod's
+ * end cannot be found, because the pod's namespace may still exist without a path. Another
+ * program's interface of the same name is not deleted. */
 static int delete_on_host(struct attach *x, struct err *err)
 {
 	struct nl_link link;
@@ -345,7 +348,8 @@ static int delete_on_host(struct attach *x, struct err *err)
 		r = pod_link(&x->pod->host, 0, x->host_name, &link, err);
 		if (r != 0)
 			return MIN(r, 0);
-		/* There is no alias if ADD was killed before it set the mark. */
+		/* Also accepts a veth without an alias, because ADD may have been killed before it
+		 * set the alias. */
 		if (link.kind == NL_LINK_VETH &&
 		    (!link.alias[0] || cni_plan_owns(x->alias, link.alias)))
 			return pod_delete(&x->pod->host, link.ifindex, err);
@@ -353,7 +357,8 @@ static int delete_on_host(struct attach *x, struct err *err)
 	return 0;
 }
 
-/* Deletes the interface inside the pod. Returns POD_NO_LINK if the pod has none of that name. */
+/* Deletes the interface inside the pod. Returns POD_NO_LINK if the pod has no interface named
+ * CNI_IFNAME. */
 static int delete_in_pod(struct attach *x, struct err *err)
 {
 	struct pod *p = x->pod;
@@ -363,7 +368,8 @@ static int delete_in_pod(struct attach *x, struct err *err)
 	r = pod_enter(p, err);
 	if (r == 0)
 		r = pod_link(&p->inside, 0, x->owner.ifname, &link, err);
-	/* ADD was killed before it gave the link its name: see create_from_host(). */
+	/* Also tries the temporary name, in case ADD was killed before it renamed the interface
+	 * (see create_from_host()). */
 	cni_plan_veth_name(&x->owner, 0, x->host_name);
 	if (r == POD_NO_LINK)
 		r = pod_link(&p->inside, 0, x->host_name, &link, err);
@@ -382,7 +388,7 @@ static int delete_link(struct attach *x, struct err *err)
 	return r < 0 ? err_wrap(err, r, "failed to delete \"%s\"", x->owner.ifname) : 0;
 }
 
-/* Opens the pod's namespace. It is not an error if that no longer exists. */
+/* Opens the pod's namespace. It is not an error if the namespace no longer exists. */
 static int open_netns(struct attach *x, struct err *err)
 {
 	const char *path = x->c->env.netns;
@@ -398,7 +404,8 @@ int attach_del(struct attach *x)
 	struct err err = {0};
 	int r;
 
-	/* After a failure the link stays, so that the runtime's next try can release the lease. */
+	/* If the IPAM plugin's DEL fails, the interface is kept. The runtime's next DEL needs the
+	 * interface to release the lease. */
 	r = ipam_first ? delegate_run(c, CNI_DEL, c->conf.ipam_type) : 0;
 	if (r < 0)
 		return r;
@@ -410,7 +417,8 @@ int attach_del(struct attach *x)
 	if (r == 0)
 		r = x->release ? x->release(x, &err) : delete_link(x, &err);
 	pod_close(x->pod);
-	/* Removes the MAC check only after the interface, so that the pod is never unchecked. */
+	/* Removes the MAC check only after the interface is gone, so that the pod can never send
+	 * unchecked packets. */
 	if (r == 0 && x->mac_check)
 		r = spoof_del(&x->owner, x->c->arena, &err);
 	if (r < 0)

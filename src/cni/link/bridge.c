@@ -9,8 +9,8 @@
 #include "core/cni/plan_bridge.h"
 #include "wire/cni/conf.h"
 
-/* Finds the host's gateway interface in the VLAN. Sets *ret_works if it is up and connected to the
- * bridge, or if another program has made it. */
+/* Finds the host's gateway interface in the VLAN. Sets *ret_works if that interface is up and
+ * connected to the bridge, or if another program has created the interface. */
 static int look_at_gateway(struct attach *x, bool *ret_works, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
@@ -39,7 +39,7 @@ static bool has_family(const struct attach *x, bool v6)
 	return false;
 }
 
-/* Reads the gateway's addresses of the families that the pod has. */
+/* Reads the gateway interface's addresses, for each IP family in which the pod has an address. */
 static int read_addrs(struct attach *x, uint32_t ifindex, struct cni_plan_bridge *ret,
 		      struct err *err)
 {
@@ -167,8 +167,9 @@ static int fill_ifaces(struct attach *x, struct err *err)
 	return 0;
 }
 
-/* Creates the veth pair in a separate step. This is used only before a foreign IPAM plugin, because
- * a single plan takes fewer requests. */
+/* Creates the veth pair in a separate step. This is done only for an IPAM plugin of another
+ * project, which may need the interface. Otherwise a single plan does all the work, with fewer
+ * requests. */
 static int create_link(struct attach *x, struct err *err)
 {
 	const int r = attach_veth(x, plan_and_run, err);

@@ -38,7 +38,8 @@ static int check_bridge(struct link_check *x, struct nl_link *ret, struct err *e
 	return 0;
 }
 
-/* One of the other interfaces must be the host's end of the veth pair. */
+/* Checks that prevResult lists the host's end of the veth pair, besides the bridge and the pod's
+ * interface. */
 static int check_host_end(struct link_check *x, const struct nl_link *bridge, struct err *err)
 {
 	for (size_t i = 0; i < x->prev->n_ifaces; i++) {

@@ -38,8 +38,8 @@ bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link)
 {
 	struct mac want;
 
-	/* Parses the address, because tuning copies it from its configuration as written, such as
-	 * 02-00-00-00-00-0A. */
+	/* Compares parsed MAC addresses, not text. The tuning plugin copies the address into the
+	 * result as it was configured, such as 02-00-00-00-00-0A. */
 	return *text_of(i->mac) && !(mac_parse(i->mac, &want) && mac_eq(&want, &link->mac));
 }
 
@@ -153,8 +153,8 @@ int check_routing(struct link_check *x, struct err *err)
 		r = check_addrs(x, routes, n, err);
 	if (r == 0)
 		r = check_routes(x, routes, n, err);
-	/* Reports a down interface as the cause, because the kernel then removes routes and IPv6
-	 * addresses. */
+	/* If a check has failed and the interface is down, reports that state as the cause. The
+	 * kernel removes routes and IPv6 addresses from an interface that goes down. */
 	return r < 0 && !x->link.up ? err_set(err, -ENETDOWN, "Interface %s is down", x->link.name)
 				    : r;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin dummy: a link that leads nowhere, for addresses that the pod itself answers. */
+/* The plugin dummy: gives the pod an unconnected interface, which holds addresses that are local to
+ * the pod. */
 #include <errno.h>
 
 #include "cni/delegate.h"

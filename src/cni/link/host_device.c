@@ -2,9 +2,10 @@
 /* The plugin host-device: moves an interface of the host into the pod, and back at DEL.
  *
  * A pod can give its interface any name and alias, so a file on the host records the original
- * state. ADD writes the file before it moves the interface, and DEL removes it at the end. With the
- * file, DEL finds the interface wherever a killed call or the kernel has left it. When a namespace
- * ends, the kernel returns hardware to the host under the name that it had in the pod. */
+ * state. ADD writes the file before it moves the interface, and DEL removes the file at the end.
+ * With the file, DEL finds the interface wherever a killed call or the kernel has left the
+ * interface. When a namespace ends, the kernel returns a physical device to the host under the name
+ * that the device had in the pod. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -22,12 +23,15 @@
 #include "wire/cni/device.h"
 #include "wire/cni/links.h"
 
-#define DIR_OF_RECORDS "/run/cni/host-device" /* devices are back after a reboot */
+/* The directory of the files that record each device's original state. It is in /run because a
+ * reboot returns all devices to the host. */
+#define DIR_OF_RECORDS "/run/cni/host-device"
 #define PCI	       "/sys/bus/pci/devices"
 #define AUXILIARY      "/sys/bus/auxiliary/devices"
 #define LIMIT_RECORD   4096
 
-/* Returns the path of the record. Colons separate the three names, which cannot contain one. */
+/* Returns the path of the file that records the device's original state. The file name joins
+ * network, container and interface with colons, which none of these names can contain. */
 static const char *record_path(const struct attach *x)
 {
 	return arena_printf(x->c->arena, DIR_OF_RECORDS "/%s:%s:%s", x->owner.network,
@@ -36,7 +40,7 @@ static const char *record_path(const struct attach *x)
 
 /* ---- finding the device that is configured ---- */
 
-/* The first interface in a directory of sysfs; NULL = none. */
+/* Returns the name of the first interface in a sysfs directory, or NULL if there is none. */
 static const char *first_in(const char *dir, struct arena *a)
 {
 	const char *name = NULL;
@@ -51,7 +55,8 @@ static const char *first_in(const char *dir, struct arena *a)
 	return name;
 }
 
-/* Returns the first interface of a PCI device. Those of virtio are one directory further down. */
+/* Returns the first interface of a PCI device. For a virtio device, sysfs has the interfaces one
+ * directory further down. */
 static const char *first_of_pci(const char *id, struct arena *a)
 {
 	const char *dir = arena_printf(a, PCI "/%s", id);
@@ -67,8 +72,8 @@ static const char *first_of_pci(const char *id, struct arena *a)
 	return name;
 }
 
-/* Returns whether a userspace driver, as for DPDK, has taken the device. It then has no
- * interface. */
+/* Returns whether a userspace driver, as for DPDK, has taken the PCI device. Such a device has no
+ * network interface. */
 static bool is_userspace(const char *pci_id, struct arena *a)
 {
 	static const char *const drivers[] = {"vfio-pci", "uio_pci_generic", "igb_uio"};
@@ -126,15 +131,16 @@ static int find_device(struct attach *x, struct nl_link *ret, struct err *err)
 
 /* ---- moving ---- */
 
-/* Returns whether this is the device that was moved. A pod can fake a virtual device, but gains
- * nothing, because the name on the host comes from the record. */
+/* Returns whether `link` is the device that ADD has moved into the pod. A pod can fake a virtual
+ * device, but gains nothing, because the name on the host comes from the host's record of the
+ * device. */
 static bool is_device(const struct cni_device *d, const struct nl_link *link)
 {
 	return link->is_virtual == d->is_virtual && mac_eq(&link->permanent_mac, &d->mac) &&
 	       (mac_is_set(&d->mac) || strcmp(link->alias, d->name) == 0);
 }
 
-/* Finds the device in the namespace of `s`. Returns POD_NO_LINK if it is not there. */
+/* Finds the device in the namespace of `s`. Returns POD_NO_LINK if the device is not there. */
 static int find_moved(struct attach *x, struct nlsock *s, const struct cni_device *d,
 		      struct nl_link *ret, struct err *err)
 {
@@ -145,7 +151,8 @@ static int find_moved(struct attach *x, struct nlsock *s, const struct cni_devic
 
 	if (r < 0)
 		return r;
-	/* Two devices can have the same MAC. Then the alias decides. */
+	/* If two devices have the same MAC address, prefers the device whose alias is the original
+	 * name. */
 	for (size_t i = 0; i < n; i++) {
 		if (is_device(d, &links[i]) && (!found || strcmp(links[i].alias, d->name) == 0))
 			found = &links[i];
@@ -165,9 +172,9 @@ static int change(struct nlsock *s, const struct nl_link *link, const struct nl_
 			   err);
 }
 
-/* Moves the device out of the pod. It first restores the original name, if that is free in the pod.
- * Otherwise the host briefly sees the device under its name in the pod, and udev may act on
- * that. */
+/* Moves the device out of the pod. The original name is restored first, if that name is free in the
+ * pod. Otherwise the host briefly sees the device under the name that it had in the pod, and udev
+ * may react to that name. */
 static int move_out(struct attach *x, const struct cni_device *d, const struct nl_link *link,
 		    struct err *err)
 {
@@ -211,9 +218,9 @@ static int restore(struct attach *x, const struct cni_device *d, const struct nl
 
 /* ---- DEL ---- */
 
-/* Returns a device to the host that the reference plugin has moved. It has no record, but has its
- * old name as its alias. A pod can set the alias, too, so the device must be hardware or the
- * configured device. */
+/* Moves a device back to the host after the reference plugin has moved it into the pod. Such a
+ * device has no record on the host, but its alias is its old name. A pod can also set the alias, so
+ * only a physical device or the configured device is accepted. */
 static int release_unknown(struct attach *x, struct err *err)
 {
 	struct cni_device d = {0};
@@ -253,7 +260,8 @@ static int release_known(struct attach *x, const struct cni_device *d, struct er
 		r = find_moved(x, &p->host, d, &link, err);
 	if (r == 0)
 		return restore(x, d, &link, err);
-	/* A virtual device ends with its namespace. */
+	/* A missing virtual device is not an error, because the kernel deletes such a device
+	 * together with its namespace. */
 	if (r < 0 || d->is_virtual)
 		return MIN(r, 0);
 	return err_set(err, -EBUSY,
@@ -290,7 +298,8 @@ static int host_device_del(struct call *c)
 
 /* ---- ADD ---- */
 
-/* Writes the record atomically, so that a killed ADD leaves the whole file or none. */
+/* Writes the record of the device's original state atomically, so that a killed ADD leaves a
+ * complete file or no file. */
 static int write_record(struct attach *x, const struct cni_device *d, struct err *err)
 {
 	_cleanup_(file_close) int dir = -1;
@@ -313,7 +322,9 @@ static int move_in(struct attach *x, const struct nl_link *link, struct err *err
 	const struct nl_pod_change move = {
 		.netns_fd = x->pod->netns_fd,
 		.name = x->owner.ifname,
-		.alias = link->name, /* as the reference plugin does, so that it can move it back */
+		/* The alias keeps the old name, so that the reference plugin can also move the
+		 * device back. */
+		.alias = link->name,
 	};
 	struct cni_device d = {
 		.up = link->up,
@@ -362,7 +373,8 @@ static int connect_pod(struct attach *x, struct err *err)
 	return 0;
 }
 
-/* runtimeConfig.deviceID is a PCI device or an auxiliary one. */
+/* Decodes the configuration, and finds out whether runtimeConfig.deviceID names a PCI device or an
+ * auxiliary device. */
 static int decode(struct call *c, struct cni_device_conf *ret, struct err *err)
 {
 	int r = cni_links_device(c->root, c->arena, ret, err);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin ipvlan: an interface on top of another one, with the same MAC address. */
+/* The plugin ipvlan: gives the pod an interface on top of a master interface, with the master's MAC
+ * address. */
 #include <errno.h>
 
 #include "cni/delegate.h"
@@ -8,7 +9,7 @@
 #include "wire/cni/cni.h"
 
 /* Takes the master and the addresses from prevResult, if an earlier plugin has run and the
- * configuration does not set them. */
+ * configuration does not set these values. */
 static int take_prev(struct attach *x, struct cni_upper_conf *conf, struct err *err)
 {
 	struct call *c = x->c;

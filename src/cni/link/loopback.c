@@ -10,7 +10,7 @@
 
 #define LO "lo"
 
-/* Enters the pod. NETNS_NONE: there is no such namespace. */
+/* Enters the pod's namespace. Returns NETNS_NONE if the namespace does not exist. */
 static int enter(struct call *c, struct pod *p, struct err *err)
 {
 	int r = pod_open(p, err);
@@ -43,7 +43,8 @@ static int set_up(struct pod *p, bool up, struct err *err)
 		     : 0;
 }
 
-/* Adds the first address of each family to the result. All must be loopback addresses. */
+/* Adds the first address of each IP family on `lo` to the result. Fails if `lo` has an address that
+ * is not a loopback address. */
 static int add_ips(struct pod *p, struct arena *a, struct cni_result *result, struct err *err)
 {
 	struct nl_link lo;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin macvlan: an interface with a MAC address of its own on top of another one. */
+/* The plugin macvlan: gives the pod an interface with its own MAC address, on top of a master
+ * interface. */
 #include "cni/delegate.h"
 #include "cni/link/upper.h"
 #include "cni/plugins.h"

@@ -55,7 +55,8 @@ void proxy_follow(struct call *c)
 	struct err err = {0};
 	struct pod p = {0};
 
-	/* The lock on the reservations also keeps other calls from changing the entries. */
+	/* host_local_look_up() locks the reservations. That lock also keeps other calls from
+	 * changing the proxy entries. */
 	if (!c->subnet_file || strcmp(c->conf.ipam_type, "host-local") != 0 ||
 	    cni_conf_bridge(c->root, "", c->arena, &conf, &err) < 0 ||
 	    !file_is_on("/proc/sys/net/ipv6/conf/%s/proxy_ndp", conf.gateway) ||

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin ptp: a veth pair between the pod and the host, which routes the pod's packets. */
+/* The plugin ptp: a veth pair between the pod and the host. The host routes the pod's packets. */
 #include "cni/link/attach.h"
 #include "cni/link/check.h"
 #include "cni/plugins.h"
@@ -41,7 +41,7 @@ static int connect_pod(struct attach *x, struct err *err)
 	struct nl_link host;
 	int r = attach_veth(x, plan_and_run, err);
 
-	/* Waits for the host's end, because the kernel drops packets to the pod until it is
+	/* Waits for the host's end, because the kernel drops packets to the pod until that end is
 	 * operational. */
 	return r == 0 ? pod_wait_up(x->pod, x->host_name, &host, err) : r;
 }

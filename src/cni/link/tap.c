@@ -17,8 +17,9 @@
 
 #define TUN "/dev/net/tun"
 
-/* Creates the interface in the namespace of this process. rtnetlink cannot do that. Until it is
- * persistent, the kernel deletes it when the descriptor is closed. */
+/* Creates the TAP interface in the namespace of this process. It uses /dev/net/tun, because
+ * rtnetlink cannot create a TAP interface. Until the interface is made persistent, closing the
+ * descriptor deletes it. */
 static int create(const struct cni_tap_conf *conf, const char *name, struct err *err)
 {
 	_cleanup_(file_close) int fd = open(TUN, O_RDWR | O_CLOEXEC);

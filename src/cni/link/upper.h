@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CNI_LINK_UPPER_H
 #define CNI_LINK_UPPER_H
-/* What the plugins macvlan, ipvlan and vlan have in common. The pod's link lies on top of another
- * one, its master, and sends through it. The master is usually an interface of the host. */
+/* What the plugins macvlan, ipvlan and vlan have in common. The pod's interface sends through a
+ * lower interface, called its master. The master is usually an interface of the host. */
 
 #include "cni/link/attach.h"
 #include "wire/cni/links.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plugin vlan: an interface in a VLAN, on top of another one. */
+/* The plugin vlan: gives the pod a VLAN interface on top of a master interface. */
 #include "cni/delegate.h"
 #include "cni/link/upper.h"
 #include "cni/plugins.h"
