@@ -11,8 +11,8 @@
 
 #define LINE_SIZE 340
 
-/* Returns the path of the error file, or "" if it is too long: a truncated path would name another
- * file. */
+/* Returns the path of the error file, or "" if the path is too long. A truncated path would name
+ * another file. */
 static const char *path_of(const char *subnet_file, char ret[FILE_PATH_SIZE])
 {
 	struct text t = {.buf = ret, .size_bytes = FILE_PATH_SIZE};

@@ -16,10 +16,12 @@
 
 struct reading {
 	int fd;
-	bool is_in_frame; /* between the two NUL bytes that enclose a response (os/net/serve.h) */
+	/* True between the two NUL bytes that enclose a response (os/net/serve.h). */
+	bool is_in_frame;
 };
 
-/* Reads a part of the response, and removes the NUL bytes that mark its beginning and end. */
+/* Reads a part of the response, and removes the NUL bytes that mark the response's beginning and
+ * end. */
 static ssize_t read_piece(void *cookie, char *bytes, size_t size)
 {
 	struct reading *r = cookie;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_BPF_CALL_H
 #define OS_BPF_CALL_H
-/* bpf(2). The kernel refuses an attribute whose unused bytes are not zero. */
+/* Wrappers for bpf(2). The kernel refuses a union bpf_attr whose unused bytes are not zero. */
 
 #include <errno.h>
 #include <linux/bpf.h>
@@ -11,8 +11,9 @@
 
 #include "base/base.h"
 
-#define BPF_CALL_TCX_INGRESS 46 /* since Linux 6.6; the value for egress is one higher */
-#define BPF_CALL_PROGRAMS    64 /* at one hook: BPF_MPROG_MAX, BPF_CGROUP_MAX_PROGS */
+#define BPF_CALL_TCX_INGRESS 46 /* BPF_TCX_INGRESS of Linux 6.6. BPF_TCX_EGRESS is one higher. */
+/* The most programs at one hook (BPF_MPROG_MAX, BPF_CGROUP_MAX_PROGS). */
+#define BPF_CALL_PROGRAMS    64
 
 /* Calls bpf(2), and returns its result, or -errno. */
 static inline int bpf_call(int command, union bpf_attr *attr)
@@ -23,7 +24,7 @@ static inline int bpf_call(int command, union bpf_attr *attr)
 }
 
 struct bpf_call_list {
-	uint32_t ids[BPF_CALL_PROGRAMS]; /* in the order in which they run */
+	uint32_t ids[BPF_CALL_PROGRAMS]; /* in the order in which the programs run */
 	size_t n;
 };
 
@@ -46,7 +47,7 @@ static inline int bpf_call_list(uint32_t target, uint32_t type, uint32_t flags,
 	return r;
 }
 
-/* Returns the kernel's information about a program; all zeroes if the call fails. */
+/* Returns the kernel's information about a program. The result is all zeroes if the call fails. */
 static inline struct bpf_prog_info bpf_call_info(int fd)
 {
 	struct bpf_prog_info info;

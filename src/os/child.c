@@ -13,17 +13,21 @@
 /* syscalls: clone set_robust_list pipe2 dup2 dup3 close_range close prlimit64 rt_sigprocmask */
 /* syscalls: read write wait4 exit_group */
 
-#define FDS_MAX 65536 /* closed one by one if there is no close_range(): Linux before 5.9 */
+/* The most descriptors to close one by one. That is needed before Linux 5.9, which added
+ * close_range(). */
+#define FDS_MAX 65536
 
 struct child {
 	struct child_conf conf;
 	pid_t pid;
 	int fd; /* a pipe, through which the child sends its struct child_result */
 	struct loop_watch *watch;
-	struct child **running; /* the argument of child_run(); otherwise NULL */
+	/* The argument `running` of child_run(); NULL after child_start(). */
+	struct child **running;
 };
 
-/* Small enough for an atomic write into a pipe (4096 bytes). */
+/* The result that the child sends to the parent. It is small enough for an atomic write into a pipe
+ * (4096 bytes). */
 struct child_result {
 	int code;
 	struct err err;
@@ -48,7 +52,7 @@ _Noreturn static void run(const struct child_conf *conf, int fd)
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	if (conf->output_fd)
 		dup2(conf->output_fd, STDOUT_FILENO);
-	/* Keep the standard streams and the pipe, close all else. */
+	/* Closes all descriptors except the standard streams and the pipe. */
 	if (fd != STDERR_FILENO + 1) {
 		dup2(fd, STDERR_FILENO + 1);
 		fd = STDERR_FILENO + 1;
@@ -126,7 +130,7 @@ void child_run(const struct child_conf *conf, struct child **running)
 void child_free(struct child *c)
 {
 	if (c)
-		forget(c, WNOHANG); /* a child that still runs is inherited by init later */
+		forget(c, WNOHANG); /* does not wait; init later inherits a child that still runs */
 }
 
 void child_wait(struct child *c)

@@ -18,8 +18,8 @@
 #define ADDRESS	     "unix:path=/run/dbus/system_bus_socket"
 #define CALL_BYTES   1024
 #define LINE_BYTES   512 /* the longest line during authentication */
-/* The most messages to skip while waiting for a reply, such as broadcast signals and replies to
- * earlier calls. */
+/* The most unrelated messages to skip while waiting for a reply. Examples are broadcast signals and
+ * replies to earlier calls. */
 #define LIMIT_OTHERS 1000
 
 const char *dbus_address(void)
@@ -35,7 +35,7 @@ void dbus_close(struct dbus *d)
 }
 
 /* Sends all bytes without blocking. Our messages are small, so they fit into the socket buffer as
- * long as the bus reads. */
+ * long as the bus daemon keeps reading. */
 static int send_all(struct dbus *d, const void *bytes, size_t n, struct err *err)
 {
 	const ssize_t sent = send(d->fd, bytes, n, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -163,7 +163,7 @@ static int receive_all(struct dbus *d, uint8_t *buf, size_t n, struct err *err)
 	return 0;
 }
 
-/* Receives one message. 0, DBUS_MSG_OTHER or -errno. */
+/* Receives one message. Returns 0 for a reply, DBUS_MSG_OTHER for any other message, or -errno. */
 static int receive_message(struct dbus *d, struct dbus_msg_answer *ret, struct err *err)
 {
 	static uint8_t buf[DBUS_MSG_HEAD_BYTES + 2 * LIMIT_DBUS_MSG + 8];

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DBUS_H
 #define OS_DBUS_H
-/* A client of the D-Bus system bus: connects, and calls methods one after the other.
+/* A client of the D-Bus system bus. It connects, and calls methods one after the other.
  *
- * Only for CNI plugins, which have no event loop: functions here wait. The time is limited for all
- * calls of a connection together, and a signal ends a wait.
- */
+ * The functions block, so they are only for CNI plugins, which have no event loop. One timeout
+ * covers all calls of a connection together. A Unix signal interrupts a wait. */
 
 #include "base/err.h"
 #include "wire/dbus_msg.h"
@@ -20,7 +19,8 @@ struct dbus {
 
 /* Returns $DBUS_SYSTEM_BUS_ADDRESS, or the default address of the system bus. */
 const char *dbus_address(void);
-/* Connects as the user of this process. DBUS_NONE: there is no bus. */
+/* dbus_open() connects to the bus as the user of this process. It returns DBUS_NONE if no bus
+ * listens at `address`. */
 #define DBUS_NONE 1
 int dbus_open(struct dbus *ret, const char *address, uint32_t timeout_ms, struct err *err);
 /* Closes the connection. Accepts DBUS_CLOSED. */

@@ -55,7 +55,8 @@ static void find_mount(char path[FILE_PATH_SIZE])
 	}
 }
 
-/* Returns whether the file mode permits a write. The agent may lack CAP_DAC_OVERRIDE. */
+/* Returns whether the file mode permits this process to write. The mode matters even for root,
+ * because the agent may lack CAP_DAC_OVERRIDE. */
 static bool may_write(const struct stat *st)
 {
 	if (st->st_uid == geteuid())
@@ -63,7 +64,8 @@ static bool may_write(const struct stat *st)
 	return st->st_mode & (st->st_gid == getegid() ? S_IWGRP : S_IWOTH);
 }
 
-/* Explains what forbids the write. Where auditd runs, denials are in its log, not the kernel's. */
+/* Explains what forbids the write. Where auditd runs, a security module's denials are in the audit
+ * log, not in the kernel log. */
 static void explain_refusal(const char *path, const struct stat *st, int code, struct text *t)
 {
 	const unsigned mode = st->st_mode & 07777;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DENIED_H
 #define OS_DENIED_H
-/* Explains why a file cannot be written, and names the command that helps: its owner or mode
- * forbids it, something else is in its place, or the file system is read-only. */
+/* Explains why a file cannot be written, and names a command that fixes the cause. The causes are a
+ * wrong owner or mode, another kind of file at the path, and a read-only file system. */
 
 #include "base/text.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DIRWATCH_H
 #define OS_DIRWATCH_H
-/* Watches directories, and reports when a file in them is written, replaced or removed, or its mode
- * changes. To watch a single file, use os/filewatch.h. */
+/* Watches directories, and reports when a file in them is written, replaced or removed, or gets
+ * another mode. To watch a single file, use os/filewatch.h. */
 
 #include "base/err.h"
 
@@ -17,7 +17,7 @@ void dirwatch_add(int fd, const char *dir);
 void dirwatch_read(int fd);
 
 /* Returns whether the path leads to a removed directory. A mount keeps such a directory visible,
- * but no file can be created in it. The watch does not report this. */
+ * but no file can be created there. inotify does not report such a removal. */
 bool dirwatch_is_removed(const char *dir);
 
 #endif

@@ -92,10 +92,11 @@ bool file_is_on(const char *path_fmt, ...)
 	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
 }
 
-/* Returns a descriptor, or -errno. */
+/* Opens a regular file of at most `limit_bytes`, and stores its size. Returns the descriptor, or
+ * -errno. */
 static int open_regular(const char *path, size_t limit_bytes, size_t *ret_bytes, struct err *err)
 {
-	/* O_NONBLOCK: if the path is a pipe, open() would wait for a writer. */
+	/* Uses O_NONBLOCK, because open() would wait for a writer if the path is a named pipe. */
 	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 	struct stat st;
 
@@ -207,7 +208,7 @@ int file_make_parents(const char *path, struct err *err)
 }
 
 /* Syncs the directory of `path`, so that a crash cannot undo the rename. Errors are ignored,
- * because not all file systems support this. */
+ * because not all file systems can sync a directory. */
 static void sync_parent(const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -229,7 +230,7 @@ int file_new_open_secret(const char *path, unsigned mode, struct file_new *ret, 
 
 	ret->fd = -1;
 	/* The temporary file is in the same directory, so that rename() is atomic. Its name begins
-	 * with a dot, so that other programs ignore it. */
+	 * with a dot, so that other programs ignore the file. */
 	r = snprintf(ret->temp, sizeof(ret->temp), "%.*s.%s.tmp", dir_len, path, path + dir_len);
 	if (r < 0 || (size_t)r >= sizeof(ret->temp))
 		return err_set(err, -ENAMETOOLONG, "path too long: %s", TEXT_VALUE(path));
@@ -307,7 +308,7 @@ int file_make_dir(const char *path, unsigned mode, struct err *err)
 	return r;
 }
 
-/* Creates and then writes the file, for file systems without O_TMPFILE. A crash may leave it
+/* Creates and then writes the file, for file systems without O_TMPFILE. A crash may leave the file
  * empty. */
 static int create_in_place(int dir_fd, const char *name, unsigned mode, const char *text,
 			   struct err *err)
@@ -330,7 +331,8 @@ int file_create(int dir_fd, const char *name, unsigned mode, const char *text, s
 	_cleanup_(file_close) int fd = openat(dir_fd, ".", O_WRONLY | O_TMPFILE | O_CLOEXEC, mode);
 	char self[40];
 
-	/* The errors of kernels and file systems that do not support O_TMPFILE (open(2)). */
+	/* Falls back if the kernel or the file system does not support O_TMPFILE. open(2) lists
+	 * these errors for that case. */
 	if (fd < 0 && (errno == EOPNOTSUPP || errno == EISDIR || errno == ENOENT))
 		return create_in_place(dir_fd, name, mode, text, err);
 	if (fd < 0)

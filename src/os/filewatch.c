@@ -51,7 +51,8 @@ void filewatch_arm(struct filewatch *w, const char *path)
 
 void filewatch_wake_for(const struct filewatch *w, const char *path)
 {
-	/* inotify keeps one watch for a directory, however often it is added. */
+	/* The new watch descriptor need not be stored: inotify keeps one watch for a directory,
+	 * however often the directory is added. */
 	filewatch_arm(&(struct filewatch){.fd = w->fd, .wd = -1}, path);
 }
 
@@ -68,7 +69,8 @@ bool filewatch_read(struct filewatch *w)
 			e = (const void *)(buf + at);
 			if (e->mask & IN_Q_OVERFLOW)
 				ours = true;
-			else if (e->wd != w->wd) /* a directory that was watched before */
+			/* The event is for a directory that was watched earlier. */
+			else if (e->wd != w->wd)
 				continue;
 			else if (e->len)
 				ours |= !strcmp(e->name, w->name);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_FILEWATCH_H
 #define OS_FILEWATCH_H
-/* Watches one file, and reports when it is written, replaced or removed. The watch is on its
- * directory, because the file may not exist yet, and because it is replaced by a rename. */
+/* Watches one file, and reports when it is written, replaced or removed. The inotify watch is on
+ * the directory, because the file may not exist yet, or may be replaced by a rename. */
 
 #include "base/err.h"
 
 struct filewatch {
 	int fd; /* readable after a change in the directory; -1 = closed */
-	int wd; /* -1 = not watched, because the directory does not exist */
+	int wd; /* the inotify watch; -1 = none, because the directory does not exist */
 	char dir[256], name[256];
 };
 
@@ -17,14 +17,14 @@ struct filewatch {
 int filewatch_open(struct filewatch *w, struct err *err);
 void filewatch_close(struct filewatch *w);
 
-/* Watches `path` from now on. Call it again before each reading of the file, because its directory
- * may have been created in between. It does nothing if the file is watched already. */
+/* Watches `path` from now on. Call this function again before each read of the file, because the
+ * directory may have been created in between. Does nothing if the file is already watched. */
 void filewatch_arm(struct filewatch *w, const char *path);
 
-/* Also makes `fd` readable after each change in the directory of this other file. */
+/* Makes w->fd also readable after each change in the directory of a second file, `path`. */
 void filewatch_wake_for(const struct filewatch *w, const char *path);
 
-/* Reads all pending notifications, and returns whether one of them concerns the file. */
+/* Reads all pending notifications, and returns whether one of them concerns the watched file. */
 bool filewatch_read(struct filewatch *w);
 
 #endif

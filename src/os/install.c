@@ -20,7 +20,8 @@ const char *const install_found_names[] = {
 };
 static_assert(ARRAY_SIZE(install_found_names) == INSTALL_FOUND__COUNT, "each has a name");
 
-/* Opens a regular file, or returns -1. Without O_NONBLOCK, a FIFO would wait for a writer. */
+/* Opens a regular file, or returns -1. Without O_NONBLOCK, opening a FIFO would wait for a
+ * writer. */
 static int open_file(const char *path, struct stat *ret_st)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
@@ -43,7 +44,7 @@ static int compare(int there, int source, const char *path, const char *source_p
 	ssize_t n, m;
 
 	do {
-		/* The mark may begin in one piece and end in the next. */
+		/* Keeps the end of the previous piece, because INSTALL_MARK may span two pieces. */
 		memmove(a, a + PIECE, overlap);
 		n = file_read_fd(there, a + overlap, PIECE);
 		if (n < 0)
@@ -156,8 +157,8 @@ enum install_backup install_backup_look(const char *path)
 	return st.st_size ? INSTALL_BACKUP_FILE : INSTALL_BACKUP_EMPTY;
 }
 
-/* Uses a hard link, which keeps owner, mode and labels, and leaves `path` in place. If the kernel
- * refuses the link, it moves the file. */
+/* Makes the backup as a hard link, which keeps owner, mode and labels, and leaves `path` in place.
+ * If the kernel refuses the link, the file is renamed instead. */
 int install_backup_make(const char *path, struct err *err)
 {
 	char backup[FILE_PATH_SIZE];
@@ -174,6 +175,7 @@ int install_backup_restore(const char *path, struct err *err)
 
 	if (rename(install_backup_path(path, backup), path) < 0)
 		return file_fail(err, "restore", path);
-	/* rename() leaves both names if they are links to the same file. */
+	/* Removes the backup, because rename() keeps both names if they are hard links to the same
+	 * file. */
 	return file_remove(backup, err);
 }

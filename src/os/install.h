@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_INSTALL_H
 #define OS_INSTALL_H
-/* Copies files to where other programs run or read them, such as the CNI plugins. Each copy appears
+/* Installs files that other programs run or read, such as the CNI plugins. Each copy appears
  * atomically. A file that is replaced can be backed up, and restored later. */
 
 #include "os/file.h"
@@ -10,9 +10,9 @@
 #define INSTALL_MARK " (loden)\n"
 
 enum install_found {
-	INSTALL_NONE,  /* there is no file */
-	INSTALL_SAME,  /* the same content as the source */
-	INSTALL_OURS,  /* another version of ours (with INSTALL_MARK), or missing mode bits */
+	INSTALL_NONE, /* there is no file */
+	INSTALL_SAME, /* the file has the same content as the source */
+	INSTALL_OURS, /* another version of Loden's file (INSTALL_MARK), or mode bits are missing */
 	INSTALL_OTHER, /* another project's file */
 	INSTALL_FOUND__COUNT,
 };
@@ -22,18 +22,19 @@ extern const char *const install_found_names[];
 /* Compares `path` with `source`. Returns an enum install_found, or -errno. */
 int install_look(const char *path, const char *source, unsigned mode, struct err *err);
 
-/* Makes `path` a copy of `source` with this mode. Creates missing directories above it. */
+/* Makes `path` a copy of `source` with this mode. Creates missing parent directories. */
 int install_copy(const char *path, const char *source, unsigned mode, struct err *err);
 
-/* Returns whether the file contains INSTALL_MARK. Only the program loden may call this: in a
- * plugin, it would return false for a copy of that plugin. */
+/* Returns whether the file contains INSTALL_MARK. Only the program loden may call this function.
+ * Called in a CNI plugin, it would return false for a copy of that plugin. */
 bool install_is_ours(const char *path);
-/* Returns whether the file surely cannot run: it has no x bit, or is neither ELF nor a script. */
+/* Returns whether the file certainly cannot be executed: it has no execute permission, or is
+ * neither an ELF file nor a script. */
 bool install_is_no_program(const char *path);
-/* Returns whether `path` is shorter than `source`, and equal to its beginning. */
+/* Returns whether the file `path` is a truncated copy of the file `source`. */
 bool install_is_truncated(const char *path, const char *source);
 
-/* ---- backups: .NAME.before-loden beside NAME; an empty one means that NAME did not exist ---- */
+/* ---- backups: NAME is saved as .NAME.before-loden, which is empty if NAME did not exist ---- */
 
 enum install_backup {
 	INSTALL_BACKUP_UNKNOWN, /* there is no backup */
@@ -46,7 +47,7 @@ enum install_backup install_backup_look(const char *path);
 /* Backs up the file or symbolic link at `path`, and replaces any earlier backup. Call it just
  * before `path` is replaced. */
 int install_backup_make(const char *path, struct err *err);
-/* Moves the backup to `path`, atomically. */
+/* Atomically replaces `path` with its backup. */
 int install_backup_restore(const char *path, struct err *err);
 
 #endif

@@ -24,8 +24,9 @@
 	(LANDLOCK_ACCESS_FS_MAKE_CHAR | LANDLOCK_ACCESS_FS_MAKE_BLOCK | \
 	 LANDLOCK_ACCESS_FS_MAKE_FIFO | LANDLOCK_ACCESS_FS_MAKE_SYM)
 
-/* Allows access below the directory, if it exists. The directory stays open: a rule belongs to its
- * inode, and procfs makes a new inode after the kernel has dropped its caches. */
+/* Allows access below the directory, if it exists. The descriptor is deliberately left open: a
+ * Landlock rule belongs to the directory's inode, and procfs would make a new inode after the
+ * kernel has dropped its caches. */
 static int grant(int ruleset, const char *dir, uint64_t access, struct err *err)
 {
 	const int fd = open(dir, O_PATH | O_DIRECTORY | O_CLOEXEC);

@@ -19,7 +19,7 @@ static const char *const level_names[] = {
 	[LOG_LEVEL_DEBUG] = "debug",
 };
 
-/* Priorities of syslog(3), in the form of sd-daemon(3). */
+/* The syslog(3) priority of each log level, for the line prefix that sd-daemon(3) describes. */
 static const int priorities[] = {
 	[LOG_LEVEL_ERROR] = 3,
 	[LOG_LEVEL_WARN] = 4,
@@ -27,8 +27,8 @@ static const int priorities[] = {
 	[LOG_LEVEL_DEBUG] = 7,
 };
 
-/* Returns whether standard error goes to the journal. It may have been redirected, so this compares
- * its device and inode with those in JOURNAL_STREAM (systemd.exec(5)). */
+/* Returns whether standard error goes to the journal. Standard error may have been redirected, so
+ * this function compares its device and inode with those in JOURNAL_STREAM (systemd.exec(5)). */
 static bool is_journal(void)
 {
 	const char *said = getenv("JOURNAL_STREAM");
@@ -45,7 +45,8 @@ static bool is_journal(void)
 void logger_stderr(enum log_level level, const char *event, const char *line)
 {
 	char out[1400];
-	struct text t = {.buf = out, .size_bytes = sizeof(out) - 1}; /* room for the newline */
+	/* Leaves room for the newline. */
+	struct text t = {.buf = out, .size_bytes = sizeof(out) - 1};
 	struct timespec ts;
 	struct tm tm;
 
@@ -63,7 +64,7 @@ void logger_stderr(enum log_level level, const char *event, const char *line)
 	if (t.len && out[t.len - 1] == ' ')
 		t.len--;
 	out[t.len++] = '\n';
-	/* If standard error is closed, there is no place to report it. */
+	/* Ignores a failed write, because the error cannot be reported anywhere. */
 	if (write(STDERR_FILENO, out, t.len) < 0)
 		return;
 }

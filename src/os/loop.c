@@ -13,7 +13,7 @@
 struct loop {
 	struct event_base *base;
 	struct loop_watch *about; /* the list of timers set by loop_timer_about() */
-	uint64_t now_ms;	  /* the time of this wake-up; 0 = not read yet */
+	uint64_t now_ms;	  /* the time of the current iteration; 0 = not read yet */
 	bool running;
 	bool stop;
 };
@@ -22,9 +22,9 @@ struct loop_watch {
 	struct loop *loop;
 	struct event *event;
 	struct loop_watch *pause; /* the timer of loop_readable_pause(), or NULL */
-	struct loop_watch *next;  /* in loop.about */
+	struct loop_watch *next;  /* the next timer in the list loop.about */
 	uint64_t about_ms;
-	loop_fd_fn *fd_fn; /* for a descriptor, else NULL */
+	loop_fd_fn *fd_fn; /* the callback if the watch is for a descriptor; otherwise NULL */
 	loop_fire_fn *fire_fn;
 	void *arg;
 };
@@ -34,8 +34,8 @@ struct loop *loop_new(void)
 	struct loop *l = MUST(calloc(1, sizeof(*l)));
 	struct event_config *config = MUST(event_config_new());
 
-	/* libevent must use the same clock as os/clock.h, to the microsecond. Else a timer could
-	 * fire too early, and the planner would find nothing to do. */
+	/* libevent must use the same clock as os/clock.h, to the microsecond. Otherwise a timer
+	 * could fire too early, and the planner would find nothing to do. */
 	event_config_set_flag(config, EVENT_BASE_FLAG_PRECISE_TIMER);
 	event_config_set_flag(config, EVENT_BASE_FLAG_NO_CACHE_TIME);
 	event_config_set_flag(config, EVENT_BASE_FLAG_IGNORE_ENV);
@@ -81,8 +81,8 @@ void loop_run(struct loop *l)
 	l->running = true;
 	while (!l->stop) {
 		l->now_ms = 0;
-		/* Returns after each wake-up. The result is not 0 if nothing is watched any
-		 * more. */
+		/* event_base_loop() returns after each wake-up. Its result is not 0 if there is
+		 * nothing left to watch. */
 		if (event_base_loop(l->base, EVLOOP_ONCE) != 0)
 			break;
 		fire_about(l);
@@ -111,7 +111,7 @@ static void on_event(evutil_socket_t fd, short what _unused_, void *arg)
 	struct loop_watch *w = arg;
 
 	leave_about(w);
-	/* The callback may free the watch, so do not use it afterwards. */
+	/* The callback may free `w`, so `w` must not be used afterwards. */
 	if (w->fd_fn)
 		w->fd_fn(w->arg, fd);
 	else
@@ -163,7 +163,7 @@ struct loop_watch *loop_timer(struct loop *l, loop_fire_fn *fn, void *arg)
 
 void loop_timer_at(struct loop_watch *w, uint64_t at_ms)
 {
-	/* From here on, at_ms * 1000 would overflow. */
+	/* Times from never_ms on mean "never", because at_ms * 1000 would overflow. */
 	const uint64_t never_ms = UINT64_MAX / 1000;
 	uint64_t now_us = clock_us();
 	struct timeval wait = {0};

@@ -21,10 +21,10 @@ struct loop *loop_new(void);
 void loop_free(struct loop *l);
 struct event_base *loop_base(struct loop *l);
 
-/* Returns the monotonic time. While the loop runs, the value is constant during one wake-up. */
+/* Returns the monotonic time. While the loop runs, the value is constant during one iteration. */
 uint64_t loop_now_ms(struct loop *l);
 
-/* Runs until loop_stop(). */
+/* Runs the loop until loop_stop() is called. */
 void loop_run(struct loop *l);
 void loop_stop(struct loop *l);
 
@@ -38,8 +38,8 @@ struct loop_watch *loop_timer(struct loop *l, loop_fire_fn *fn, void *arg);
 /* Sets the timer to `at_ms`, a time of loop_now_ms(). A past time fires at once, and UINT64_MAX
  * disarms the timer. */
 void loop_timer_at(struct loop_watch *w, uint64_t at_ms);
-/* Sets the timer for work that can wait. From `at_ms` on, it fires when the loop wakes up for
- * another reason. It fires at the latest `slack_ms` after that time. */
+/* Sets the timer for work that can wait. From `at_ms` on, the timer fires when the loop wakes up
+ * for another reason. It fires at the latest at `at_ms` + `slack_ms`. */
 void loop_timer_about(struct loop_watch *w, uint64_t at_ms, uint64_t slack_ms);
 void loop_watch_free(struct loop_watch *w);
 

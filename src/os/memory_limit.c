@@ -7,9 +7,10 @@
 
 #include "os/proc.h"
 
-#define RESERVE_BYTES (5u << 20)   /* for the agent's work, its probes, and the program's code */
-#define OBJECT_BYTES  (5u << 20)   /* the largest API object, and its decoded form */
-#define STEP_BYTES    (256u << 10) /* allocated between two checks */
+/* The memory kept free for the agent's work, its probes and the program's code. */
+#define RESERVE_BYTES (5u << 20)
+#define OBJECT_BYTES  (5u << 20)   /* the memory for the largest API object and its decoded form */
+#define STEP_BYTES    (256u << 10) /* the bytes that may be allocated between two checks */
 
 static struct proc_memory last = {UINT64_MAX, UINT64_MAX};
 static size_t unchecked_bytes;

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_MEMORY_LIMIT_H
 #define OS_MEMORY_LIMIT_H
-/* A command that runs in the agent's container shares its memory limit, and with cgroup v2 an OOM
- * kill ends all processes of a container. So commands check the cgroup's free memory while they
- * allocate. Unlike an rlimit, that also counts their children, other commands, and the agent. */
+/* Keeps commands within the memory limit of the agent's container. With cgroup v2, an OOM kill of a
+ * command would also end the agent. So commands check the cgroup's free memory while they allocate.
+ * Unlike an rlimit, this check also counts child processes, other commands and the agent. */
 
 #include "base/err.h"
 
-/* Call before each allocation. Exits with a message and `code` if too little would be left. */
+/* Exits with a message and the exit code `code` if allocating `bytes` would leave too little free
+ * memory. Call it before each allocation. */
 void memory_limit_enforce(size_t bytes, const char *command, int code);
 /* Returns -ENOMEM if memory_limit_enforce() is about to exit. This lets a caller stop reading data,
  * and continue with what it has. */

@@ -23,7 +23,7 @@ int netns_open(const char *path, int *ret_fd, struct err *err)
 	struct statfs fs;
 	int fd, code;
 
-	/* O_NONBLOCK: if the path is a pipe, open() would wait for a writer. */
+	/* Uses O_NONBLOCK, because open() would wait for a writer if the path is a named pipe. */
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd < 0) {
 		code = errno;
@@ -73,7 +73,7 @@ uint64_t netns_inode(int fd)
 
 /* ---- all namespaces ---- */
 
-#define NAME "net:[%" SCNu64 "]" /* the kernel's name of a namespace */
+#define NAME "net:[%" SCNu64 "]" /* the format in which the kernel names a network namespace */
 
 struct living {
 	struct arena *a;
@@ -99,8 +99,8 @@ static int add_mounted(struct living *l, struct err *err)
 
 	if (!f)
 		return file_fail(err, "read", path);
-	/* The first fields are the mount id, the parent id, the device, and the root of the
-	 * mount. */
+	/* The first fields of a line in mountinfo are the mount id, the parent id, the device, and
+	 * the root of the mount. */
 	while (getline(&line, &size, f) > 0) {
 		if (sscanf(line, "%*s %*s %*s " NAME, &inode) == 1)
 			add(l, inode);
@@ -118,7 +118,7 @@ static int add_of_process(struct living *l, int pid, struct err *err)
 
 	snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
 	n = readlinkat(AT_FDCWD, path, name, sizeof(name) - 1);
-	/* The process has ended. */
+	/* Skips a process that has exited meanwhile. */
 	if (n < 0 && (errno == ENOENT || errno == ESRCH))
 		return 0;
 	if (n < 0)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NETNS_H
 #define OS_NETNS_H
-/* Network namespaces by path. A container runtime gives a bind mount, or /proc/PID/ns/net.
+/* Opens and enters network namespaces by path. A container runtime passes a bind mount, or
+ * /proc/PID/ns/net.
  *
  * A socket stays in the namespace in which it was opened. /proc/sys/net shows the namespace of the
- * process that opens a file there. A new program starts in the namespace of its parent.
- */
+ * process that opens a file there. A new program starts in the namespace of its parent. */
 
 #include "base/arena.h"
 #include "base/err.h"
@@ -21,7 +21,8 @@ bool netns_is_own(const char *path);
 /* Opens the namespace of this process. */
 int netns_open_own(int *ret_fd, struct err *err);
 
-/* The inode of an open namespace. It is unique while the namespace exists. */
+/* Returns the inode number of an open namespace. The number is unique while the namespace
+ * exists. */
 uint64_t netns_inode(int fd);
 /* Lists the inodes of all namespaces that have a process or a mount, possibly with duplicates.
  * Fails if this process is not permitted to read the namespace of every other process. */

@@ -11,7 +11,7 @@
 /* syscalls: inotify_init1 inotify_add_watch read close */
 
 #define NETNS_DIR  "/run/netns"
-#define POD_PREFIX "cni-" /* containerd, pkg/netns */
+#define POD_PREFIX "cni-" /* how containerd's namespace names begin (pkg/netns) */
 
 static bool watch_directory(int fd)
 {
@@ -52,7 +52,7 @@ bool netns_watch_read_created(struct netns_watch *w)
 	return is_created;
 }
 
-/* Looks for a new namespace id. The kernel assigns one when it announces a veth whose peer is in
+/* Detects a new namespace ID. The kernel assigns an ID when it announces a veth whose peer is in
  * another namespace (net/core/rtnetlink.c, rtnl_fill_link_netnsid). */
 static int on_message(void *is_connected, const struct nl_msg *m)
 {
@@ -67,7 +67,9 @@ bool netns_watch_read_connected(struct netns_watch *w)
 
 	w->ids.rx = rx;
 	if (nlsock_drain(&w->ids, on_message, &is_connected) < 0)
-		is_connected = true; /* a lost notification must not cause a fault */
+		/* Assumes a new veth, so that a lost notification does not lead to a false fault
+		 * report. */
+		is_connected = true;
 	w->ids.rx = NULL;
 	return is_connected;
 }

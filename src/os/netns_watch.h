@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NETNS_WATCH_H
 #define OS_NETNS_WATCH_H
-/* Reports two events. One is that containerd creates a pod's network namespace, which is its last
- * step before it calls the CNI plugins. The other is that any namespace gets a veth to this
- * node. */
+/* Reports two events of a starting pod. The first is that containerd creates the pod's network
+ * namespace, which is its last step before it calls the CNI plugins. The second is that a veth
+ * connects any namespace to this node. */
 
 #include "os/kernel/nlsock.h"
 
@@ -16,8 +16,8 @@ struct netns_watch {
 bool netns_watch_open(struct netns_watch *w);
 void netns_watch_close(struct netns_watch *w);
 
-/* These read all pending notifications, and return whether their event has happened since the last
- * call. */
+/* These functions read all pending notifications. They return whether a pod's namespace was
+ * created, or a namespace was connected by a veth, since the last call. */
 bool netns_watch_read_created(struct netns_watch *w);
 bool netns_watch_read_connected(struct netns_watch *w);
 

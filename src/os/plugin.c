@@ -23,15 +23,17 @@
 /* Only those of the agent: the keeper is not in the sandbox.
  * syscalls: read write close wait4 */
 
-#define TICK_MS	    50	/* between two checks whether the program has ended */
+#define TICK_MS	    50	/* the time between two checks whether the program has exited */
 #define LINE_SIZE   200 /* the longest line quoted from standard error */
-#define READS_MAX   32	/* between two checks of the deadline; 16 reads empty a pipe */
+/* The most reads between two checks of the deadline. 16 reads empty a full pipe. */
+#define READS_MAX   32
 #define KEEPER_NAME "loden-keeper"
 #define KEEPER_FD   3
 
-/* The keeper's answer. The program's output follows it. */
+/* The header of the keeper process's answer to the agent. The program's output follows the
+ * header. */
 struct answer {
-	char problem[LINE_SIZE + 200]; /* "" = none */
+	char problem[LINE_SIZE + 200]; /* why the run has failed; "" = it has succeeded */
 	size_t n;
 	bool not_found;
 };
@@ -46,7 +48,7 @@ struct plugin {
 	void *arg;
 	char *got; /* a struct answer and the output, as far as received */
 	size_t n, size;
-	bool not_found; /* from the keeper's last answer */
+	bool not_found; /* the program was not found in the last run */
 };
 
 /* ---- the keeper ---- */
@@ -58,10 +60,10 @@ struct job {
 	pid_t pid;
 	bool ended;
 	int status;
-	int out, err; /* pipes; -1 = closed */
+	int out, err; /* the pipes from the program's stdout and stderr; -1 = closed */
 	char *output;
 	size_t n;
-	char line[LINE_SIZE]; /* the beginning of its standard error */
+	char line[LINE_SIZE]; /* the beginning of the program's standard error */
 	size_t n_line;
 	bool too_much;
 };
@@ -81,7 +83,8 @@ _Noreturn static void execute(const struct plugin_program *p, int out, int err)
 	dup2(in[0], STDIN_FILENO);
 	dup2(out, STDOUT_FILENO);
 	dup2(err, STDERR_FILENO);
-	/* All other descriptors are close-on-exec. */
+	/* No descriptor needs closing here, because all but the standard streams are
+	 * close-on-exec. */
 	environ = (char **)(uintptr_t)p->environment;
 	execvp(p->argv[0], (char *const *)(uintptr_t)p->argv);
 	dprintf(STDERR_FILENO, "cannot execute %s: %s\n", p->argv[0], strerror(errno));
@@ -106,15 +109,18 @@ static bool job_start(struct job *j)
 	close(err[1]);
 	j->out = out[0];
 	j->err = err[0];
-	/* The program may leave processes behind that never close the pipes. */
+	/* Makes the pipes non-blocking, because the program may leave processes behind that never
+	 * close them. */
 	fcntl(j->out, F_SETFL, O_NONBLOCK);
 	fcntl(j->err, F_SETFL, O_NONBLOCK);
 	if (j->pid > 0)
-		setpgid(j->pid, j->pid); /* here and in the child: either may run first */
+		/* The child does the same, because either process may run first. */
+		setpgid(j->pid, j->pid);
 	return j->pid > 0;
 }
 
-/* Reads once. Closes the descriptor at the end of the file, or after an error. */
+/* Reads from *fd once, and returns the number of bytes. Closes *fd at the end of the file, or after
+ * an error. */
 static size_t take(int *fd, char *buf, size_t size)
 {
 	const ssize_t n = *fd >= 0 ? read(*fd, buf, size) : -1;
@@ -124,7 +130,7 @@ static size_t take(int *fd, char *buf, size_t size)
 	return n > 0 ? (size_t)n : 0;
 }
 
-/* Reads what has arrived. */
+/* Reads the program's pending output and standard error, without blocking. */
 static void job_read(struct job *j)
 {
 	char buf[4096];
@@ -147,7 +153,8 @@ static void job_read(struct job *j)
 static bool job_wait(struct job *j, int fd)
 {
 	const uint64_t until_ms = clock_ms() + j->conf->deadline_ms;
-	/* Polls since the program closed its output, which it does when it exits. */
+	/* Counts the polls since the program closed its output, and so is probably exiting. The
+	 * count is also the poll timeout in ms, so that the exit is noticed soon. */
 	int n_closed = 0;
 
 	for (;;) {
@@ -261,7 +268,7 @@ static void serve_menu(const struct plugin_conf *conf, int fd)
 	struct arena a;
 
 	arena_init(&a, 0);
-	/* The extra byte is the "?" from plugin_run(). */
+	/* Reads one byte more than the order: the "?" that plugin_run() sends. */
 	while (there && receive(fd, order, m->order_bytes + 1)) {
 		m->choose(menu, order, &a, &program);
 		there = serve(conf, &program, fd);
@@ -274,7 +281,8 @@ static void serve_menu(const struct plugin_conf *conf, int fd)
 
 _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 {
-	/* The keeper gets no seccomp filter, because the program would inherit it. */
+	/* The keeper process only drops capabilities. It gets no seccomp filter, because the
+	 * program would inherit the filter. */
 	const struct sandbox s = {.capabilities = 1ull << CAP_DAC_READ_SEARCH};
 	sigset_t none;
 	char question;
@@ -348,7 +356,7 @@ static void tell(struct plugin *p, const char *problem)
 	const struct answer *a = (const void *)p->got;
 	struct plugin mine = *p;
 
-	/* The callback may run the program again, or free `p`. */
+	/* Works on a copy of *p, because the callback may run the program again, or free `p`. */
 	loop_watch_free(TAKE_PTR(p->watch));
 	mine.watch = NULL;
 	p->not_found = !problem && a->not_found;
@@ -375,7 +383,8 @@ static void on_answer(void *arg, int fd)
 	if (n < 0 && errno == EINTR)
 		return;
 	if (n <= 0) {
-		/* A restart could become a crash loop if the keeper has never answered. */
+		/* Restarts the agent only if the keeper process has answered before. Otherwise the
+		 * restart could become a crash loop. */
 		if (p->has_answered)
 			child_restart_for(p->loop, KEEPER_NAME);
 		tell(p, "cannot be run any more: the process that starts it has ended; restart "
@@ -389,8 +398,8 @@ static void on_answer(void *arg, int fd)
 		tell(p, NULL);
 }
 
-/* The socket buffer is empty, so this does not block. If the keeper has exited, on_answer() detects
- * that. */
+/* The send does not block, because the socket buffer is empty. Errors are ignored, because
+ * on_answer() detects a keeper process that has exited. */
 void plugin_send(struct plugin *p, const void *bytes, size_t n)
 {
 	(void)send_all(p->fd, bytes, n);
@@ -421,7 +430,7 @@ void plugin_free(struct plugin *p)
 	if (!p)
 		return;
 	forget(p);
-	close(p->fd); /* the keeper notices, kills the program if it runs, and ends */
+	close(p->fd); /* the keeper process then kills any running program, and exits */
 	if (p->keeper > 0)
 		waitpid(p->keeper, NULL, 0);
 	free(p);

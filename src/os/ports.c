@@ -8,7 +8,8 @@
 
 #include "os/file.h"
 
-#define FILE_MAX (1 << 18) /* a bridge has 1024 ports at most (BR_MAX_PORTS) */
+/* The size limit of the file in bytes. A bridge has at most 1024 ports (BR_MAX_PORTS). */
+#define FILE_MAX (1 << 18)
 #define PTP_MARK " ptp"
 
 static void add(struct ports_list *l, const struct port *port)
@@ -105,7 +106,7 @@ static void save(const struct ports *p, const char *dir)
 			port_mark(port, p->bridge, &t);
 		text_add(&t, "\n");
 	}
-	/* An error is harmless: the file only matters to the next agent. */
+	/* Ignores errors, because only the next agent needs the file. */
 	file_replace(file_in_dir(dir, PORTS_NAME, path), bytes, NULL);
 	free(bytes);
 }
@@ -200,8 +201,8 @@ bool ports_is_news(const struct ports *p, const struct port *seen)
 
 	if (!known)
 		return seen->place == PORT_ON;
-	/* Reports an interface that comes up. One that goes down is left to the resync, because the
-	 * interface of each deleted pod goes down. */
+	/* Reports an interface that comes up. An interface that goes down is left to the resync,
+	 * because the interface of each deleted pod goes down. */
 	if (known->down && !seen->down)
 		return true;
 	/* Our ptp plugin sets the pod interface up after it has assigned the addresses. So a

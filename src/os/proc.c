@@ -48,7 +48,8 @@ bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t si
 	return false;
 }
 
-/* The files of cgroup v1 and v2, and the lines of memory.stat that the kernel can reclaim. */
+/* The names of the memory files in cgroup v1 and v2. `caches` are the lines of memory.stat that
+ * count reclaimable memory. */
 static const struct memory_files {
 	const char *line, *root, *limit, *usage, *caches[4];
 } memory_files[] = {
@@ -72,7 +73,7 @@ static uint64_t read_number(const char *dir, const char *name)
 	return text_number(number);
 }
 
-/* Reads the limit and free memory of one cgroup. Version 2 writes "max" for no limit. */
+/* Reads the limit and free memory of one cgroup. cgroup v2 writes "max" for no limit. */
 static struct proc_memory read_memory(const struct memory_files *files, const char *dir)
 {
 	const uint64_t limit = read_number(dir, files->limit);
@@ -137,7 +138,8 @@ bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
 		while (table && !stopped && fgets(line, sizeof(line), table)) {
 			if (!proc_net_parse_socket(line, &s))
 				continue;
-			/* Listening sockets come first (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
+			/* Stops at the first TCP socket that does not listen, because the kernel
+			 * lists listening sockets first (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
 			if (tcp && s.state != PROC_NET_LISTEN)
 				break;
 			stopped = fn(arg, &s);
@@ -195,10 +197,11 @@ struct link_ports proc_ephemeral_ports(void)
 	return (struct link_ports){(uint16_t)low, (uint16_t)(high - low + 1)};
 }
 
-/* Only a static program has these symbols. */
+/* The bounds of the rarely used code (static/cold.ld). Only a statically linked program has these
+ * symbols. */
 extern char cold_start[] __attribute__((weak)), cold_end[] __attribute__((weak));
-/* Marks roughly where the code begins. The ELF header cannot serve for that: the kernel may put the
- * vDSO's data into the gap after it, and madvise() stops there. */
+/* Marks roughly where the code begins. The ELF header is not usable as the start: the kernel may
+ * put the vDSO's data into the gap after the header, and madvise() stops there. */
 extern char entry_point[] __asm__("_start");
 
 /* Unmaps the pages from `start` to the end of the program's read-only part. */

@@ -9,8 +9,8 @@
 #include "model/link.h"
 #include "wire/proc_net.h"
 
-/* Finds the next process. Start with `_cleanup_(proc_end) DIR *at = NULL`. If `at` stays NULL, the
- * directory cannot be read, and errno says why. */
+/* Finds the next process in /proc, and returns false at the end. Start with `_cleanup_(proc_end)
+ * DIR *at = NULL`. If `at` stays NULL, the directory cannot be read, and errno says why. */
 bool proc_next(DIR **at, const char *proc, int *ret_pid);
 void proc_end(DIR **at);
 
@@ -18,30 +18,31 @@ void proc_end(DIR **at);
 bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t size_bytes);
 
 /* proc_memory() returns the lowest limit and the least free memory of this process's cgroup and its
- * ancestors; UINT64_MAX = no limit is known. Caches count as free. It allocates nothing. */
+ * ancestors. Both are UINT64_MAX if no limit is known. Caches count as free memory. The function
+ * allocates nothing. */
 struct proc_memory {
 	uint64_t limit_bytes, free_bytes;
 };
 
 struct proc_memory proc_memory(void);
-/* Returns the memory limit; 0 = none is known. */
+/* Returns the memory limit of this process's cgroup, or 0 if no limit is known. */
 uint64_t proc_memory_limit_bytes(void);
 
-/* Passes each UDP socket, or each listening TCP socket, of both IP families to `fn`, until that
- * returns true. Returns whether it did. */
+/* proc_each_socket() calls `fn` for each UDP socket of both IP families, or with `tcp` for each
+ * listening TCP socket. It stops as soon as `fn` returns true, and then also returns true. */
 typedef bool proc_socket_fn(void *arg, const struct proc_net_socket *s);
 bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg);
 /* Returns whether a UDP socket, or with `tcp` a listening TCP socket, has this local port. */
 bool proc_has_port(bool tcp, uint16_t port);
-/* Finds an IPv4 or IPv6 socket with this local port. A TCP socket counts only if it listens, and
- * not only on the loopback address. */
+/* Finds an IPv4 or IPv6 socket with this local port. A TCP socket counts only if it listens on an
+ * address other than loopback. */
 bool proc_find_socket(const char *proc, bool tcp, uint16_t port, struct proc_net_socket *ret);
 
 /* Returns net.ipv4.ip_local_port_range, or the kernel's default if that cannot be read. */
 struct link_ports proc_ephemeral_ports(void);
 
-/* Unmaps this process's pages of the code that an agent hardly uses (static/cold.ld), so that they
- * no longer count as its memory. They come back if they are used again. */
+/* Unmaps the code that an agent rarely runs (static/cold.ld), so that these pages no longer count
+ * as memory of this process. The kernel maps a page again when it is needed. */
 void proc_unmap_cold_pages(void);
 /* Unmaps all pages of the program's code and constants. Call it before a long sleep. */
 void proc_unmap_program(void);

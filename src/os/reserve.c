@@ -18,11 +18,12 @@
 #define OWNER_SIZE 1024
 #define LOCK_NAME  "lock"
 #define LAST_NAME  "last_reserved_ip."
-/* Name and value are short enough for ext4 to store them in the inode. */
+/* The extended attribute with a reservation's origin. Its name and value are short enough for ext4
+ * to store them in the inode. */
 #define ORIGIN	   "user.loden.pod"
 #define BOOT_ID	   "/proc/sys/kernel/random/boot_id"
 
-/* The modes that the reference plugin uses. */
+/* The permissions of directory, lock file and reservations, as in the reference plugin. */
 #define DIR_MODE  0755
 #define LOCK_MODE 0750
 #define FILE_MODE 0600
@@ -76,8 +77,8 @@ void reserve_close(struct reserve *r)
 
 /* ---- the pod's boot and namespace ---- */
 
-/* Stores the origin in an extended attribute. On a file system without such attributes, the origin
- * stays unknown. */
+/* Stores a reservation's origin, which is the pod's boot ID and namespace, in an extended
+ * attribute. On a file system without such attributes, the origin stays unknown. */
 static void write_origin(int fd, const struct ipam_origin *o)
 {
 	char text[BOOT_ID_SIZE + 24];
@@ -87,8 +88,8 @@ static void write_origin(int fd, const struct ipam_origin *o)
 		fsetxattr(fd, ORIGIN, text, strlen(text), 0);
 }
 
-/* Reads a reservation's origin. If it has none and `boot` is not NULL, this stores `boot` as its
- * origin. */
+/* Reads a reservation's origin: the pod's boot ID and namespace. If the file has no origin and
+ * `boot` is not NULL, `boot` is written to the file as its origin. */
 static struct ipam_origin read_origin(int fd, const char *boot)
 {
 	struct ipam_origin o = {.boot = ""};
@@ -112,7 +113,8 @@ bool reserve_is_untraced(int dir_fd, const char *name)
 {
 	_cleanup_(file_close) int fd =
 		openat(dir_fd, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	static char boot[BOOT_ID_SIZE]; /* cached: it is constant while a process runs */
+	/* Cached, because the boot ID cannot change while a process runs. */
+	static char boot[BOOT_ID_SIZE];
 	char first;
 	struct ipam_origin o;
 
@@ -147,8 +149,8 @@ static bool is_blank(char c)
 	return c == '\0' || c == ' ' || (c >= '\t' && c <= '\r');
 }
 
-/* The file's text without blanks around it. NULL if the file cannot be read, or is too long for a
- * reservation. */
+/* Returns the file's text without surrounding white space. Returns NULL if the file cannot be read,
+ * or is too long for a reservation. */
 static char *read_text(struct reading *x, const char *name, struct ipam_origin *ret_origin)
 {
 	int fd = openat(x->dir_fd, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -216,7 +218,8 @@ int reserve_read(const struct reserve *r, struct arena *a, struct reserve_view *
 	DIR *dir;
 	int fd;
 
-	/* A second descriptor: it has its own reading position, and closedir() closes it. */
+	/* Opens the directory again, because readdir() needs its own position, and closedir()
+	 * closes the descriptor. */
 	fd = openat(r->dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	dir = fd >= 0 ? fdopendir(fd) : NULL;
 	if (!dir) {

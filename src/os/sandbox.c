@@ -65,7 +65,8 @@ unsigned sandbox_refused(int *ret_nr)
 
 #ifdef ARCH
 
-/* The kernel sends SIGSYS instead of running the refused call, so it interrupts no other call. */
+/* Handles the SIGSYS that the kernel sends instead of running a refused system call. This signal
+ * never interrupts another system call. */
 static void on_refused(int signo _unused_, siginfo_t *info, void *context)
 {
 	ucontext_t *uc = context;
@@ -83,7 +84,8 @@ static void on_refused(int signo _unused_, siginfo_t *info, void *context)
 	RESULT(uc) = -ENOSYS;
 }
 
-/* What fork() passes to clone(): the signal at the child's end, and where to store its id. */
+/* The flags that fork() passes to clone(): the child's exit signal (0xff), and the flags that store
+ * and clear the child's thread ID. */
 # define FORK_FLAGS (0xff | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID)
 
 static bool is_listed(const struct sandbox *s, int nr)
@@ -118,7 +120,7 @@ static int filter(const struct sandbox *s, struct err *err)
 
 	assert(s->n_calls <= SANDBOX_CALLS_MAX);
 	/* Checks the architecture, because system call numbers differ between architectures. x32
-	 * needs no check: its numbers have a bit that no allowed number has. */
+	 * needs no check: its system call numbers have a bit set that no allowed number has. */
 	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 					     offsetof(struct seccomp_data, arch)));
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 1, 0));
@@ -154,7 +156,8 @@ static int filter(const struct sandbox *s, struct err *err)
 		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
 	}
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_tgkill, 0, 3));
-	/* Loads the lower half of the first argument. All these architectures are little-endian. */
+	/* Loads the lower half of the first argument. All supported architectures are
+	 * little-endian. */
 	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 					     offsetof(struct seccomp_data, args)));
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)getpid(), 0, 1));
@@ -210,8 +213,9 @@ static int drop(uint64_t keep, struct err *err)
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct data[2];
 
-	/* The bounding set limits what an executed program can gain. Without CAP_SETPCAP this
-	 * fails; the filter refuses to execute programs anyway. */
+	/* Drops capabilities from the bounding set, which limits what an executed program can gain.
+	 * This fails without CAP_SETPCAP. The failure is harmless, because the seccomp filter
+	 * forbids executing programs anyway. */
 	for (int cap = 0; cap < 64; cap++)
 		if (!(keep & 1ull << cap))
 			(void)prctl(PR_CAPBSET_DROP, cap, 0, 0, 0);
@@ -236,7 +240,8 @@ int sandbox_enter(const struct sandbox *s, struct err *err)
 {
 	int r = drop(s->capabilities, err);
 
-	/* Without CAP_SYS_ADMIN, a process may install a seccomp filter only after this call. */
+	/* Forbids gaining new privileges. Without CAP_SYS_ADMIN, a process must do this before it
+	 * can install a seccomp filter. */
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		r = err_set(err, SANDBOX_PARTLY, "cannot forbid new privileges: %s",
 			    strerror(errno));

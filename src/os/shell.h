@@ -8,8 +8,8 @@
 
 #define SHELL_NOT_FOUND 127 /* the exit code for a missing program, or a missing shell */
 
-/* Runs a script with $1 and $2, which may be NULL. Returns its wait status, or -errno. It waits
- * without a deadline, so the agent must not use it. */
+/* Runs a shell script. `first` and `second` become $1 and $2, and may be NULL. Returns the shell's
+ * wait status, or -errno. The wait has no deadline, so the agent must not use this function. */
 static inline int shell_run(const char *script, const char *first, const char *second)
 {
 	const pid_t pid = fork();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_SOCKADDR_H
 #define OS_SOCKADDR_H
-/* An address and a port, as connect() and bind() want them. */
+/* An IPv4 or IPv6 socket address, for connect() and bind(). */
 
 #include <netinet/in.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_FAST_ENTRIES_H
 #define OS_FAST_ENTRIES_H
-/* The entries that conntrack has for busy flows. `s` is a socket for NETLINK_NETFILTER. */
+/* Reads and changes the conntrack entries of busy flows. `s` is a socket for NETLINK_NETFILTER. */
 
 #include "model/fast/fast.h"
 #include "os/kernel/nlsock.h"
 
-/* Looks up an entry by the tuple of either direction. Returns -ENOENT if there is none. */
+/* Looks up a conntrack entry by the tuple of either direction. Returns -ENOENT if there is none. */
 int entries_get(struct nlsock *s, const struct fast_tuple *t, struct fast_entry *ret);
 int entries_adjust(struct nlsock *s, const struct fast_entry *e, struct fast_adjustment how);
 

@@ -24,8 +24,8 @@ struct reading {
 	size_t room;
 };
 
-/* Returns whether the interface leads to a pod, as a port of our bridge or as a ptp veth. Our own
- * ports for probes do not count. */
+/* Returns whether the interface leads to a pod, as a port of our bridge or as a ptp veth. The veths
+ * for Loden's own probes do not count. */
 static bool is_pod_port(const struct reading *r, const struct nl_link *l)
 {
 	const struct fast_link *known = inventory_find(r->before, l->ifindex);
@@ -39,7 +39,7 @@ static bool is_pod_port(const struct reading *r, const struct nl_link *l)
 	return (known && known->is_ptp) || ptp_link_has_gateway(l->ifindex, r->node->subnet);
 }
 
-/* Finds the link's role. Returns false if it has none. */
+/* Finds the link's role. Returns false if the link has no role. */
 static bool role_of(const struct reading *r, const struct nl_link *l, enum fast_role *ret)
 {
 	const enum dev dev = devmap_find(&r->node->devs, l->ifindex);
@@ -200,7 +200,9 @@ int inventory_listen(enum inventory_news which, struct nlsock *ret)
 
 	for (const unsigned *g = groups[which]; r == 0 && *g; g++)
 		r = nlsock_join(ret, *g, NULL);
-	ret->grown = true; /* no larger buffer is needed: an overflow also signals a change */
+	/* Keeps the buffer from growing. An overflow does no harm, because it also signals a
+	 * change. */
+	ret->grown = true;
 	if (r < 0)
 		nlsock_close(ret);
 	return r;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_FAST_INVENTORY_H
 #define OS_FAST_INVENTORY_H
-/* Lists what is on the path of pod traffic, and watches it for changes. */
+/* Lists the interfaces and settings on the path of pod traffic, and watches them for changes. */
 
 #include "os/fast/programs.h"
 #include "os/kernel/nlsock.h"
@@ -13,8 +13,8 @@ struct inventory {
 	bool conntrack_counts; /* net.netfilter.nf_conntrack_acct is on */
 };
 
-/* Reads the inventory from the kernel, and allocates from `a`. Interfaces that are already in *ret
- * keep their `traffic`. */
+/* Reads the inventory from the kernel, and allocates from `a`. If *ret holds an earlier inventory,
+ * each interface that is still there keeps its field `traffic`. */
 int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err);
 
@@ -22,8 +22,8 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 struct fast_link *inventory_find(const struct inventory *s, uint32_t ifindex);
 
 typedef void inventory_counter_fn(void *arg, uint32_t ifindex, struct fast_packets total);
-/* Calls `fn` with the packet counters of each interface. `n_sent` and `n_received` are named from
- * the view of the pod at the other end. Returns 0 or -errno. */
+/* Calls `fn` with the packet counters of each interface. `n_sent` and `n_received` count what the
+ * pod at the other end has sent and received. Returns 0 or -errno. */
 int inventory_read_counters(inventory_counter_fn *fn, void *arg);
 
 enum inventory_news {
@@ -33,8 +33,8 @@ enum inventory_news {
 	INVENTORY_NEWS__COUNT,
 };
 
-/* Opens a socket that is readable after a change of `which`. On failure it returns -errno, and the
- * socket stays closed. */
+/* Opens a socket that is readable after a change to the objects that `which` selects. On failure it
+ * returns -errno, and the socket stays closed. */
 int inventory_listen(enum inventory_news which, struct nlsock *ret);
 void inventory_drain(struct nlsock *s);
 

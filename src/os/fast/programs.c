@@ -20,7 +20,7 @@
 static const char *const names[PROGRAMS__COUNT] = {"loden_enter", "loden_uplink", "loden_overlay",
 						   "loden_leave"};
 
-/* The programs' code: first without the flow cache, then with it. */
+/* The code of each program. sources[0] is built without the flow cache, and sources[1] with it. */
 static const struct source {
 	const uint64_t *code;
 	size_t size_bytes;
@@ -81,8 +81,9 @@ static void put_maps(const struct programs *p, struct bpf_insn *code, size_t n)
 	}
 }
 
-/* Loads the program again with the verifier's log, and reports why it was rejected. The reason is
- * in the second to last line; the last has only statistics. */
+/* Loads the program again with the verifier's log, and reports why the verifier has rejected the
+ * program. The reason is in the second to last line of the log. The last line has only
+ * statistics. */
 static int explain(union bpf_attr *attr, int code, struct err *err)
 {
 	char *log = MUST(calloc(1, LOG_BYTES)), *line;
@@ -128,7 +129,8 @@ static int load_one(struct programs *p, enum programs_name which, struct err *er
 }
 
 /* Loads the maps and programs without CAP_PERFMON and CAP_SYS_ADMIN, with which the kernel would
- * skip its Spectre mitigations. So the programs are the same for root as in the manifest's pod. */
+ * skip its Spectre mitigations. So the kernel treats the programs alike, whether the agent runs as
+ * full root or in the manifest's pod. */
 static int load_guarded(struct programs *p, struct err *err)
 {
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
@@ -267,8 +269,9 @@ void programs_look(const struct programs *p, struct fast_link *l)
 
 bool programs_next_busy(struct programs *p, struct fast_tuple *ret)
 {
-	/* The positions are the kernel's longs, which may be wider than ours. A 32-bit kernel reads
-	 * the lower half of the tail, and has only that half of the head. */
+	/* The ring's head and tail have the size of the kernel's long, which may be wider than this
+	 * program's long. A 32-bit kernel reads only the lower half of the tail, and writes only
+	 * the lower half of the head. */
 	uint64_t *tail = (void *)p->ring_tail;
 	const uint32_t *head = (const void *)p->ring_head;
 	const uint8_t *record = p->ring_head + page_bytes() + *tail % FAST_RING_BYTES;

@@ -25,10 +25,10 @@
 #define DIGITS		7
 #define UP_MS		500
 #define FOUND_MAX	32
-/* Too small for IPv6, so the kernel itself sends nothing on the veth. */
+/* The veth's MTU. It is too small for IPv6, so the kernel itself sends nothing on the veth. */
 #define INLET_MTU_BYTES 1000
 
-/* Returns the MAC address for one end of the veth. It is a high one, because a bridge adopts the
+/* Returns the MAC address for one end of the veth. The address is high, because a bridge adopts the
  * lowest address of its ports. */
 static struct mac mac_of(uint32_t number, uint8_t end)
 {
@@ -36,7 +36,8 @@ static struct mac mac_of(uint32_t number, uint8_t end)
 			     (uint8_t)(number >> 8), (uint8_t)number}};
 }
 
-/* Takes the lock of a run, and returns its descriptor; -1 if that run is still active. */
+/* Takes the lock of the run with this number, and returns the lock's descriptor. Returns -1 if that
+ * run is still active. */
 static int lock(uint32_t number)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
@@ -51,7 +52,7 @@ static int lock(uint32_t number)
 /* ---- sweeping ---- */
 
 struct sweep {
-	uint32_t own; /* a run that has ended, although it still holds its lock; 0 = none */
+	uint32_t own; /* the number of a run that has ended but still holds its lock; 0 = none */
 	struct nft_table tables[FOUND_MAX];
 	uint32_t links[FOUND_MAX];
 	size_t n_tables, n_links;
@@ -156,7 +157,7 @@ void cleanup_sweep(void)
 
 /* Runs in the child: waits until the pipe closes, and then deletes the run's objects. setsid()
  * keeps the terminal's signals away. The standard streams are closed, so that no reader waits for
- * them. */
+ * their end. */
 static void tidy_up(uint32_t number, int alive, const int places[2])
 {
 	char byte;

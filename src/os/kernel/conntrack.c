@@ -26,8 +26,8 @@ static int on_connection(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Returns whether the address is local, as `fib daddr type local` does in the rules. Connections to
- * the same port on other hosts must stay. */
+/* Returns whether the address is local, as `fib daddr type local` does in the rules. The check
+ * protects connections to the same port on other hosts from deletion. */
 static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
 	struct nl_route route;

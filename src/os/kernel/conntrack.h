@@ -10,14 +10,15 @@
 #include "os/kernel/nlsock.h"
 #include "wire/nl/ct.h"
 
-/* Deletes the UDP entries of one IP family for which hostport_misleads() is true. It dumps
- * conntrack once, or not at all if `changed` has no UDP port. Failures are ignored: the affected
- * clients then wait until their entry expires. `s` is a socket for NETLINK_NETFILTER. */
+/* Deletes the UDP conntrack entries of one IP family that a host port change has made stale: those
+ * for which hostport_misleads() is true. It dumps conntrack once, or not at all if `changed` has no
+ * UDP port. Failures are ignored: the affected clients then wait until their entry expires. `s` is
+ * a socket for NETLINK_NETFILTER. */
 void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed,
 		      const struct hostports *now, struct arena *a);
 
-/* Looks up a connection by the tuple of its first packet, and fills in the other fields. Returns
- * -ENOENT if there is none. */
+/* Looks up a connection by the tuple of its first packet, and fills in the other fields of `ct`.
+ * Returns -ENOENT if there is none. */
 int conntrack_complete(struct nlsock *s, struct nl_ct *ct);
 int conntrack_delete(struct nlsock *s, const struct nl_ct *ct);
 

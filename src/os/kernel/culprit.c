@@ -6,12 +6,13 @@
 #include "base/text.h"
 #include "os/proc.h"
 
-/* PID_MAX_LIMIT. A netlink port is normally the pid. If that port is in use, for example by a
- * process in another container, the kernel picks a random number above this limit. */
+/* The kernel's upper limit for a pid (PID_MAX_LIMIT). A netlink port is normally the pid. If that
+ * port is in use, for example by a process in another container, the kernel picks a random number
+ * above this limit. */
 #define PID_MAX (4u << 20)
 
-/* `lines` are "id:controllers:path" (cgroups(7)). Returns the path of the unified hierarchy
- * ("0::"), else that of systemd's own. */
+/* Returns the cgroup path of the unified hierarchy ("0::"), or else the path of systemd's own
+ * hierarchy. Each line of `lines` is "id:controllers:path" (cgroups(7)). */
 static const char *cgroup_path(char *lines)
 {
 	const char *path = NULL;

@@ -9,8 +9,9 @@
 
 #include "model/health/status.h"
 
-/* Looks up a process. `comm` is its name as the kernel has reported it; NULL or "" = read it from
- * /proc. If the pid now has another name, it belongs to another process, and ret->unit is "". */
+/* Looks up the name and the systemd unit or container of a process. `comm` is the process name that
+ * the kernel has reported. If `comm` is NULL or "", the name is read from /proc. If the pid now has
+ * a different name, another process has reused the pid, and ret->unit is "". */
 void culprit_lookup(uint32_t pid, const char *comm, struct culprit *ret);
 
 #endif

@@ -16,7 +16,8 @@ static void read_sysctl(const struct os *os, struct sysctl *s)
 	s->value[strcspn(s->value, "\n")] = '\0';
 }
 
-/* The kernel uses the greater one of a link's rp_filter and that of conf/all (IN_DEV_RPFILTER). */
+/* Raises a link's rp_filter in `s` to the value of conf/all, because the kernel uses the greater of
+ * the two values (IN_DEV_RPFILTER). */
 static void read_rp_filter_in_effect(const struct os *os, struct sysctl *s)
 {
 	struct sysctl all = {"net/ipv4/conf/all/rp_filter"};
@@ -40,8 +41,8 @@ int kinds_sysctl_dump(struct kernel_dump *d, struct err *err)
 	return 0;
 }
 
-/* Dumps subnet.env. An unreadable file counts as missing, so the attempt to write it reports the
- * cause. */
+/* Dumps subnet.env. An unreadable file counts as missing, so the agent tries to write the file, and
+ * that attempt reports the cause. */
 int kinds_envfile_dump(struct kernel_dump *d, struct err *err)
 {
 	struct envfile e = {0};

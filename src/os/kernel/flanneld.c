@@ -13,8 +13,8 @@
 
 #define PATH_SIZE 80
 
-/* Returns whether /proc/PID/`what` is the same file as /proc/self/`what`: 1 = yes, 0 = no, -errno =
- * unknown. */
+/* Returns whether /proc/PID/`what` is the same file as /proc/self/`what`. The result is 1 for yes,
+ * 0 for no, and -errno if it is unknown. */
 static int is_same(const char *proc, int pid, const char *what)
 {
 	struct stat its, ours;
@@ -42,8 +42,9 @@ static bool is_flanneld(const char *proc, int pid)
 
 	if (!proc_read(proc, pid, "comm", comm, sizeof(comm)) || strcmp(comm, "flanneld\n") != 0)
 		return false;
-	/* Reading /proc/PID/ns/net needs CAP_SYS_PTRACE, which the agent does not have. But net/dev
-	 * has another inode in each network namespace. */
+	/* Compares the network namespaces through net/dev, which has a different inode in each
+	 * namespace. Reading /proc/PID/ns/net would need CAP_SYS_PTRACE, which the agent does not
+	 * have. */
 	net = is_same(proc, pid, "net/dev");
 	exe = is_same(proc, pid, "exe");
 	return net != 0 && exe != 1 && !is_gone(net) && !is_gone(exe);
@@ -56,7 +57,8 @@ void flanneld_look(struct flanneld *f, const char *proc, bool suspect, uint64_t 
 
 	if (f->who.pid && is_flanneld(proc, (int)f->who.pid))
 		return;
-	/* After a known flanneld has ended, search at once: it may have been restarted. */
+	/* Limits how often all processes are searched. The limit does not apply just after a known
+	 * flanneld has exited, because flanneld may have been restarted. */
 	if (!f->who.pid && f->looked_ms && now_ms < f->looked_ms + wait_ms)
 		return;
 	f->who = (struct culprit){0};

@@ -9,13 +9,13 @@
 
 struct flows_connection {
 	struct netpol_flow flow;
-	struct ip before_dnat, after_snat; /* the original destination; the translated source */
+	struct ip before_dnat, after_snat; /* the original destination, and the translated source */
 	uint16_t from_port;
 	bool picked_up; /* TCP only: conntrack has not seen the handshake */
-	bool ended;	/* it has the mark NETPOL_ENDED */
+	bool ended;	/* the conntrack entry has the mark NETPOL_ENDED */
 	bool open;	/* false only for a closed TCP connection */
 	bool answered;
-	bool is_own; /* Loden itself has opened it */
+	bool is_own; /* Loden itself has opened the connection */
 };
 
 /* An iterator over conntrack. It can pause after any connection, and uses constant memory. */
@@ -27,8 +27,8 @@ int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct er
 /* Ends the walk, if there is one, and sets *walk to NULL. */
 void flows_stop(struct flows_walk **walk);
 
-/* These change the connection that flows_next() has last returned. They return 1 on success, 0 if
- * the connection is gone, or -errno. */
+/* These two functions change or delete the connection that flows_next() has last returned. They
+ * return 1 on success, 0 if the connection is gone, or -errno. */
 int flows_set_ended(struct flows_walk *w, bool ended, struct err *err);
 int flows_delete(struct flows_walk *w, struct err *err);
 /* Like flows_is_local(), but reuses the walk's socket. */

@@ -11,8 +11,10 @@
 #include "wire/nl/pod.h"
 #include "wire/nl/rule.h"
 
-#define SAMPLES_MAX 64	 /* addresses to try in a network, because some may be the host's own */
-#define KEPT_MAX    1024 /* routes in struct kept_routes: 64 kB */
+/* The most addresses of a network to look up. Several are tried, because some may be the host's
+ * own. */
+#define SAMPLES_MAX 64
+#define KEPT_MAX    1024 /* the most routes in struct kept_routes, which then take 64 kB */
 
 struct found_addr {
 	uint32_t ifindex;
@@ -26,7 +28,7 @@ struct found {
 	struct found_addr *addrs;
 	size_t n_addrs, addrs_room;
 	struct host_route *routes;
-	size_t n_routes, n_routes4, routes_room; /* the first n_routes4 are IPv4 */
+	size_t n_routes, n_routes4, routes_room; /* the first n_routes4 routes are IPv4 */
 	bool wants_others;
 	struct host_route *others;
 	size_t n_others, others_room;
@@ -78,7 +80,7 @@ static int on_addr(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Gives each link its addresses, in the order in which they came. */
+/* Gives each link its addresses, in the order in which the kernel has listed the addresses. */
 static void assign_addrs(struct found *f)
 {
 	struct iface_addr *all = arena_array(f->arena, struct iface_addr, f->n_addrs);
@@ -97,15 +99,15 @@ static void assign_addrs(struct found *f)
 }
 
 /* Adds a route of the main table. It skips routes through the overlay, which never lead to a host.
- * It also skips our own routes, except on links such as WireGuard, where they show which peer gets
- * a packet (core/choose/segment.h). */
+ * It also skips our own routes, except on links such as WireGuard, where the routes show which peer
+ * gets a packet (core/choose/segment.h). */
 static void add_route(struct found *f, const struct host_route *route)
 {
 	const struct iface *iface = find_iface(f, route->ifindex);
 
 	if ((iface && iface->overlay) || (route->ours && !(iface && iface->by_address)))
 		return;
-	/* Beyond the limit, only default routes are added, because they matter most. */
+	/* Beyond the limit, only default routes are added, because default routes matter most. */
 	if (f->n_routes >= LIMIT_HOST_ROUTES && route->dst.len > 0) {
 		f->ret->routes_cut = true;
 		return;
@@ -172,7 +174,7 @@ enum part {
 	PART_ROUTES6,
 };
 
-/* Removes what an interrupted dump of this part has left. */
+/* Discards the partial results of an interrupted dump of `part`. */
 static void forget(struct found *f, enum part part)
 {
 	if (part == PART_LINKS)
@@ -201,7 +203,8 @@ static int collect(struct os *os, struct found *f, enum part part, struct err *e
 		if (part == PART_LINKS)
 			nl_link_dump(&b, seq);
 		else if (part != PART_ADDRS && f->wants_others)
-			nl_pod_dump_routes(&b, part == PART_ROUTES6, seq); /* of all tables */
+			/* Dumps the routes of all tables. */
+			nl_pod_dump_routes(&b, part == PART_ROUTES6, seq);
 		else
 			nl_rt_dump(&b, part == PART_ADDRS ? OBJECT_ADDR : OBJECT_ROUTE, 0,
 				   part == PART_ROUTES6, seq);
@@ -245,7 +248,8 @@ static int collect_routes4(struct os *os, struct found *f, struct err *err)
 	return r;
 }
 
-/* Returns whether bridged packets pass the firewall. Without br_netfilter the file is missing. */
+/* Returns whether bridged packets pass the firewall. Without br_netfilter the sysctl is missing,
+ * and the result is false. */
 static bool is_filtered(const char *family)
 {
 	return file_is_on("/proc/sys/net/bridge/bridge-nf-call-%s", family);
@@ -265,7 +269,8 @@ static uint32_t count_unfiltered_ports(const struct os *os, const struct found *
 	if (!bridge || (is_filtered("iptables") &&
 			(!cidr_is_set(&os->names.networks[1]) || is_filtered("ip6tables"))))
 		return 0;
-	/* During CNI ADD, a port has no carrier until the plugin has isolated it. */
+	/* Counts only ports with a carrier. During CNI ADD, a port has no carrier until the plugin
+	 * has isolated the port. */
 	for (const struct iface *i = f->ifaces; i < f->ifaces + f->n; i++)
 		n += i->master == bridge && i->running && !i->isolated && !i->routed;
 	return n;
@@ -283,7 +288,7 @@ static uint32_t count_blocked_ports(const struct os *os, const struct found *f)
 	return n;
 }
 
-/* Stores the interface and source address of the route to `to`. No route is not an error. */
+/* Stores the interface and source address of the route to `to`. A missing route is not an error. */
 static void find_reach(struct os *os, const struct ip *to, struct ifaces *ifaces)
 {
 	struct nl_route reach;
@@ -301,7 +306,8 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	struct found f = {.arena = a, .wants_others = os->names.host_routes, .ret = &ifaces};
 	int r = kernel_roles(os, err);
 
-	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK]; /* the list below is at least as recent */
+	/* The interface dump below is at least as recent as this lookup. */
+	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK];
 	if (r == 0)
 		r = collect(os, &f, PART_LINKS, err);
 	if (r == 0 && f.n > 1)
@@ -313,7 +319,7 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	if (r == 0)
 		r = collect_routes4(os, &f, err);
 	f.n_routes4 = f.n_routes;
-	/* A kernel without IPv6 returns an error or nothing: then there are no such routes. */
+	/* Ignores errors, because a kernel without IPv6 may refuse the dump of IPv6 routes. */
 	if (r == 0)
 		(void)collect(os, &f, PART_ROUTES6, NULL);
 	if (r < 0)
@@ -364,8 +370,9 @@ void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s)
 								 .oif = s->any_route ? ifindex : 0,
 								 .match = true},
 				      nlsock_seq(&os->request));
-			/* An error means that there is no route. A type other than unicast means a
-			 * local address. */
+			/* Stops at the first conclusive lookup. An error means that there is no
+			 * route. A route type other than unicast means that the address is local,
+			 * so the next address is tried. */
 			if (nlsock_request(&os->request, &b, on_path, &path, &ack) < 0 ||
 			    path.unicast) {
 				s->routes[i].on_link = path.on_link && path.ifindex == ifindex;

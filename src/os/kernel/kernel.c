@@ -33,7 +33,8 @@ static int found_link(void *arg, const struct nl_msg *m)
 	return MIN(nl_role_decode(m, &l->os->map, &l->link), 0);
 }
 
-/* The decoder of a VXLAN link needs to know the uplink, its lower link. */
+/* The uplink must be looked up first, because decoding a VXLAN interface needs the index of its
+ * lower interface. */
 static_assert(DEV_UPLINK == DEV_NONE + 1, "the uplink is looked up first");
 
 static int by_name(struct lookup *l, const char *name, struct err *err)
@@ -86,7 +87,8 @@ static int maybe_marked(void *arg, const struct nl_msg *m)
 	return MIN(r, 0);
 }
 
-/* Finds the role's link by our mark. It dumps all links, which is slow, so try the name first. */
+/* Finds the role's link by our alias. This dumps all links, which is slow, so call by_name()
+ * first. */
 static int by_mark(struct lookup *l, struct err *err)
 {
 	struct nl_buf b = kernel_tx(l->os);
@@ -121,7 +123,7 @@ int kernel_roles(struct os *os, struct err *err)
 		l.link.link.dev = d;
 		moved |= os->map.dev[d].ifindex != l.link.ifindex;
 		os->map.dev[d].ifindex = l.link.ifindex;
-		if (!os->names.dev[d][0]) /* An earlier configuration has left this interface. */
+		if (!os->names.dev[d][0]) /* an interface left by an earlier configuration */
 			memcpy(os->map.dev[d].name, l.link.link.name, LINK_NAME_SIZE);
 		os->link[d] = l.link;
 	}

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_KERNEL_H
 #define OS_KERNEL_KERNEL_H
-/* Opens and closes the connection to the kernel that os/kernel/ops.h uses. It consists of a request
- * and a watch socket for rtnetlink, the same for nf_tables, /proc/sys, and the file subnet.env. */
+/* Opens and closes the connection to the kernel that os/kernel/ops.h uses. The connection has
+ * request and notification sockets for rtnetlink and nf_tables. It also covers /proc/sys and the
+ * file subnet.env. */
 
 #include "os/kernel/ops.h"
 
@@ -11,13 +12,13 @@ int kernel_open(struct os **ret_os, struct err *err);
 /* Closes the sockets. Accepts NULL. */
 void kernel_close(struct os *os);
 
-/* Returns whether the kernel has nf_tables. Without it, all firewall changes fail, and dumps find
- * nothing. */
+/* Returns whether the kernel has nf_tables. Without nf_tables, all firewall changes fail, and
+ * firewall dumps find nothing. */
 bool kernel_has_nf_tables(const struct os *os);
 /* Returns whether the kernel has CONFIG_IP_ROUTE_CLASSID, which NFT_FIELD_REALM needs. */
 bool kernel_has_realms(void);
 
-/* Passes the address that each pod on the bridge has in `subnet` to `fn`. Returns 0, or another
+/* Calls `fn` for each pod on the bridge, with the pod's address in `subnet`. Returns 0, or another
  * number if the list may be incomplete. */
 int kernel_port_list_addresses(uint32_t bridge, const struct cidr *subnet,
 			       void (*fn)(void *arg, const struct ip *ip), void *arg);

@@ -9,7 +9,8 @@
 
 static const struct {
 	kinds_dump_fn *dump;
-	kinds_apply_fn *apply; /* ops of kinds with the same function can share a batch */
+	/* Ops of different kinds can share a batch if they have the same `apply`. */
+	kinds_apply_fn *apply;
 } kinds[OBJECT__COUNT] = {
 	[OBJECT_LINK] = {kinds_link_dump, kinds_link_apply},
 	[OBJECT_SYSCTL] = {kinds_sysctl_dump, kinds_sysctl_apply},
@@ -76,7 +77,8 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 		struct err *err)
 {
 	struct kernel_dump d = {.os = os, .what = what};
-	/* A new pod waits for a dump of only these kinds, so it skips all avoidable requests. */
+	/* True for a dump of only set elements and liveness routes. A new pod waits for such a
+	 * dump, so all avoidable requests are skipped. */
 	const bool elements = !(what->kinds & ~(OBJECT_BIT(OBJECT_NFT_ELEMENT) |
 						OBJECT_BIT(OBJECT_LIVENESS_ROUTE)));
 	int r = elements && os->roles_known ? 0 : kernel_roles(os, err);

@@ -9,7 +9,7 @@ struct kernel_dump {
 	struct os *os;
 	const struct os_dump *what;
 	enum object_kind kind;
-	bool flannel_firewall; /* a table or chain of flannel's was found */
+	bool flannel_firewall; /* the dump has found a firewall table or chain of flannel */
 	unsigned enforcers;
 };
 
@@ -24,12 +24,13 @@ struct kernel_apply {
 	size_t n_failures, room;
 };
 
-/* Records that an op has failed. If `words` is NULL or "", the message is strerror(-code). */
+/* Records that the op at index `op` of the plan has failed. If `words` is NULL or "", the message
+ * is strerror(-code). */
 void kinds_fail(struct kernel_apply *run, size_t op, int code, const char *words);
 
 typedef int kinds_dump_fn(struct kernel_dump *d, struct err *err);
-/* Applies the op with index `first`, and perhaps more of those before `end`. Returns how many ops
- * it has handled, including failed ones, or -errno if the kernel does not answer. */
+/* Applies the op with index `first`, and possibly following ops before the index `end`. Returns how
+ * many ops it has handled, including failed ones, or -errno if the kernel does not answer. */
 typedef int kinds_apply_fn(struct kernel_apply *run, size_t first, size_t end, struct err *err);
 
 kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump,
@@ -37,8 +38,8 @@ kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump
 kinds_apply_fn kinds_link_apply, kinds_port_apply, kinds_rt_apply, kinds_sysctl_apply,
 	kinds_envfile_apply, kinds_firewall_apply, kinds_wg_peer_apply, kinds_liveness_route_apply;
 
-/* These read and set link.wireguard, which rtnetlink's messages do not contain. `old` is NULL for a
- * new interface. */
+/* These two functions read and set link.wireguard, which rtnetlink's messages do not contain. `old`
+ * is NULL for a new interface. */
 int kinds_wg_link_read(struct os *os, struct link *l, struct err *err);
 int kinds_wg_link_set(struct os *os, const struct link *l, const struct link *old,
 		      struct nl_ack *ret_ack);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/kernel/legacy.h"
 
-/* Must come before the kernel's headers, which then omit their conflicting definitions. */
+/* This header must come before the kernel's headers, which then omit their conflicting
+ * definitions. */
 #include <netinet/in.h>
 
 #include <errno.h>
@@ -19,12 +20,14 @@
 
 /* syscalls: socket getsockopt close */
 
-#define LIMIT_LEGACY_BYTES (8 << 20) /* one table: some 40,000 rules */
+/* The size limit of one table, enough for about 40,000 rules. */
+#define LIMIT_LEGACY_BYTES (8 << 20)
 
-/* IPv4 and IPv6 have the same calls, with structures of different sizes. */
+/* The parameters of getsockopt() for one IP family. IPv4 and IPv6 use the same calls, but with
+ * structures of different sizes. */
 struct family {
 	enum fw_family family;
-	const char *names; /* this file lists the tables that exist, one per line */
+	const char *names; /* the file in /proc that lists the existing tables, one per line */
 	int domain, level, get_info, get_entries;
 };
 
@@ -78,7 +81,7 @@ static int read_table(const struct family *f, const char *table, struct arena *a
 		      struct legacy_table *ret)
 {
 	_cleanup_(file_close) int fd = socket(f->domain, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct ipt_getinfo info = {0}; /* the IPv6 structs have the same layout */
+	struct ipt_getinfo info = {0}; /* struct ip6t_getinfo has the same layout */
 	struct ipt_get_entries *get;
 	socklen_t len = sizeof(info);
 
@@ -142,7 +145,7 @@ struct head {
 	const char *iif, *oif;
 	const uint8_t *iif_mask, *oif_mask;
 	uint16_t protocol;
-	uint8_t inverted; /* IPT_INV_…; IPv6 has the same bits */
+	uint8_t inverted; /* IPT_INV_… flags, which are the same for IPv6 */
 	bool is_goto, fragments;
 	uint64_t n_packets;
 };
@@ -257,7 +260,8 @@ static void run_target(const struct legacy_table *t, size_t at, struct fw_packet
 	} else if (verdict < 0) {
 		fw_act_hand_over(act, "QUEUE");
 		fw_act_watch(act, "QUEUE");
-	} else if ((size_t)verdict != at + h.next) { /* otherwise the rule has no target */
+		/* A jump to the next entry means that the rule has no target. */
+	} else if ((size_t)verdict != at + h.next) {
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL
 				: name_at(t, (size_t)verdict - name_bytes(t));

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Links. They are changed one at a time, because other objects need their index. */
+/* Dumps and changes links. Links are changed one at a time, because other objects need the index of
+ * a new link. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,7 +11,8 @@
 #include "os/kernel/port_user.h"
 #include "os/kernel/tun.h"
 
-/* Dumps the spare bridge, which is no longer needed, if it has our mark. */
+/* Reports our earlier bridge (DEV_SPARE) to the dump if that bridge has our alias. The CNI
+ * configuration now names another bridge. */
 static int dump_spare(struct kernel_dump *d, struct err *err)
 {
 	struct link spare = d->os->link[DEV_SPARE].link;
@@ -65,7 +67,7 @@ static int change_link(struct os *os, const struct link *l, const struct link *o
 	return request(os, &b, nl_link_set(&b, l, old, ifindex, nlsock_seq(&os->request)), ret_ack);
 }
 
-/* Gives a new link its mark, and sets it up. */
+/* Gives a new link our alias, and sets the link up. */
 static int finish_link(struct os *os, const struct link *l, const struct link *old,
 		       struct nl_ack *ret_ack, struct err *err)
 {
@@ -99,7 +101,7 @@ static int delete_link(struct os *os, const struct link *l, struct nl_ack *ret_a
 		       ret_ack);
 }
 
-/* Creates a TUN interface. It replaces the interface that has the same role, if there is one. */
+/* Creates a TUN interface. An existing interface with the same role is deleted first. */
 static int make_tun(struct os *os, const struct link *l, struct text *why, struct nl_ack *ret_ack,
 		    struct err *err)
 {
@@ -130,14 +132,15 @@ static int set_link(struct os *os, const struct op *op, struct nl_ack *ret_ack)
 		r = change_link(os, l, old, ret_ack);
 	if (r != -EBUSY || strcmp(l->name, old->name) == 0)
 		return r;
-	/* Before Linux 6.2 only a link that is down can be renamed. */
+	/* Sets the link down first, because before Linux 6.2 only a link that is down can be
+	 * renamed. */
 	down.up = false;
 	r = change_link(os, &down, old, ret_ack);
 	return r < 0 ? r : change_link(os, l, &down, ret_ack);
 }
 
-/* The kernel says only that the port is in use, or that a kind of link is not supported. Adds who
- * uses the port, or which module is missing. */
+/* Records a failed link op. The kernel reports only that the UDP port is in use, or that the kind
+ * of link is not supported. So this function adds who uses the port, or which module is missing. */
 static void fail_link(struct kernel_apply *run, size_t i, int code, const char *words)
 {
 	const struct link *l = run->plan->ops[i].object.link;

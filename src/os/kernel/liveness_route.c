@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Liveness routes (OBJECT_LIVENESS_ROUTE). A marker without the route on the pod interface lifts
- * the isolation of the address. So the marker is added last, and deleted first. */
+/* Dumps and changes liveness routes (model/liveness_route.h). Each consists of a route on the pod
+ * interface and a marker route. A marker without the other route lifts the isolation of the pod's
+ * address. So the marker is added last, and deleted first. */
 #include "wire/nl/liveness_route.h"
 
 #include <errno.h>
@@ -107,8 +108,8 @@ int kinds_liveness_route_apply(struct kernel_apply *run, size_t first, size_t en
 	}
 	if (want && r == 0)
 		r = change(run->os, want, true, true, &ack);
-	/* For ENETDOWN the planner would assume that one of its own interfaces has just changed,
-	 * and retry without a backoff. */
+	/* Reports ENETDOWN as EIO. For ENETDOWN, the planner would assume that one of its own
+	 * interfaces has just changed, and retry without a backoff. */
 	if (r < 0)
 		kinds_fail(run, first, r == -ENETDOWN ? -EIO : r, ack.text);
 	return 1;

@@ -9,7 +9,7 @@
 
 /* syscalls: uname openat newfstatat fstat getdents64 close read */
 
-/* Returns whether the kernel was upgraded since the last boot. It returns false if the directory is
+/* Returns whether the kernel was upgraded since the last boot. It returns false if `module_dir` is
  * missing, as it may be in a container. */
 static bool is_upgraded(const char *module_dir, const char *release)
 {

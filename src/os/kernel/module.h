@@ -7,7 +7,7 @@
 
 /* Describes the running kernel. `module_dir` is "/lib/modules". */
 struct kernel_build module_kernel(const char *module_dir);
-/* module_explain() and module_explain_remedy() for this host. */
+/* These call module_explain() and module_explain_remedy() for the running kernel. */
 void module_missing(const char *module, struct text *t);
 void module_remedy(const char *module, struct text *t);
 

@@ -9,7 +9,7 @@
 
 /* syscalls: socket bind getsockname setsockopt sendto recvmsg close */
 
-/* Datagrams that one nlsock_drain() reads, so that a flood cannot block the loop. */
+/* The most datagrams that one nlsock_drain() reads, so that a flood cannot block the loop. */
 #define DRAIN_MAX 8192
 
 static bool enable(int fd, int option)
@@ -36,7 +36,8 @@ int nlsock_open(struct nlsock *ret, int protocol, uint8_t *rx, struct err *err)
 		return r;
 	}
 	s.port = address.nl_pid;
-	/* Loden works without these options, too. Linux has them since 4.12, 4.3 and 4.20. */
+	/* Ignores failures, because Loden also works without these three options. They need Linux
+	 * 4.12, 4.3 and 4.20, respectively. */
 	enable(s.fd, NETLINK_EXT_ACK);
 	enable(s.fd, NETLINK_CAP_ACK);
 	enable(s.fd, NETLINK_GET_STRICT_CHK);
@@ -52,7 +53,8 @@ void nlsock_close(struct nlsock *s)
 
 static void set_rcvbuf(const struct nlsock *s, int bytes)
 {
-	/* SO_RCVBUFFORCE needs CAP_NET_ADMIN. Without it net.core.rmem_max is the limit. */
+	/* SO_RCVBUFFORCE needs CAP_NET_ADMIN. The fallback SO_RCVBUF is limited by
+	 * net.core.rmem_max. */
 	if (setsockopt(s->fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
 		setsockopt(s->fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
 }
@@ -87,8 +89,8 @@ static int send_all(struct nlsock *s, const struct nl_buf *b)
 	return (size_t)n == b->len ? 0 : -EIO;
 }
 
-/* Receives one datagram of the kernel. 1 = `ret` has it, 0 = the queue is empty, -ENOBUFS =
- * messages were lost. */
+/* Receives one datagram from the kernel. Returns 1 if `ret` has a datagram, 0 if the queue is
+ * empty, and -ENOBUFS if messages were lost. */
 static int receive(struct nlsock *s, struct nl_bytes *ret)
 {
 	for (;;) {
@@ -115,7 +117,8 @@ static int receive(struct nlsock *s, struct nl_bytes *ret)
 	}
 }
 
-/* Empties the queue after a failure, so that old answers do not count for the next request. */
+/* Empties the queue after a failure, so that old answers are not mistaken for answers to the next
+ * request. */
 static void flush(struct nlsock *s)
 {
 	struct nl_bytes rest;
@@ -146,7 +149,7 @@ static uint32_t last_seq(const struct nl_buf *b)
 	return seq;
 }
 
-/* A request or batch, and what is known of its answers. */
+/* The state of one request or batch while its answers are read. */
 struct exchange {
 	uint32_t last; /* the acknowledgement of this sequence number ends the exchange */
 	bool dump;
@@ -378,7 +381,7 @@ int nlsock_transact(struct nlsock *s, struct nl_buf *b, struct nl_ack *ret_ack, 
 	r = nlsock_batch(s, b, on_refusal, &first, err);
 	if (r < 0)
 		return r;
-	/* The exchange ends with the first answer. Other refusals may follow it. */
+	/* Reads the remaining error replies, because exchange() stops at the first answer. */
 	nlsock_drain(s, on_late_refusal, &first);
 	*ret_ack = first;
 	return first.code;

@@ -25,8 +25,8 @@ static int on_address(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Returns the pod's first address in the subnet, if any. It opens a socket of its own, because a
- * link dump is running on the usual one. */
+/* Returns the pod's first address in the subnet, if any. The function opens its own socket, because
+ * a link dump is running on the usual socket. */
 static struct nl_addr find_address(const struct nl_port *link, const struct cidr *subnet)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -82,7 +82,8 @@ int kernel_port_list_addresses(uint32_t bridge, const struct cidr *subnet,
 	return nlsock_dump(&sock, &b, on_pod, &(struct pod_list){subnet, fn, arg}, NULL);
 }
 
-/* Recognizes a routed port of release 0.4.0 (model/port.h). */
+/* Returns whether this port is isolated only to route local traffic, although its alias lacks
+ * PORT_ROUTED. Release 0.4.0 did not write that mark (model/port.h). */
 static bool is_routed_unmarked(const struct os *os, const struct nl_port *link)
 {
 	const struct cidr *subnets = os->names.pod_subnets;
@@ -137,7 +138,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 	if (!ours || !ours->pod)
 		return MIN(r, 0);
 	look_inside(os, &p, ours);
-	/* This check costs a request, so it runs only if the port would change. */
+	/* is_routed_unmarked() costs a netlink request, so it runs only if the port would
+	 * change. */
 	if (!ours->routed && ours->isolated == l->filtered)
 		ours->routed = is_routed_unmarked(os, &p);
 	return 0;
@@ -191,7 +193,7 @@ int kernel_port_any(struct os *os, uint32_t ifindex, bool *ret, struct err *err)
 	nl_port_dump(&b, ifindex, nlsock_seq(&os->request));
 	r = nlsock_dump(&os->request, &b, on_port, ret, err);
 	if (r == NLSOCK_INTERRUPTED)
-		*ret = true; /* ports are being changed: do not delete the bridge now */
+		*ret = true; /* ports are changing, so the bridge must not be deleted now */
 	return MIN(r, 0);
 }
 
@@ -233,7 +235,8 @@ const struct port *kernel_port_set_owner(struct os *os, const char *link, uint64
 	return ports_put(&os->ports, &l.found.port, os->names.run_dir);
 }
 
-/* Puts the link on the bridge, and sets its flags. -EAGAIN if it has changed since the dump. */
+/* Attaches the link to the bridge, and sets its port flags. Returns -EAGAIN if the link has changed
+ * since the dump. */
 static int set_port(struct os *os, const struct port *want, struct nl_ack *ret_ack)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
@@ -241,7 +244,8 @@ static int set_port(struct os *os, const struct port *want, struct nl_ack *ret_a
 	struct nl_buf b = kernel_tx(os);
 	int r;
 
-	/* Since the dump, the link may have been put on another bridge, or deleted. */
+	/* Reads the link again. Since the dump, it may have been attached to another bridge, or
+	 * deleted. */
 	nl_link_get(&b, want->ifindex, NULL, nlsock_seq(&os->request));
 	r = nlsock_request(&os->request, &b, on_one, &l, ret_ack);
 	if (r == 0 && (!bridge || l.found.port.place == PORT_ELSEWHERE ||
@@ -274,7 +278,8 @@ bool kernel_port_is_news(const struct os *os, const struct nl_msg *m)
 	struct nl_addr address;
 	struct nl_port p;
 
-	if (nl_addr_decode(m, &address) == 0) /* a ptp pod was added or deleted */
+	/* A gateway address shows that a ptp pod was added or deleted. */
+	if (nl_addr_decode(m, &address) == 0)
 		return port_is_ptp_gateway(&address.cidr, os->names.pod_subnets);
 	return nl_port_decode(m, &os->map, &p) == 0 && ports_is_news(&os->ports, &p.port);
 }

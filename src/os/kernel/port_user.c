@@ -11,7 +11,7 @@ struct search {
 	const struct devmap *map;
 	const struct link *ours;
 	unsigned port;
-	struct link found; /* name "" = none */
+	struct link found; /* the conflicting interface; its name is "" if none was found */
 };
 
 static int on_link(void *arg, const struct nl_msg *m)
@@ -27,7 +27,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 		s->found = l.link;
 	if (l.link.kind != LINK_VXLAN || l.link.vxlan.port != s->port)
 		return 0;
-	/* If there are several, report the one for all VNIs. */
+	/* If several interfaces conflict, prefers the interface that receives all VNIs
+	 * ("external"). */
 	if (l.link.vxlan.external || (l.link.vxlan.vni == s->ours->vxlan.vni && !s->found.name[0]))
 		s->found = l.link;
 	return 0;

@@ -23,7 +23,7 @@ static int on_address(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Opens a socket of its own, because callers are in the middle of an interface dump. */
+/* Opens a separate netlink socket, because callers are in the middle of an interface dump. */
 bool ptp_link_has_gateway(uint32_t ifindex, const struct cidr subnets[IPV__COUNT])
 {
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
@@ -63,8 +63,8 @@ struct listing {
 	const struct cidr *subnets;
 };
 
-/* Adds the interface if it is a ptp pod's. The bridge's name is left empty, so no other interface
- * matches. */
+/* Adds the interface to the list if it belongs to a ptp pod. The bridge's name is left empty, so
+ * that no bridge port is added. */
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	static const struct devmap no_bridge;

@@ -34,7 +34,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Takes the first rule that fits. The kernel lists them by priority. */
+/* Stores the first routing rule that matches the packet. The kernel lists rules in the order of
+ * their priority. */
 static int on_rule(void *arg, const struct nl_msg *m)
 {
 	struct query *q = arg;

@@ -7,8 +7,8 @@
 #include "model/route_lookup.h"
 #include "os/kernel/nlsock.h"
 
-/* Looks up the route. If the packet has no route or is policy-routed, this also dumps the rules and
- * the main table. */
+/* Looks up the route of the packet `p`. If the packet has no route or is policy-routed, this also
+ * dumps the rules and the main table. */
 struct route_lookup route_query(struct nlsock *s, const struct nl_lookup_packet *p);
 
 #endif

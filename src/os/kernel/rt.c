@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Addresses, neighbours, FDB entries and routes: dumps of rtnetlink, and changes in batches. */
+/* Dumps addresses, neighbours, FDB entries and routes through rtnetlink, and changes them in
+ * batches. */
 #include <errno.h>
 
 #include "os/kernel/kinds.h"
@@ -19,8 +20,8 @@ static int on_message(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Dumps one kind of object, and repeats the dump if the kernel reports that the list has changed
- * meanwhile, as it does for addresses. */
+/* Dumps one kind of object. The dump is repeated if the kernel reports a concurrent change, which
+ * it does for addresses. */
 static int dump_rt(struct kernel_dump *d, uint32_t ifindex, bool v6, struct err *err)
 {
 	int r = NLSOCK_INTERRUPTED;
@@ -47,7 +48,8 @@ static int dump_proxies(struct kernel_dump *d, struct err *err)
 	return r < 0 ? err_wrap(err, r, "cannot list proxy entries") : 0;
 }
 
-/* One dump per VXLAN link: the kernel then leaves out other links, which may have thousands. */
+/* Dumps neighbours or FDB entries with one request for each VXLAN link. The kernel then leaves out
+ * other links, which may have thousands of entries. */
 static int dump_neigh(struct kernel_dump *d, struct err *err)
 {
 	int r = 0;

@@ -18,7 +18,7 @@
 #include "wire/nl/port.h"
 #include "wire/packet/packets.h"
 
-#define PORTS_MAX  1024 /* BR_MAX_PORTS */
+#define PORTS_MAX  1024 /* the most ports of a bridge (BR_MAX_PORTS) */
 #define HEAD_BYTES 128
 
 struct pods {
@@ -51,8 +51,9 @@ static void attach_filter(int fd, const struct pods *pods)
 	};
 	struct sock_filter code[N_HEAD + N_EACH * PORTS_MAX + 1] = {
 		LOAD(BPF_W, SKF_LL_OFF),
-		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 1u << 24, 0, 1), /* group bit */
-		RETURN(HEAD_BYTES), LOAD(BPF_W, SKF_AD_OFF + SKF_AD_IFINDEX)};
+		/* Tests the multicast bit of the destination MAC address. */
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 1u << 24, 0, 1), RETURN(HEAD_BYTES),
+		LOAD(BPF_W, SKF_AD_OFF + SKF_AD_IFINDEX)};
 	struct sock_fprog filter = {N_HEAD, code};
 
 	for (const struct port *p = pods->v; p < pods->v + pods->n; p++, filter.len += N_EACH) {
@@ -70,7 +71,8 @@ static void attach_filter(int fd, const struct pods *pods)
 	setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
 }
 
-/* ICMPv6 is left out, because neighbour discovery always passes. */
+/* Reads one captured packet, and passes it to `fn` if it is relevant. ICMPv6 is left out, because
+ * policies always allow neighbour discovery. */
 static void receive(int fd, const struct pods *pods, sample_fn *fn, void *arg)
 {
 	uint8_t head[HEAD_BYTES];

@@ -10,11 +10,11 @@
 
 #define SAMPLE_MS 1000
 
-/* Called for each captured packet. `pod` is an address of the pod that has sent it. */
+/* Called for each captured packet. `pod` is an address of the pod that has sent the packet. */
 typedef void sample_fn(void *arg, const struct netpol_flow *flow, const struct ip *pod);
 
-/* Captures for SAMPLE_MS, or returns at once if there is no pod on the bridge or in `ptp`. Returns
- * 0 or -errno. */
+/* Captures packets for SAMPLE_MS, or returns at once if there is no pod on the bridge or in `ptp`.
+ * Returns 0 or -errno. */
 int sample_pods(const char *bridge, const struct ports_list *ptp,
 		const struct cidr subnet[IPV__COUNT], sample_fn *fn, void *arg, struct err *err);
 

@@ -29,7 +29,7 @@
 #define NOTE_MS (60 * 60 * 1000) /* how long the status reports a forwarder's death */
 
 static struct {
-	pid_t pid; /* 0 = none */
+	pid_t pid; /* the forwarder process; 0 = none */
 	int end_fd;
 	uint32_t ifindex;
 	struct link link;

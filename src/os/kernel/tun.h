@@ -2,12 +2,12 @@
 #ifndef OS_KERNEL_TUN_H
 #define OS_KERNEL_TUN_H
 /* An interface of the kind LINK_TUN. It consists of a TUN device, a UDP socket, and the forwarder:
- * a child process that carries packets between the two (os/net/forward.h). A process has at most
- * one such interface.
+ * a child process that carries packets between the two (os/net/forward.h). The agent has at most
+ * one TUN interface.
  *
  * Only the forwarder keeps the device open. So the kernel deletes the interface when the forwarder
  * exits, and the planner recreates it like any missing interface. The forwarder exits with the
- * agent, because a leftover interface would take the route of a flanneld that starts next. */
+ * agent, because a leftover interface would occupy the route that a later flanneld needs. */
 
 #include "base/text.h"
 #include "model/health/condition.h"
@@ -20,11 +20,12 @@ int tun_bind(const struct link *l, struct text *why);
 /* Creates the interface, which is still down, and starts the forwarder. Always closes `socket_fd`.
  * Returns 0, or -errno with the reason in `why`. */
 int tun_create(const struct link *l, int socket_fd, struct text *why);
-/* Fills in the tunnel's address and port, if `ifindex` is our TUN interface. */
+/* Stores the tunnel's address and UDP port in `l`, if `ifindex` is our TUN interface. */
 void tun_describe(uint32_t ifindex, struct link *l);
-/* Adds a condition if a forwarder has died within the last hour. */
+/* Adds a condition to the agent's status if a forwarder has died within the last hour. */
 void tun_conditions(struct conditions *ret);
-/* Ends the forwarder, if there is one, and waits until link and port are free. */
+/* Ends the forwarder, if there is one, and waits until its interface is gone and its UDP port is
+ * free. */
 void tun_close(void);
 
 #endif

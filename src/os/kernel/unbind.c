@@ -13,11 +13,11 @@ struct listing {
 	const struct unbind *what;
 	struct nlsock *out;
 	size_t n_outside;
-	int code; /* of the first failure */
+	int code; /* the -errno of the first failure */
 };
 
 /* Records the first real failure. ENOENT and EEXIST are harmless: the connection has ended
- * meanwhile, or another one has taken its place. */
+ * meanwhile, or a new connection with the same addresses has replaced it. */
 static void on_failure(void *arg, const struct nl_ack *ack)
 {
 	struct listing *l = arg;
@@ -26,8 +26,8 @@ static void on_failure(void *arg, const struct nl_ack *ack)
 		l->code = ack->code;
 }
 
-/* Recreates a connection at once, while its dumped state is current. The dump may then list it a
- * second time, which does no harm. */
+/* Recreates a connection at once, while its dumped state is current. The dump may then list the
+ * connection a second time, which does no harm. */
 static int on_connection(void *arg, const struct nl_msg *m)
 {
 	struct listing *l = arg;

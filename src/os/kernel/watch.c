@@ -28,9 +28,9 @@ int kernel_watch_open(struct os *os, struct err *err)
 	return r;
 }
 
-/* ---- notifications that the kernel need not send ---- */
+/* ---- the filter for irrelevant notifications ---- */
 
-/* Offsets into a notification. Each datagram has one. */
+/* Byte offsets of fields in a notification. Each datagram holds exactly one notification. */
 #define AT_TYPE	   offsetof(struct nlmsghdr, nlmsg_type)
 #define AT_PORT	   offsetof(struct nlmsghdr, nlmsg_pid)
 #define AT_FAMILY  (NLMSG_HDRLEN + offsetof(struct ndmsg, ndm_family))
@@ -43,9 +43,9 @@ int kernel_watch_open(struct os *os, struct err *err)
 #define GO(from, to) ((to) - (from) - 1)
 
 /* Attaches a filter, because a busy host changes its neighbours all the time, and we make thousands
- * of changes ourselves. Most notifications of our changes contain our netlink port. Those of FDB
- * entries and deleted neighbours do not, so they are muted while we make such changes. BPF loads in
- * network byte order and netlink uses host order, hence htonl(). */
+ * of changes ourselves. Most notifications of our changes contain our netlink port. Notifications
+ * of FDB entries and deleted neighbours do not, so the filter drops all of them while we make such
+ * changes. BPF loads in network byte order and netlink uses host order, hence htonl(). */
 void kernel_watch_filter(struct os *os, unsigned muted)
 {
 	const uint8_t fdb = muted & OBJECT_BIT(OBJECT_FDB) ? GO(6, DROP) : 0;
@@ -69,7 +69,7 @@ void kernel_watch_filter(struct os *os, unsigned muted)
 
 		f[line] = (struct sock_filter)JUMP_EQ(htonl(ifindex), GO(line, KEEP), 0);
 	}
-	/* Without the filter the agent only wakes up more often. */
+	/* Ignores a failure, because without the filter the agent only wakes up more often. */
 	(void)setsockopt(os->watch.fd, SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof(prog));
 	os->muted = muted;
 }
@@ -85,7 +85,7 @@ struct reading {
 	const struct os *os;
 	struct nl_watch watch;
 	struct os_notice notice;
-	uint32_t port; /* the netlink port of the last foreign change */
+	uint32_t port; /* the netlink port of the process that made the last foreign change */
 };
 
 static int on_message(void *arg, const struct nl_msg *m)

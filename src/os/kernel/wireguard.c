@@ -182,7 +182,7 @@ int kinds_wg_peer_apply(struct kernel_apply *run, size_t first, size_t end, stru
 		return r;
 	if (set_peers(run->os, &c, &(struct plan){ops, end - first}, &n) == 0)
 		return (int)n;
-	for (size_t i = 0; i < n; i++) { /* finds the peer that was refused */
+	for (size_t i = 0; i < n; i++) { /* sends each peer alone, to find which peer was refused */
 		r = set_peers(run->os, &c, &(struct plan){ops + i, 1}, &one);
 		if (r < 0)
 			kinds_fail(run, first + i, r, NULL);

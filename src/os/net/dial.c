@@ -14,23 +14,24 @@
 #define LOOKUP_TIMEOUT_MS  5000
 #define SILENCE_MIN_MS	   7000
 #define SILENCE_EQUAL_MS   1500
-/* Connections in a row that end after the same idle time; two may be chance. */
+/* How many connections in a row must end after the same idle time before PINGs are sent earlier.
+ * Two such connections may be a coincidence. */
 #define SILENCES	   3
 
 struct dial {
 	struct dial_conf conf;
-	struct h2 *conn; /* NULL = none */
+	struct h2 *conn; /* the current connection; NULL = none */
 	bool connected;
-	size_t place;		   /* of the connection, or of the next try */
-	struct dns_lookup *lookup; /* of the place's name; NULL = none */
+	size_t place;		   /* the index of the server that is connected, or is tried next */
+	struct dns_lookup *lookup; /* the running lookup of the server's name; NULL = none */
 	struct ip addresses[DNS_ADDRESSES_MAX];
 	size_t n_addresses, address;
-	size_t n_failed;   /* places that have failed in this round */
-	char problem[600]; /* the errors of this round */
+	size_t n_failed;   /* how many servers have failed in this round of attempts */
+	char problem[600]; /* the error messages of this round of attempts */
 	struct dial_unreached unreached;
-	uint64_t serves_since_ms; /* the time of dial_well(); 0 = not called yet */
+	uint64_t serves_since_ms; /* when dial_well() was called; 0 = not yet */
 	uint64_t silence_ms; /* the idle time after which the last working connection was lost */
-	unsigned n_silences; /* connections in a row that were lost after about that idle time */
+	unsigned n_silences; /* how many connections in a row were lost after about silence_ms */
 	struct backoff backoff;
 	uint64_t random;
 	struct loop_watch *timer;
@@ -46,7 +47,8 @@ struct dial_unreached dial_unreached(const struct dial *d)
 	return d->unreached;
 }
 
-/* Tries the next address, place, or round. `served`: the last connection was a success. */
+/* Moves on to the next address or server, or to the next round of attempts. `served` is true if the
+ * last connection has worked for DIAL_WELL_MS. */
 static void go_on(struct dial *d, bool served)
 {
 	if (served) {
@@ -86,8 +88,9 @@ static void add_problem(struct dial *d, const char *problem)
 	text_add(&t, ": %s", problem);
 }
 
-/* Detects a load balancer that closes idle connections; call it when a connection is lost. PINGs
- * are then sent earlier, but at most every 5 s, as etcd demands (--grpc-keepalive-min-time). */
+/* Detects a load balancer that closes idle connections. Call it when a connection is lost. After a
+ * detection, PINGs are sent earlier, but at most every 5 s, as etcd demands
+ * (--grpc-keepalive-min-time). */
 static void learn_silence(struct dial *d)
 {
 	const uint64_t before_ms = d->silence_ms, now_ms = h2_silence_ms(d->conn);
@@ -111,7 +114,7 @@ static void leave(struct dial *d, const char *why)
 		      loop_now_ms(d->conf.loop) - d->serves_since_ms >= DIAL_WELL_MS;
 	bool was_connected = d->connected;
 
-	text_copy(problem, sizeof(problem), why); /* `why` may be part of d->conn */
+	text_copy(problem, sizeof(problem), why); /* copied, because `why` may point into d->conn */
 	log_debug("dial.left", "place=%s problem=\"%s\"", dial_place(d)->name, problem);
 	d->connected = false;
 	d->serves_since_ms = 0;
@@ -208,7 +211,7 @@ struct dial *dial_new(const struct dial_conf *conf)
 	struct dial *d = MUST(calloc(1, sizeof(*d)));
 
 	d->conf = *conf;
-	d->random = conf->seed | 1; /* never 0 */
+	d->random = conf->seed | 1; /* the random state must not be 0 */
 	d->timer = loop_timer(conf->loop, on_timer, d);
 	loop_timer_at(d->timer, 0);
 	return d;

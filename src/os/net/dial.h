@@ -24,63 +24,67 @@
 
 #include "os/net/h2.h"
 
-/* A connection that has worked for this long counts as a success, so its end is not a failure. */
+/* A connection that has worked for this long counts as a success. Losing it later is not reported
+ * as a failure. */
 #define DIAL_WELL_MS 10000
 
 /* A server to connect to. All pointers are borrowed. */
 struct dial_place {
-	const char *name;      /* for messages: "etcd-1:2379" */
-	const char *authority; /* h2_conf.authority */
-	const char *host;      /* looked up if `ip` is unset */
+	const char *name;      /* the server's name in messages, such as "etcd-1:2379" */
+	const char *authority; /* the HTTP/2 header ":authority" (h2_conf.authority) */
+	const char *host;      /* the host name, which is resolved if `ip` is unset */
 	struct ip ip;
-	const char *zone; /* of a link-local address (os/net/zone.h); NULL or "" = none */
+	const char *zone; /* the zone of a link-local `ip` (os/net/zone.h); NULL or "" = none */
 	uint16_t port;
 	const struct tls_conf *tls; /* NULL = plain text */
-	const char *proves;	    /* the name or address that its certificate must have */
+	const char *proves; /* the name or address that the server's certificate must have */
 };
 
-/* All pointers must stay valid until dial_free(); `places` only until dial_set_places(). */
+/* The settings of a dialer. All pointers must stay valid until dial_free(). Only `places` may be
+ * freed earlier, after dial_set_places() has replaced it. */
 struct dial_conf {
 	struct loop *loop;
 	const struct dial_place *places;
-	size_t n_places; /* > 0 */
+	size_t n_places; /* at least 1 */
 	uint64_t seed;
 	uint32_t ping_after_ms, ping_timeout_ms;
 	void (*connected)(void *arg);
-	/* The connection was lost, and all its streams with it: they get no callback. */
+	/* Called when the connection was lost. Its streams have ended too, and get no callback of
+	 * their own. */
 	void (*broken)(void *arg, const char *problem);
-	/* Called after a round without success. `problem` names each place with its error. The
-	 * callback may call dial_set_places(). */
+	/* Called after all servers were tried without success. `problem` names each server with its
+	 * error. The callback may call dial_set_places(). */
 	void (*failed)(void *arg, const char *problem);
 	void *arg;
 };
 
 struct dial_unreached {
 	struct ip ip;
-	uint16_t port; /* 0 = there is none */
+	uint16_t port; /* 0 = no server was unreachable */
 };
 
 struct dial;
 
-/* Creates a dialer, and never returns NULL. It begins to connect when the loop runs. */
+/* Creates a dialer, and never returns NULL. The dialer begins to connect when the loop runs. */
 struct dial *dial_new(const struct dial_conf *conf);
 /* Closes the connection without calling `broken`. Accepts NULL. */
 void dial_free(struct dial *d);
 
-/* Sets the places of the next round. Only to be called from `failed`. */
+/* Replaces the list of servers for the next round of attempts. Call it only from the callback
+ * `failed`. */
 void dial_set_places(struct dial *d, const struct dial_place *places, size_t n);
 
-/* Returns the connection; NULL = not connected. */
+/* Returns the connection, or NULL while there is none. */
 struct h2 *dial_conn(const struct dial *d);
-/* The place of the connection, or of the next try. */
+/* Returns the server that the dialer is connected to, or will try next. */
 const struct dial_place *dial_place(const struct dial *d);
-/* Returns the first server of the failed round that could not be connected to. Call it from
- * `failed`. */
+/* Returns the first server that could not be connected to in the last round of attempts. Call it
+ * from the callback `failed`. */
 struct dial_unreached dial_unreached(const struct dial *d);
 /* Records that the server answers properly. */
 void dial_well(struct dial *d);
-/* Closes the connection to an unusable server, calls `broken`, and tries the next one. Does nothing
- * if there is no connection. */
+/* Closes the connection to an unusable server, calls `broken`, and tries the next server. Does
+ * nothing if there is no connection. */
 void dial_leave(struct dial *d, const char *problem);
 
 #endif

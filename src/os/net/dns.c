@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/net/dns.h"
 
-#define CARES_NO_DEPRECATED /* the functions that replace the deprecated ones are not in 1.18 */
+/* Turns off deprecation warnings, because c-ares 1.18 does not have the newer functions. */
+#define CARES_NO_DEPRECATED
 #include <ares.h>
 #include <arpa/inet.h>
 #include <event2/event.h>
@@ -24,15 +25,17 @@
 /* syscalls (cares): openat close read fstat newfstatat lseek uname getrandom */
 /* syscalls (cares): socket connect setsockopt getsockname fcntl sendto recvfrom write writev */
 
-/* Shorter than the 5 s of glibc, because the caller can try other endpoints meanwhile. */
+/* The timeout for one name server. It is shorter than glibc's 5 s, because the caller can try other
+ * endpoints in the time saved. */
 #define SERVER_TIMEOUT_MS 1500
 #define SERVER_TRIES	  2
 
-/* glibc reads at most three name servers from resolv.conf(5), other libraries read more. */
+/* The most name servers that are read from resolv.conf(5). glibc reads at most three, but other
+ * libraries read more. */
 #define SERVERS_MAX 8
 #define DNS_PORT    53
 
-/* A socket of c-ares. */
+/* A socket of c-ares that the event loop watches. */
 struct watched {
 	struct watched *next;
 	struct dns_lookup *lookup;
@@ -43,13 +46,14 @@ struct watched {
 struct dns_lookup {
 	struct dns_conf conf;
 	char host[256];
-	bool absolute;	      /* the name had a dot at its end: do not use the search list */
-	ares_channel channel; /* NULL for localhost */
+	bool absolute;	      /* the name ended in a dot, so the search list is not used */
+	ares_channel channel; /* NULL for "localhost", which needs no lookup */
 	struct watched *watched;
 	uint32_t links[SERVERS_MAX]; /* interface indexes of servers with link-local addresses */
 	size_t n_links;
-	struct loop_watch *retry;    /* for the time limits inside c-ares */
-	struct loop_watch *deadline; /* calls conf.done(): after the time limit, or an answer */
+	struct loop_watch *retry; /* the timer for the timeouts and retries inside c-ares */
+	/* The timer that calls conf.done(), after a timeout or an answer. */
+	struct loop_watch *deadline;
 	bool answered;
 	struct ip addresses[DNS_ADDRESSES_MAX];
 	size_t n;
@@ -85,8 +89,8 @@ static void add_family(struct dns_lookup *l, const struct ares_addrinfo_node *fo
 	}
 }
 
-/* Calls conf.done() from the loop. c-ares may answer during the first call to it, and must not be
- * freed in its own callbacks. */
+/* Schedules conf.done() to be called from the loop. A direct call is unsafe: c-ares may answer
+ * before dns_lookup_new() returns, and c-ares must not be freed in its own callbacks. */
 static void answer(struct dns_lookup *l)
 {
 	l->answered = true;
@@ -97,7 +101,7 @@ static void on_answer(void *arg, int code, int n_timeouts _unused_, struct ares_
 {
 	struct dns_lookup *l = arg;
 
-	if (code == ARES_EDESTRUCTION) /* by dns_lookup_free() */
+	if (code == ARES_EDESTRUCTION) /* dns_lookup_free() has cancelled the query */
 		return;
 	if (code == ARES_SUCCESS) {
 		add_family(l, found->nodes, AF_INET);
@@ -150,8 +154,8 @@ static void unwatch(struct watched **at)
 	free(w);
 }
 
-/* Watches a socket for the events that c-ares waits for. If there are none, c-ares is about to
- * close the socket. */
+/* Watches a socket for the events that c-ares waits for. If c-ares waits for no event, it is about
+ * to close the socket. */
 static void on_want(void *arg, ares_socket_t fd, int readable, int writable)
 {
 	short what = (short)((readable ? EV_READ : 0) | (writable ? EV_WRITE : 0) | EV_PERSIST);
@@ -180,7 +184,8 @@ static int on_probe_socket(ares_socket_t fd, int type _unused_, void *arg _unuse
 
 /* ---- name servers with link-local addresses, which c-ares 1.18 ignores: fe80::1%eth0 ---- */
 
-/* Only on_connect() differs from c-ares' own functions, but version 1.18 needs all of them. */
+/* The socket functions for c-ares begin here. Only on_connect() needs special behaviour, but c-ares
+ * 1.18 requires the complete set. */
 static ares_socket_t on_open(int family, int type, int protocol, void *arg _unused_)
 {
 	return socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
@@ -191,7 +196,8 @@ static int on_close(ares_socket_t fd, void *arg _unused_)
 	return close(fd);
 }
 
-/* Returns the interface's position in l->links, counted from 1; 0 = it is not there. */
+/* Returns the interface's position in l->links, counted from 1. Returns 0 if the interface is not
+ * listed. */
 static uint16_t number_of(const struct dns_lookup *l, uint32_t ifindex)
 {
 	for (size_t i = 0; i < l->n_links; i++) {
@@ -201,7 +207,8 @@ static uint16_t number_of(const struct dns_lookup *l, uint32_t ifindex)
 	return 0;
 }
 
-/* c-ares may compare the sender's port with the server's, so this undoes on_connect(). */
+/* Receives a reply. For a link-local server, it restores the fake port that on_connect() has
+ * translated, because c-ares may compare the sender's port with the server's port. */
 static ares_ssize_t on_receive(ares_socket_t fd, void *buf, size_t size, int flags,
 			       struct sockaddr *from, ares_socklen_t *from_size, void *arg)
 {
@@ -224,7 +231,7 @@ static ares_ssize_t on_send(ares_socket_t fd, const struct iovec *pieces, int n,
 
 /* Connects to a name server. c-ares cannot store the interface of a link-local server. So the port
  * of such a server holds the interface's position in l->links, counted from 1, and this function
- * translates it back. */
+ * translates that number back to the interface. */
 static int on_connect(ares_socket_t fd, const struct sockaddr *to, ares_socklen_t size, void *arg)
 {
 	const struct dns_lookup *l = arg;
@@ -242,7 +249,8 @@ static int on_connect(ares_socket_t fd, const struct sockaddr *to, ares_socklen_
 	return connect(fd, (const struct sockaddr *)&in6, sizeof(in6));
 }
 
-/* Reads "fe80::1%eth0" or "192.168.0.1". False if it is no address. */
+/* Parses a name server's address, such as "fe80::1%eth0" or "192.168.0.1". Returns false if `text`
+ * is not an address. */
 static bool server_parse(struct dns_lookup *l, char *text, struct ares_addr_port_node *ret)
 {
 	char *zone = strchr(text, '%');
@@ -303,7 +311,7 @@ static void ask(struct dns_lookup *l)
 	struct ares_options options = {
 		.timeout = SERVER_TIMEOUT_MS,
 		.tries = SERVER_TRIES,
-		.flags = ARES_FLAG_NOSEARCH, /* used only if l->absolute */
+		.flags = ARES_FLAG_NOSEARCH, /* takes effect only if l->absolute is set */
 		.sock_state_cb = on_want,
 		.sock_state_cb_data = l,
 	};
@@ -351,7 +359,7 @@ struct dns_lookup *dns_lookup_new(const struct dns_conf *conf)
 	l->conf = *conf;
 	if (!text_copy(l->host, sizeof(l->host), conf->host))
 		abort();
-	/* Names in /etc/hosts have no dot at their end. */
+	/* Removes a trailing dot, because names in /etc/hosts have none. */
 	l->absolute = l->host[0] && l->host[strlen(l->host) - 1] == '.';
 	if (l->absolute)
 		l->host[strlen(l->host) - 1] = '\0';

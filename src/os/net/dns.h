@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NET_DNS_H
 #define OS_NET_DNS_H
-/* Looks up the addresses of a host name without blocking: c-ares in the loop.
+/* Looks up the addresses of a host name without blocking. It runs c-ares in the event loop.
  *
  * /etc/hosts, /etc/resolv.conf and the order in /etc/nsswitch.conf are read for each lookup;
  * nothing is cached. Of the sources in nsswitch.conf only files and DNS are supported. "localhost"
- * is always this host (RFC 6761, 6.3).
- */
+ * is always this host (RFC 6761, 6.3). */
 
 #include "model/ip.h"
 #include "os/loop.h"
@@ -17,13 +16,14 @@ struct dns_lookup;
 
 struct dns_conf {
 	struct loop *loop;
-	const char *host; /* copied */
+	const char *host; /* the name to resolve; dns_lookup_new() copies it */
 	uint32_t timeout_ms;
-	/* Called once, from the loop. IPv4 addresses come first. If `n` is 0, `problem` is one
-	 * line, else NULL. The lookup may be freed here. */
+	/* Called once, from the loop. IPv4 addresses come first. If `n` is 0, `problem` is a
+	 * one-line error message. Otherwise `problem` is NULL. The callback may free the lookup. */
 	void (*done)(void *arg, const struct ip *addresses, size_t n, const char *problem);
 	void *arg;
-	bool is_probe; /* its queries are Loden's own traffic (model/firewall/own_traffic.h) */
+	/* Mark the DNS queries as Loden's own traffic (model/firewall/own_traffic.h). */
+	bool is_probe;
 };
 
 /* Starts a lookup, and never returns NULL. */

@@ -18,21 +18,23 @@
 
 /* syscalls (forwarder): ppoll recvmmsg sendmmsg */
 
-#define READS	     64 /* reads from the TUN interface before the other direction has its turn */
-#define RECEIVES     16 /* messages in one system call; each may hold many datagrams (UDP_GRO) */
+#define READS	     64 /* the most reads from the TUN interface before the socket is served */
+/* The most messages received in one system call. With UDP_GRO, each message may hold many
+ * datagrams. */
+#define RECEIVES     16
 #define SENDS	     64
-#define SEGMENTS_MAX 64	   /* of one message: UDP_MAX_SEGMENTS, linux/udp.h */
-#define MESSAGE_MAX  65507 /* 65535 less the headers of IP and UDP */
+#define SEGMENTS_MAX 64	   /* the most datagrams in one message (UDP_MAX_SEGMENTS, linux/udp.h) */
+#define MESSAGE_MAX  65507 /* the most bytes in one message: 65535 less the IP and UDP headers */
 #define OUT_BYTES    ((size_t)3 * TUNNEL_PACKET_MAX)
-#define QUEUE_BYTES  (2 << 20) /* of the socket, in each direction */
+#define QUEUE_BYTES  (2 << 20) /* the size of the socket's send buffer and of its receive buffer */
 
 /* A peer's address range and its gateway, in host byte order. */
 struct hop {
 	uint32_t first, last, gateway;
 };
 
-/* Datagrams of one size to one node; the last one may be shorter. The kernel splits them
- * (UDP_SEGMENT). */
+/* A message with several datagrams for one node, which the kernel splits (UDP_SEGMENT). All
+ * datagrams have the same size, except that the last may be shorter. */
 struct message {
 	struct sockaddr_in to;
 	struct iovec bytes;
@@ -45,8 +47,8 @@ struct forward {
 	bool kernel_cuts; /* the kernel supports UDP_SEGMENT: since Linux 4.18 */
 
 	struct nlsock request, watch;
-	struct arena arena; /* of hops[] */
-	struct hop *hops;   /* sorted */
+	struct arena arena; /* holds hops[] */
+	struct hop *hops;   /* the peers' address ranges, sorted by address */
 	size_t n_hops, room;
 	bool stale;
 
@@ -135,8 +137,8 @@ static struct msghdr header_of(struct message *m)
 	return h;
 }
 
-/* Sends the datagrams one by one. The kernel refuses UDP_SEGMENT if they need fragmentation, and
- * before Linux 6.11 also on a NIC without checksum offload. */
+/* Sends the datagrams one by one. The kernel refuses UDP_SEGMENT if the datagrams need
+ * fragmentation, and before Linux 6.11 also on a NIC without checksum offload. */
 static void send_singly(const struct forward *f, const struct message *m)
 {
 	const uint8_t *bytes = m->bytes.iov_base;
@@ -146,7 +148,7 @@ static void send_singly(const struct forward *f, const struct message *m)
 		       (const struct sockaddr *)&m->to, sizeof(m->to));
 }
 
-/* Sends the queued messages. Those that cannot be sent are dropped, as on any interface. */
+/* Sends the queued messages. Messages that cannot be sent are dropped, as on any interface. */
 static void send_all(struct forward *f)
 {
 	struct mmsghdr h[SENDS];
@@ -296,7 +298,7 @@ static void confine(void)
 		CALL(gettid),
 		CALL(tgkill),
 		CALL(exit_group),
-#ifdef __arm__ /* as in agent/calls.awk */
+#ifdef __arm__ /* 32-bit Arm uses other system calls; see agent/calls.awk */
 		CALL(mmap2),
 		CALL(ppoll_time64),
 		CALL(recvmmsg_time64),

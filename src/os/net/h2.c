@@ -26,38 +26,39 @@
 
 /* syscalls: socket connect setsockopt getsockopt ioctl close */
 
-/* With more unsent output than this, no further frames are produced. */
+/* nghttp2 is not asked for more frames while this many bytes are waiting to be sent. */
 #define LIMIT_OUTPUT_BYTES 65536
-/* Length (3 bytes), type, flags, stream id (4 bytes): RFC 9113, 4.1. */
+/* The size of a frame header: length (3 bytes), type, flags and stream ID (4 bytes). See RFC 9113,
+ * 4.1. */
 #define FRAME_HEAD_SIZE	   9
-#define AUTHORITY_SIZE	   264 /* a host name and a port */
+#define AUTHORITY_SIZE	   264 /* room for a host name and a port */
 #define PROBLEM_SIZE	   400
-/* How much the server may send before it needs a WINDOW_UPDATE. Each update costs as much as
- * handling an event, and a large window needs fewer updates. The window takes no memory, because
- * all data is passed on at once. */
+/* How many bytes the server may send before it needs a WINDOW_UPDATE. Each update costs as much as
+ * handling a watch event, and a large window needs fewer updates. The window takes no memory,
+ * because all data is passed on at once. */
 #define WINDOW_BYTES	   (1 << 20)
 /* How long one iteration of the event loop may keep reading pending input. */
 #define BATCH_US	   10000
 
-/* A connection only moves down this list. It may skip states. */
+/* The states of a connection. A connection only moves down this list, and may skip states. */
 enum state {
-	STATE_CONNECTING, /* TCP, then TLS */
+	STATE_CONNECTING, /* the TCP or TLS handshake is in progress */
 	STATE_CONNECTED,  /* the server has sent nothing yet */
 	STATE_GREETED,	  /* the first bytes look like HTTP/2; SETTINGS is not complete yet */
 	STATE_UP,	  /* requests can be sent */
 	/* The server has sent GOAWAY, and still answers the requests under way. The Kubernetes API
-	 * server does so with a 401. */
+	 * server sends GOAWAY together with status 401. */
 	STATE_PARTING,
 	STATE_DOWN,   /* conf.down() was called */
-	STATE_CLOSED, /* by h2_close(); freed when the last callback has returned */
+	STATE_CLOSED, /* h2_close() was called; the struct is freed after the last callback */
 };
 
 struct h2_stream {
 	struct h2 *conn;
 	struct h2_stream *next;
 	int32_t id;
-	bool cancelled;	      /* cancelled for the owner, but still known to nghttp2 */
-	struct h2_request on; /* the callbacks */
+	bool cancelled;	      /* the caller has cancelled the stream, but nghttp2 still has it */
+	struct h2_request on; /* the request's callbacks */
 	size_t n_body, n_sent;
 	uint8_t body[];
 };
@@ -65,24 +66,26 @@ struct h2_stream {
 struct h2 {
 	struct h2_conf conf;
 	char authority[AUTHORITY_SIZE];
-	struct event *connecting; /* TCP; NULL = done */
+	struct event *connecting; /* waits for the TCP handshake; NULL once that is complete */
 	struct tls *tls;	  /* NULL = plain text */
 	struct bufferevent *transport;
 	nghttp2_session *session;
-	struct h2_stream *streams; /* all that nghttp2 still knows */
+	struct h2_stream *streams; /* all streams that nghttp2 has not closed yet */
 	struct loop_watch *timer;
 	uint64_t timer_ms; /* when the timer fires; UINT64_MAX = never */
-	/* The time of the last complete frame. Single bytes do not count as progress: at one byte a
-	 * second, the reply to a PING takes too long, and an event takes several minutes. */
+	/* When the last complete frame was received. Single bytes do not count as progress: at one
+	 * byte a second, the reply to a PING takes too long, and a watch event takes several
+	 * minutes. */
 	uint64_t heard_ms;
-	uint64_t batch_us; /* spent on the present batch of input, after its first read */
-	bool in_batch;	   /* the next read continues a batch */
-	bool ping_sent;	   /* a PING was sent, and no frame has arrived since */
+	/* The time spent on the current batch of input, without its first read. */
+	uint64_t batch_us;
+	bool in_batch;	/* the next read continues a batch */
+	bool ping_sent; /* a PING was sent, and no frame has arrived since */
 	enum state state;
-	unsigned depth;		    /* calls on the stack that use this object */
-	char problem[PROBLEM_SIZE]; /* "" = none yet */
-	char goodbye[PROBLEM_SIZE]; /* the GOAWAY in words, when STATE_PARTING */
-	struct loop_watch *parted;  /* when STATE_PARTING: ends the connection, from the loop */
+	unsigned depth;		    /* how many calls on the stack are using this struct */
+	char problem[PROBLEM_SIZE]; /* why the connection has failed; "" = it has not failed */
+	char goodbye[PROBLEM_SIZE]; /* in STATE_PARTING: a description of the server's GOAWAY */
+	struct loop_watch *parted;  /* in STATE_PARTING: the timer that ends the connection */
 };
 
 /* ---- the end of a connection ---- */
@@ -114,8 +117,8 @@ static void conn_free(struct h2 *c)
 }
 
 /* enter() and leave() enclose all code that may call the owner's callbacks, which may close the
- * connection. The outermost leave() then frees it, because nghttp2 needs its session until its own
- * callbacks have returned. */
+ * connection. The outermost leave() then frees the connection, because nghttp2 needs the session
+ * until nghttp2's callbacks have returned. */
 static void enter(struct h2 *c)
 {
 	c->depth++;
@@ -142,8 +145,8 @@ static void timer_at(struct h2 *c, uint64_t at_ms)
 	loop_timer_at(c->timer, at_ms);
 }
 
-/* Records why the connection fails. Only the first problem is kept, because later ones are its
- * consequences. */
+/* Records why the connection fails. Only the first problem is kept, because later problems follow
+ * from the first. */
 _printf_(2, 3) static void set_problem(struct h2 *c, const char *fmt, ...)
 {
 	va_list ap;
@@ -163,12 +166,13 @@ static void set_problem_errno(struct h2 *c, int code)
 {
 	const char *why = strerror(code);
 
-	/* In lower case, because the text is put into the middle of a line. */
+	/* Converts the first letter to lower case, because the text goes into the middle of a
+	 * line. */
 	set_problem(c, "%c%s", tolower((unsigned char)why[0]), why + 1);
 }
 
-/* Ends the connection, and calls `down` once. The problem must be set. Call it only between enter()
- * and leave(). */
+/* Ends the connection, and calls `down` once. c->problem must be set. Call this function only
+ * between enter() and leave(). */
 static void go_down(struct h2 *c)
 {
 	if (c->state >= STATE_DOWN)
@@ -196,7 +200,7 @@ static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const
 {
 	struct h2_stream *s = stream_find(session, frame->hd.stream_id);
 
-	/* nghttp2 has terminated both strings. */
+	/* nghttp2 ends both strings with a NUL byte. */
 	if (s)
 		s->on.header(s->on.arg, (const char *)name, (const char *)value);
 	return 0;
@@ -212,7 +216,7 @@ static int on_data(nghttp2_session *session, uint8_t flags _unused_, int32_t id,
 	return 0;
 }
 
-/* The server has ended its side of a stream. Ends ours, which was kept open. */
+/* Ends our side of a stream that was kept open, after the server has ended its side. */
 static void finish(struct h2_stream *s)
 {
 	s->cancelled = true;
@@ -281,7 +285,7 @@ static void on_goaway(struct h2 *c, const nghttp2_goaway *frame)
 	}
 }
 
-/* Schedules the next PING: when nothing has come for ping_after_ms. */
+/* Schedules the next PING for ping_after_ms after the last received frame. */
 static void ping_later(struct h2 *c)
 {
 	c->ping_sent = false;
@@ -328,11 +332,13 @@ static ssize_t on_body_wanted(nghttp2_session *session _unused_, int32_t id _unu
 
 static void session_open(struct h2 *c)
 {
-	/* Neither etcd nor the API server pushes, or sends more headers than this. */
+	/* Disables server push, and limits the headers to 8 KiB. Neither etcd nor the API server
+	 * needs more. */
 	const nghttp2_settings_entry settings[] = {
 		{NGHTTP2_SETTINGS_ENABLE_PUSH, 0},
 		{NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, 8192},
-		{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_BYTES}, /* per stream */
+		/* The window of each stream. */
+		{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_BYTES},
 	};
 	nghttp2_session_callbacks *calls;
 
@@ -373,15 +379,17 @@ static void flush(struct h2 *c)
 	}
 }
 
-/* Sends new frames now, or leaves it to on_readable(). During its own callbacks nghttp2 must not be
- * asked to send. After a GOAWAY it would refuse a new request, with a callback within h2_send(). */
+/* Sends pending frames now if that is safe, and otherwise leaves the sending to on_readable().
+ * nghttp2 must not be asked to send during its own callbacks. After a GOAWAY, nghttp2 would refuse
+ * a new request, and so run a callback inside h2_send(). */
 static void flush_soon(struct h2 *c)
 {
 	if (c->depth == 0 && c->state != STATE_PARTING)
 		flush(c);
 }
 
-/* If the connection ended before it was up, TLS may know the reason. */
+/* Stores the TLS error as the connection's problem, if the connection has ended before it was
+ * up. */
 static void take_tls_problem(struct h2 *c)
 {
 	struct text t = TEXT(c->problem);
@@ -393,8 +401,8 @@ static void take_tls_problem(struct h2 *c)
 }
 
 /* Sets the problem for a server that has sent nothing. A server without ALPN (RFC 7301) may still
- * speak HTTP/2, so missing ALPN is not an error by itself. For a silent server it is the likely
- * cause. */
+ * speak HTTP/2, so missing ALPN is not an error by itself. But if the server is silent, missing
+ * ALPN is the likely cause. */
 static void set_problem_silent(struct h2 *c, const char *what)
 {
 	if (c->tls && !tls_is_for_h2(c->tls))
@@ -406,8 +414,8 @@ static void set_problem_silent(struct h2 *c, const char *what)
 		set_problem(c, "%s", what);
 }
 
-/* An HTTP/2 server first sends a SETTINGS frame on stream 0 (RFC 9113, 3.4). If something else
- * comes, the problem quotes it. `last`: nothing more will come. */
+/* Checks that the server first sends a SETTINGS frame on stream 0 (RFC 9113, 3.4). If other data
+ * arrives, the error message quotes that data. `last` is true if no more data will arrive. */
 static void check_preface(struct h2 *c, struct evbuffer *in, bool last)
 {
 	uint8_t head[64];
@@ -424,14 +432,15 @@ static void check_preface(struct h2 *c, struct evbuffer *in, bool last)
 	}
 	if (n == 0) {
 		take_tls_problem(c);
-		/* etcd closes the connection like this if plain text arrives at its TLS port. */
+		/* etcd closes the connection without an answer if plain text arrives at its TLS
+		 * port. */
 		set_problem_silent(c,
 				   c->tls ? "the server closed the connection without an answer"
 					  : "the server closed the connection without an answer: "
 					    "if it expects TLS, write https://");
 		return;
 	}
-	/* A TLS alert record (RFC 8446, 5.1). */
+	/* These bytes begin a TLS alert record (RFC 8446, 5.1). */
 	if (head[0] == 0x15 && head[1] == 0x03) {
 		set_problem(c, "the server speaks TLS: write https://");
 		return;
@@ -506,15 +515,18 @@ static void on_writable(struct bufferevent *transport _unused_, void *arg)
 {
 	struct h2 *c = arg;
 
-	enter(c); /* nghttp2 may refuse a request now, whose owner may then close the connection. */
+	/* In flush(), nghttp2 may refuse a request, and the request's callback may then close the
+	 * connection. */
+	enter(c);
 	flush(c);
 	leave(c);
 }
 
-/* The transport is connected: HTTP/2 begins. */
+/* Begins HTTP/2 once the transport is connected. */
 static void begin(struct h2 *c)
 {
-	if (c->state < STATE_CONNECTED) /* otherwise the TLS handshake has already timed out */
+	/* A later state means that the TLS handshake has timed out. */
+	if (c->state < STATE_CONNECTED)
 		c->state = STATE_CONNECTED;
 	bufferevent_enable(c->transport, EV_READ);
 	flush(c);
@@ -536,7 +548,8 @@ static void on_transport(struct bufferevent *transport, short what, void *arg)
 		set_problem(c, "the server closed the connection");
 	} else {
 		take_tls_problem(c);
-		/* The server closed the connection before it had read all that we sent. */
+		/* After ECONNRESET, checks what the server has sent. A reset means that the server
+		 * has closed the connection with our data unread. */
 		if (c->state >= STATE_CONNECTED && code == ECONNRESET)
 			check_preface(c, bufferevent_get_input(transport), true);
 		set_problem_errno(c, code ? code : ECONNRESET);
@@ -548,7 +561,8 @@ static void on_transport(struct bufferevent *transport, short what, void *arg)
 
 /* ---- time ---- */
 
-/* Sends a PING, waits on, or gives up. Called when the timer fires. */
+/* Handles a silent server when the timer fires: sends a PING, keeps waiting, or fails the
+ * connection. */
 static void check_silence(struct h2 *c)
 {
 	uint64_t now_ms = loop_now_ms(c->conf.loop);
@@ -574,7 +588,7 @@ static void on_timer(void *arg)
 
 	enter(c);
 	if (c->problem[0])
-		; /* h2_open() failed */
+		; /* h2_open() has failed, and has set the problem */
 	else if (c->state >= STATE_UP)
 		check_silence(c);
 	else if (c->state >= STATE_CONNECTED)
@@ -590,7 +604,8 @@ static void on_timer(void *arg)
 
 /* ---- opening a connection, requests ---- */
 
-/* Returns a connecting socket. -1 = failed, the problem is set. */
+/* Returns a socket whose connect() is in progress. On failure it sets c->problem, and returns
+ * -1. */
 static int tcp_connect(struct h2 *c)
 {
 	union sockaddr_ip to;
@@ -606,12 +621,14 @@ static int tcp_connect(struct h2 *c)
 		file_close(&fd);
 		return -1;
 	}
-	/* A request is small, and waits for its answer: a delay to collect data gains nothing. */
+	/* Turns Nagle's algorithm off. Requests are small and wait for their answers, so a delay
+	 * gains nothing. */
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 	return fd;
 }
 
-/* The only place that distinguishes plain text from TLS. */
+/* Creates the bufferevent for the socket, with or without TLS. Sending and receiving then work the
+ * same for both. */
 static void transport_new(struct h2 *c, int fd)
 {
 	struct event_base *base = loop_base(c->conf.loop);

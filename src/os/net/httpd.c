@@ -15,8 +15,8 @@ struct httpd {
 struct answer {
 	const char *status;
 	const char *body;
-	const char *type; /* NULL = plain text */
-	char *page;	  /* the body, if it has to be freed */
+	const char *type; /* the Content-Type; NULL = plain text */
+	char *page;	  /* the same as `body` if that must be freed; otherwise NULL */
 	char policy[HTTPD_POLICY_SIZE];
 };
 
@@ -25,8 +25,8 @@ static bool path_is(const char *path, size_t n, const char *name)
 	return n == strlen(name) && !memcmp(path, name, n);
 }
 
-/* Returns whether there is exactly one Host header, as from a browser, and it has an IP address or
- * "localhost". Examples are "10.0.0.1:8081" and "[::1]". */
+/* Returns whether there is exactly one Host header, as from a browser, and that header has an IP
+ * address or "localhost". Examples are "10.0.0.1:8081" and "[::1]". */
 static bool host_is_no_name(const char *request)
 {
 	static const char header[] = "\r\nHost:";
@@ -56,7 +56,8 @@ static struct answer give_page(const struct httpd *h, const struct serve_request
 	return a;
 }
 
-/* The request begins with "METHOD SP target SP HTTP/1.x CR LF". */
+/* Chooses the answer to a request. A valid request begins with "METHOD SP target SP HTTP/1.x CR
+ * LF". */
 static struct answer choose(const struct httpd *h, const struct serve_request *r)
 {
 	const char *request = r->text;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NET_HTTPD_H
 #define OS_NET_HTTPD_H
-/* The health endpoints /healthz and /readyz, with the same answers as flanneld
- * (docs/design/flannel.md), /metrics, and a page for people at /.
+/* The agent's HTTP server. It serves /healthz and /readyz with the same answers as flanneld
+ * (docs/design/flannel.md). It also serves /metrics, and a status page at /.
  *
  * Any method of HTTP/1.x is accepted, with one request per connection. /healthz and /livez return
- * 200 as long as the loop runs. /readyz calls `ready` each time, so it can go back to 503;
- * flanneld's never does.
- */
+ * 200 as long as the loop runs. /readyz calls `ready` each time, so it can go back to 503. In
+ * flanneld, /readyz never goes back. */
 
 #include "os/net/serve.h"
 
-/* Browsers send the cookies of all programs on localhost. A longer request gets status 431. */
+/* The size limit of a request. A longer request gets status 431. The limit is high because browsers
+ * send the cookies of all programs on localhost. */
 #define LIMIT_HTTPD_REQUEST_BYTES (32 << 10)
 
 typedef bool httpd_ready_fn(void *arg);

@@ -26,7 +26,7 @@
 struct client {
 	struct serve *serve;
 	struct bufferevent *bev; /* NULL = this slot is free */
-	uint64_t accepted;	 /* a running number: the oldest client has the lowest */
+	uint64_t accepted;	 /* the client's serial number; the oldest client has the lowest */
 	bool local, answered;
 };
 
@@ -58,7 +58,8 @@ int serve_listen_unix(const char *path, unsigned mode, int *ret_fd, struct err *
 	if (fd < 0)
 		return err_set(err, -errno, "socket %s: %s", path, strerror(errno));
 	unlink(path);
-	/* fchmod() before bind(): else others could connect before the mode is set. */
+	/* Calls fchmod() before bind(). Otherwise other users could connect before the mode is
+	 * set. */
 	if (fchmod(fd, mode) < 0 || bind(fd, (const struct sockaddr *)&addr, sizeof(addr)) < 0 ||
 	    chmod(path, mode) < 0 || listen(fd, BACKLOG) < 0) {
 		r = -errno;
@@ -141,8 +142,8 @@ static void write_answer(const struct answering *a, FILE *out)
 		fputc('\0', out);
 }
 
-/* Sends a piece of a child's answer. A failure ends the child, because stdio would go on with the
- * next piece. */
+/* Sends a piece of a child's answer. After a failure the child exits, because stdio would otherwise
+ * continue with the next piece. */
 static ssize_t send_piece(void *cookie _unused_, const char *bytes, size_t n)
 {
 	const struct timespec patience = {SERVE_READER_MS / 1000};
@@ -167,7 +168,8 @@ static int stream_answer(void *answering, struct err *err _unused_)
 	return fclose(out);
 }
 
-/* Does nothing, because it is the client that reports a failure. */
+/* Called when the child that wrote a long answer has exited. It does nothing, because the client
+ * detects and reports a truncated answer. */
 static void on_streamed(void *arg _unused_, int code _unused_, const struct err *err _unused_)
 {
 }
@@ -215,7 +217,7 @@ static void client_answer(struct client *c, const struct answering *a)
 	free(buf);
 }
 
-/* Answers the request if it is complete. Ignores all that comes after it. */
+/* Answers the request if it is complete. Any data after the request is ignored. */
 static void on_read(struct bufferevent *bev, void *arg)
 {
 	struct client *c = arg;
@@ -249,8 +251,9 @@ static void on_read(struct bufferevent *bev, void *arg)
 	free(request);
 }
 
-/* The answer is sent. Closes only our side, and waits for the client to close. If the client still
- * sends, closing the socket would cause a reset, and the client could lose the answer. */
+/* Called when the answer has been sent. It closes only our side, and waits for the client to close.
+ * If the client still sends, closing the socket would cause a reset, and the client could lose the
+ * answer. */
 static void on_written(struct bufferevent *bev, void *arg)
 {
 	struct client *c = arg;
@@ -259,7 +262,7 @@ static void on_written(struct bufferevent *bev, void *arg)
 		shutdown(bufferevent_getfd(bev), SHUT_WR);
 }
 
-/* The client has closed the connection, or there was an error or a timeout. */
+/* Drops the client after the client has closed the connection, or after an error or a timeout. */
 static void on_end(struct bufferevent *bev, short what, void *arg)
 {
 	(void)bev;

@@ -4,13 +4,13 @@
 /* A small server for the status socket and the health endpoints: a client sends one request, gets
  * one answer, and is disconnected.
  *
- * The costs of clients are bounded: their number (one more, and the oldest is dropped), the size of
- * a request, and the time without progress. libevent's own HTTP server (2.1) can limit only the
- * last, so idle clients could take all descriptors of the agent.
+ * Three things are limited: the number of clients, the size of a request, and the time without
+ * progress. If there are too many clients, the oldest is dropped. libevent's own HTTP server (2.1)
+ * can limit only the time, so idle clients could take all descriptors of the agent.
  *
  * With `is_long`, a client that sends SERVE_ASK_FRAME right after its request gets a NUL before and
- * after the answer, and so can tell whether it was cut off. Releases up to 0.5.0 send no NUL.
- */
+ * after the answer, and so can tell whether the answer was truncated. Releases up to 0.5.0 send no
+ * NUL. */
 
 #include <stdio.h>
 
@@ -27,32 +27,35 @@
 struct serve;
 
 struct serve_request {
-	/* All that the client has sent, up to the end mark. It may contain anything. */
+	/* The bytes that the client has sent, up to the end mark (serve_conf.end). They are not
+	 * validated. */
 	const char *text;
-	bool too_long; /* `text` is only its beginning */
-	bool local;    /* it came over the loopback interface, or a unix socket */
+	bool too_long; /* `text` is only the beginning of the request */
+	bool local;    /* the request came over the loopback interface or a unix socket */
 };
 
-/* The answer is what the function writes to `ret_answer`. */
+/* Handles a request, and writes the answer to `ret_answer`. */
 typedef void serve_fn(void *arg, const struct serve_request *request, FILE *ret_answer);
 
 struct serve_conf {
 	struct loop *loop;
 	const char *end; /* the end mark of a request: "\n", "\r\n\r\n" */
-	/* The longest request. For a longer one, `fn` is called with `too_long`. If this is 0, the
-	 * limit is SERVE_REQUEST_MAX, and a client that exceeds it is disconnected. */
+	/* The size limit of a request. For a longer request, `fn` is called with `too_long` set. If
+	 * limit_bytes is 0, the limit is SERVE_REQUEST_MAX, and a client that sends more is
+	 * disconnected. */
 	size_t limit_bytes;
 	serve_fn *fn;
 	void *arg;
 	/* Returns whether the answer may be long. `fn` then runs in a child (os/child.h), and
-	 * writes straight to the client. Beyond SERVE_CLIENTS_MAX children, a client is dropped.
-	 * May be NULL. */
+	 * writes straight to the client. If SERVE_CLIENTS_MAX children are already running, the
+	 * client is dropped. `is_long` may be NULL. */
 	bool (*is_long)(const char *request);
 };
 
-/* Open a listening socket. A unix socket replaces an old one of the same name: the caller holds the
- * agent's lock, so no other agent uses it. 0.0.0.0 means all addresses of IPv4 and IPv6, as in Go,
- * for kubelets that use only IPv6. */
+/* These functions open a listening socket. serve_listen_unix() replaces an old socket of the same
+ * name. That is safe because the caller holds the agent's lock, so no other agent runs. For
+ * serve_listen_tcp(), 0.0.0.0 means all IPv4 and IPv6 addresses, as in Go. Kubelets that use only
+ * IPv6 need this. */
 int serve_listen_unix(const char *path, unsigned mode, int *ret_fd, struct err *err);
 int serve_listen_tcp(const struct ip *ip, uint16_t port, int *ret_fd, struct err *err);
 

@@ -23,9 +23,10 @@
 
 #define NAMES_SHOWN		   8
 #define ROOTS_SHOWN		   3
-/* With NULL, OpenSSL would prompt on the terminal. */
+/* An empty passphrase. With NULL, OpenSSL would prompt for a passphrase on the terminal. */
 #define NO_PASSPHRASE		   ((void *)(uintptr_t)"")
-/* Descriptions of alerts (RFC 8446, 6). OpenSSL reports SSL_AD_REASON_OFFSET + this number. */
+/* The numbers of TLS alerts (RFC 8446, 6). OpenSSL reports an alert as SSL_AD_REASON_OFFSET + its
+ * number. */
 #define ALERT_HANDSHAKE_FAILURE	   40
 #define ALERT_BAD_CERTIFICATE	   42
 #define ALERT_ACCESS_DENIED	   49
@@ -38,15 +39,15 @@ struct tls {
 	char host[256]; /* a name has at most 255 bytes (RFC 1035, 2.3.4) */
 	SSL_CTX *ctx;
 	SSL *ssl;
-	bool owned;	   /* the transport frees `ssl` */
+	bool owned;	   /* the transport owns `ssl`, and will free it */
 	bool asked;	   /* the server has asked for our certificate */
 	struct err why;	   /* what is wrong with the server's certificate; "" = nothing */
-	struct err no_ca;  /* why the CA file was not read, if conf.system_too */
+	struct err no_ca;  /* why the CA file could not be read; set only with conf.system_too */
 	struct err roots;  /* the names of the authorities in the CA file */
-	struct err client; /* our certificate, in words */
+	struct err client; /* a description of our client certificate, for messages */
 };
 
-/* ---- certificates in words ---- */
+/* ---- describing certificates for messages ---- */
 
 static void add_name(struct text *t, const X509_NAME *name)
 {
@@ -121,8 +122,8 @@ static struct text new_text(struct err *e)
 	return TEXT(e->text);
 }
 
-/* Returns whether a trusted CA has this name. After a failed verification, that CA must have
- * another key than the one that signed the certificate. */
+/* Returns whether a trusted CA has this name. After a failed verification, that CA must have a
+ * different key from the key that signed the server's certificate. */
 static bool has_name(const struct tls *tls, const X509_NAME *wanted)
 {
 	const STACK_OF(X509_OBJECT) *all =
@@ -226,7 +227,8 @@ static FILE *skip_mark(FILE *f)
 	return f;
 }
 
-/* Opens a PEM file, or its content. NULL = failed, with the error in *ret_code and `err`. */
+/* Opens a PEM file for reading, or its content in `pem` if that is set. On failure it returns NULL,
+ * and sets *ret_code and `err`. */
 static BIO *pem_open(const char *path, const struct tls_pem *pem, int *ret_code, struct err *err)
 {
 	BIO *bio;
@@ -247,7 +249,7 @@ static BIO *pem_open(const char *path, const struct tls_pem *pem, int *ret_code,
 	return bio;
 }
 
-/* OpenSSL's newest error. Clears all errors. */
+/* Returns the text of OpenSSL's newest error, and clears OpenSSL's error queue. */
 static const char *newest_error(void)
 {
 	unsigned long code = ERR_peek_last_error();
@@ -264,7 +266,7 @@ static bool last_is(int lib, int reason)
 	return ERR_GET_LIB(code) == lib && ERR_GET_REASON(code) == reason;
 }
 
-/* Trusts all certificates in a PEM file. Returns their number. */
+/* Trusts all certificates in a PEM file. Returns the number of certificates added. */
 static int add_all(X509_STORE *store, BIO *pem)
 {
 	STACK_OF(X509_INFO) *all = PEM_X509_INFO_read_bio(pem, NULL, NULL, NO_PASSPHRASE);
@@ -343,7 +345,8 @@ static void add_dir(X509_STORE *store, const char *path)
 	char file[PATH_MAX];
 
 	for (struct dirent *e; dir && (e = readdir(dir));) {
-		/* A name such as "5ed36f99.0" is a link to another file of this directory. */
+		/* Skips hashed names such as "5ed36f99.0", which are links to other files of this
+		 * directory. */
 		const bool hashed =
 			strspn(e->d_name, "0123456789abcdef") == 8 && e->d_name[8] == '.';
 
@@ -371,8 +374,8 @@ static void add_system(X509_STORE *store)
 	ERR_clear_error();
 }
 
-/* OpenSSL calls this for an authority that it has not found by its hash. Reads all authorities of
- * the system, once. */
+/* Reads all of the system's CAs, once. OpenSSL calls this function if it has not found a CA by its
+ * hash. */
 static int on_authority_wanted(X509_LOOKUP *lookup, X509_LOOKUP_TYPE type, const X509_NAME *name,
 			       X509_OBJECT *ret)
 {
@@ -382,17 +385,18 @@ static int on_authority_wanted(X509_LOOKUP *lookup, X509_LOOKUP_TYPE type, const
 
 	if (type != X509_LU_X509 || X509_LOOKUP_get_method_data(lookup))
 		return 0;
-	X509_LOOKUP_set_method_data(lookup, store); /* not NULL = they were read */
+	X509_LOOKUP_set_method_data(lookup, store); /* marks the CAs as read */
 	add_system(store);
 	found = X509_OBJECT_retrieve_by_subject(X509_STORE_get0_objects(store), type, name);
 	cert = found ? X509_OBJECT_get0_X509(found) : NULL;
 	if (!cert || X509_OBJECT_set1_X509(ret, cert) != 1)
 		return 0;
-	X509_free(cert); /* gives back our reference: the caller takes one itself */
+	X509_free(cert); /* releases our reference, because the caller takes its own */
 	return 1;
 }
 
-/* Finds an authority by its hash, which needs only one file. If there is none, reads all files. */
+/* Makes OpenSSL trust the system's CAs. A CA is first looked up by its hash, which reads only one
+ * file. Only if that fails are all CA files read. */
 static void load_system(SSL_CTX *ctx)
 {
 	static X509_LOOKUP_METHOD *all;
@@ -408,8 +412,8 @@ static void load_system(SSL_CTX *ctx)
 	ERR_clear_error();
 }
 
-/* OpenSSL's passphrase callback. It only records the request, because nobody can type in a
- * passphrase. */
+/* OpenSSL's passphrase callback. It only records that a passphrase is needed, because nobody can
+ * type in a passphrase. */
 static int no_passphrase(char *buf _unused_, int size _unused_, int rw _unused_, void *arg)
 {
 	bool *asked = arg;
@@ -432,7 +436,7 @@ static void describe_client(struct tls *t)
 	text_add(&words, ")");
 }
 
-/* Uses our certificate, and the intermediate ones that follow it in the file. */
+/* Loads our client certificate, and the intermediate certificates that follow it in the file. */
 static bool use_chain(SSL_CTX *ctx, BIO *pem)
 {
 	X509 *cert = PEM_read_bio_X509_AUX(pem, NULL, NULL, NO_PASSPHRASE);
@@ -450,7 +454,7 @@ static bool use_chain(SSL_CTX *ctx, BIO *pem)
 	return true;
 }
 
-/* *ret_passphrase is set to true if the key has a passphrase. */
+/* Loads our private key. Sets *ret_passphrase to true if the key needs a passphrase. */
 static bool use_key(SSL_CTX *ctx, BIO *pem, bool *ret_passphrase)
 {
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(pem, NULL, no_passphrase, ret_passphrase);
@@ -508,16 +512,17 @@ static SSL_CTX *ctx_new(bool insecure)
 {
 	SSL_CTX *ctx;
 
-	/* Ignore the system's openssl.cnf: it may load modules, which a static program cannot. */
+	/* Ignores the system's openssl.cnf, because that file may load modules, which a static
+	 * program cannot do. */
 	OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
 	ctx = SSL_CTX_new(TLS_client_method());
 	if (!ctx || SSL_CTX_set_min_proto_version(ctx, TLS1_2_VERSION) != 1)
 		abort();
-	/* Accept what Go accepts: RSA keys of 1,024 bits or more. */
+	/* Accepts RSA keys of 1,024 bits or more, as Go does. */
 	SSL_CTX_set_security_level(ctx, 1);
 	SSL_CTX_set_options(ctx,
 			    SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
-	/* Saves 34 kB for an idle connection. */
+	/* Frees the buffers of an idle connection, which saves 34 kB. */
 	SSL_CTX_set_mode(ctx, SSL_MODE_RELEASE_BUFFERS);
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_verify(ctx, insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
@@ -527,7 +532,8 @@ static SSL_CTX *ctx_new(bool insecure)
 	return ctx;
 }
 
-/* Makes the connection, and sets the host that the server's certificate must be for. */
+/* Creates the SSL object, and sets the host name or address that the server's certificate must
+ * have. */
 static void ssl_new(struct tls *t)
 {
 	static const uint8_t alpn[] = {2, 'h', '2'};
@@ -548,8 +554,8 @@ static void ssl_new(struct tls *t)
 					  X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
 	if (SSL_set1_host(t->ssl, t->host) != 1 || SSL_set_tlsext_host_name(t->ssl, t->host) != 1)
 		abort();
-	/* As in Go, a certificate for "*.lan" is valid for "etcd.lan", and one for "*" for "etcd".
-	 * OpenSSL itself accepts only patterns with two dots. */
+	/* As in Go, a certificate for "*.lan" is valid for "etcd.lan", and a certificate for "*" is
+	 * valid for "etcd". OpenSSL itself accepts only patterns with two dots. */
 	dot = strchr(t->host, '.');
 	if ((size_t)snprintf(pattern, sizeof(pattern), "*%s", dot ? dot : "") < sizeof(pattern) &&
 	    SSL_add1_host(t->ssl, pattern) != 1)
@@ -564,7 +570,7 @@ int tls_new(const struct tls_conf *conf, const char *host, struct tls **ret, str
 	t->conf = *conf;
 	if (!text_copy(t->host, sizeof(t->host), host))
 		abort();
-	/* Certificates have names without a dot at the end. */
+	/* Removes a trailing dot, because names in certificates have none. */
 	if (t->host[0] && t->host[strlen(t->host) - 1] == '.')
 		t->host[strlen(t->host) - 1] = '\0';
 	t->ctx = ctx_new(conf->insecure);
@@ -602,8 +608,8 @@ struct bufferevent *tls_transport(struct tls *t, struct event_base *base, int fd
 
 	t->owned = true;
 	/* Treat a connection that is closed without a TLS alert as an end of file, as without TLS.
-	 * HTTP/2 notices if something is missing. For OpenSSL it would be an error, after which the
-	 * handshake seems unfinished. */
+	 * HTTP/2 notices if something is missing. By default, OpenSSL treats such a close as an
+	 * error, after which the handshake seems unfinished. */
 	SSL_set_options(t->ssl, SSL_OP_IGNORE_UNEXPECTED_EOF);
 	bufferevent_openssl_set_allow_dirty_shutdown(transport, 1);
 	return transport;
@@ -613,7 +619,8 @@ void tls_settled(struct tls *t)
 {
 	X509_STORE *empty = MUST(X509_STORE_new());
 
-	SSL_CTX_set_cert_store(t->ctx, empty); /* frees the old one, takes over `empty` */
+	/* Frees the old store, and takes ownership of `empty`. */
+	SSL_CTX_set_cert_store(t->ctx, empty);
 	t->no_ca.text[0] = '\0';
 }
 
@@ -673,7 +680,8 @@ bool tls_problem(struct tls *t, struct bufferevent *transport, struct text *ret)
 	} else if (code != 0) {
 		text_add(ret, "TLS: %s", ERR_reason_error_string(code));
 	} else if (t->asked) {
-		/* The server may have sent an alert that was lost with the connection. */
+		/* Assumes that the client certificate is the cause. The server's alert may have
+		 * been lost when the connection closed. */
 		explain_client(t, ret);
 		text_add(ret, " (it closed the connection after it had asked for one)");
 	} else if (!SSL_is_init_finished(t->ssl)) {

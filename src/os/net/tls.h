@@ -26,7 +26,7 @@ struct bufferevent;
 struct event_base;
 struct tls;
 
-/* The content of a PEM file. `bytes` NULL = read the file. */
+/* The content of a PEM file. If `bytes` is NULL, the file is read from disk. */
 struct tls_pem {
 	const void *bytes;
 	size_t n;
@@ -34,14 +34,17 @@ struct tls_pem {
 
 /* The TLS settings of a client. All pointers are borrowed. An empty string means "not set". */
 struct tls_conf {
-	const char *ca_file; /* PEM; "" = the system's authorities */
-	bool system_too;     /* also trust the system's CAs; then `ca_file` may be missing */
-	const char *cert_file, *key_file; /* PEM; our certificate and its key: both or none */
+	const char *ca_file; /* a PEM file; "" = use the system's CAs */
+	/* Trust the system's CAs in addition to `ca_file`, which may then be missing. */
+	bool system_too;
+	/* The PEM files of the client certificate and its key; set both or neither. */
+	const char *cert_file, *key_file;
 	/* Phrases for error messages. `cert_flags` names the flags that set the client certificate,
 	 * such as "--etcd-certfile and --etcd-keyfile". `port_words` names the expected port, such
 	 * as "etcd's client port". */
 	const char *cert_flags, *port_words;
-	/* Used instead of the files' content. The names above are then only for messages. */
+	/* If set, these are used instead of reading ca_file, cert_file and key_file. The file names
+	 * then appear only in messages. */
 	struct tls_pem ca_pem, cert_pem, key_pem;
 	bool insecure; /* do not check the server's certificate */
 };
@@ -49,16 +52,16 @@ struct tls_conf {
 /* Prepares a connection. `host` is the name or address that the server's certificate must have. An
  * error message names the file that is wrong. */
 int tls_new(const struct tls_conf *conf, const char *host, struct tls **ret, struct err *err);
-/* Frees `t`; free the transport first. Accepts NULL. */
+/* Frees `t`. Free the bufferevent from tls_transport() first. Accepts NULL. */
 void tls_destroy(struct tls *t);
 
 /* Creates the transport, which takes ownership of the connected socket `fd`. Call it only once.
  * Never returns NULL. */
 struct bufferevent *tls_transport(struct tls *t, struct event_base *base, int fd);
-/* Call it after the handshake: frees the memory that only the handshake needs. */
+/* Frees the memory that only the handshake needs. Call it after the handshake. */
 void tls_settled(struct tls *t);
-/* True if the server has agreed to HTTP/2. Call it after the handshake, and before the transport
- * ends. */
+/* Returns whether the server has agreed to HTTP/2. Call it after the handshake, and before the
+ * transport ends. */
 bool tls_is_for_h2(const struct tls *t);
 /* Appends the reason for a TLS failure to `ret`, or returns false if TLS is not the cause. Call it
  * when the transport has ended with an error, or before the server has sent anything. */

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-/* The interface index that a zone stands for. 0 = there is no such link. */
+/* Returns the interface index that a zone stands for, or 0 if no interface has that name. */
 static inline uint32_t zone_ifindex(const char *zone)
 {
 	const uint32_t ifindex = if_nametoindex(zone);

@@ -14,8 +14,8 @@ static int too_large(struct err *err)
 	return err_set(err, -EMSGSIZE, "the change is too large for one transaction");
 }
 
-/* Changes our rules in a foreign chain. It reads their positions again, because the last dump may
- * be out of date. */
+/* Changes our rules in a foreign chain. It reads the rules' positions again, because the last dump
+ * may be out of date. */
 static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 {
 	const struct fw_chain *c = op->object.fw_chain;
@@ -24,7 +24,8 @@ static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 	struct nft_batch t;
 	int r;
 
-	assert(n->names->fw_comment[0]); /* else all rules without a comment would count as ours */
+	/* Otherwise all rules without a comment would count as ours. */
+	assert(n->names->fw_comment[0]);
 	r = nft_foreign_place(&n->foreign, n->names, c, &at, err);
 	if (r < 0 || (c->owner != FW_OWNER_FLANNEL && op->verb == OP_DEL && at.n_handles == 0))
 		return r;
@@ -70,7 +71,7 @@ static int put_ours(struct nft *n, struct plan *plan, struct err *err)
 }
 
 /* Returns whether the plan adds or deletes a chain, which invalidates the cached list of chains.
- * New rules do not. */
+ * New rules do not invalidate that list. */
 static bool changes_chains(const struct plan *plan)
 {
 	for (const struct op *op = plan->ops; op < plan->ops + plan->n; op++) {
@@ -122,7 +123,8 @@ int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text
 	struct err err = {""};
 	int r = nft_ensure_open(n, &err);
 
-	/* If another transaction comes first, the kernel refuses ours (ERESTART). */
+	/* Retries after ERESTART, with which the kernel refuses our transaction if another one was
+	 * committed first. */
 	for (int tries = 0; r == 0 || (r == -ERESTART && tries < LIMIT_DUMP_TRIES); tries++) {
 		nft_watch_details(n);
 		r = foreign ? put_foreign(n, part.ops, &err) : put_ours(n, &part, &err);
@@ -136,7 +138,8 @@ int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text
 		n->generation = 0;
 		r = err_set(&err, -EAGAIN, "other programs change the rules all the time");
 	}
-	/* Without nf_tables, the error depends on the request. */
+	/* Checks whether nf_tables is missing. The kernel then returns EINVAL or EOPNOTSUPP,
+	 * depending on the request. */
 	if ((r == -EINVAL || r == -EOPNOTSUPP) && !nft_is_there(n)) {
 		text_add(why, "this kernel has no nf_tables; ");
 		module_remedy("nf_tables", why);

@@ -15,8 +15,8 @@ void nft_chains_fini(struct nft_chains *c)
 
 bool nft_chains_has(const struct nft_msg_chain *chain)
 {
-	/* Leaves out the chains of `loden why`. They do not affect the agent's decisions, and
-	 * reloading the list for them can take seconds. */
+	/* Leaves out the chains of `loden why`. These chains do not affect the agent's decisions,
+	 * and reloading the list after they change can take seconds. */
 	if (text_begins(chain->table, "loden_why_"))
 		return false;
 	return chain->base || text_begins(chain->table, "loden") ||

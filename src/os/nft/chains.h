@@ -2,8 +2,8 @@
 #ifndef OS_NFT_CHAINS_H
 #define OS_NFT_CHAINS_H
 /* A cache of the list of chains. The kernel can only list all chains, and kube-proxy makes 90,000
- * in a large cluster. So this keeps the few that matter: base chains, those of Loden, flannel and
- * UFW, and those of other NetworkPolicy enforcers.
+ * in a large cluster. So the cache keeps only base chains, and the chains of Loden, flannel, UFW
+ * and other NetworkPolicy enforcers.
  *
  * The list is read again when a table or one of these chains is added or deleted, and when
  * notifications were lost. */
@@ -11,10 +11,10 @@
 #include "os/kernel/nlsock.h"
 #include "wire/nft/msg.h"
 
-/* All zero = nothing was read yet. */
+/* The cached chains. A zeroed struct is an empty cache that has not been read yet. */
 struct nft_chains {
 	bool valid;
-	uint8_t *bodies; /* the chains' netlink messages, each preceded by its length */
+	uint8_t *bodies; /* the chains' netlink messages; each message is preceded by its length */
 	size_t n_bytes;
 };
 

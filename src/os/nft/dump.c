@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists our tables and their contents. If another program changes them meanwhile, the dump can mix
- * two states. That is harmless: nft_apply() then refuses the ops, and the notification triggers
- * another dump. */
+/* Lists our tables and their contents. If another program changes the tables meanwhile, the dump
+ * can mix two states. That is harmless: nft_apply() then refuses the ops, and the notification
+ * triggers another dump. */
 #include <errno.h>
 #include <linux/netfilter/nf_tables.h>
 #include <stdlib.h>
@@ -20,7 +20,7 @@ struct dump {
 	struct nft_found *in;
 	struct nft_mirror *old;
 	struct nft_chain chain;
-	struct nft_rules rules; /* of the table `in` */
+	struct nft_rules rules; /* the rules of the table `in` */
 	struct arena arena;	/* holds `rules` */
 };
 
@@ -76,7 +76,8 @@ int nft_dump_begin(struct nft *n, bool only_elements, struct err *err)
 		return r == -EOPNOTSUPP ? 0 : r;
 	nft_msg_get_tables(&b, nlsock_seq(&n->request));
 	r = result_of(nlsock_dump(&n->request, &b, on_table, n, err));
-	/* A table with an owner disappears without a notification. */
+	/* Invalidates the cached chains if the set of tables has changed. A table with the owner
+	 * flag disappears without a notification when its process exits. */
 	if (n->tables_hash != before)
 		nft_forget_chains(n);
 	return r < 0 ? err_wrap(err, r, "nf_tables") : 0;
@@ -90,7 +91,7 @@ static int on_set(void *arg, const struct nl_msg *m)
 
 	if (!nft_msg_decode(m, &msg))
 		return -EBADMSG;
-	/* An anonymous set is a part of a rule. */
+	/* Skips anonymous sets, because each is part of a rule. */
 	if (msg.type != NFT_IS_SET || (msg.set.flags & NFT_SET_ANONYMOUS))
 		return 0;
 	set.name = msg.set.name;
@@ -122,7 +123,7 @@ static int read_rules(struct dump *d)
 	return result_of(list_each_rule(&d->n->request, all, d->err));
 }
 
-/* Gives the current chain its rules. */
+/* Copies the rules of d->chain from d->rules into that chain. */
 static void collect_rules(struct dump *d)
 {
 	struct nft_chain *c = &d->chain;
@@ -164,7 +165,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Dumps one table. For flannel's table, it reports only the table itself, and not its contents. */
+/* Dumps one table. For flannel's table, only the table itself is reported, without its contents. */
 static int dump_table(struct dump *d)
 {
 	const struct nft_table *table = &d->in->table;

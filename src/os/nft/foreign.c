@@ -13,13 +13,14 @@
 #include "os/nft/list.h"
 #include "wire/nft/rule.h"
 
-#define LIMIT_NFT_FOREIGN 256 /* foreign base chains at hooks forward and input */
+#define LIMIT_NFT_FOREIGN 256 /* the most foreign base chains at the forward and input hooks */
 
 struct nft_foreign_chain {
 	struct fw_chain chain;
 	struct fw_place place;
-	bool dormant; /* its table is switched off: the chain has no effect */
-	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* not truncated */
+	bool dormant; /* the chain's table is dormant, so the chain has no effect */
+	/* The full names; those in `chain` may be truncated. */
+	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE];
 };
 
 void nft_foreign_fini(struct nft_foreign *rd)
@@ -52,7 +53,7 @@ static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 		f->chain.owner = FW_OWNER_IPTABLES;
 	if (!c->base)
 		f->chain.owner = FW_OWNER_FLANNEL;
-	/* A name that is too long is cut: it is only shown to people. */
+	/* Truncates long names, which is harmless because these copies are only displayed. */
 	text_add(&TEXT(f->chain.table), "%s", c->table);
 	text_add(&TEXT(f->chain.chain), "%s", c->name);
 	text_copy(f->table_name, sizeof(f->table_name), c->table);
@@ -60,8 +61,8 @@ static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 	return 0;
 }
 
-/* Returns whether this base chain sees our packets, and so may drop them. Pod packets pass the
- * forward hook, and overlay packets from peers pass the input hook. */
+/* Returns whether this base chain sees our packets, and so may drop these packets. Pod packets pass
+ * the forward hook, and overlay packets from peers pass the input hook. */
 static bool is_in_our_way(const struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
 	return c->base &&
@@ -124,7 +125,8 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* The argument for the callback of struct fw_table. After a failure nothing more is read. */
+/* The state of reading a table's rules, passed to the callback of struct fw_table. After a failure,
+ * nothing more is read. */
 struct reading {
 	struct nft_foreign *rd;
 	struct err *err;
@@ -166,7 +168,7 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 		x->result = 0;
 }
 
-/* Evaluates a chain at the input hook for the overlay's packets to this port. */
+/* Evaluates a chain at the input hook for an encapsulated packet from a peer to this UDP port. */
 static struct fw_verdict verdict_of_outer(struct nft_foreign *rd, struct nft_foreign_chain *f,
 					  bool v6, uint16_t port)
 {
@@ -237,8 +239,9 @@ static void find_closed_devs(struct nft_foreign *rd, struct nft_foreign_chain *f
 	}
 }
 
-/* Returns whether this chain may drop our packets. At the input hook these are the overlay's. At
- * the forward hook they are pod packets to or from other nodes, or to external addresses. */
+/* Returns whether this chain may drop our packets. At the input hook, that means encapsulated
+ * packets from peers. At the forward hook, it means pod packets to or from other nodes, or to
+ * external addresses. */
 static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
 {
 	const enum dev overlay = dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0]);
@@ -284,8 +287,8 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 	else if (c->hook != FW_HOOK_INPUT)
 		fw_walk(&(struct fw_walk){table, f->chain_name, rd->networks, rd->fw_comment}, c,
 			&f->place);
-	/* In chains where we add no accept rules, the administrator's may exist in any form. So
-	 * these chains are evaluated with sample packets. */
+	/* Evaluates the chain with sample packets if we add no accept rules to it. The
+	 * administrator's accept rules in such a chain may have any form. */
 	if (c->hook == FW_HOOK_INPUT || (c->drops && c->owner == FW_OWNER_NATIVE))
 		c->drops = drops_ours(rd, f, false) + drops_ours(rd, f, true) > 0;
 	if (f->dormant)
@@ -309,7 +312,7 @@ static int read_exemptions(struct nft_foreign *rd, bool v6, struct err *err)
 	return x.result;
 }
 
-/* Returns 0, NLSOCK_INTERRUPTED or -errno. */
+/* Reads all foreign chains that affect us. Returns 0, NLSOCK_INTERRUPTED or -errno. */
 static int read_all(struct nft_foreign *rd, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -329,9 +332,9 @@ static int read_all(struct nft_foreign *rd, struct err *err)
 	return r;
 }
 
-/* Returns whether the last reading is still valid: the generation and the names are the same, and
- * no table has the owner flag. Such a table disappears without a new generation when its owner
- * exits (nft_rcv_nl_event). */
+/* Returns whether the cached chains are still valid: the ruleset's generation and the settings in
+ * `names` are unchanged, and no table has the owner flag. Such a table disappears without a new
+ * generation when its owner exits (nft_rcv_nl_event). */
 static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 			const struct os_names *names)
 {
@@ -350,7 +353,8 @@ static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 	return true;
 }
 
-/* Reads everything again if it has changed, all from one generation. */
+/* Reads the foreign chains again if the cache is out of date. It retries until the ruleset's
+ * generation is the same before and after the reads. */
 static int read_consistent(struct nft_foreign *rd, const struct os_names *names, struct err *err)
 {
 	uint32_t before = 0, after = 0;
@@ -411,7 +415,7 @@ int nft_foreign_dump(struct nft_foreign *rd, const struct os_names *names, os_ob
 	int r = read_consistent(rd, names, err);
 
 	if (r == -EOPNOTSUPP)
-		return 0; /* nothing to dump */
+		return 0; /* the kernel has no nf_tables, so there is nothing to dump */
 	if (r < 0)
 		return r;
 	for (size_t i = 0; i < rd->n; i++) {

@@ -4,9 +4,10 @@
 /* Reads the foreign chains that affect us: all base chains at the forward hook, those at the input
  * hook while there is an overlay, and flannel's leftovers. Part of os/nft/nft.h.
  *
- * One reading takes several dumps: the tables, and for each such chain the rules that a packet may
- * reach (model/firewall/fw_walk.h chooses them). A reading is valid if the ruleset's generation is
- * the same before and after it. It is cached until the generation changes. */
+ * Reading takes several dumps: one of the tables, and for each such chain one of the rules that a
+ * packet may reach (chosen by model/firewall/fw_walk.h). The result is valid if the ruleset's
+ * generation is the same before and after the dumps. The result is cached until the generation
+ * changes. */
 
 #include "model/firewall/fw_walk.h"
 #include "os/kernel/nlsock.h"
@@ -15,11 +16,11 @@
 
 struct nft_foreign_chain;
 
-/* Start with `sock`, and all else zero. */
+/* The cached foreign chains. To initialize the struct, set `sock` and zero all other fields. */
 struct nft_foreign {
-	struct nlsock *sock; /* borrowed */
+	struct nlsock *sock; /* a socket for NETLINK_NETFILTER, which the caller owns */
 	struct nft_chains chains;
-	bool valid; /* the results below are for this generation and these names */
+	bool valid; /* the cached results are valid for the generation and the settings below */
 	uint32_t generation;
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE], fw_comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
@@ -27,8 +28,9 @@ struct nft_foreign {
 	char dev[DEV__COUNT][LINK_NAME_SIZE];
 	bool masquerades;
 	struct fw_exemptions exemptions;
-	unsigned enforcers;  /* a set of fw_enforcers */
-	bool ufw[FW__COUNT]; /* table filter has chains of UFW */
+	/* A bit for each other NetworkPolicy enforcer (fw_enforcers) that was found. */
+	unsigned enforcers;
+	bool ufw[FW__COUNT]; /* for each family: whether table filter has chains of UFW */
 	struct nft_foreign_chain *v;
 	size_t n, room;
 	struct nft_msg msg; /* the message that is being handled */
@@ -36,13 +38,13 @@ struct nft_foreign {
 
 void nft_foreign_fini(struct nft_foreign *rd);
 
-/* Finds where our accept rules are in the chain with the key of `c`, and where they belong. The
- * result is valid for rd->generation. If the chain does not exist, it has no such rules, and they
- * belong at the end. */
+/* Finds the current and the correct position of our accept rules in the foreign chain `c`. The
+ * result is valid for rd->generation. A missing chain is treated as empty, so the rules belong at
+ * its end. */
 int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
 		      const struct fw_chain *c, struct fw_place *ret, struct err *err);
 
-/* nft_dump() for OBJECT_FW_CHAIN. */
+/* Implements nft_dump() for OBJECT_FW_CHAIN: calls `fn` for each foreign chain that affects us. */
 int nft_foreign_dump(struct nft_foreign *rd, const struct os_names *names, os_object_fn *fn,
 		     void *arg, struct err *err);
 

@@ -19,8 +19,8 @@
 
 #define LIMIT_FW_EVAL_CHAINS 4096 /* the most chains that are read from one table */
 
-/* Two more hook numbers, chosen so that all hooks sort in the order in which a packet passes
- * them. */
+/* Hook numbers for ingress and egress. With these values, all hooks sort in the order of a packet's
+ * path. */
 #define HOOK_INGRESS (-1)
 #define HOOK_EGRESS  NF_INET_NUMHOOKS
 
@@ -31,7 +31,7 @@ struct chain {
 	bool unreadable;
 };
 
-/* A set whose elements have been searched for limits. */
+/* Caches whether any element of a set has a limit expression. */
 struct searched_set {
 	struct searched_set *next;
 	const char *name;
@@ -45,7 +45,7 @@ struct fw_eval_table {
 	const char *name, *owner; /* `owner` is NULL for plain iptables or nftables */
 	bool dormant;
 	const struct legacy_table *legacy; /* NULL = an nf_tables table */
-	struct chain *chains;		   /* those read so far, the newest first */
+	struct chain *chains;		   /* the chains read so far, the newest first */
 	size_t n_chains;
 	const struct fw_verdict_rule **end; /* where to append the next rule that is read */
 	uint32_t n_read;
@@ -194,7 +194,8 @@ int fw_eval_list(struct fw_eval *f, struct err *err)
 			       "nf_tables: the rules change faster than they can be read");
 	if (r == -EPERM)
 		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
-	/* The kernel has nfnetlink, but no nf_tables. */
+	/* Ignores EINVAL and EOPNOTSUPP, which mean that the kernel has nfnetlink, but no
+	 * nf_tables. */
 	return r == 0 || r == -EINVAL || r == -EOPNOTSUPP ? 0 : err_wrap(err, r, "nf_tables");
 }
 
@@ -227,7 +228,7 @@ int fw_eval_list_legacy(struct fw_eval *f, struct err *err)
 {
 	static const struct {
 		const char *name;
-		int32_t priority; /* linux/netfilter_ipv4.h */
+		int32_t priority; /* the table's hook priority, from linux/netfilter_ipv4.h */
 	} tables[] = {
 		{"raw", -300}, {"mangle", -150}, {"nat", -100}, {"filter", 0}, {"security", 50}};
 
@@ -348,7 +349,8 @@ static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, st
 
 	if (r < 0 && r != -ENOENT)
 		return FW_MEETS_UNREAD;
-	/* Try the catch-all element. Linux before 5.13 has none, and refuses the request. */
+	/* If the key is missing, tries the set's catch-all element. Linux before 5.13 has no such
+	 * elements, and refuses the request. */
 	if (r < 0 && get_element(t, set, (struct nl_bytes){0}) < 0)
 		return FW_MEETS_NO;
 	*ret = nft_msg_first_data(&t->fw_eval->last.elements);
@@ -365,7 +367,7 @@ static int on_elements(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Returns whether a set has elements with limits. Each set is read once, and an unreadable one is
+/* Returns whether a set has elements with limits. Each set is read once, and an unreadable set is
  * assumed to have limits. */
 static bool has_limits(void *arg, const char *name)
 {
@@ -397,8 +399,9 @@ static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet 
 	else
 		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
 			       (struct nft_packet_sets){look_up, t, has_limits}, ret);
-	/* Also ignores jumps to the chains of macspoofchk, which drop only packets with a forged
-	 * source. */
+	/* Treats a rule that cannot be evaluated as not matching, if skips_unread is set. Jumps to
+	 * the chains of macspoofchk never match either, because these chains drop only packets with
+	 * a forged source. */
 	if ((t->fw_eval->skips_unread && ret->meets == FW_MEETS_UNREAD) ||
 	    text_begins(ret->chain, "cni-br-iface-"))
 		ret->meets = FW_MEETS_NO;
@@ -419,7 +422,7 @@ static bool sees(const struct fw_eval_base *b, const struct fw_packet *p)
 	 * upper-case chain names. */
 	if (b->nat && strcmp(b->table->name, "nat") == 0 && b->name[0] < 'a' && !diverts(b, p))
 		return false;
-	if (b->table->family == FW_BRIDGE) /* its hooks have the same numbers */
+	if (b->table->family == FW_BRIDGE) /* bridge hooks have the same numbers as IP hooks */
 		return b->hook == NF_INET_FORWARD
 			       ? p->in_port[0] && p->out_port[0] && strcmp(p->iif, p->oif) == 0
 			       : (b->hook < NF_INET_FORWARD ? p->in_port : p->out_port)[0];
@@ -441,7 +444,8 @@ static bool sees(const struct fw_eval_base *b, const struct fw_packet *p)
 	}
 }
 
-/* Returns the interface's index, or 0 if it does not exist, and stores its ARPHRD type. */
+/* Returns the interface's index, and stores its ARPHRD type. Returns 0 if the interface does not
+ * exist. */
 static uint32_t find_link(const struct fw_eval *f, const char *name, uint16_t *ret_type)
 {
 	struct ifreq link = {0};
@@ -453,7 +457,7 @@ static uint32_t find_link(const struct fw_eval *f, const char *name, uint16_t *r
 	return *ret_type ? if_nametoindex(name) : 0;
 }
 
-#define PRIORITY_CONNTRACK (-200) /* linux/netfilter_ipv4.h */
+#define PRIORITY_CONNTRACK (-200) /* netfilter's hook priorities (linux/netfilter_ipv4.h) */
 #define PRIORITY_DNAT	   (-100)
 
 static bool is_before_conntrack(const struct fw_eval_base *b)
@@ -463,7 +467,7 @@ static bool is_before_conntrack(const struct fw_eval_base *b)
 	return b->table->family != FW_BRIDGE && has_conntrack && b->priority < PRIORITY_CONNTRACK;
 }
 
-/* Returns the packet as this chain sees it. */
+/* Returns the packet as it appears at this chain's hook. */
 static struct fw_packet at_chain(const struct fw_eval_base *b, const struct fw_packet *packet)
 {
 	struct fw_packet p = *packet;
@@ -472,7 +476,7 @@ static struct fw_packet at_chain(const struct fw_eval_base *b, const struct fw_p
 		text_copy(p.iif, sizeof(p.iif), b->hook <= NF_INET_FORWARD ? p.in_port : "");
 		text_copy(p.oif, sizeof(p.oif), b->hook >= NF_INET_FORWARD ? p.out_port : "");
 	}
-	if (b->hook <= NF_INET_PRE_ROUTING) /* there is no route yet */
+	if (b->hook <= NF_INET_PRE_ROUTING) /* before routing, the outgoing interface is unknown */
 		p.oif[0] = '\0';
 	p.before_conntrack = is_before_conntrack(b);
 	p.iif_index = find_link(b->table->fw_eval, p.iif, &p.iif_type);
@@ -567,8 +571,8 @@ int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
 		    (packet->in_port[0] && !of_links))
 			continue;
 		p = at_chain(b, packet);
-		/* Leaves the address unknown where NAT may change it: the destination may be a
-		 * Service, and the source may be masqueraded. */
+		/* Marks an address as unknown at the hooks where NAT may change it: the destination
+		 * may be a Service, and the source may be masqueraded. */
 		if (p.hook == FW_HOOK_FORWARD && b->hook <= NF_INET_PRE_ROUTING)
 			p.daddr = (struct ip){{0}};
 		else if (p.hook == FW_HOOK_FORWARD && b->hook >= NF_INET_POST_ROUTING)
@@ -605,7 +609,7 @@ struct fw_verdict fw_eval_chain_drops(struct nlsock *sock, const char *table, co
 		verdict = follow(&b, &p);
 	if (verdict.result == FW_NOT_KNOWN && !c->policy_drop)
 		verdict.result = FW_PASSES;
-	verdict.rule = NULL; /* the rules were in the arena, which is freed */
+	verdict.rule = NULL; /* the rules are in the arena, which is freed on return */
 	verdict.n_all = 0;
 	return verdict;
 }

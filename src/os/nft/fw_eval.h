@@ -4,10 +4,11 @@
 /* Simulates a packet's path through the firewalls of this node, from the incoming to the outgoing
  * interface. It evaluates nf_tables and iptables-legacy in the kernel's order
  * (model/firewall/fw_verdict.h). Nothing is sent. Bridge tables count only if the packet has bridge
- * ports, and DNAT chains only if its `nat` is set.
+ * ports, and DNAT chains only if the packet's `nat` is set.
  *
- * The list of chains is read once, because the time for that grows with the square of their number.
- * The rules of a chain are read when the first packet reaches it. Sets are not copied. */
+ * The list of chains is read once, because the time to list them grows with the square of their
+ * number. The rules of a chain are read when the first packet reaches the chain. Sets are not
+ * copied. */
 
 #include "base/arena.h"
 #include "model/firewall/fw_verdict.h"
@@ -15,41 +16,46 @@
 #include "wire/nft/msg.h"
 
 struct fw_eval {
-	struct nlsock *sock; /* for NETLINK_NETFILTER; borrowed */
+	struct nlsock *sock; /* a socket for NETLINK_NETFILTER, which the caller owns */
 	struct arena *arena;
-	/* These callbacks may be NULL. The first two get each table, and then each chain, of
-	 * nf_tables. on_chain() is called with NULL whenever both lists start from the
-	 * beginning. */
+	/* These callbacks may be NULL. on_table() gets each table of nf_tables, and then on_chain()
+	 * gets each chain. Whenever the listing starts from the beginning, on_chain() is called
+	 * with NULL. */
 	void (*on_table)(void *arg, const struct nft_msg_table *table);
 	void (*on_chain)(void *arg, const struct nft_msg_chain *chain);
-	void (*on_arp_table)(void *arg, const char *name); /* ARP is not evaluated */
+	/* Gets each ARP table, whose rules are not evaluated. */
+	void (*on_arp_table)(void *arg, const char *name);
 	void (*on_legacy_chain)(void *arg, bool v6, const char *table, const char *chain);
 	void *arg;
 	bool without_nat; /* skips iptables-legacy's table nat, which is the largest */
 
-	/* Private; start with zero. */
-	bool skips_unread; /* rules that cannot be evaluated do not match */
+	/* The remaining fields are private, and must be zero at first. */
+	bool skips_unread; /* treat rules that cannot be evaluated as not matching */
 	struct fw_eval_table *tables;
-	struct fw_eval_base *bases; /* in the order in which a packet meets them */
-	struct nft_msg last;	    /* the last answer of the kernel */
+	/* The base chains, in the order in which a packet passes them. */
+	struct fw_eval_base *bases;
+	struct nft_msg last; /* the last answer of the kernel */
 };
 
-/* List the base chains of nf_tables and of iptables-legacy, respectively. */
+/* These functions list the base chains of nf_tables and of iptables-legacy, respectively. */
 int fw_eval_list(struct fw_eval *f, struct err *err);
 int fw_eval_list_legacy(struct fw_eval *f, struct err *err);
-/* Opens f->sock with `rx`, a buffer of NLSOCK_RX_BYTES, and calls both list functions. The caller
- * closes the socket. */
+/* Opens f->sock with `rx`, a buffer of NLSOCK_RX_BYTES, and calls fw_eval_list() and
+ * fw_eval_list_legacy(). The caller closes the socket. */
 int fw_eval_open(struct fw_eval *f, uint8_t *rx, struct err *err);
 
 /* A base chain that drops the packet, or may drop it. */
 struct fw_eval_answer {
-	const char *family; /* as nft calls it; or "legacy", "legacy6" */
+	const char *family; /* the table's family as nft names it, or "legacy" or "legacy6" */
 	const char *table, *chain, *hook;
-	const char *owner;     /* "UFW", "firewalld", "iptables", "nftables", or a process */
-	bool legacy, diverts;  /* `diverts` = it is a DNAT chain */
+	/* What manages the table: "UFW", "firewalld", "iptables", "nftables" or a process. */
+	const char *owner;
+	/* `legacy`: the chain is in iptables-legacy. `diverts`: the chain is a DNAT chain. */
+	bool legacy, diverts;
 	bool before_conntrack; /* the chain runs before conntrack has seen the packet */
 	bool before_dnat;      /* the chain sees the original destination of a forwarded packet */
-	bool by_line;	       /* the owner's tool shows line numbers, not handles */
+	/* The tool that manages the chain identifies rules by line number, not by handle. */
+	bool by_line;
 	struct fw_verdict verdict;
 	/* The dropping rule, as far as fw_rule can express it. For a chain policy, only the counter
 	 * is set. */
@@ -60,19 +66,19 @@ struct fw_eval_answer {
 typedef void fw_eval_fn(void *arg, const struct fw_eval_answer *answer);
 
 void fw_eval_follow(struct fw_eval *f, const struct fw_packet *packet, fw_eval_fn *fn, void *arg);
-/* Returns the worst result of all chains. With packet->nat only the chains for DNAT count, and
- * FW_PASSES means that no rule translates the packet. */
+/* Evaluates the packet in all chains, and returns the worst result. If packet->nat is set, only the
+ * chains for DNAT count, and FW_PASSES means that no rule translates the packet. */
 enum fw_result fw_eval_result(struct fw_eval *f, const struct fw_packet *packet);
 
-/* Finds a rule of another program that must see every one of these packets (fw_verdict_watcher()).
+/* Finds a rule of another program that must see every packet like `packet` (fw_verdict_watcher()).
  * A packet with bridge ports is evaluated only in bridge, ingress and egress chains. Returns 1 if a
  * rule is found, 0 if not, and -EAGAIN if the chain in `ret` cannot be read completely. */
 int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
 			 struct fw_eval_answer *ret);
 
-/* Evaluates one base chain for the packet; it needs no fw_eval_list(). FW_NOT_KNOWN means that the
- * chain drops the packet, unless a rule that cannot be evaluated accepts it. The verdict has no
- * rules. */
+/* Evaluates one base chain for the packet. fw_eval_list() need not be called first. FW_NOT_KNOWN
+ * means that the chain drops the packet, unless a rule that cannot be evaluated accepts the packet.
+ * The returned verdict points to no rules. */
 struct fw_verdict fw_eval_chain_drops(struct nlsock *sock, const char *table, const char *chain,
 				      const struct fw_chain *c, const struct fw_packet *packet);
 

@@ -15,7 +15,9 @@
 #include "wire/nft/put.h"
 #include "wire/nft/set.h"
 
-#define LIMIT_FILE_BYTES (256 << 20) /* all ports of all protocols and families need 100 MB */
+/* The size limit of the file with the saved host ports. Saving all ports of all protocols and IP
+ * families would need 100 MB. */
+#define LIMIT_FILE_BYTES (256 << 20)
 
 /* ---- notifications ---- */
 
@@ -53,8 +55,8 @@ void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
 	}
 }
 
-/* Keeps the transaction's changes only if portmap or a Loden agent has made it. The agent of
- * another network also removes the host ports of deleted pods. */
+/* Keeps the transaction's changes only if portmap or a Loden agent has made the transaction. Agents
+ * count because the agent of another network also removes the host ports of deleted pods. */
 void nft_hostports_end(struct nft_heard *h, const struct nft_msg_gen *gen)
 {
 	if (strcmp(gen->comm, HOSTPORT_PLUGIN) == 0 || strcmp(gen->comm, "loden") == 0)
@@ -73,9 +75,9 @@ const struct hostport_news *nft_hostports_tell(struct nft_heard *h, bool by_plug
 	return h->news.n || h->news.lost ? &h->news : NULL;
 }
 
-/* Waits until the kernel has sent the notifications of the last transaction, which a dump can
- * already show. For that it sends an empty batch for an earlier generation: the kernel refuses it,
- * but only after that transaction has completed. */
+/* Waits until the kernel has sent the notifications of the last transaction, whose changes a dump
+ * may already show. To wait, it sends an empty batch for an earlier generation. The kernel refuses
+ * that batch, but only after the last transaction has completed. */
 static void wait_for_commit(struct nft *n)
 {
 	struct nl_buf b = NL_BUF(n->tx);
@@ -109,8 +111,8 @@ bool nft_hostports_ahead(struct nft *n)
 
 /* ---- the file ---- */
 
-/* Encodes the host ports as messages, and writes them unless `to` is NULL. Returns their hash; 0 =
- * there are none. */
+/* Encodes the host ports as netlink messages, and writes the messages to `to` unless `to` is NULL.
+ * Returns the hash of the messages, or 0 if there are none. */
 static uint64_t write_all(const struct netstate *want, struct file_new *to)
 {
 	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_NFT_CHAIN};

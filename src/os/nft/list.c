@@ -26,7 +26,7 @@ int list_generation(struct nlsock *s, uint32_t *ret, struct err *err)
 
 	nft_msg_get_gen(&b, nlsock_seq(s));
 	r = nlsock_request(s, &b, on_generation, ret, &ack);
-	if (r == -EINVAL || r == -EOPNOTSUPP) /* nfnetlink without nf_tables */
+	if (r == -EINVAL || r == -EOPNOTSUPP) /* the kernel has nfnetlink, but no nf_tables */
 		return err_set(err, -EOPNOTSUPP, "this kernel has no nf_tables");
 	if (r == -EPERM)
 		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
@@ -52,7 +52,8 @@ static int on_message(void *arg, const struct nl_msg *m)
 
 	if (!nft_msg_decode_any(m, &msg))
 		return -EBADMSG;
-	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
+	/* Checks the table and chain of each rule, because Linux before 4.15 ignores the request's
+	 * filter and dumps all rules. */
 	if (msg.type == NFT_IS_RULE && strcmp(msg.rule.table, x->table) == 0 &&
 	    (!x->chain || strcmp(msg.rule.chain, x->chain) == 0))
 		x->fn(x->arg, &msg.rule);

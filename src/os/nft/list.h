@@ -13,7 +13,7 @@ int list_generation(struct nlsock *s, uint32_t *ret, struct err *err);
 
 struct list_chain {
 	enum fw_family family;
-	const char *table, *chain; /* `chain` NULL = all chains of the table */
+	const char *table, *chain; /* if `chain` is NULL, all chains of the table are listed */
 	void (*fn)(void *arg, const struct nft_msg_rule *rule);
 	void *arg;
 };
@@ -22,24 +22,25 @@ struct list_chain {
 int list_each_rule(struct nlsock *s, struct list_chain c, struct err *err);
 /* Sends a dump request, and passes the replies to `fn`. A missing table counts as empty. */
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
-/* Appends the rules of a chain, or with NULL of the whole table. */
+/* Appends the rules of a chain to `to`. If `chain` is NULL, it appends the rules of the whole
+ * table. */
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
 	       struct nft_rules *to, struct err *err);
 void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a);
 
-/* Reads the elements of a set in pieces, because a large one takes seconds. Begin with
- * {NLSOCK_CLOSED}, and close the socket at the end. */
+/* The state for reading a set's elements in parts, because a large set takes seconds. Initialize
+ * the struct with {NLSOCK_CLOSED}, and close `socket` at the end. */
 struct list_elements {
 	struct nlsock socket;
 	bool reading;
 	void (*fn)(void *arg, const uint8_t *bytes);
 	void *arg;
-	/* In place of `fn`, for elements with a counter. */
+	/* If set, this callback is used instead of `fn`, for elements that have a counter. */
 	void (*counted)(void *arg, const struct nft_set *set, const struct nft_counted *e);
 };
 
-/* Passes the next part of the elements to `fn`. Returns 1 if more follow, 0 at the end, or -errno.
- * A missing set counts as empty. */
+/* Passes the next part of the set's elements to l->fn. If `continues` is false, it starts from the
+ * beginning. Returns 1 if more follow, 0 at the end, or -errno. A missing set counts as empty. */
 int list_elements(struct list_elements *l, const struct nft_set *set, bool continues);
 
 #endif

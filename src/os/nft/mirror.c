@@ -97,9 +97,9 @@ static int by_key(const void *a, const void *b, void *key_bytes)
 	return memcmp(a, b, *(size_t *)key_bytes);
 }
 
-/* Reads a set from the kernel. An interrupted dump is accepted: any transaction interrupts it, and
- * one that changes this set invalidates the copy anyway. Duplicates are removed, because the kernel
- * lists some elements twice while it resizes its hash table. */
+/* Reads a set from the kernel. An interrupted dump is accepted, because any transaction interrupts
+ * a dump. A transaction that changes this set invalidates the copy anyway. Duplicates are removed,
+ * because the kernel lists some elements twice while it resizes the set's hash table. */
 static int read_set(struct nft_mirror *m, struct nlsock *s, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -126,8 +126,9 @@ int nft_mirror_dump(struct nft_mirror *list, struct nlsock *s, os_object_fn *fn,
 		    struct err *err)
 {
 	for (struct nft_mirror *m = list; m; m = m->next) {
-		/* Host ports are always read again at once: the plugin changes them, and the
-		 * planner learns that from the dump. */
+		/* Limits how often a large set is read again. Host port sets are exempt, because
+		 * the portmap plugin changes them, and the planner sees these changes only in the
+		 * dump. */
 		const bool due = m->n <= NFT_LARGE_SET || m->set.table.role == NFT_ROLE_HOSTPORTS ||
 				 clock_ms() - m->read_ms >= NFT_LARGE_SET_MS;
 		const int r = !m->valid || (m->doubted && due) ? read_set(m, s, err) : 0;
@@ -176,8 +177,8 @@ bool nft_mirror_apply(struct nft_mirror *list, const struct plan *plan)
 		return false;
 	for (size_t i = 0; i < plan->n; i++)
 		make_room(m, m->n + plan->n, plan->ops[i].object.nft_element);
-	/* Shifts the later elements towards the end to make room, and then merges them with the ops
-	 * from the front. */
+	/* Shifts the later elements towards the end to make room, and then merges these elements
+	 * with the ops from the front. */
 	to = count_less(m, plan->ops->object.nft_element->bytes);
 	from = to + plan->n;
 	end = m->n + plan->n;

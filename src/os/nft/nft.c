@@ -24,7 +24,7 @@ int nft_ensure_open(struct nft *n, struct err *err)
 	if (r == 0)
 		return 0;
 	close_sockets(n);
-	if (r == -EPROTONOSUPPORT) /* nfnetlink is missing as well */
+	if (r == -EPROTONOSUPPORT) /* the kernel has neither nfnetlink nor nf_tables */
 		return err_set(err, -EOPNOTSUPP, "this kernel has no nf_tables");
 	return err_wrap(err, r, "nf_tables");
 }

@@ -5,8 +5,8 @@
 
 #include "os/kernel/nlsock.h"
 
-/* Sends a batch. -EOPNOTSUPP: a kernel module is missing, and `err` names it. -ENOENT: what the
- * batch deletes does not exist. */
+/* Sends a batch of nf_tables changes. Returns -EOPNOTSUPP if a kernel module is missing, and `err`
+ * then names the module. Returns -ENOENT if an object that the batch deletes does not exist. */
 int nft_send(struct nlsock *s, struct nl_buf *b, struct err *err);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notifications of nf_tables: what is outdated, and who has changed it. */
+/* Reads the notifications of nf_tables, to find out which cached state is outdated and which
+ * process has changed it. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/netfilter/nf_tables.h>
@@ -15,8 +16,8 @@
 /* syscalls: setsockopt */
 
 /* Opens a socket for NEWGEN messages, and with `details` also for the changes of other programs.
- * NEWGEN ends a transaction, and has a datagram of its own. The messages before it share datagrams
- * regardless of their tables, so a filter cannot select those about our tables. */
+ * NEWGEN ends a transaction, and has a datagram of its own. The transaction's other messages share
+ * datagrams regardless of their tables, so a filter cannot select the messages about our tables. */
 static int listen_to(struct nft *n, struct nlsock *s, bool details, struct err *err)
 {
 	struct sock_filter code[] = {
@@ -32,7 +33,7 @@ static int listen_to(struct nft *n, struct nlsock *s, bool details, struct err *
 
 	if (r < 0)
 		return r;
-	/* Without the filter the agent only has more to read. */
+	/* Ignores a failure, because without the filter the agent only reads more notifications. */
 	(void)setsockopt(s->fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
 	/* Keeps the buffer of `details` small, because no size would hold a large transaction. */
 	s->grown = details;
@@ -51,8 +52,8 @@ int nft_watch_fd(const struct nft *n)
 	return n->watch.fd;
 }
 
-/* Returns the process that has made a transaction. Its unit is looked up later, and only for the
- * last transaction. */
+/* Returns the process that has made a transaction. The process's systemd unit is looked up later,
+ * and only for the last transaction. */
 static struct culprit author(const struct nft_msg_gen *gen)
 {
 	struct culprit who = {.pid = gen->pid};
@@ -128,7 +129,8 @@ enum nft_doubt nft_take_policy_doubt(struct nft *n)
 struct ends {
 	uint32_t own_port;
 	bool foreign, by_plugin;
-	struct culprit only; /* all zero if there were several programs */
+	/* The program that made the transactions; all zero if there were several. */
+	struct culprit only;
 };
 
 static int on_end(void *arg, const struct nl_msg *m)
@@ -158,8 +160,8 @@ int nft_watch_read(struct nft *n, struct os_notice *ret)
 	if (r < 0 && r != -ENOBUFS)
 		return r;
 	nft_watch_details(n);
-	/* `watch` may receive the end of a transaction before `details` does. So this waits for it,
-	 * because no other notification would follow. */
+	/* Waits until `details` has the end of the current transaction. `watch` may receive that
+	 * end first, and no later notification would wake the agent. */
 	if (n->heard.n > n->heard.n_ended)
 		nft_hostports_ahead(n);
 	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.only;

@@ -18,7 +18,7 @@
 
 /* syscalls: socket setsockopt bind getsockname sendto recvfrom close */
 
-#define READ_MAX 1024 /* more than the socket holds */
+#define READ_MAX 1024 /* the most packets read in one call, more than the socket can hold */
 
 int arp_probe_open(void)
 {
@@ -66,8 +66,8 @@ struct replies {
 	size_t n;
 };
 
-/* Removes the replies that came from a local interface. Linux answers on each of its NICs in a
- * network. */
+/* Removes the replies that came from a local interface. If this node has several NICs in one
+ * network, Linux answers ARP on each of them. */
 static int drop_own(void *arg, const struct nl_msg *m)
 {
 	struct replies *r = arg;

@@ -17,10 +17,11 @@
 
 #define KUBE_PROXY_HEALTHZ_PORT	 10256
 #define KUBE_PROXY_METRICS_PORT	 10249
-#define LIMIT_RESPONSE_BYTES	 (128u << 10) /* the default receive buffer */
+/* The most bytes of a response: the socket's default receive buffer. */
+#define LIMIT_RESPONSE_BYTES	 (128u << 10)
 #define LIMIT_LISTED_CONNECTIONS 4096
 
-/* ---- its rules ---- */
+/* ---- kube-proxy's rules ---- */
 
 static bool is_untranslated(const struct nl_ct *ct)
 {
@@ -39,7 +40,7 @@ bool kube_proxy_has_missed(const struct round_probe *p)
 		.from_port = p->from.port,
 	};
 
-	/* A dropped or refused connection leaves no entry. */
+	/* Returns false if there is no conntrack entry, as for a dropped or refused connection. */
 	return nlsock_open(&sock, NETLINK_NETFILTER, rx, NULL) == 0 &&
 	       conntrack_complete(&sock, &ct) == 0 && is_untranslated(&ct);
 }
@@ -94,10 +95,10 @@ void kube_proxy_list_translated(const struct ip *to, kube_proxy_connection_fn *f
 	list(&b, is_translated, fn, arg);
 }
 
-/* ---- its health ---- */
+/* ---- kube-proxy's health ---- */
 
-/* Tries to bind the port. With SO_REUSEADDR, only a listener makes bind() fail, and a kube-proxy
- * that starts at this moment still gets its port. */
+/* Tries to bind kube-proxy's health port. With SO_REUSEADDR, only a listener makes bind() fail, and
+ * a kube-proxy that starts at this moment still gets its port. */
 bool kube_proxy_listens(void)
 {
 	const struct sockaddr_in any = {.sin_family = AF_INET,
@@ -119,14 +120,15 @@ static int send_request(uint16_t port, const char *request)
 
 	if (fd < 0)
 		return -1;
-	/* On loopback, the handshake is usually complete when connect() returns. */
+	/* Sends without waiting, because on loopback the handshake is usually complete when
+	 * connect() returns. */
 	(void)connect(fd, (const struct sockaddr *)&to, sizeof(to));
 	if (sendto(fd, request, strlen(request), MSG_NOSIGNAL, NULL, 0) < 0)
 		file_close(&fd);
 	return fd;
 }
 
-/* Closes the socket, and returns what has arrived. The caller frees it. */
+/* Closes the socket, and returns the response received so far. The caller frees the string. */
 static char *take_response(int *fd)
 {
 	char *text = MUST(malloc(LIMIT_RESPONSE_BYTES + 1));
@@ -139,8 +141,8 @@ static char *take_response(int *fd)
 
 void kube_proxy_begin_check(struct kube_proxy_check *c)
 {
-	/* Unlike /healthz, /livez does not fail while the Node is being deleted. Both succeed
-	 * before the first sync, however long that takes. */
+	/* Requests /livez, because /healthz also fails while the Node is being deleted. Both
+	 * endpoints succeed before kube-proxy's first sync, however long that sync takes. */
 	c->health = send_request(KUBE_PROXY_HEALTHZ_PORT, "GET /livez HTTP/1.0\r\n\r\n");
 	if (!c->skips_metrics)
 		c->metrics = send_request(KUBE_PROXY_METRICS_PORT, "GET /metrics HTTP/1.0\r\n\r\n");

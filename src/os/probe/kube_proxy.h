@@ -6,10 +6,11 @@
 
 #include "model/health/round.h"
 
-/* Returns whether this probe has left without DNAT, and got no reply. */
+/* Returns whether the probe's conntrack entry shows no DNAT and no reply, which means that no rule
+ * of kube-proxy has matched the probe. */
 bool kube_proxy_has_missed(const struct round_probe *p);
 /* kube_proxy_list_missed() calls `fn` for each connection without DNAT and without a reply, except
- * Loden's own. The kernel scans its whole table for that. */
+ * Loden's own. Each call makes the kernel scan its whole conntrack table. */
 typedef void kube_proxy_connection_fn(void *arg, const struct service_attempt *attempt);
 void kube_proxy_list_missed(bool v6, kube_proxy_connection_fn *fn, void *arg);
 /* Calls `fn` for the connections to this address that have DNAT and a reply. `fn` may also get
@@ -20,10 +21,10 @@ void kube_proxy_list_translated(const struct ip *to, kube_proxy_connection_fn *f
 bool kube_proxy_listens(void);
 
 struct kube_proxy_check {
-	int health, metrics; /* sockets; negative = none */
-	/* Set if the metrics response was truncated before kube-proxy's own metrics. k3s serves
-	 * those of the whole control plane on that port, at some cost. So they are not requested
-	 * again until the health port has closed. */
+	int health, metrics; /* the sockets to the health and metrics ports; negative = none */
+	/* Set if the metrics response was truncated before kube-proxy's own metrics. k3s serves the
+	 * metrics of the whole control plane on the same port, which is expensive. So the metrics
+	 * are not requested again until the health port has closed. */
 	bool skips_metrics;
 };
 

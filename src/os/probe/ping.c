@@ -18,16 +18,19 @@
 /* syscalls: setsockopt sendmsg recvmsg close clock_gettime */
 
 #define PACKET_MAX  9216
-#define BYTES_MIN   16	/* with the payload that marks the packet as ours */
-#define READ_MAX    256 /* packets in one call; in a flood, the rest waits */
+/* The smallest ICMP message that includes the payload that marks it as ours. */
+#define BYTES_MIN   16
+#define READ_MAX    256 /* the most packets read in one call; in a flood, the rest waits */
 #define RCVBUF_SIZE (64 << 10)
 
-/* Attaches a filter that drops other ICMP packets. BPF loads in network byte order. */
+/* Attaches a filter that drops all ICMP packets except Loden's echo requests and replies. BPF loads
+ * in network byte order. */
 static void accept_ours(int fd, bool v6, const char *payload)
 {
 	const uint8_t *word = (const uint8_t *)(payload ?: ICMP_PAYLOAD);
 	struct sock_filter code[] = {
-		/* X = the length of the IP header, which sockets for IPv6 do not see. */
+		/* Loads the length of the IP header into register X. For IPv6 that is 0, because an
+		 * IPv6 raw socket gets packets without the IP header. */
 		v6 ? (struct sock_filter)BPF_STMT(BPF_LDX | BPF_IMM, 0)
 		   : (struct sock_filter)BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_IND, offsetof(struct icmp_header, type)),
@@ -45,7 +48,7 @@ static void accept_ours(int fd, bool v6, const char *payload)
 static int open_one(bool v6, const char *payload)
 {
 	const int on = 1, room = RCVBUF_SIZE;
-	const int whole = IP_PMTUDISC_PROBE; /* IPV6_PMTUDISC_PROBE is the same */
+	const int whole = IP_PMTUDISC_PROBE; /* IPV6_PMTUDISC_PROBE has the same value */
 	int fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
 			v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
 
@@ -145,7 +148,8 @@ static uint64_t time_of(struct msghdr *m)
 	return clock_in_us(&ts);
 }
 
-/* Reads one packet, and calls `fn` if it is relevant. Returns false if none is waiting. */
+/* Reads one packet, and calls `fn` if the packet is relevant. Returns false if no packet is
+ * waiting. */
 static bool read_one(const struct ping *p, bool v6, ping_fn *fn, void *arg)
 {
 	union sockaddr_ip from;

@@ -12,15 +12,16 @@
 struct ping {
 	int fd[IPV__COUNT]; /* -1 = closed */
 	uint16_t id;
-	const char *payload; /* NULL = ICMP_PAYLOAD */
+	const char *payload; /* the data in the echo requests; NULL = ICMP_PAYLOAD */
 };
 
 #define PING_CLOSED ((struct ping){.fd = {-1, -1}})
 
-/* Opens the sockets. Returns 0 if that works for at least one IP family. */
+/* Opens an ICMP socket for each IP family. Returns 0 if at least one socket could be opened. */
 int ping_open(struct ping *ret, struct err *err);
-/* Opens sockets with another payload of the same length. They receive only the replies with that
- * payload, and the sockets of ping_open() receive none of those. */
+/* Like ping_open(), but the requests carry `payload`, which must be as long as ICMP_PAYLOAD. These
+ * sockets receive only the replies with `payload`. The sockets of ping_open() never receive such
+ * replies. */
 int ping_open_apart(const char *payload, struct ping *ret);
 void ping_close(struct ping *p);
 
@@ -32,10 +33,11 @@ int ping_send_by(const struct ping *p, const struct change_ask *ask);
 
 struct ping_echo {
 	struct ip from;
-	bool request;	     /* a request of another Loden agent; otherwise a reply to ours */
-	uint16_t number;     /* of the request */
-	uint32_t size_bytes; /* with the IP header */
-	uint64_t at_us;	     /* when it came, by ping_now_us() */
+	/* True for a request from another Loden agent, false for a reply to our request. */
+	bool request;
+	uint16_t number;     /* the sequence number of the echo request */
+	uint32_t size_bytes; /* the packet's size, including the IP header */
+	uint64_t at_us;	     /* the arrival time, on the clock of ping_now_us() */
 };
 
 /* Returns the wall-clock time, which the kernel also uses to timestamp packets. */

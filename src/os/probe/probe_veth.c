@@ -22,15 +22,15 @@
 
 /* syscalls: socket setsockopt bind sendto recvfrom close */
 
-/* The port has the largest MTU, because a bridge adopts the smallest MTU of its ports. The other
- * end's MTU is too small for IPv6, so the kernel never sends from it. */
+/* The veth's bridge port has the largest possible MTU, because a bridge adopts the smallest MTU of
+ * its ports. The other end's MTU is too small for IPv6, so the kernel never sends from that end. */
 #define PORT_MTU_BYTES UINT16_MAX
 #define END_MTU_BYTES  128
-#define HOPS	       2   /* a packet survives one router, and no second one */
+#define HOPS	       2   /* the probes' TTL: a probe passes one router, but not a second */
 #define READ_MAX       256 /* the most irrelevant packets that one call skips */
 
-/* The port's MAC address, which also identifies it as ours. It is a high one, because a bridge
- * adopts the lowest address of its ports. */
+/* The MAC address of the veth's bridge port, which also identifies the veth as ours. The address is
+ * high, because a bridge adopts the lowest address of its ports. */
 static const struct mac port_mac = {{0xfe, 0xff, 'l', 'o', 'd', 0}};
 
 /* ---- the link ---- */
@@ -155,7 +155,8 @@ void probe_veth_find_routes(struct reach_peer *const *peers, size_t n)
 /* ---- the socket ---- */
 
 #define LOAD_BYTE(how, at) BPF_STMT(BPF_LD | BPF_B | (how), (uint32_t)(at))
-/* A jump at instruction `at`, with absolute targets. */
+/* Defines the jump instruction at index `at`. `yes` and `no` are instruction indexes, not
+ * offsets. */
 #define JUMP(at, how, k, yes, no) \
 	[at] = BPF_JUMP(BPF_JMP | (how) | BPF_K, k, (yes) - (at) - 1, (no) - (at) - 1)
 
@@ -174,8 +175,8 @@ static bool accept_syns(int fd)
 
 	struct sock_filter code[] = {
 		LOAD_BYTE(BPF_ABS, 0),
-		JUMP(1, BPF_JEQ, 0, LEAVES, 2),	 /* ARP */
-		JUMP(2, BPF_JSET, 0x20, 3, IP4), /* version 6 */
+		JUMP(1, BPF_JEQ, 0, LEAVES, 2),	 /* an ARP packet begins with 0 */
+		JUMP(2, BPF_JSET, 0x20, 3, IP4), /* tests for IP version 6 */
 		BPF_STMT(BPF_LDX | BPF_IMM, sizeof(struct ip6_header)),
 		LOAD_BYTE(BPF_ABS, offsetof(struct ip6_header, next_header)),
 		BPF_STMT(BPF_JMP | BPF_JA, WHAT - IP4),
@@ -232,7 +233,8 @@ bool probe_veth_watch(struct probe_veth *s)
 	return s->watches;
 }
 
-/* Binds the socket to a protocol that no packet has, because it cannot be unbound. */
+/* Stops the capture by binding the socket to a protocol that no packet has. A packet socket cannot
+ * be unbound. */
 void probe_veth_rest(struct probe_veth *s)
 {
 	struct reach_seen late;

@@ -13,39 +13,46 @@
 #include "wire/packet/syn.h"
 
 struct probe_veth {
-	int fd;			   /* -1 = closed */
-	char name[LINK_NAME_SIZE]; /* of the bridge's port */
-	uint32_t ifindex;	   /* of the other end; 0 = there is no link */
+	int fd;			   /* the packet socket; -1 = closed */
+	char name[LINK_NAME_SIZE]; /* the name of the veth end that is a port of the bridge */
+	/* The veth end that simulates the pod; 0 = the veth pair does not exist. */
+	uint32_t ifindex;
 	uint32_t port, bridge;
 	uint32_t inlets[IPV__COUNT]; /* the interfaces to which the tc filters redirect */
-	bool hands_over[IPV__COUNT]; /* the kernel has accepted the filter */
+	/* For each IP family: the kernel has accepted the redirecting tc filter. */
+	bool hands_over[IPV__COUNT];
 	bool watches;
 	struct mac bridge_mac;
 };
 
-/* Opens the socket; fd is -1 without `socket`, or on failure. `instance` is that of --instance. */
+/* Initializes *ret, and opens the packet socket if `socket` is true. ret->fd is -1 if no socket was
+ * opened. `instance` is the value of --instance. */
 void probe_veth_open(struct probe_veth *ret, const char *instance, bool socket);
 /* Closes the socket and deletes the veth pair. */
 void probe_veth_close(struct probe_veth *s);
 
-/* Creates or recreates the veth pair if needed. Returns true if it was on the bridge already, so
- * that packets can enter. `links` are the interfaces towards the other nodes; 0 = any. */
+/* Creates or recreates the veth pair if needed. Returns true if the pair was already attached to
+ * the bridge, and so can carry packets. `links` are the interfaces towards the other nodes, where 0
+ * means any interface. */
 bool probe_veth_attach(struct probe_veth *s, const char *bridge, const uint32_t links[IPV__COUNT]);
-/* Deletes the veth pair, even if an earlier agent has created it. Returns whether there was one. */
+/* Deletes the veth pair, even if an earlier agent has created it. Returns whether the pair
+ * existed. */
 bool probe_veth_detach(struct probe_veth *s);
 
-/* Returns the interface by which this node's packets to `to` leave; 0 = none that is running. */
+/* Returns the interface by which this node's packets to `to` leave. Returns 0 if there is no such
+ * interface, or it is not running. */
 uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE]);
 /* Sets each peer's node_route and pod_route. Does nothing if it cannot open a netlink socket. */
 void probe_veth_find_routes(struct reach_peer *const *peers, size_t n);
 
-/* Start and stop the capture. Each waits for an RCU grace period, some 10 ms. */
+/* These functions start and stop the packet capture. Each waits for an RCU grace period, which
+ * takes about 10 ms. */
 bool probe_veth_watch(struct probe_veth *s);
 void probe_veth_rest(struct probe_veth *s);
-/* Sends the SYN of a forwarding probe, which passes only one router. */
+/* Sends the TCP SYN of a forwarding probe. Its TTL lets the packet pass only one router. */
 bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *probe, bool inward);
-/* Reads the next packet that wire/packet/syn.h can decode, or returns false. Of incoming packets,
- * only probes are captured. */
+/* Reads the next captured packet that wire/packet/syn.h can decode. Returns false if there is none.
+ * Of incoming packets, only probes are captured. */
 bool probe_veth_read(const struct probe_veth *s, struct reach_seen *ret);
 
 #endif

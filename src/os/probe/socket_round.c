@@ -20,8 +20,9 @@
 
 /* ---- sending ---- */
 
-/* Delays the handshake's last ACK, and makes close() send a RST in its place. The API server would
- * log each accepted connection that has no TLS handshake. Also asks for ICMP errors. */
+/* Delays the handshake's last ACK, and makes close() send a RST instead of that ACK. Otherwise the
+ * API server would log each accepted connection that has no TLS handshake. Also asks for ICMP
+ * errors. */
 static void set_tcp_options(int fd)
 {
 	const struct linger reset = {.l_onoff = 1, .l_linger = 0};
@@ -43,8 +44,8 @@ static void note_source(int fd, struct round_probe *p)
 			(struct service_address){sockaddr_address(&from), ntohs(from.v4.sin_port)};
 }
 
-/* Sends the probe, and returns whether its socket awaits a reply. Otherwise the probe has its
- * result. */
+/* Sends the probe, and returns whether its socket awaits a reply. If not, p->reply is already
+ * final. */
 static bool send_probe(int fd, struct round_probe *p, uint16_t query_id)
 {
 	uint8_t query[DNS_QUERY_BYTES];
@@ -56,8 +57,8 @@ static bool send_probe(int fd, struct round_probe *p, uint16_t query_id)
 		set_tcp_options(fd);
 	if (ip_is_set(&p->from.ip) && bind(fd, &from.any, sockaddr_fill(&p->from.ip, 0, &from)) < 0)
 		return false;
-	/* Leaves the result unknown if the node has no route. Pods may still have one, because
-	 * their packets get DNAT before they are routed. */
+	/* Leaves the result unknown if the node has no route. Pods may still reach the address,
+	 * because their packets get DNAT before they are routed. */
 	if (connect(fd, &to.any, size) < 0 && errno != EINPROGRESS)
 		return false;
 	note_source(fd, p);
@@ -106,7 +107,7 @@ int socket_round_begin(struct socket_round *s, struct round *round)
 /* ---- replies ---- */
 
 /* Returns whether a host on the path, such as this node, has rejected the connection by ICMP. Linux
- * reports that since 5.8. */
+ * reports such a rejection since 5.8. */
 static bool is_rejected_on_path(int fd, const struct ip *to)
 {
 	union {
@@ -170,7 +171,8 @@ void socket_round_end(struct socket_round *s)
 {
 	if (!s->round)
 		return;
-	socket_round_read(s); /* this process may have been stopped beyond the timeout */
+	/* Reads late replies, in case this process was paused past the timeout. */
+	socket_round_read(s);
 	for (size_t i = 0; i < ROUND__COUNT; i++)
 		file_close(&s->sockets[i]);
 	file_close(&s->fd);

@@ -23,7 +23,8 @@
 #define READ_MAX   256
 #define TRIES	   4
 
-/* The beginning of a probe's payload. The ICMP error quotes it. */
+/* The beginning of a probe's payload. The ICMP error that answers the probe contains a copy of
+ * these bytes. */
 struct mark {
 	char name[5];
 	bool software : 1, expires : 1;
@@ -33,7 +34,7 @@ struct mark {
 
 static int open_one(bool v6)
 {
-	const int on = 1, whole = IP_PMTUDISC_PROBE; /* IPV6_PMTUDISC_PROBE is the same */
+	const int on = 1, whole = IP_PMTUDISC_PROBE; /* IPV6_PMTUDISC_PROBE has the same value */
 	const int level = v6 ? IPPROTO_IPV6 : IPPROTO_IP;
 	int fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
@@ -63,7 +64,7 @@ union control {
 	char bytes[256];
 };
 
-/* Writes the control message that sets the source address. Returns its length. */
+/* Writes the control message that sets the source address. Returns the message's length. */
 static size_t put_source(const struct ip *from, union control *ret)
 {
 	const bool v6 = !ip_is_v4(from);
@@ -79,8 +80,8 @@ static size_t put_source(const struct ip *from, union control *ret)
 	return CMSG_SPACE(size);
 }
 
-/* Sends one probe. With `software` it sends two parts, so that the kernel computes the checksum
- * itself (__ip_append_data, MSG_MORE). */
+/* Sends one probe. With p->software, the payload is sent in two parts, so that the kernel computes
+ * the checksum itself (__ip_append_data, MSG_MORE). */
 static int send_one(int fd, uint8_t *bytes, size_t n, const struct udp_probe_packet *p)
 {
 	union control from;
@@ -134,7 +135,8 @@ int udp_probe_send(const struct udp_probe *k, const struct udp_probe_packet *p)
 	return r;
 }
 
-/* Returns whether the ICMP error shows that the probe arrived. A firewall's reject counts, too. */
+/* Returns whether the ICMP error shows that the probe arrived. A rejection by the destination's
+ * firewall also shows that. */
 static bool is_answer(struct msghdr *m, const struct udp_probe_packet *p)
 {
 	struct {
@@ -148,8 +150,9 @@ static bool is_answer(struct msghdr *m, const struct udp_probe_packet *p)
 		if (c->cmsg_type == IP_RECVERR || c->cmsg_type == IPV6_RECVERR)
 			memcpy(&said, CMSG_DATA(c), MIN(sizeof(said), c->cmsg_len - CMSG_LEN(0)));
 	}
-	/* Also accepts "network unreachable": with flannel, a node has no route to its subnet
-	 * before its first pod. */
+	/* A probe with TTL 1 is answered by "time exceeded" or "network unreachable". The second
+	 * occurs with flannel, where a node has no route to its own subnet before its first pod
+	 * starts. */
 	if (p->expires)
 		return said.e.ee_origin == SO_EE_ORIGIN_ICMP
 			       ? said.e.ee_type == ICMP_TIME_EXCEEDED ||
@@ -166,7 +169,8 @@ static bool is_answer(struct msghdr *m, const struct udp_probe_packet *p)
 	return ip_eq(&from, &p->to);
 }
 
-/* Reads one ICMP error, and calls `fn` if it answers a probe. Returns false if none is waiting. */
+/* Reads one ICMP error, and calls `fn` if the error answers a probe. Returns false if no error is
+ * waiting. */
 static bool read_one(int fd, const char *name, udp_probe_fn *fn, void *arg)
 {
 	struct mark mark = {.size_bytes = 0};

@@ -6,7 +6,7 @@
 
 #include "wire/nl/port.h"
 
-/* Sets the sending end up last, so that no packet flooded by the bridge reaches it. */
+/* Sets the sending end up last, so that no packet flooded by the bridge reaches that end. */
 int veth_add(struct nlsock *s, const struct nl_pod_veth *v, uint32_t end_mtu_bytes,
 	     struct nl_link *ret_port)
 {
