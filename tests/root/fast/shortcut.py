@@ -133,14 +133,21 @@ def each_cpu():
     others = os.sched_getaffinity(os.getppid()) - own
     if not others:
         raise TooSlow('it has one CPU')
-    flow = Flow(UDP).short()
-    before = through_overlay('a')
-    os.sched_setaffinity(0, {min(others)})
+    # An agent's probe on the other CPU would confirm the permit there, too.
+    agents = [int(read(f'agent-{node}.pid')) for node in 'ab']
+    affinities = {pid: os.sched_getaffinity(pid) for pid in (0, *agents)}
     try:
+        for pid in agents:
+            os.sched_setaffinity(pid, own)
+        time.sleep(1.05)  # the earlier permits end
+        flow = Flow(UDP).short()
+        before = through_overlay('a')
+        os.sched_setaffinity(0, {min(others)})
         assert flow.arrives(wait_s=5) and through_overlay('a') > before
         flow.short()
     finally:
-        os.sched_setaffinity(0, own)
+        for pid, cpus in affinities.items():
+            os.sched_setaffinity(pid, cpus)
 
 
 @case
