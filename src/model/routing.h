@@ -17,8 +17,8 @@ struct routed_packet {
 		 * a pod. */
 		subnet;
 	struct route_lookup route;
-	/* The route uses the expected interface: one of Loden's for a pod, or the uplink for a
-	 * node. */
+	/* The route uses the expected interface: an interface of Loden if the destination is a pod,
+	 * or the uplink if it is a node. */
 	bool is_link_expected;
 	bool is_lost; /* such packets were seen to get lost */
 };

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef STATIC_MUSL_FORTIFY_H
 #define STATIC_MUSL_FORTIFY_H
-/* _FORTIFY_SOURCE for musl, whose headers lack it. Where the compiler knows the size of a buffer, a
- * write beyond its end is found by the compiler, or by static/musl_chk.c at run time. The top-level
- * meson.build includes this file in front of every source that is compiled for musl. */
+/* A subset of _FORTIFY_SOURCE for musl, whose headers lack it. If the compiler knows the size of a
+ * buffer, an overflow by one of the functions below is found at compile time, or by
+ * static/musl_chk.c at run time. The top-level meson.build includes this file in front of every source that is compiled for musl. */
 
 #include <sched.h> /* it declares memcpy and memset, too, so it must precede the macros */
 #include <stdarg.h>

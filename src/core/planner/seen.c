@@ -172,7 +172,7 @@ static void note_leak_guard(struct planner *pl, const struct nft_chain *have)
 	}
 }
 
-/* Reports an address on the bridge that is not ours. The address is not deleted. */
+/* Reports a foreign address on the bridge. The address is not deleted. */
 static void note_addr(struct planner *pl, const struct addr *have)
 {
 	struct object o = {.kind = OBJECT_ADDR, .addr = have};

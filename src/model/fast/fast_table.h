@@ -69,9 +69,11 @@ struct fast_window {
 	/* The window's right edge: as written in the lookahead ACK, and as the TCP endpoint offered
 	 * it. */
 	uint32_t edge, offered_edge;
-	uint16_t widest;   /* the largest window field so far; 0 = nothing is known */
-	uint8_t scale;	   /* the TCP window scale, which the agent writes with the grant */
-	uint64_t progress; /* the time and packet count when a lookahead ACK was last requested */
+	uint16_t widest; /* the largest window field so far; 0 = nothing is known */
+	uint8_t scale;	 /* the TCP window scale, which the agent writes with the grant */
+	/* The sum of the time and the packet count at the last request for a lookahead ACK. No new
+	 * request is made while that sum is unchanged. */
+	uint64_t progress;
 };
 
 /* One direction of a cached flow. The two directions of flow n have the numbers 2n and 2n + 1. */

@@ -119,8 +119,8 @@ enum _packed_ nft_test {
 #define NFT_KEY_BURST_S 50 /* the burst of NFT_TEST_KEY_RATE, in seconds of its rate */
 
 struct nft_match {
-	/* The packet fields to test, ended by NFT_FIELD_NONE. Only a test with `set` can have
-	 * several. */
+	/* The packet fields to test; unused entries at the end are NFT_FIELD_NONE. Only a test with
+	 * `set` can have several fields. */
 	enum nft_field key[NFT_KEY_FIELDS];
 	enum nft_test test;
 	bool negated;

@@ -95,7 +95,7 @@ struct netpol_policy {
 	size_t spec_bytes;
 	enum netpol_limit over; /* the limit that the policy exceeds; such a policy has no rules */
 
-	/* The policy store sets the following fields. */
+	/* The policy store sets the next two fields. */
 	struct netpol_size size;
 	uint64_t spec_hash;
 

@@ -33,7 +33,7 @@ struct h2_conf {
 	uint16_t port;
 	/* The header ":authority", such as "etcd-1:2379"; h2_open() copies it. */
 	const char *authority;
-	/* NULL = plain text. The strings in *tls must stay valid until h2_close(). */
+	/* NULL = plain text. *tls and its strings must stay valid until h2_close(). */
 	const struct tls_conf *tls;
 	/* The name or address that the server's certificate must have. h2_open() copies it. */
 	const char *host;

@@ -60,8 +60,8 @@ static void add_headline(const struct conntest_check *c, struct text *t)
 			 *cause->headline ? cause->headline : "`why` finds no fault on this path");
 }
 
-/* Writes the reason of the check at index `first`, and lists all checks with the same reason. The
- * listed checks are marked in `done`. */
+/* Writes the reason of the check at index `first`, and lists up to LISTED_MAX checks with that
+ * reason, unless they were skipped. All checks with that reason are marked in `done`. */
 static void add_reason(const struct conntest *test, size_t first, bool *done, struct text *t)
 {
 	const struct conntest_check *head = &test->checks[first];

@@ -223,8 +223,8 @@ static size_t character(const struct explain_index *x, size_t i, bool *ret_plain
 	return MAX(encoding_utf8_len((unsigned char *)c, strlen(c)), (size_t)1);
 }
 
-/* Copies the part of the line around the match. Each character that is not plain text becomes a
- * question mark, because it could control the terminal. */
+/* Copies the part of the line around the match. Tabs and line breaks become spaces. Any other
+ * character that is not plain text becomes a question mark, or it could control the terminal. */
 static void cut_out(const struct explain_index *x, size_t at, char ret_line[EXPLAIN_LINE_SIZE])
 {
 	struct text t = {.buf = ret_line, .size_bytes = EXPLAIN_LINE_SIZE - strlen("...")};

@@ -118,8 +118,8 @@ static bool is_pair_lost(const struct walk *w, unsigned number)
 		return false;
 	if (number != PROBE_PING_FULL)
 		return !has_synproxy(w);
-	/* For TCP, large pings serve only to test the return path, which TCP segments cannot test.
-	 * So the pings count as lost only if the trace saw their reply. */
+	/* When a TCP port is tested, large pings only check that large replies reach the client.
+	 * So they count as lost only if the trace saw a reply that then did not arrive. */
 	return walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
 	       (!w->q.port || saw_reply(w, number));
 }
