@@ -55,7 +55,7 @@ in_pod a2 /usr/bin/python3 -c 'import socket
 for port in range(1, 3000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", ("192.168.77.3", port))'
 wait_for 5 'of 3,000 flows it shows some' page_has a 127.0.0.1 'There are more'
 want_eq 'as many as it may' 24 "$(grep -c '^<tr><td>' "$T/page")"
-want_match 'the drop comes first' '81/tcp.*dropped' "$(grep '^<tr><td>' "$T/page" | grep -m 1 -v ended)"
+want_match 'the drop comes first' '81/tcp.*denied' "$(grep '^<tr><td>' "$T/page" | grep -m 1 -v ended)"
 
 echo '--- drops are counted exactly, and logged at a bounded rate'
 metrics() { on a curl -s http://127.0.0.1:8081/metrics; }

@@ -168,7 +168,7 @@ echo '--- report'
 is_denied() { kubectl loden flows --dropped --from deploy/front --to sts/db -n shop | grep DENIED; }
 wait_for 30 'the history has the drops' is_denied
 kubectl loden report >"$T/cluster.html" || fail 'report fails'
-for word in '<svg' backup dropped; do want_exit "the report has $word" 0 grep -qF "$word" "$T/cluster.html"; done
+for word in '<svg' backup denied; do want_exit "the report has $word" 0 grep -qF "$word" "$T/cluster.html"; done
 want_match 'it names the policy of a drop' '<td>shop/front</td><td>shop/db</td>.*<small>now by egress: allow-front' \
 	"$(cat "$T/cluster.html")"
 

@@ -257,7 +257,7 @@ static void it_says_what_it_lacks(void **state)
 	history.n_recording = 0;
 	html = format(A);
 	has(html, "No node has a flow history.");
-	has_not(html, "Policy drops");
+	has_not(html, "<dt>Policies");
 }
 
 static void names_stay_text(void **state)
