@@ -43,12 +43,10 @@ spec:
       'an agent may write only to its own Node, and this token ' +
       (variables.node == '' ? 'is not bound to a pod on a Node' : 'is of the Node ' + variables.node)
   - expression: >-
-      variables.pairs.all(p, p[0].metadata.all(k, k in ['annotations', 'labels', 'managedFields'] ||
-      (k in p[1].metadata && p[0].metadata[k] == p[1].metadata[k])) &&
-      p[0].metadata.?labels.orValue({}).all(k, k == 'loden-no-canary' ||
-      p[0].metadata.labels[?k] == p[1].metadata.?labels[?k]))
+      variables.pairs.all(p, p[0].metadata.all(k, k in ['annotations', 'managedFields'] ||
+      (k in p[1].metadata && p[0].metadata[k] == p[1].metadata[k])))
     reason: Forbidden
-    message: an agent may not change labels, finalizers or owners, except for the label loden-no-canary
+    message: an agent may not change labels, finalizers or owners
   - expression: >-
       variables.pairs.all(p, p[0].metadata.?annotations.orValue({}).all(k,
       k in variables.lease || k.startsWith(variables.prefix + 'loden-') ||

@@ -153,10 +153,7 @@ for node in a b; do
 		'{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Namespace","name":"none","uid":"1"}]}}'
 done
 refused 'a restricted label' a a '{"metadata":{"labels":{"node-restriction.kubernetes.io/pool":"x"}}}'
-want_match 'the label for the canary is admitted' '^HTTP[^ ]* 200' \
-	"$(patch a nodes/a/status '{"metadata":{"labels":{"loden-no-canary":"true"}}}')"
-refused 'but not on b' a b '{"metadata":{"labels":{"loden-no-canary":"true"}}}'
-refused 'nor with another' a a '{"metadata":{"labels":{"loden-no-canary":"true","zone":"b"}}}'
+refused "the label that only the chart's canary needs" a a '{"metadata":{"labels":{"loden-no-canary":"true"}}}'
 refused 'the removal of all labels' a a '{"metadata":{"labels":null}}'
 refused 'a finalizer' a a '{"metadata":{"finalizers":["example.org/x"]}}'
 refused 'a foreign annotation' a a "$(annotation example.org/loden-x '"y"')"

@@ -81,6 +81,19 @@ wait_for 30 'a namespace enforces the level restricted' kubectl -n strict get se
 canary b '{apiVersion, kind, spec, metadata: {name: "copy"}}' >"$T/copy.json"
 want_exit 'which admits it' 0 kubectl -n strict create --dry-run=server -f "$T/copy.json"
 
+echo '--- the admission policy allows one label'
+agent=$(kubectl -n kube-flannel get pods -l loden-part=agent --field-selector spec.nodeName=b -o name)
+token=$(kubectl -n kube-flannel create token flannel --bound-object-kind=Pod --bound-object-name="${agent#pod/}")
+# label_as_b NODE LABELS: a dry run with the token of b's agent
+label_as_b() {
+	"$KUBE_BIN/kubectl" --kubeconfig=/dev/null -s "$KUBE_URL" --certificate-authority="$C/ca.pem" --token="$token" \
+		patch node "$1" --subresource=status --dry-run=server -p "{\"metadata\": {\"labels\": $2}}" 2>&1 || :
+}
+want_match 'on its own Node' 'node/b patched' "$(label_as_b b '{"loden-no-canary": "true"}')"
+want_match 'not on another' 'only to its own Node' "$(label_as_b a '{"loden-no-canary": "true"}')"
+want_match 'and no other label' 'may not change labels' "$(label_as_b b '{"loden-no-canary": "true", "zone": "x"}')"
+want_match 'nor their removal' 'may not change labels' "$(label_as_b b null)"
+
 echo '--- earlier plugins'
 for commit in 0fb26e20 b8396331; do
 	git -C "$ROOT" show $commit:deploy/kubectl-loden >"$T/plugin-$commit"
