@@ -3,7 +3,8 @@
 #define STATIC_MUSL_FORTIFY_H
 /* A subset of _FORTIFY_SOURCE for musl, whose headers lack it. If the compiler knows the size of a
  * buffer, an overflow by one of the functions below is found at compile time, or by
- * static/musl_chk.c at run time. The top-level meson.build includes this file in front of every source that is compiled for musl. */
+ * static/musl_chk.c at run time. The top-level meson.build includes this file in front of every
+ * source that is compiled for musl. */
 
 #include <sched.h> /* it declares memcpy and memset, too, so it must precede the macros */
 #include <stdarg.h>
