@@ -83,13 +83,14 @@ want_exit 'which admits it' 0 kubectl -n strict create --dry-run=server -f "$T/c
 
 echo '--- the admission policy allows one label'
 agent=$(kubectl -n kube-flannel get pods -l loden-part=agent --field-selector spec.nodeName=b -o name)
-token=$(kubectl -n kube-flannel create token flannel --bound-object-kind=Pod --bound-object-name="${agent#pod/}")
+kubectl -n kube-flannel create token flannel --bound-object-kind=Pod --bound-object-name="${agent#pod/}" |
+	tr -d '\n' >"$KUBE_CONF/agent-b.token"
 # label_as_b NODE LABELS: a dry run with the token of b's agent
 label_as_b() {
-	"$KUBE_BIN/kubectl" --kubeconfig=/dev/null -s "$KUBE_URL" --certificate-authority="$C/ca.pem" --token="$token" \
-		patch node "$1" --subresource=status --dry-run=server -p "{\"metadata\": {\"labels\": $2}}" 2>&1 || :
+	kube_as agent-b -type application/strategic-merge-patch+json request PATCH "/api/v1/nodes/$1/status?dryRun=All" \
+		"{\"metadata\": {\"labels\": $2}}" 2>&1 || :
 }
-want_match 'on its own Node' 'node/b patched' "$(label_as_b b '{"loden-no-canary": "true"}')"
+want_match 'on its own Node' '^HTTP[^ ]* 200' "$(label_as_b b '{"loden-no-canary": "true"}')"
 want_match 'not on another' 'only to its own Node' "$(label_as_b a '{"loden-no-canary": "true"}')"
 want_match 'and no other label' 'may not change labels' "$(label_as_b b '{"loden-no-canary": "true", "zone": "x"}')"
 want_match 'nor their removal' 'may not change labels' "$(label_as_b b null)"
