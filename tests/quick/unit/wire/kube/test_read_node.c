@@ -51,10 +51,21 @@ static void a_node_says_which_pods_it_admits(void **state _unused_)
 	assert_true(reader.node.admits_only_critical);
 }
 
+static void only_its_own_label_keeps_the_canary_away(void **state _unused_)
+{
+	struct kube_node node = {0};
+
+	kube_read_node_label(&(struct kube_read_raw){.key = "loden-no-canary-2"}, &node);
+	assert_false(node.has_no_canary_label);
+	kube_read_node_label(&(struct kube_read_raw){.key = KUBE_NO_CANARY_LABEL}, &node);
+	assert_true(node.has_no_canary_label);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_node_says_which_pods_it_admits),
+		cmocka_unit_test(only_its_own_label_keeps_the_canary_away),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
