@@ -166,7 +166,7 @@ struct object {
 
 /* The family whose packets need an object. A fault in one family never affects the other. */
 enum ip_family {
-	FAMILY_BOTH, /* both families need the object, such as the bridge or subnet.env */
+	FAMILY_BOTH, /* IPv4 and IPv6 need the object, such as the bridge or subnet.env */
 	FAMILY_V4,
 	FAMILY_V6,
 	FAMILY__COUNT,
@@ -201,7 +201,8 @@ void *object_copy(const struct object *o, struct arena *a);
 int object_cmp(const struct object *a, const struct object *b);
 /* Returns whether both objects have the same key and value. `a` is the wanted one. */
 bool object_eq(const struct object *a, const struct object *b);
-/* Returns whether `have` can stay as it is. Both objects must have the same key. */
+/* Returns whether the existing object `have` needs no change to match the desired object `want`.
+ * The two must have the same key. */
 bool object_is_satisfied(const struct object *want, const struct object *have);
 /* One line with kind, key and value, as in plans, logs and tests:
  *	route 10.244.1.0/24 via 10.244.1.0 dev flannel.1 onlink

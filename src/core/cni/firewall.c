@@ -34,7 +34,7 @@ bool firewall_policy_parse(const char *name, enum firewall_policy *ret)
 
 /* ---- what is wanted ---- */
 
-/* Adds a rule, with a counter as iptables would write it. */
+/* Adds a rule with a packet counter, because iptables gives each of its rules a counter. */
 static void add(struct nft_rules *to, const char *chain, struct nft_rule rule, struct arena *a)
 {
 	rule.counter = true;

@@ -22,7 +22,7 @@ static bool moves(const struct op *op)
 
 bool carry_holds(struct carry *c, const struct op *op, uint64_t now_ms)
 {
-	/* While a route change is held back, hold back deletions, too, except in nftables. The old
+	/* While a route change is postponed, postpone deletions, too, except in nftables. The old
 	 * route is still in use, and needs its interface and its neighbour and FDB entries. */
 	if (!moves(op))
 		return carry_is_busy(c) && op->verb == OP_DEL &&

@@ -5,7 +5,7 @@
  *
  * The kernel binds a masqueraded connection to its outgoing interface, and ends the connection when
  * a packet leaves through another one (nf_nat_oif_changed). That affects NodePorts, and connections
- * from nodes to pods. So the change of such a route is held back, and goes through these states:
+ * from nodes to pods. So the change of such a route is postponed, and goes through these states:
  *
  *	CARRY_RULES	Two kinds of rules are being installed. An SNAT rule replaces masquerading
  *			for new connections, because SNAT binds them to no interface. Drop rules

@@ -29,7 +29,8 @@ struct service_paths {
 	uint16_t port;
 	const struct kube_facts *api;
 	const char *name; /* the name for messages, such as "Service shop/cart" */
-	/* A message that a headless Service does not map its port to the targetPort, or NULL. */
+	/* A message for a headless Service whose port differs from its targetPort. Such a Service
+	 * does not translate ports. NULL = there is no such message. */
 	const char *unmapped;
 	const char *selector; /* the Service's pod selector; "" = none */
 	const char *proxy;    /* the program that implements the Service, if not kube-proxy */
