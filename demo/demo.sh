@@ -110,6 +110,11 @@ mesh() {
 	echo '  (milliseconds for a ping from the pod on the left to the pod above)'
 }
 
+# knows_path_mtu: whether the agent of node a has measured the path to both other nodes
+knows_path_mtu() {
+	on a loden nodes --json | jq -e '[.nodes[] | select(.mtu > 0)] | length == 2'
+}
+
 # outage LOG: milliseconds of the longest time without an answer in which pings were lost
 outage() {
 	awk '/bytes from/ {
@@ -151,7 +156,8 @@ answers_again() { [ "$(answers)" -gt "$asked" ]; }
 
 # repaired: what the agent of node a has repaired since the last call, and who had changed it
 repaired() {
-	on a loden status --json >"$T/status.json" || return 0
+	# Exit code 1 means "not ready", as while etcd is down. The status is complete then, too.
+	on a loden status --json >"$T/status.json" || [ $? = 1 ] || return 0
 	jq -r --argjson before "$repairs" 'select(.repairs > $before) | .recent_repairs[0] |
 		"\n    repaired: \(.what)",
 		(select(.ops > 1) | "              and \(.ops - 1) more"),
@@ -175,6 +181,12 @@ for n in a b c; do
 	done
 done
 mesh
+
+# The first measurement of the path MTU updates the routes. A route that is restored at that moment
+# does not count as a repair, so the demo breaks nothing before.
+printf '\n  The agents now probe each other and measure the path MTU, which takes about 9 s.\n'
+wait_for 60 'node a has measured the path MTU' knows_path_mtu
+wait_for 10 'node a is ready' on a loden status
 
 title '$ loden status     (on node a)'
 on a loden status | sed 's/^/  /'
