@@ -38,7 +38,6 @@ agent_sources = files(
 	'journal.c',
 	'kube/access.c',
 	'kube/agentless.c',
-	'kube/canary_label.c',
 	'kube/client.c',
 	'kube/crd.c',
 	'kube/credentials.c',

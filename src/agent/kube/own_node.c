@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "core/choose/rival.h"
+#include "core/outcome/canary_room.h"
 #include "wire/kube/lease.h"
 #include "wire/kube/patch.h"
 
@@ -50,6 +51,9 @@ struct own_node {
 	 * write. */
 	const char *new_pods;
 	bool tells_new_pods; /* the last request contains the current `new_pods` */
+
+	uint64_t label_patched_ms; /* the last patch of KUBE_NO_CANARY_LABEL; 0 = never */
+	struct loop_watch *label_timer;
 
 	struct kube_request *request;
 	char patched[KUBE_VERSION_SIZE]; /* version of the Node when `request` was sent */
@@ -336,6 +340,27 @@ static bool patch_condition(struct own_node *o)
 	return true;
 }
 
+/* Sets or removes the label that keeps the canary off a full node. Returns true if that needed a
+ * patch now. */
+static bool patch_canary_label(struct own_node *o)
+{
+	const struct source_conf *source = o->conf.source;
+	const char *body = o->node.has_no_canary_label ? KUBE_PATCH_REMOVE_NO_CANARY
+						       : KUBE_PATCH_SET_NO_CANARY;
+	uint64_t due_ms;
+
+	if (!source->opts->canary_node_label || !source->own_pods)
+		return false;
+	due_ms = canary_room_due_ms(&o->node, source->own_pods, o->label_patched_ms);
+	if (now_ms(o) < due_ms) {
+		loop_timer_at(o->label_timer, due_ms);
+		return false;
+	}
+	o->label_patched_ms = now_ms(o);
+	patch(o, hash_text(HASH_SEED, body), body);
+	return true;
+}
+
 /* ---- our lease ---- */
 
 /* Appends a problem to `t` if the podCIDR of the leading family is missing or outside the network.
@@ -446,7 +471,7 @@ static void work(struct own_node *o)
 			return;
 		report_held(o, &l);
 	}
-	if (o->request || patch_new_pods(o) || patch_condition(o))
+	if (o->request || patch_new_pods(o) || patch_condition(o) || patch_canary_label(o))
 		return;
 	o->taken = 0;
 	backoff_reset(&o->backoff);
@@ -493,6 +518,12 @@ void own_node_new_pods(struct own_node *o, const char *value)
 	o->new_pods = value;
 	o->tells_new_pods = false;
 	work(o);
+}
+
+void own_node_pods_changed(struct own_node *o)
+{
+	if (o->conf.source->opts->canary_node_label)
+		work(o);
 }
 
 void own_node_cluster_size(struct own_node *o, size_t n)
@@ -626,6 +657,7 @@ struct own_node *own_node_new(const struct own_node_conf *conf)
 	o->conf = *conf;
 	o->random = conf->source->seed | 1; /* the generator's state must not be 0 */
 	o->timer = loop_timer(conf->source->loop, on_timer, o);
+	o->label_timer = loop_timer(conf->source->loop, on_timer, o);
 	return o;
 }
 
@@ -635,5 +667,6 @@ void own_node_free(struct own_node *o)
 		return;
 	kube_client_cancel(o->request);
 	loop_watch_free(o->timer);
+	loop_watch_free(o->label_timer);
 	free(o);
 }

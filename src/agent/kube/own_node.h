@@ -20,7 +20,10 @@
  * of own_node_tell() until the problem is gone. All agents receive each write, so the problem is
  * left out in a large cluster, unless Events are refused. The condition then has the reason
  * LodenIsUp, because kubectl plugins take flannel's reason with its usual message as proof that a
- * problem is over. */
+ * problem is over.
+ *
+ * With --canary-node-label, the Node has a label while there is no room for the canary
+ * (core/outcome/canary_room.h). */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
@@ -56,6 +59,8 @@ void own_node_publish(struct own_node *o, const struct claim *c);
 void own_node_ready(struct own_node *o, bool ready, const char *problem);
 /* Sets the value of the annotation KUBE_NEW_PODS. `value` is borrowed until the next call. */
 void own_node_new_pods(struct own_node *o, const char *value);
+/* Checks the canary's label again. Call it after each change of source_conf.own_pods. */
+void own_node_pods_changed(struct own_node *o);
 /* Updates the message of the NetworkUnavailable condition with the current problem. */
 void own_node_tell(struct own_node *o, bool lacks_events);
 /* Sets the number of Nodes; 0 = not known. */

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "agent/kube/canary_label.h"
 #include "agent/kube/host_port_check.h"
 #include "agent/kube/watch.h"
 #include "os/netns_watch.h"
@@ -15,7 +14,7 @@ struct kube_own_pods {
 	struct node_pods *pods;
 	struct kube_watch *watch;
 	struct host_port_check *host_ports;
-	struct canary_label *label;
+	struct own_node *node;
 	struct netns_watch netns;
 	struct loop_watch *created, *connected; /* NULL = `netns` is not open */
 	char selector[KUBE_NAME_SIZE + 100];
@@ -65,7 +64,7 @@ static void on_object(void *arg, const struct kube_read *r)
 		node_pods_put(p->pods, &pod, loop_now_ms(p->loop));
 	if (pod.n_host_ports)
 		host_port_check_hurry(p->host_ports);
-	canary_label_update(p->label);
+	own_node_pods_changed(p->node);
 }
 
 static void on_bad(void *arg, const struct kube_node *n, const char *problem)
@@ -82,7 +81,7 @@ static void on_current(void *arg)
 
 	node_pods_set_watched(p->pods, true, loop_now_ms(p->loop));
 	host_port_check_hurry(p->host_ports);
-	canary_label_update(p->label);
+	own_node_pods_changed(p->node);
 }
 
 static void on_refused(void *arg, const struct kube_status *status, const char *problem)
@@ -93,7 +92,8 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	node_pods_clear(p->pods);
 }
 
-struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client)
+struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client,
+					struct own_node *node)
 {
 	struct kube_watch_resource resource = {.object = on_object, .refused = on_refused};
 	struct kube_own_pods *p;
@@ -104,7 +104,7 @@ struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct k
 	p->loop = conf->loop;
 	p->pods = conf->own_pods;
 	p->host_ports = host_port_check_new(conf);
-	p->label = canary_label_new(conf, client);
+	p->node = node;
 	resource.selector = p->selector;
 	p->watch = kube_watch_new_pods(&(struct kube_watch_conf){
 		.loop = conf->loop,
@@ -136,7 +136,6 @@ void kube_own_pods_set_node(struct kube_own_pods *p, const struct kube_node *nod
 	if (!p)
 		return;
 	node_pods_set_runtime(p->pods, node->runtime_lacks_network, loop_now_ms(p->loop));
-	canary_label_set_node(p->label, node);
 }
 
 void kube_own_pods_lost(struct kube_own_pods *p)
@@ -157,7 +156,6 @@ void kube_own_pods_free(struct kube_own_pods *p)
 		netns_watch_close(&p->netns);
 	}
 	kube_watch_free(p->watch);
-	canary_label_free(p->label);
 	host_port_check_free(p->host_ports);
 	node_pods_clear(p->pods);
 	free(p);

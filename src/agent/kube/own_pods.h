@@ -4,13 +4,15 @@
 /* Watches the Pods of this node, and keeps source_conf.own_pods current. */
 
 #include "agent/kube/client.h"
+#include "agent/kube/own_node.h"
 #include "agent/source.h"
 
 struct kube_own_pods;
 
-/* Returns NULL if the agent needs no Pods; the other functions accept NULL. The arguments are
- * borrowed. */
-struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client);
+/* Returns NULL if the agent needs no Pods; the other functions accept NULL. `node` is told about
+ * each change of the Pods. The arguments are borrowed. */
+struct kube_own_pods *kube_own_pods_new(const struct source_conf *conf, struct kube_client *client,
+					struct own_node *node);
 /* Frees `p`. Call it before the Kubernetes client is freed. */
 void kube_own_pods_free(struct kube_own_pods *p);
 

@@ -156,7 +156,7 @@ static void restart_watches(struct source *s)
 	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
 	kube_policies_restart(s->policies);
 	kube_own_pods_free(s->own_pods);
-	s->own_pods = kube_own_pods_new(&s->conf, s->client);
+	s->own_pods = kube_own_pods_new(&s->conf, s->client, s->own);
 	if (s->pods)
 		kube_watch_pods(s, &s->pod_calls);
 }
@@ -632,7 +632,7 @@ static int kube_open(const struct source_conf *conf, struct source **ret, struct
 	watch_nodes(s);
 	s->report = kube_report_new(&s->conf, s->client);
 	s->policies = kube_policies_new(&s->conf, s->client, s->node);
-	s->own_pods = kube_own_pods_new(&s->conf, s->client);
+	s->own_pods = kube_own_pods_new(&s->conf, s->client, s->own);
 	s->successor = kube_successor_new(
 		&(struct kube_successor_conf){&s->conf, s->client, s->node, s->own_watch});
 	watch_net(s);

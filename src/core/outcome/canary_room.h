@@ -17,17 +17,10 @@
 #define CANARY_ROOM_SET_PAUSE_MS    30000
 #define CANARY_ROOM_REMOVE_PAUSE_MS 300000
 
-/* A zeroed struct is a valid initial state. */
-struct canary_room {
-	unsigned max_pods; /* 0 = the Node is not known */
-	bool admits_only_critical;
-	bool is_labelled;
-	uint64_t patched_ms; /* when the agent last tried to change the label; 0 = never */
-};
-
-void canary_room_set_node(struct canary_room *r, const struct kube_node *node);
 /* Returns the time at which to set the label, or to remove it if the Node has it. UINT64_MAX = the
- * label is right, or the node's Pods are not known. */
-uint64_t canary_room_due_ms(const struct canary_room *r, const struct node_pods *pods);
+ * label is right, or the node's capacity or Pods are not known. `patched_ms` is when the agent last
+ * tried to change the label; 0 = never. */
+uint64_t canary_room_due_ms(const struct kube_node *node, const struct node_pods *pods,
+			    uint64_t patched_ms);
 
 #endif

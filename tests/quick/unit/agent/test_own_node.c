@@ -11,6 +11,7 @@
 
 #include "backend/backend.h"
 #include "base/commit.h"
+#include "core/outcome/canary_room.h"
 #include "fake_kube.h"
 #include "fake_loop.h"
 #include "model/health/status.h"
@@ -496,6 +497,74 @@ static void test_other_refused_patch_is_a_risk(void **state)
 	end();
 }
 
+/* The scene has a Node with room for one pod, and the watch has shown no Pod on it. */
+static void begin_with_room(struct node_pods *pods)
+{
+	begin_all("10.244.1.0/24", "192.168.0.1");
+	node_pods_set_watched(pods, true, scene.loop.now_ms);
+	scene.source.own_pods = pods;
+	scene.node.max_pods = 1;
+	see();
+}
+
+static void add_pod(struct node_pods *pods)
+{
+	const struct node_pod pod = {
+		.id = 1, .name = "shop/web", .state = NODE_POD_STARTED, .ip = ip_from_v4(1)};
+
+	node_pods_put(pods, &pod, scene.loop.now_ms);
+	own_node_pods_changed(scene.own);
+}
+
+static void test_canary_label_follows_the_pods(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods pods = {.own_namespace = "kube-flannel"};
+
+	(void)state;
+	begin_with_room(&pods);
+	scene.opts.canary_node_label = true;
+	add_pod(&pods);
+	answer(patch("\"loden-no-canary\":\"true\""), 0, "");
+	scene.node.has_no_canary_label = true;
+	see();
+	node_pods_remove(&pods, 1, scene.loop.now_ms);
+	own_node_pods_changed(scene.own);
+	fake_loop_pass(&scene.loop, CANARY_ROOM_REMOVE_PAUSE_MS - 1);
+	assert_int_equal(n_calls(), 0);
+	fake_loop_pass(&scene.loop, 1);
+	patch("\"loden-no-canary\":null");
+	end();
+}
+
+static void test_refused_canary_label_is_a_risk(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods pods = {.own_namespace = "kube-flannel"};
+
+	(void)state;
+	begin_with_room(&pods);
+	scene.opts.canary_node_label = true;
+	add_pod(&pods);
+	answer(patch("loden-no-canary"), 403, "denied");
+	fake_loop_pass(&scene.loop, CANARY_ROOM_SET_PAUSE_MS - 1);
+	has_condition("node-patch-failed", "Node a cannot be written to: denied");
+	assert_int_equal(n_calls(), 0);
+	fake_loop_pass(&scene.loop, 1);
+	patch("loden-no-canary");
+	end();
+}
+
+static void test_canary_label_needs_its_flag(void **state)
+{
+	_cleanup_(node_pods_clear) struct node_pods pods = {.own_namespace = "kube-flannel"};
+
+	(void)state;
+	begin_with_room(&pods);
+	add_pod(&pods);
+	see();
+	assert_int_equal(n_calls(), 0);
+	end();
+}
+
 static void test_new_pods_are_told_again(void **state)
 {
 	static const int codes[] = {-1, 500, 429};
@@ -712,6 +781,9 @@ int main(void)
 		cmocka_unit_test(test_patch_fails),
 		cmocka_unit_test(test_refused_lease_is_a_fault),
 		cmocka_unit_test(test_other_refused_patch_is_a_risk),
+		cmocka_unit_test(test_canary_label_follows_the_pods),
+		cmocka_unit_test(test_refused_canary_label_is_a_risk),
+		cmocka_unit_test(test_canary_label_needs_its_flag),
 		cmocka_unit_test(test_new_pods_are_told_again),
 		cmocka_unit_test(test_patch_is_not_kept),
 		cmocka_unit_test(test_condition),

@@ -31,10 +31,7 @@ static struct node_pods with_agent(void)
 
 static uint64_t due_ms(const struct node_pods *p, struct kube_node node, uint64_t patched_ms)
 {
-	struct canary_room r = {.patched_ms = patched_ms};
-
-	canary_room_set_node(&r, &node);
-	return canary_room_due_ms(&r, p);
+	return canary_room_due_ms(&node, p, patched_ms);
 }
 
 static void test_a_full_node_gets_the_label(void **state _unused_)
