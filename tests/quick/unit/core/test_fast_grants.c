@@ -139,11 +139,22 @@ static void only_connections_between_pods_get_a_grant(void **state)
 	assert_int_equal(offer(between("10.244.1.2", 1, "10.244.1.3")).answer, FAST_GRANTED);
 }
 
+/* The pod network may have IPv6 before this node has a subnet in it. */
+static void a_family_without_a_subnet_has_no_pods(void **state)
+{
+	(void)state;
+	g->node.subnet[IPV6] = (struct cidr){0};
+	assert_int_equal(offer(between("fd00:244:0:1::2", 1, "fd00:244:0:2::2")).answer,
+			 FAST_NO_POD);
+}
+
 static void nat_must_be_that_of_conntrack(void **state)
 {
 	struct fast_entry e = usual(1);
 
 	(void)state;
+	e.tuples[0] = tuple("10.244.1.2", 1, "10.244.2.2", 8080);
+	assert_int_equal(offer(e).answer, FAST_SPECIAL); /* only the port is translated */
 	e.tuples[0] = tuple("10.244.1.2", 1, "10.96.0.10", 443);
 	assert_int_equal(offer(e).answer, FAST_SPECIAL); /* as IPVS leaves it */
 	e.dnat = true;
@@ -285,18 +296,21 @@ static void udp_is_not_tended(void **state)
 	assert_true(order.put && !order.adjust);
 	order = check(e, 100);
 	assert_false(order.adjust || order.remove);
+	table->directions[0].n_bytes += 1 << 30;
+	assert_false(visit_after(50).look);
 	order = visit_after(2000);
 	assert_true(order.remove && !order.look && g->n_flows == 0);
 }
 
 static void only_what_an_agent_has_adjusted_is_adopted(void **state)
 {
-	struct fast_entry e[4] = {usual(1), usual(2), usual(3),
-				  between("10.244.1.2", 4, "192.0.2.1")};
+	struct fast_entry e[] = {usual(1), usual(2), usual(3), usual(4),
+				 between("10.244.1.2", 5, "192.0.2.1")};
 
 	(void)state;
 	e[1].liberal = false;
 	e[2].picked_up = true;
+	e[3].special = true;
 	for (size_t i = 0; i < ARRAY_SIZE(e); i++)
 		grants_adopt(g, &e[i], now_ms);
 	assert_int_equal(g->n_flows, 1);
@@ -460,6 +474,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		STORY(only_connections_between_pods_get_a_grant),
+		STORY(a_family_without_a_subnet_has_no_pods),
 		STORY(nat_must_be_that_of_conntrack),
 		STORY(a_flow_is_fast_rests_and_ends),
 		STORY(many_fast_flows_are_adjusted_less_often),

@@ -250,6 +250,7 @@ static void external(void **state)
 	want(&node, LINKS_EXTERNAL, false, "io io -- io on");
 	want(&node, LINKS_TUNNEL, false, "io io -- io on, external");
 	want(&node, LINKS_TUNNEL | LINKS_EXTERNAL, false, "io io -- io on");
+	want(&node, LINKS_ALL, false, "-- -- -- -- off");
 	n = links_packets(&node, links, LINKS, (struct ip[2][IPV__COUNT]){0}, &a, &v);
 	for (const struct links_packet *p = v; p < v + n; p++) {
 		if (p->packet.protocol != 6 || p->obstacle != LINKS_EXTERNAL)
