@@ -63,8 +63,8 @@ int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *
  * once. Then send the selection of a command before each plugin_run(). */
 void plugin_send(struct plugin *p, const void *bytes, size_t n);
 /* Runs the program. `done` is called once, from the loop. Only one run may be in progress at a
- * time. If the keeper process has exited, the loop is stopped, so that the agent restarts
- * (child_restart_for()). */
+ * time. If the keeper process has exited after an earlier answer, the loop is stopped, so that the
+ * agent restarts (child_restart_for()). */
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg);
 /* Returns whether the last run has exited with 127, which means that the program does not exist. */
 bool plugin_was_not_found(const struct plugin *p);

@@ -106,7 +106,8 @@ static void save(const struct ports *p, const char *dir)
 			port_mark(port, p->bridge, &t);
 		text_add(&t, "\n");
 	}
-	/* Ignores errors, because only the next agent needs the file. */
+	/* Ignores errors, because this agent has the table in memory. Only the next agent and
+	 * diagnostic commands read the file. */
 	file_replace(file_in_dir(dir, PORTS_NAME, path), bytes, NULL);
 	free(bytes);
 }

@@ -25,7 +25,7 @@ struct proc_memory {
 };
 
 struct proc_memory proc_memory(void);
-/* Returns the memory limit of this process's cgroup, or 0 if no limit is known. */
+/* Returns the limit that proc_memory() finds, or 0 if no limit is known. */
 uint64_t proc_memory_limit_bytes(void);
 
 /* proc_each_socket() calls `fn` for each UDP socket of both IP families, or with `tcp` for each

@@ -214,8 +214,8 @@ static int drop(uint64_t keep, struct err *err)
 	struct __user_cap_data_struct data[2];
 
 	/* Drops capabilities from the bounding set, which limits what an executed program can gain.
-	 * This fails without CAP_SETPCAP. The failure is harmless, because the seccomp filter
-	 * forbids executing programs anyway. */
+	 * This fails without CAP_SETPCAP. The failure is harmless, because sandbox_enter() also
+	 * forbids gaining new privileges. */
 	for (int cap = 0; cap < 64; cap++)
 		if (!(keep & 1ull << cap))
 			(void)prctl(PR_CAPBSET_DROP, cap, 0, 0, 0);

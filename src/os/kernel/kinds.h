@@ -24,8 +24,8 @@ struct kernel_apply {
 	size_t n_failures, room;
 };
 
-/* Records that the op at index `op` of the plan has failed. If `words` is NULL or "", the message
- * is strerror(-code). */
+/* Records that the op at index `op` of the plan has failed, unless the op deletes an object that is
+ * already gone. If `words` is NULL or "", the message is strerror(-code). */
 void kinds_fail(struct kernel_apply *run, size_t op, int code, const char *words);
 
 typedef int kinds_dump_fn(struct kernel_dump *d, struct err *err);

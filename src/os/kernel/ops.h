@@ -113,7 +113,7 @@ struct os_taken {
 struct os_notice {
 	unsigned kinds; /* the OBJECT_BIT()s of the kinds that have changed */
 	bool uplink;	/* the host's own links, addresses or routes changed */
-	bool host; /* only addresses have changed, on interfaces that have no role (enum dev) */
+	bool host; /* an address has changed on lo, or on an interface without a role (enum dev) */
 	/* Notifications were lost (ENOBUFS), so anything may have changed. `kinds` is then
 	 * OBJECT_ALL. */
 	bool lost;
@@ -145,8 +145,8 @@ int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
 int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct ifaces *ret_ifaces,
 		  struct err *err);
 
-/* Sets the field `on_link` in each route of `s`. The value comes from a route lookup in the
- * kernel. */
+/* Updates the field `on_link` in the routes of `s` by route lookups in the kernel. Does nothing if
+ * s->of_pods is set. */
 void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s);
 
 /* Stores the descriptors that become readable when something has changed. They are non-blocking,

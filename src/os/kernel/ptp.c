@@ -23,7 +23,7 @@ static int on_address(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Opens a separate netlink socket, because callers are in the middle of an interface dump. */
+/* Opens a separate netlink socket, because the caller may be in the middle of an interface dump. */
 bool ptp_link_has_gateway(uint32_t ifindex, const struct cidr subnets[IPV__COUNT])
 {
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;

@@ -284,8 +284,9 @@ static struct client *free_slot(struct serve *s)
 	return oldest;
 }
 
-/* Returns whether the client is on this machine. The kernel drops packets from other machines that
- * have a loopback source address. */
+/* Returns whether the client uses a unix socket or a loopback address. Such a client is on this
+ * machine, because the kernel drops packets from other machines that have a loopback source
+ * address. */
 static bool is_local(const union sockaddr_ip *from)
 {
 	struct ip ip = {0};

@@ -7,7 +7,8 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-/* Returns the interface index that a zone stands for, or 0 if no interface has that name. */
+/* Returns the interface index that a zone stands for, or 0 if the zone is neither an interface name
+ * nor a number. */
 static inline uint32_t zone_ifindex(const char *zone)
 {
 	const uint32_t ifindex = if_nametoindex(zone);

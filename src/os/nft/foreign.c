@@ -333,8 +333,8 @@ static int read_all(struct nft_foreign *rd, struct err *err)
 }
 
 /* Returns whether the cached chains are still valid: the ruleset's generation and the settings in
- * `names` are unchanged, and no table has the owner flag. Such a table disappears without a new
- * generation when its owner exits (nft_rcv_nl_event). */
+ * `names` are unchanged, and no cached chain is in a table with the owner flag. Such a table
+ * disappears without a new generation when its owner exits (nft_rcv_nl_event). */
 static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 			const struct os_names *names)
 {
@@ -353,8 +353,8 @@ static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 	return true;
 }
 
-/* Reads the foreign chains again if the cache is out of date. It retries until the ruleset's
- * generation is the same before and after the reads. */
+/* Reads the foreign chains again if the cache is out of date. If the ruleset's generation changes
+ * during the reads, it starts over, up to LIMIT_DUMP_TRIES attempts. */
 static int read_consistent(struct nft_foreign *rd, const struct os_names *names, struct err *err)
 {
 	uint32_t before = 0, after = 0;

@@ -418,8 +418,8 @@ static bool sees(const struct fw_eval_base *b, const struct fw_packet *p)
 {
 	if (b->table->family == (p->v6 ? FW_IP : FW_IP6) || (b->nat && p->later))
 		return false;
-	/* Skips iptables' table nat, which cannot drop packets. iptables is recognized by its
-	 * upper-case chain names. */
+	/* Skips iptables' table nat, which cannot drop packets, unless the caller asks about DNAT.
+	 * iptables is recognized by its upper-case chain names. */
 	if (b->nat && strcmp(b->table->name, "nat") == 0 && b->name[0] < 'a' && !diverts(b, p))
 		return false;
 	if (b->table->family == FW_BRIDGE) /* bridge hooks have the same numbers as IP hooks */

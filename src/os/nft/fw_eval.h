@@ -4,7 +4,7 @@
 /* Simulates a packet's path through the firewalls of this node, from the incoming to the outgoing
  * interface. It evaluates nf_tables and iptables-legacy in the kernel's order
  * (model/firewall/fw_verdict.h). Nothing is sent. Bridge tables count only if the packet has bridge
- * ports, and DNAT chains only if the packet's `nat` is set.
+ * ports, and address translation only if the packet's `nat` is set.
  *
  * The list of chains is read once, because the time to list them grows with the square of their
  * number. The rules of a chain are read when the first packet reaches the chain. Sets are not

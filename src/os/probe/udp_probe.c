@@ -126,7 +126,7 @@ int udp_probe_send(const struct udp_probe *k, const struct udp_probe_packet *p)
 	memcpy(bytes, k->name, sizeof(mark.name));
 	if (p->expires)
 		set_hops(k->fd[v6], v6, 1);
-	/* Retries, because each ICMP error that has arrived makes one later send fail. */
+	/* Retries, because an ICMP error that has just arrived makes the next send fail. */
 	for (int i = 0;
 	     i < TRIES && (r == -ECONNREFUSED || r == -EHOSTUNREACH || r == -ENETUNREACH); i++)
 		r = send_one(k->fd[v6], bytes, MIN(n, sizeof(bytes)), p);
