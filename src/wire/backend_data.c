@@ -75,7 +75,7 @@ int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *
 }
 
 /* Writes the backend data as a JSON object. Writes nothing if the backend defines no members, or if
- * a member has no value. */
+ * a required member has no value. */
 static void format_members(const struct claim *c, uint8_t number, uint32_t vni, bool v6,
 			   struct text *ret)
 {

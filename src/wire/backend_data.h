@@ -11,7 +11,7 @@
 #include "wire/gojson.h"
 
 /* Writes the BackendData of the lease's IPv4 or IPv6 half. Writes nothing if the backend defines no
- * JSON members, or if the half has no value for a member. */
+ * JSON members, or if the half has no value for a required member. */
 void backend_data_format(const struct claim *c, bool v6, struct text *ret);
 /* Returns whether the backend `number` defines any members. */
 bool backend_data_exists(uint8_t number);

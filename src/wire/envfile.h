@@ -38,7 +38,8 @@ enum envfile_part {
 void envfile_pick(const char *text, size_t n, enum envfile_part part, struct text *t);
 
 /* The values that the previous agent wrote. The networks have their host bits cleared. A network is
- * unset unless the file has exactly one valid value for that network. */
+ * unset unless the last assignment of its variable lists exactly one valid network of its IP
+ * family. */
 struct envfile_previous {
 	struct cidr network, subnet;
 	struct cidr network6, subnet6;

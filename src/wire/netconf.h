@@ -15,8 +15,8 @@
 #define LIMIT_NETCONF_BYTES 65536
 
 /* Decodes `n` bytes of configuration. Missing keys get flannel's defaults, and netconf_derive()
- * checks the result. For each invalid key, appends one line to `complaints`: "<key>: <what is
- * wrong>: <escaped value>\n". Returns the number of these lines. `ret` is set if that number is
+ * checks the result. For each invalid key, appends at most one line to `complaints`: "<key>: <what
+ * is wrong>: <escaped value>\n". Returns the number of these lines. `ret` is set if that number is
  * 0. */
 int netconf_decode(const char *json, size_t n, struct netconf *ret, struct text *complaints);
 /* Like netconf_decode(), for clusters where Kubernetes assigns the subnets. The keys about subnets

@@ -22,7 +22,8 @@ static void skip(struct pb_bytes *piece, size_t n)
 	piece->n -= n;
 }
 
-/* Reads the tag and length of the next field. Returns 1, 0 if they are incomplete, or -EBADMSG. */
+/* Reads the next field's tag, and its value or length. Returns 1, 0 if they are incomplete, or
+ * -EBADMSG. */
 static int head_take(struct pb_walk *w, struct pb_bytes *piece, struct pb_field *ret)
 {
 	struct pb_level *l = &w->level[w->depth];

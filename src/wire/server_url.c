@@ -100,7 +100,8 @@ static enum server_url_scheme scheme_of(const char *text, const char **ret_rest)
 	return *ret_rest == text ? SERVER_URL_NONE : SERVER_URL_HTTP;
 }
 
-/* Masks everything up to the last "@", because a password may contain commas and slashes. */
+/* Masks everything between the scheme and the last "@", because a password may contain commas and
+ * slashes. */
 const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE])
 {
 	struct text t = {.buf = ret, .size_bytes = SERVER_URL_SHOWN_SIZE};

@@ -33,8 +33,9 @@ struct server_url {
 int server_url_parse(const char *text, const char *example, struct server_url *ret,
 		     struct err *err);
 
-/* Masks credentials in a URL, or in a list of URLs, for display. *** replaces the text before the
- * last "@", and the text after "?". The result is valid until the end of the enclosing block. */
+/* Masks credentials in a URL, or in a list of URLs, for display. *** replaces the text between the
+ * scheme and the last "@", and the text after "?". The result is valid until the end of the
+ * enclosing block. */
 #define SERVER_URL_SHOWN_SIZE 300
 #define SERVER_URL_SHOWN(s)   server_url_shown((s), (char[SERVER_URL_SHOWN_SIZE]){0})
 const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE]);

@@ -23,7 +23,7 @@ struct netpol_yaml {
 	/* Results: */
 	struct netpol_item *v;
 	size_t n, room;
-	size_t n_others;    /* number of objects that are not policies */
+	size_t n_others;    /* number of ignored objects of other kinds */
 	size_t n_defaulted; /* number of policies without a namespace */
 };
 

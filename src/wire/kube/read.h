@@ -71,8 +71,8 @@ struct kube_list {
 struct kube_read_raw {
 	char kind[32];
 	char event[16];
-	char key[320];		       /* an annotation key, which has at most 317 bytes */
-	char value[NETPOL_EARLY_SIZE]; /* an annotation value, or a managedFields entry */
+	char key[320];		       /* a map key, which has at most 317 bytes */
+	char value[NETPOL_EARLY_SIZE]; /* a map value, or a managedFields entry */
 	bool value_cut;
 	char cidr[KUBE_CIDR_SIZE];
 	char condition_type[32];

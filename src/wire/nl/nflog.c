@@ -83,9 +83,9 @@ static bool is_untagged_ip(struct nl_bytes attrs)
 	return type == ETH_P_IP || type == ETH_P_IPV6;
 }
 
-/* Returns whether the packet was logged at the prerouting hook. Only the rule that checks the
- * source address of ptp pods logs there. In the packet header attribute, the hook follows the
- * EtherType. */
+/* Returns whether the packet was logged at the prerouting hook. Outside the bridge family, only the
+ * rule that checks the source address of ptp pods logs there. In the packet header attribute, the
+ * hook follows the EtherType. */
 static bool is_at_prerouting(struct nl_bytes attrs)
 {
 	struct nl_attr a;

@@ -31,8 +31,8 @@ struct nl_object {
 	};
 };
 
-/* The result of a decoder for an object that does not belong to Loden. For Loden's own objects,
- * decoders return 0. */
+/* The result of a decoder for an object that Loden ignores. Decoders return 0 for Loden's own
+ * objects, and for the foreign routes that struct nl_ours describes. */
 enum {
 	NL_NOT_OURS = 1,
 };

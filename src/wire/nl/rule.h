@@ -15,7 +15,7 @@ bool nl_rule_add(struct nl_buf *b, const struct ip *src, uint32_t table, uint32_
 /* Deletes a rule. `m` is the rule's message from a dump. */
 bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq);
 
-/* Adds the route to `table`, and replaces any route there to the same destination. */
+/* Adds the route to `table`, and replaces a route there with the same destination and metric. */
 bool nl_rule_set_route(struct nl_buf *b, const struct nl_route *r, uint32_t table, uint32_t seq);
 /* Deletes the route from its own table. */
 bool nl_rule_del_route(struct nl_buf *b, const struct nl_route *r, uint32_t seq);

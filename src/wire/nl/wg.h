@@ -49,9 +49,10 @@ void nl_wg_read_end(struct nl_wg_reader *r);
 /* Sets the link's listen port, and its private key unless `private_key` is NULL. */
 bool nl_wg_set_link(struct nl_buf *b, const struct nl_wg_to *to, const struct wg_key *private_key,
 		    uint16_t port);
-/* Encodes the plan's first ops as one message, as long as they are for peers of the same link.
- * Returns the number of encoded ops. The kernel stops at the first peer that it refuses, and does
- * not report which peer that was. */
+/* Encodes the plan's first ops as one message, as long as they are for peers of the same link. The
+ * buffer's size and a limit of removals may end the message earlier. Returns the number of encoded
+ * ops. The kernel stops at the first peer that it refuses, and does not report which peer that
+ * was. */
 size_t nl_wg_set_peers(struct nl_buf *b, const struct nl_wg_to *to, const struct plan *plan,
 		       const struct wg_key *psk);
 

@@ -226,8 +226,7 @@ static void add_cause(struct text *t, const struct page *p, const struct conditi
 static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
 	const struct condition *cause = status_cause(p->status);
-	/* If only packets to peers are lost, the table of peers already shows the command to
-	 * run. */
+	/* For lost packets, the table of peers already shows the command to run. */
 	const bool only_peers = p->status->n_lossy && p->status->problem_id != FAULT_PODS_CUT_OFF;
 	const bool has_fix = cause && cause->remedy[0];
 	const bool needs_doctor = v->health != PAGE_HTML_OK && !has_fix && !only_peers;
@@ -580,7 +579,8 @@ static void add_node(struct text *t, const struct page *p)
 void page_format(const struct page *p, struct text *t)
 {
 	const struct verdict v = judge(p->status);
-	/* Show the summary numbers first, unless the page lists problems, which then come first. */
+	/* On the full page of an unhealthy node, the summary numbers follow the problems and
+	 * peers. */
 	const bool sums_first = !p->whole || v.health == PAGE_HTML_OK;
 
 	add_top(t, p, &v);

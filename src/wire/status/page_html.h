@@ -14,8 +14,8 @@ enum page_html_health {
 
 extern const char page_html_style[];
 
-/* Appends HTML-escaped text, which is also safe in a quoted attribute. Unprintable characters
- * become "?". */
+/* Appends HTML-escaped text, which is also safe in a double-quoted attribute. Unprintable
+ * characters become "?". */
 void page_html_text(struct text *t, const char *s);
 void page_html_element(struct text *t, const char *name, const char *s);
 
