@@ -50,7 +50,7 @@ struct agent {
 	struct loop_watch *policy_sync;
 	uint64_t policy_sync_ms; /* when `policy_sync` fires; 0 = it is not set */
 	struct list_elements policy_list;
-	struct fast_agent *fast;   /* NULL = eBPF acceleration is not possible */
+	struct fast_agent *fast;   /* NULL = the settings rule out eBPF acceleration */
 	struct flows_agent *flows; /* NULL while flow history is off */
 	struct cni_bridge *cni_bridge;
 	/* The CNI configuration is known not to request port isolation. */

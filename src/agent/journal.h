@@ -3,7 +3,7 @@
 #define AGENT_JOURNAL_H
 /* Logs plans. A plan can have thousands of operations, and comes in slices. So the log gets only
  * one line for each finished plan, the first failures of each slice, and one line for each repair,
- * which names the process that caused the repair. Single ops are logged only with --v=1. */
+ * with the process that caused the repair, if known. Single ops are logged only with --v=1. */
 
 #include "model/health/status.h"
 #include "model/plan.h"
@@ -24,7 +24,7 @@ void journal_repair(struct journal *j, const struct repair *r);
 void journal_slice(struct journal *j, const struct plan *slice, const struct devmap *devs);
 void journal_failures(const struct plan *slice, const struct devmap *devs,
 		      const struct op_failure *failures, size_t n);
-/* Logs the summary of the finished plan. Does nothing if there was no plan. */
+/* Logs the summary of the finished plan. A plan that has only repairs gets no summary. */
 void journal_end(struct journal *j);
 
 #endif

@@ -85,7 +85,7 @@ enum source_withdraw {
 	SOURCE_WITHDRAW_NONE, /* there is no such lease */
 	/* The lease is kept, because it has no TTL, which means that an operator made it. */
 	SOURCE_WITHDRAW_RESERVATION,
-	SOURCE_WITHDRAW_FOREIGN, /* the lease belongs to another node, which `err` names */
+	SOURCE_WITHDRAW_FOREIGN, /* the lease is not this node's; `err` has details */
 };
 
 /* Callbacks that receive all Pods, for flow history. A Pod that is missing from a list has been

@@ -36,8 +36,8 @@ static bool is_altered(const struct nl_ct *ct)
 	return ct->mark || has_dnat || !ip_eq(&ct->from, &ct->leaves_from);
 }
 
-/* Deletes the conntrack entries for one source port that have NAT or a mark, in both directions.
- * Returns their number, or -errno. */
+/* Deletes the unanswered conntrack entries for one source port that have NAT or a mark, in both
+ * directions. Returns their number, or -errno. */
 static int clear_port(struct nlsock *s, const struct link_vxlan *link, const struct ip *peer,
 		      size_t port_index)
 {

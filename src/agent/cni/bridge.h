@@ -5,8 +5,8 @@
  * change while the agent runs.
  *
  * The container runtime uses the first file in --cni-conf-dir. In that file, the flannel plugin's
- * delegate names the bridge. If no file in the directory names a bridge, --cni-conf-file is read,
- * because it will be installed there. */
+ * delegate names the bridge. If no file in the directory names a bridge, the bridge in
+ * --cni-conf-file counts, because that file will be installed there. */
 
 #include "agent/options/opts.h"
 #include "model/link.h"

@@ -17,7 +17,7 @@ enum cni_conflist_how {
 };
 
 enum cni_conflist_outcome {
-	CNI_CONFLIST_UNTOUCHED, /* no other program has changed our entries */
+	CNI_CONFLIST_UNTOUCHED, /* no repair was made or withheld */
 	CNI_CONFLIST_REPAIRED,	/* somebody had changed or removed our entries */
 	/* Our entries were changed or removed, but CNI_CONFLIST_YIELD prevented a repair. */
 	CNI_CONFLIST_LEFT,

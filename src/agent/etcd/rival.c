@@ -3,8 +3,9 @@
 
 #include "os/kernel/flanneld.h"
 
-/* An agent gives up the lease after this many consecutive writes by another machine. An agent that
- * found the lease in etcd starts its count at 1, so that the older holder keeps the lease. */
+/* An agent gives up the lease after this many writes by another machine, each within ROUND_MS of
+ * the last. An agent that found the lease in etcd starts its count at 1, so that the older holder
+ * keeps the lease. */
 #define ROUNDS_MAX	  3
 #define ROUND_MS	  5000
 /* How long the status reports a write by another machine. flanneld writes its lease once a day. */

@@ -19,8 +19,8 @@ struct etcd_request *etcd_send_grant(struct etcd_client *c, int64_t ttl_s,
 struct etcd_request *etcd_send_renewal(struct etcd_client *c, int64_t lease_id,
 				       struct etcd_lease_reply *reply, etcd_done_fn *done,
 				       void *arg);
-/* Revokes an etcd lease, without waiting for the answer. If that fails, the lease has no key
- * attached and expires by itself. Does nothing for lease 0, or without a connection. */
+/* Revokes an etcd lease, without waiting for the answer. If that fails, the lease expires by
+ * itself. Does nothing for lease 0, or without a connection. */
 void etcd_send_revoke(struct etcd_client *c, int64_t lease_id);
 
 #endif

@@ -4,8 +4,9 @@
 /* Writes what is wrong with this node as one Event of its Node, for `kubectl describe node`.
  * core/status/announce.h decides which problems are written, and when.
  *
- * A failed write is retried. The ServiceAccount may lack the permission to write Events, as with
- * flannel's ClusterRole. The missing permission is logged once. */
+ * A failed write is retried, except after status 403 or 404. The ServiceAccount may lack the
+ * permission to write Events, as with flannel's ClusterRole. The missing permission is logged
+ * once. */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
@@ -15,8 +16,8 @@ struct kube_events_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
 	const char *node; /* our Node's name, as in struct own_node_conf */
-	/* Called after each attempt to write an Event, so that the Node's condition gets the
-	 * current problem, too. */
+	/* Called after each attempt to write an Event, unless the connection is lost, so that the
+	 * Node's condition gets the current problem, too. */
 	void (*written)(void *arg, bool is_refused);
 	void *arg;
 };

@@ -26,18 +26,19 @@
 /* A request that lacks an RBAC permission is retried less and less often, up to these waits. */
 #define REFUSED_MAX_MS	600000
 #define URGENT_MAX_MS	20000
-/* A list that fails after SLOW_LIST_MS is retried with a long backoff. The server ends a list after
- * 60 s. A slow list means that the server is overloaded, and a quick retry would prolong the
- * overload. */
+/* A list of objects other than Nodes that fails after SLOW_LIST_MS is retried with a long backoff.
+ * The server ends a list after 60 s. A slow list means that the server is overloaded, and a quick
+ * retry would prolong the overload. */
 #define SLOW_LIST_MS	45000
 #define SLOW_MAX_MS	300000
-/* Status 429 counts as a refusal after this time. The server answers 429 while it fills the cache
- * of a resource, and permanently if it cannot fill that cache. */
+/* For a watch with the callback `changed`, status 429 counts as a refusal after this time. The
+ * server answers 429 while it fills the cache of a resource, and permanently if it cannot fill that
+ * cache. */
 #define CACHE_START_MS	10000
 /* After the server has ended a watch, the state becomes KUBE_WATCH_STALLED if the next watch has
  * not begun within this time. */
 #define RENEW_MS	1000
-/* A watch counts as current only this long after it has begun. The server accepts a watch before it
+/* The delay before a watch that has begun counts as current. The server accepts a watch before it
  * sends the missed events, or status 410. */
 #define CATCH_UP_MS	250
 

@@ -6,7 +6,7 @@
  *	LIST     then WATCH from its version on
  *	WATCH    ─▶ WATCH when the server ends it, from the last version on
  *		 ─▶ LIST after 410 Gone, or if a list is asked for
- *	After any other failure, a watch of Nodes tries the next endpoint.
+ *	After any other failure except 429, a watch of Nodes tries the next endpoint.
  *
  * The server answers a list of all Nodes from its cache, with a version that is not older than
  * ours. That is the cheapest request for both sides (docs/design/kubernetes.md). If the cache lags

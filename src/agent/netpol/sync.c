@@ -8,7 +8,7 @@
 #include "core/reconcile/converge.h"
 #include "os/clock.h"
 
-#define TURN_MS	  10 /* the longest that netpol_sync_run() blocks the event loop */
+#define TURN_MS	  10 /* after this time, netpol_sync_run() starts no further job */
 #define TRIM_JOBS 256
 
 static void on_element(void *set, const uint8_t *bytes)

@@ -14,8 +14,8 @@
 #define SOON_MS	       1500
 #define CANARY_MS      (ROUND_TIMEOUT_MS + 500)
 #define KUBELET_PORT   10250
-/* The least time between two renewals of the canary's sandbox. kubelet delays the restart of a
- * container that has run for less than this time. */
+/* The least time between two renewals of the canary's sandbox for a wrong address or a suspected
+ * resolv.conf. kubelet delays the restart of a container that has run for less than this time. */
 #define RENEW_EVERY_MS 600000
 /* The time within which the canary's new sandbox should answer. */
 #define RENEWAL_MS     60000

@@ -5,9 +5,9 @@
  * from the log. core/status/history.h defines which events are kept, and the file's format.
  *
  * A full file replaces history.old, so both together have at most 2 * RECORDER_FILE_BYTES. A
- * repeated event is one line. That line is updated in place at most once in RECORDER_PAUSE_MS, so
- * that a storm of repairs does not keep the disk busy. Nothing is synced to the disk, so after a
- * power failure the last half minute can be missing. */
+ * repeated event is one line. After the first few repeats, that line is updated in place at most
+ * once in RECORDER_PAUSE_MS, so that a storm of repairs does not keep the disk busy. Nothing is
+ * synced to the disk, so after a power failure the last half minute can be missing. */
 
 #include "base/log.h"
 

@@ -18,8 +18,8 @@ static enum match compare(const struct opts *o, const struct lease *l)
 	conf_previous(o, &now);
 	if (cidr_is_set(&now.subnet) && !cidr_eq(&now.subnet, &l->half[IPV4].subnet))
 		return MATCH_OTHER;
-	/* Compare IPv6 subnets only if both the file and the lease have one. Otherwise IPv6 was
-	 * just switched on or off. */
+	/* Compare IPv6 subnets only if both the file and the lease have one. If only one of them
+	 * has, IPv6 was switched on or off since the file was written. */
 	if (cidr_is_set(&now.subnet6) && cidr_is_set(&l->half[IPV6].subnet) &&
 	    !cidr_eq(&now.subnet6, &l->half[IPV6].subnet))
 		return MATCH_OTHER;
