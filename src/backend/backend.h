@@ -65,7 +65,7 @@ struct transport {
 	bool by_routes;
 	bool may_be_direct; /* the backend has the key DirectRouting, which sets `by_routes` */
 	bool unrouted;	    /* other programs route to peers, by means unknown to Loden */
-	bool own_address; /* The node publishes the uplink's own address, and ignores --public-ip */
+	bool own_address;   /* the uplink's address is published, not --public-ip */
 };
 
 /* The input from which a backend builds its desired kernel objects. Pointers are borrowed. */
