@@ -131,8 +131,8 @@ static void note_workloads(void *arg, const char *text)
 		MAP_GET(&r->workloads, uint64_t, &key->to.workload);
 }
 
-/* Returns whether the first pass over the history has seen the workloads of this entry. That fails
- * for an entry that the agent has added between the two passes. */
+/* Returns whether the first pass over the history has seen the workloads of this entry. That can
+ * fail for an entry that the agent has added between the two passes. */
 static bool are_noted(const struct recent *r, const struct flow_key *k)
 {
 	return (k->from_kind != FLOW_END_WORKLOAD || map_find(&r->workloads, &k->from.workload)) &&

@@ -35,7 +35,7 @@
 
 #define LIMIT_FLOWS    5000
 #define UNJUDGED_SHOWN 5
-/* The number of flows in each part of the JSON output. A part takes about 6 MiB. */
+/* The approximate number of flows in each part of the JSON output. A part takes about 6 MiB. */
 #define PART_FLOWS     15000
 
 enum {
