@@ -34,7 +34,8 @@ struct agents {
 };
 
 /* Lists the DaemonSets of Loden and flannel into s->sets, except those that a tenant may have
- * created. If the namespace given with -n has a DaemonSet of Loden, only that namespace is used. */
+ * created, unless --loden-namespace is given. If the namespace given with -n has a DaemonSet of
+ * Loden, only that namespace is used. */
 int agents_find_sets(struct session *s);
 /* Calls agents_find_sets() unless s->sets already has Loden. Fails unless exactly one namespace has
  * a DaemonSet of Loden. */

@@ -36,7 +36,7 @@ struct kubectl_call {
 	/* kubectl's standard output and standard error, without NUL bytes. */
 	struct buffer out, err;
 	/* When the call times out, on the clock of system_now_ms(). The caller may change the
-	 * deadline. */
+	 * deadline once the call runs. */
 	uint64_t deadline_ms;
 
 	struct call_conf conf;

@@ -65,7 +65,7 @@ void census_adapt_advice(struct session *s, struct overview *all);
 /* Returns one sentence for each taint that keeps the DaemonSet's pods off the node. */
 struct words census_taints(struct session *s, const char *node);
 /* Returns whether cluster DNS exists, and has no ready pod yet. Returns false if the user may not
- * list its EndpointSlices. */
+ * list its EndpointSlices, and true if that request fails for another reason. */
 bool census_awaits_dns(struct session *s, const struct overview *nodes);
 
 #endif

@@ -20,8 +20,8 @@ struct kubectl_context {
 /* Sets s->context, pins the context for all later calls, and logs in. Does nothing if the context
  * is already open. */
 int context_open(struct session *s);
-/* Sets s->request.namespace to kubectl's default namespace, unless -n was given. The namespace
- * stays NULL if there is no default. */
+/* Sets s->request.namespace to kubectl's default namespace, unless -n was given. Outside a pod, the
+ * namespace stays NULL if the context names none. */
 int context_choose_namespace(struct session *s);
 
 #endif

@@ -46,8 +46,8 @@ const char *messages_input_error(const char *line);
 /* Returns the line without the prefix "loden COMMAND: ". */
 const char *messages_without_program(const char *line);
 
-/* Copies the text, and rewrites each suggested loden command as a `kubectl loden` command for
- * `node`. If `node` is "", the commands query all nodes. */
+/* Copies the text, and rewrites suggested loden commands as `kubectl loden` commands for `node`, at
+ * most one in each line. If `node` is "", the commands query all nodes. */
 void messages_adapt_advice(const char *text, const char *node, struct buffer *out);
 
 #endif

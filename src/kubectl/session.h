@@ -20,7 +20,7 @@
 /* An object that the plugin has created, and deletes when it ends, even after an error or
  * Ctrl-C. */
 struct session_deletion {
-	struct words words; /* the arguments for `kubectl delete` */
+	struct words words; /* the arguments for kubectl, from "delete" on */
 	/* If the deletion fails, this text is printed before the reason; may be NULL. */
 	const char *warning;
 	struct session_deletion *earlier;

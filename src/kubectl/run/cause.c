@@ -21,8 +21,8 @@
 /* ---- one trace ---- */
 
 /* Returns the route, with the nodes that should watch the probes. The probes always leave from
- * `node` and use the ends in `q`, even if the agent that locates the ends names other ends. If no
- * agent can locate the ends, the route has only `node`. */
+ * `node` and use the ends in `q`, even if the agent that locates the ends names other ends. Unless
+ * an agent locates the client on `node`, the route has only `node`. */
 static struct trace_route find_route(struct session *s, const char *node,
 				     const struct trace_question *q)
 {

@@ -13,7 +13,7 @@ struct migration_check {
 	size_t n_pools, pools_room;
 };
 
-/* Adds the fact NAME=VALUE, to x->facts, unless the same fact is already there. */
+/* Adds the fact NAME=VALUE to x->facts, unless the same fact is already there. */
 void migration_check_add(struct migration_check *x, const char *name, const char *fmt, ...)
 	_printf_(3, 4);
 

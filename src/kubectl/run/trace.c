@@ -9,9 +9,9 @@
 
 /* ---- locating ---- */
 
-/* Returns whether an end of the connection is a Deployment or Service, for which an agent must
- * choose a pod. The plugin then uses `cluster resolve`, which an agent of 0.3.0 rejects. With
- * `cluster where`, such an agent would misread the end. */
+/* Returns whether an agent must choose a pod: an end is a Deployment, or the client is a Service.
+ * The plugin then uses `cluster resolve`, which an agent of 0.3.0 rejects. With `cluster where`,
+ * such an agent would misread the end. */
 static bool needs_pod_of_workload(const struct trace_question *q)
 {
 	static const char deployments[] = "deploy\ndeployment\ndeployments";

@@ -149,8 +149,9 @@ static void make_unsure(struct session *s, struct inquiry *q, const char *reason
 		*report = arena_printf(&s->a, "NOT SURE: %s%s\n", without_label(*report), reason);
 }
 
-/* Adds a caveat to a verdict whose probes only used the client's address, and were not sent by the
- * client. The verdict becomes unknown if the client's own packets may take another path. */
+/* Judges a verdict whose probes only used the client's address, and were not sent by the client.
+ * The verdict becomes unknown if the client's own packets may take another path. Otherwise a JSON
+ * report gets a note. */
 static void judge_blind(struct session *s, struct inquiry *q)
 {
 	if (q->result.story.has_sidecar)
