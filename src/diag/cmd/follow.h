@@ -21,7 +21,7 @@ struct follow {
 	bool far;   /* --far */
 	/* The destination argument without its port; NULL if it is no DNS name. */
 	const char *typed;
-	const char *next; /* "FROM TO": a path to trace next from another node; NULL = none */
+	const char *next; /* "FROM TO": a path that the plugin should trace next; NULL = none */
 	/* The first endpoint pod of the Service that was traced last; NULL = none. */
 	const char *endpoint;
 	bool has_read;	   /* the traces of the other nodes have been read */

@@ -102,8 +102,9 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 	return ptp_pods_link(ip) ?: route_to(ip).oif;
 }
 
-/* Returns the interface on which an external client's packets for path->to arrive. The result is
- * never lo or the dummy interface kube-ipvs0, because these receive no external packets. */
+/* Returns the interface on which an external client's packets for path->to arrive. If the address
+ * is on lo or on the dummy interface kube-ipvs0, which receive no external packets, the result
+ * comes from the routes or from the node's address. */
 static uint32_t find_inlet(const struct path *path, struct text *facts)
 {
 	const uint32_t own = route_link_with(&path->to);

@@ -41,7 +41,8 @@ struct policies {
 /* Reads this node's subnets, and gets the denied packets from the agent. */
 void policies_begin(struct policies *p, const struct opts *o);
 /* Makes policies_load() keep the source pod and the destination pod of this flow, with their
- * namespaces and the policies of those namespaces. The pods of this node are always kept. */
+ * namespaces and the policies of those namespaces. This node's pods are kept as well, unless `only`
+ * is set. */
 void policies_need(struct policies *p, const struct netpol_flow *f);
 void policies_need_namespace(struct policies *p, const char *name);
 bool policies_can_judge(const struct policies *p, const struct netpol_flow *f);

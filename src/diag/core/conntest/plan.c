@@ -76,7 +76,7 @@ static const struct conntest_item *agent_on(const struct planning *p, const char
 
 /* ---- the nodes ---- */
 
-/* Chooses nodes that are evenly spread over the node list. Each run chooses different nodes. A
+/* Chooses nodes that are evenly spread over the node list. The choice varies between runs. A
  * control plane node is included, because such a node often has a different firewall. */
 static void choose_nodes(struct planning *p)
 {

@@ -148,7 +148,7 @@ static bool only_pods_fail(struct ask *a)
 
 /* ---- lookups of a name outside the cluster ---- */
 
-/* Returns whether the DNS server was silent or returned SERVFAIL. NXDOMAIN and REFUSED are
+/* Returns whether the DNS server gave no answer or returned SERVFAIL. NXDOMAIN and REFUSED are
  * deliberate answers, and so no failures. */
 static bool has_failed(const struct fact *lookup)
 {

@@ -418,7 +418,8 @@ static bool rules_are_unrecognized(struct ask *a)
 	return a->proof.len;
 }
 
-/* Returns whether the interface is an uplink, or has an uplink as its port or stacked on it. */
+/* Returns whether the node needs the interface (ask_needs_link()), or needs an interface above it:
+ * its master, or one that is stacked on it. */
 static bool carries_uplink(struct ask *a, const char *link, unsigned depth)
 {
 	char master[FACT_VALUE_SIZE];

@@ -224,8 +224,8 @@ static uint64_t n_lasting(struct ask *a, const struct reserved *r)
 	return ask_number(a, name);
 }
 
-/* Returns whether most of `n` reserved addresses belong to pods. A few addresses are always
- * reserved for pods that are starting or terminating. */
+/* Returns whether `n` reserved addresses exceed the number of pods by less than a quarter of the
+ * subnet's usable addresses. Some are always reserved for pods that are starting or terminating. */
 static bool most_have_pods(const struct reserved *r, uint64_t n)
 {
 	return r->pods + r->room / 4 > n;

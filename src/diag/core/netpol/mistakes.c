@@ -675,7 +675,7 @@ void mistakes_find_foreign(struct mistakes *m)
 	for (size_t i = 0; i < m->n_drops; i++) {
 		const struct netpol_flow *flow = &m->drops[i].flow;
 		const struct review_verdict v = m->drops[i].verdict;
-		/* Only a hint for link-local addresses, which service discovery uses. */
+		/* Only a hint for link-local or multicast addresses, as in service discovery. */
 		const bool hint = !ip_is_global_unicast(&v.foreign);
 		const char *cause;
 		struct finding *f;

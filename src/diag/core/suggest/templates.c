@@ -52,8 +52,8 @@ const char *templates_merge_labels(const char *kept, const char *other, struct a
 }
 
 /* Returns the current labels. Each label that varied in the flow history is marked as varying,
- * because a release or a failover may change the label again. A label that names the application is
- * never marked, because such a label has only been added or corrected. */
+ * because a release or a failover may change the label again. A label that names the application
+ * gets no mark from the history, because such a label has only been added or corrected. */
 static const char *with_recorded_marks(const char *current, const char *recorded, struct arena *a)
 {
 	char marked[MERGED_SIZE] = "";

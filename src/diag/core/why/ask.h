@@ -29,14 +29,15 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 void why_ask_path(const char *facts, struct probe_path *ret);
 
 /* Lists the probes to send, and returns their number. No probe is listed if the kernel's tables
- * already show a fault, because the packets could then go anywhere. With `compares`, the list
- * includes probes from this node's own address, for comparison. */
+ * already show a fault, because the packets could then go anywhere. The exception is a missing
+ * route that DNAT may avoid. With `compares`, the list may include probes from this node's own
+ * address, for comparison. */
 size_t why_ask_probes(const char *facts, bool compares, struct probe ret[PROBES_MAX]);
 
 /* ---- after the probes ---- */
 
 struct why_ask_next {
-	struct ip target; /* the local address after DNAT, if it has not answered; else unset */
+	struct ip target; /* the local pod to which DNAT has sent lost probes; else unset */
 	uint32_t mark;	  /* the mark that the firewall set on the probes before routing */
 	/* Test connect() as a program does, because a socket's packets use checksum offload. */
 	bool connects;
@@ -44,9 +45,9 @@ struct why_ask_next {
 	bool unanswered;     /* this node saw requests, but no reply */
 	bool lost_outside;   /* the probes left for an external address, and some were lost */
 	bool closed_on_node; /* the probes were delivered to this node, but nothing listens */
-	/* The node whose kubelet should be probed; unset = none. The other node is chosen if it is
-	 * the destination or has not answered so far. A node may ignore pings, but the API server
-	 * must be able to reach its kubelet. */
+	/* The node whose kubelet should be probed; unset = none. The other node is chosen only if
+	 * it is the destination or has not answered so far. A node may ignore pings, but the API
+	 * server must be able to reach its kubelet. */
 	struct ip kubelet;
 };
 

@@ -336,9 +336,9 @@ static struct hop resolved(const struct lookup *l, const struct lookup_name *n)
 }
 
 /* Returns whether the client needs the name, so that a failed lookup is a fault. The name of a
- * Node, or a short name from another namespace, may be meant only for kubectl. But a failure always
- * counts if the client's nameserver fails or is the node's nameserver by mistake, because programs
- * then find no Service at all. */
+ * Node, or a short name from another namespace, may be meant only for kubectl. But a Service's name
+ * is needed if the client's nameserver fails or is the node's nameserver by mistake, because
+ * programs then find no Service at all. */
 static bool is_name_needed(const struct lookup *l, const struct lookup_name *n, const struct hop *h)
 {
 	if (n->kind == LOOKUP_OUTSIDE || h->cause == FAULT_DNS_WRONG_ADDRESS || misnamed(l, n).text)

@@ -340,8 +340,8 @@ static bool needs_own_fix(const struct walk *w, const struct rule_hit *r, enum f
 	return is_ufw_user_rule(r) || (opens_node && w->q.port);
 }
 
-/* Besides adding the hop, this requests doctor's finding for the chain. Doctor proves whether the
- * rule drops more than the probes. Doctor's fix covers firewalld's zones, and the files that
+/* Besides adding the hop, this may request doctor's finding for the chain. Doctor proves whether
+ * the rule drops more than the probes. Doctor's fix covers firewalld's zones, and the files that
  * restore a ruleset at boot. */
 enum hop_flow netfilter_blame(struct walk *w, const struct rule_hit *r, const char *fix,
 			      const char *text)

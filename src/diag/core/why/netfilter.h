@@ -18,7 +18,8 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action);
  * field. */
 struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r);
 
-/* Returns the rule's name with its comment, and its location unless it is on this node. */
+/* Returns the rule's name with its comment, and its location unless that is this node's own network
+ * namespace. */
 const char *netfilter_name(struct walk *w, const struct rule_hit *r);
 const char *netfilter_drops(struct walk *w, const struct rule_hit *r, const char *packets);
 /* Returns the purpose of a kube-proxy rule, or "" for any other rule. */

@@ -48,7 +48,8 @@ extern const char phrase_fix_by_agent[];
 const char *phrase_run_at(struct walk *w, const struct walk *node, enum netns_role netns,
 			  const char *fix);
 const char *phrase_run_in_pod(struct walk *w, const struct pod_evidence *pod, const char *command);
-/* Returns the command that traces on both nodes, or "" if there is no other node. */
+/* Returns the command that traces on both nodes, or "" if there is no other node. Returns only a
+ * comment if both nodes were traced, or if the plugin has started this run. */
 const char *phrase_trace_both(struct walk *w);
 const char *phrase_find_pod(struct walk *w, const char *address);
 const char *phrase_fix_rp_filter(struct walk *w, const char *link);

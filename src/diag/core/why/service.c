@@ -15,7 +15,7 @@ struct service {
 	const struct kube_ref *ref;
 	const struct kube_object *object;
 	const char *name; /* the name for messages, such as "Service shop/cart" */
-	/* The requested port; its number is 0 if the Service has no such port. */
+	/* The Service port that find_port() has chosen; its number is 0 if none was found. */
 	struct kube_port port;
 	bool tcp, udp;
 	bool have[IPV__COUNT]; /* the IP families whose endpoints are considered */

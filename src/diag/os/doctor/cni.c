@@ -269,7 +269,7 @@ static void see_flannel(struct cni *c, const json_t *plugin)
 }
 
 /* Returns whether the runtime uses this valid file, and if so, records the file in c->used. The
- * runtime uses the first valid file, or with CRI-O the first file that has the configured network
+ * first valid file counts as used, or with CRI-O the first file that has the configured network
  * name. If a network has no name, CRI-O uses the file name. */
 static bool see_file(struct cni *c, const json_t *root, const char *file)
 {

@@ -21,7 +21,7 @@
 #include "diag/os/node/pod.h"
 #include "diag/os/why/watch.h"
 
-/* The connect timeout of connect_tls(). It is short, because the node has not answered any other
+/* The connect timeout of connect_tls(). It is short, because the node may have answered no other
  * probe. */
 #define OPEN_MS	 500
 #define LEAVE_MS 300

@@ -262,8 +262,8 @@ static void add_link_of(struct reader *r, const struct nl_route *route)
 		add_link(r, link_name(route->oif, name));
 }
 
-/* Adds a fact for each tunnel interface. A packet mark can route packets into a tunnel that none of
- * this file's route lookups returns. */
+/* Adds a fact for each tunnel interface that is up, and is no port of a bridge or bond. A packet
+ * mark can route packets into a tunnel that none of this file's route lookups returns. */
 static void add_tunnels(struct reader *r)
 {
 	struct links all = {0};

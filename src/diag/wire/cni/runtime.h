@@ -47,7 +47,7 @@ struct cni_runtime {
 	bool has_bin_dirs; /* a file sets bin_dirs, which containerd has since 2.1 */
 	/* A file sets use_internal_loopback, which older versions of containerd ignore. */
 	bool has_loopback_key;
-	bool lost; /* a setting was invalid or too large to store, so the result is uncertain */
+	bool lost; /* a setting was invalid, unsupported or too large, so `dirs` is uncertain */
 	struct cni_runtime_dirs whole[2], old_keys, new_keys;
 	const char *last_bin; /* the value of CRI-O's deprecated key plugin_dir; NULL = not set */
 };

@@ -417,7 +417,7 @@ static void read_host_ports(const json_t *pod, const char *name, struct text *fa
 
 /* Adds the proxy variables of the pod's first container. A proxy's URL is written as "*", because
  * the URL can contain a password. NO_PROXY is also written as "*" if its value is not in the spec,
- * or is too long. */
+ * contains "$", or is too long. */
 static void read_proxies(const json_t *pod, struct text *facts)
 {
 	static const char names[] =

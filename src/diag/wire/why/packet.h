@@ -40,7 +40,7 @@ struct packet {
 	int error;
 	uint8_t dns_error; /* the RCODE of a DNS answer */
 	/* The sequence number and MSS from a SYN-ACK, which are needed to send later segments on
-	 * that connection. mss_bytes is 0 for all other packets. */
+	 * that connection. mss_bytes is 0 in all other decoded packets. */
 	uint32_t sequence;
 	uint16_t mss_bytes;
 	uint16_t mtu; /* the MTU that the ICMP error reports, if `error` is EMSGSIZE */
