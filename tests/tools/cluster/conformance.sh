@@ -26,7 +26,6 @@ programs=$runner
 . "$(dirname "$0")/../../root/kube/kubelet.sh"
 . "$(dirname "$0")/../../tools/policy-suite.sh"
 KUBE_DNS=${KUBE_SERVICE}0 # CoreDNS without an upstream server, which the sandbox lacks
-: "${KUBE_BR_NETFILTER:=1}" # the fast path needs it between pods of one node
 E2E=$LODEN_PEERS/e2e.test
 tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'}
 # SCTP needs a kernel module, and the others the Internet.
@@ -148,7 +147,7 @@ done
 [ "${FLANNELD_FAST_PATH:-}" != true ] ||
 	fast='s/^\( *\)- --ip-masq$/&\n\1- --fast-path\n\1- --fast-path-packets=1/'
 manifest |
-	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace\n\1- --network-policy=on/;'"${fast:-}" >"$T/loden.yml"
+	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace/;'"${fast:-}" >"$T/loden.yml"
 want_exit 'Loden is installed' 0 kubectl apply -f "$T/loden.yml"
 want_exit 'its DaemonSet is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
 want_exit 'the nodes are Ready' 0 kubectl wait --for=condition=Ready node --all --timeout=5m
