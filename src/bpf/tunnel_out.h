@@ -138,7 +138,8 @@ INLINE bool has_expected_port(const uint8_t *f, bool v6, const struct shortcut_c
 }
 
 /* Returns whether encapsulate() can reproduce the packet's outer headers. This node must have built
- * them, and no rule may have set a mark or priority, or changed the destination or source port. */
+ * them. No rule may have set a mark or priority, or changed the destination address or the source
+ * port. */
 INLINE bool is_repeatable(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			  const struct shortcut_peer *p)
 {

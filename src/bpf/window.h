@@ -161,8 +161,8 @@ INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fas
 }
 
 /* Records the sequence number, ACK number and window of an outgoing lookahead ACK, and drops it. If
- * the ACK has had no NAT, conntrack found it invalid, so it is dropped without a record. Packets of
- * other flows pass, because other programs may use tc_index, too. */
+ * conntrack found the ACK invalid, NAT was not applied, and the ACK is dropped without a record.
+ * Packets of other flows pass, because other programs may use tc_index, too. */
 INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
 {
 	struct fast_direction *d = direction(skb->tc_index);
