@@ -24,8 +24,10 @@ struct call {
 	const char *subnet_file;
 	/* Set by the flannel plugin while NetworkPolicies exist (cni/admit.h). */
 	struct admit *admit;
-	bool big_tcp;	      /* the flannel plugin's key bigTCP */
-	bool builtin_plugins; /* the flannel plugin's key builtinPlugins */
+	bool big_tcp; /* the flannel plugin's key bigTCP */
+	/* The flannel plugin's key builtinPlugins. Without that key, needs_builtin() in
+	 * cni/flannel.c decides. */
+	bool builtin_plugins;
 	struct arena *arena;
 	struct cni_error *error; /* a function that fails stores its error here */
 };
@@ -40,8 +42,8 @@ struct call_valid {
 	struct cni_attachment *v;
 	const char **keys; /* each attachment's key in rule comments (core/cni/owner.h) */
 	size_t n;
-	/* False if the runtime has passed no list. GC then cleans up only after pods that have
-	 * certainly ended. */
+	/* False if the runtime has passed no list. GC then deletes only the leftovers of pods that
+	 * have certainly ended. */
 	bool known;
 };
 

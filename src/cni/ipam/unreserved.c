@@ -29,8 +29,8 @@ struct cached {
 	uint64_t inode; /* the inode of the veth's entry in the directory INTERFACES */
 	/* The pod's address in the range set; unset = the pod is of another network. */
 	struct ip ip;
-	/* The ifindex of the veth's bridge, or of the veth itself if it has no bridge. 0 if the pod
-	 * belongs to another network. */
+	/* The ifindex of the veth's bridge, or of the veth itself if it has no bridge. 0 if the
+	 * veth's alias shows that it belongs to another network. */
 	uint64_t link;
 	uint64_t sum; /* the record's checksum, from sum_of() */
 };
