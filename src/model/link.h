@@ -161,7 +161,8 @@ struct link {
 /* The smallest change that turns `have` into `want`. */
 enum link_change {
 	LINK_SAME,
-	/* Change in place: name, MTU, MAC address, up, alias, learning, WireGuard key or port. */
+	/* Change in place: name, MTU, MAC address, up, alias, checksum offload, learning, or
+	 * WireGuard's key or port. */
 	LINK_SET,
 	/* Delete and create the link, because its kind, VNI, port, local address, lower link or a
 	 * flag differs. */

@@ -32,8 +32,8 @@ struct fast_entry {
 	bool picked_up;	  /* conntrack has not seen the start of the connection */
 	bool special; /* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
-	/* The entry has the conntrack label that an agent sets while it caches the flow in strict
-	 * mode. */
+	/* An agent has treated the flow as strict, and has not finished with it. This is stored in
+	 * a spare bit of the entry's TCP flags (FAST_LABEL), not in a conntrack label. */
 	bool labelled;
 	uint8_t scales[2]; /* the TCP window scale of each direction */
 };

@@ -15,7 +15,7 @@
 #define FAST_TALLIES	4096
 #define FAST_BUCKETS	8192
 #define FAST_BUCKET	4 /* the number of entries in one hash bucket */
-/* A flow wakes the agent after this many bytes in one direction. */
+/* The agent is woken each time a flow direction has carried this many more bytes. */
 #define FAST_WAKE_BYTES (256u << 20)
 #define FAST_PERMIT_NS	1000000000ull
 /* The ring buffer holds 1,365 flow reports. Its size must be a multiple of every supported page

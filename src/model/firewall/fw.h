@@ -58,7 +58,7 @@ struct fw_rule {
 	char comment[FW_COMMENT_SIZE];
 };
 
-/* Returns whether all fields of both rules are equal. An opaque rule equals no rule. */
+/* Returns whether both rules are equal, apart from n_packets. An opaque rule equals no rule. */
 bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b);
 /* Writes the rule in nft's syntax, without counter and comment:
  * "saddr 10.244.0.0/16 daddr != 224.0.0.0/4 accept". */
@@ -135,7 +135,8 @@ struct fw_chain {
 	struct fw_rule ours[FW_RULES_MAX];
 };
 
-/* Returns whether all fields of both chains are equal. */
+/* Returns whether both chains are equal. It ignores surely_drops, zone, drops_unprobed, closed_devs
+ * and closes_next_port. */
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b);
 /* Returns whether the foreign chain `have` lets pod traffic pass, as `want` requires. It does if it
  * has no blanket drop (model/firewall/fw_walk.h), or if all our accept rules come before the first

@@ -111,8 +111,8 @@ enum _packed_ nft_test {
 	/* The next two tests add the key as NFT_TEST_ADD does, or renew its element's timeout. */
 	NFT_TEST_COUNT,	   /* the element's counter counts the packet */
 	NFT_TEST_KEY_RATE, /* limits the rate for each key, after a burst of NFT_KEY_BURST_S */
-	/* Matches packets of established connections, and uses no field. This test is for tables of
-	 * iptables, because iptables refuses a table that has nft's native conntrack match. */
+	/* Matches the conntrack states ESTABLISHED and RELATED, and uses no field. This test is for
+	 * tables of iptables, which refuses a table that has nft's native conntrack match. */
 	NFT_TEST_XT_ESTABLISHED,
 };
 

@@ -18,7 +18,7 @@ struct finding {
 	const char *effect; /* one sentence, without its full stop */
 	const char *remedy; /* lines: commands, and comments that begin with # */
 	/* Whether a program may run the commands in `remedy`. NULL = never. "" = yes, because the
-	 * commands have no side effects. Any other text is a word with which the user must allow
+	 * commands harm no other program. Any other text is a word with which the user must allow
 	 * them. */
 	const char *fix;
 	/* The id of the finding that causes this one; NULL = this is a root cause. */

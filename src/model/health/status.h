@@ -70,7 +70,7 @@ extern const char *const status_restart_names[STATUS_RESTART__COUNT];
 
 enum ready {
 	READY_NO,  /* status.problem has the reason */
-	READY_YES, /* the kernel matched the desired state at the last check */
+	READY_YES, /* no fault makes the node unready */
 };
 
 /* The status of one IP family. IPv4 can work while IPv6 fails, and the reverse. */
@@ -124,8 +124,8 @@ struct status {
 	size_t n_peers, n_verified;
 	size_t n_refused; /* peers that get no routes; `conditions` has the reasons */
 	size_t n_lossy;	  /* measured peers to which packets get lost */
-	/* Measured peers with packet loss whose nodes are down. No other count includes these
-	 * peers. */
+	/* Measured peers with packet loss whose nodes are down. The other counts of measured peers
+	 * omit these peers. */
 	size_t n_lossy_down;
 	size_t n_answering;   /* measured peers that answer some probes */
 	size_t n_unanswering; /* measured peers that did not answer their last probe */

@@ -278,7 +278,7 @@ static void rewrite(const char *fix, struct text *ret)
 		advice[0] = '\0';
 	}
 	/* Advice after a node command explains how to make the change persistent. Omit that advice
-	 * if a patch replaces the command, because a patch is already persistent. */
+	 * if the command was replaced, because a patch is already persistent. */
 	if (!is_replaced)
 		add_lines(advice, ret);
 }
