@@ -30,7 +30,7 @@ struct cause_log {
 	const char *pod, *node;
 	const char *summary; /* the program's state, as a sentence without a full stop */
 	const char *error;   /* the last error in the program's log (view/log_error.h) */
-	const char *command; /* the command that shows the log; set if the log was not read */
+	const char *command; /* a command that shows the log or the pod; set if no log was read */
 };
 
 struct cause {

@@ -58,7 +58,7 @@ struct merge {
 	struct buffer open_text;
 	struct json_writer json;
 	const char *fault; /* the worst cause that doctor has found; NULL = none */
-	int fault_weight;  /* the severity of `fault`; 0 = no node has reported findings */
+	int fault_weight;  /* grows with the severity of `fault`; 0 = no result has "findings" */
 };
 
 void merge_fini(struct merge *m);

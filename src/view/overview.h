@@ -28,7 +28,7 @@ enum overview_state {
 extern const char *const overview_state_ids[OVERVIEW__COUNT]; /* stable names for JSON output */
 
 extern const struct overview_setting {
-	const char *name;   /* the stable name that --for and JSON output use */
+	const char *name;   /* the stable name that --for uses */
 	const char *values; /* the setting's values that --for accepts */
 } overview_settings[SETTING__COUNT];
 
@@ -43,7 +43,7 @@ struct overview_node {
 	const char *why;
 	enum fault problem; /* the fault that `why` describes */
 	bool old;	    /* `why` is from an earlier report, not from a current answer */
-	int64_t age_s;	    /* the age of the earlier report, if `old` is set; -1 = not known */
+	int64_t age_s;	    /* the age of the report or Event that was used; -1 = not known */
 
 	/* The root cause of the node's problem. If the agent has no condition for this cause, only
 	 * cause->fault is set. */
