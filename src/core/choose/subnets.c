@@ -151,9 +151,9 @@ static void choose_held(const struct subnets_input *in, struct subnets_choice *r
 		 cidr_format(&l->half[IPV4].subnet, other));
 }
 
-/* Chooses an existing lease of this node, and returns false if there is none. If several leases fit
- * the configuration, the previously used one is preferred. A lease that does not fit is deleted,
- * unless it is a reservation. If its IPv4 subnet fits, the new key keeps that subnet. */
+/* Chooses an existing lease of this node, and returns false if none is usable. If several leases
+ * fit the configuration, the previously used one is preferred. A lease that does not fit is
+ * deleted, unless it is a reservation. If its IPv4 subnet fits, the new key keeps that subnet. */
 static bool choose_ours(const struct subnets_input *in, struct subnets_choice *ret)
 {
 	char subnet[CIDR_STRLEN], subnet6[CIDR_STRLEN], ip[IP_STRLEN];

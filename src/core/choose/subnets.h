@@ -59,7 +59,7 @@ struct subnets_choice {
 	struct cidr subnet[IPV__COUNT];
 	bool reservation; /* with SUBNETS_REUSE: write the key without a TTL */
 	/* The caller must first delete entry `stale`. That is a lease of this node that no longer
-	 * fits the configuration. */
+	 * fits the configuration, or whose IPv6 subnet must change. */
 	bool drop_stale;
 	size_t stale;
 	char why[240]; /* the reason, for log and status */

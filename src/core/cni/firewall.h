@@ -52,7 +52,8 @@ struct firewall_change {
 	struct nft_rules add;
 	uint64_t *gone; /* the handles of the rules to delete from CNI-FORWARD */
 	size_t n_gone;
-	/* `add` has rules that all pods share, so no other process may add rules meanwhile. */
+	/* `add` has rules that all pods share, so the batch must fail if the ruleset has changed
+	 * since it was read. Otherwise two plugins could both add them. */
 	bool shared;
 	struct cidr *addrs; /* for DEL and GC: the removed attachments' addresses, as /32 or /128 */
 	size_t n_addrs;

@@ -58,7 +58,7 @@ enum cni_op_type {
 	CNI_OP_ADDR_ADD,   /* adds the address `cidr` to `link`, with no_prefix_route and dad */
 	CNI_OP_SYSCTL,	   /* writes `value` to `path`, in the namespace of `link`; see `must` */
 	CNI_OP_VETH,	   /* creates the pod's veth pair with mac, peer_mac and mtu_bytes */
-	CNI_OP_PORT, /* sets the bridge port's alias, and hairpin, isolated, routed, has_vlans */
+	CNI_OP_PORT,	   /* sets the host end's alias, and hairpin, isolated, routed, has_vlans */
 	/* Creates or reattaches the gateway's veth pair, with mac, peer_mac and mtu_bytes. */
 	CNI_OP_GATEWAY,
 	CNI_OP_VLAN_DEL,   /* removes the port `link` from `vlans` */
@@ -66,7 +66,7 @@ enum cni_op_type {
 	CNI_OP_MAC_CHECK,  /* drops the pod's packets whose source MAC address is not `mac` */
 	CNI_OP_ARP_NOTIFY, /* turns on arp_notify for the pod's interface */
 	CNI_OP_UP,	   /* sets `link` up: the pod's interface, or the gateway's */
-	CNI_OP_ROUTE,	   /* adds `route` in the pod */
+	CNI_OP_ROUTE,	   /* adds `route` through `link`, in the pod or on the host */
 	CNI_OP__COUNT,
 };
 

@@ -15,7 +15,8 @@
 struct known_workload {
 	uint64_t id;
 	struct workload *workload; /* reference-counted (base/shared.h) */
-	/* The wall-clock time at which the workload last had a pod on this node; 0 = never. */
+	/* The wall-clock time at which the workload last had a pod on this node; 0 = not within the
+	 * retention period. */
 	uint32_t local_s;
 	/* The ledger has entries for the workload. The caller sets this before
 	 * workloads_sweep(). */

@@ -32,8 +32,8 @@ bool early_hear(struct early *e, const struct store *s, const char *node, struct
 	if (node)
 		told->id = netpol_remote_id(told->id, node);
 	pod = store_find(s, told->id);
-	/* A Pod from the saved state has addresses, but its `status` is not set until the Pods are
-	 * listed. So keep an entry for another status until then. */
+	/* The saved state has only a Pod's addresses, so its real `status` is unknown until the
+	 * Pods are listed. An entry that names another status is therefore kept. */
 	if ((pod && (!told->status || pod->status == told->status)) || !store_has_policies(s))
 		return is_news(pod, told);
 	if (!e->kept)

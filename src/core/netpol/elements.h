@@ -28,8 +28,8 @@ struct elements_set {
 	struct map urgent; /* the keys of elements whose ops run before those of a backlog */
 	bool unlisted;	   /* the set's elements must be read from the kernel */
 	unsigned n_lists;  /* how often the set has been listed in a row */
-	/* The set must be listed eventually, because notifications were lost since its last
-	 * list. */
+	/* The set must be listed eventually, because notifications were lost, or because its last
+	 * list had duplicates. */
 	bool doubted;
 	/* The kernel has refused a request for this set. The set's ops wait until it is listed
 	 * again. */

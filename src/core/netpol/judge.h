@@ -22,7 +22,7 @@ struct judge_pod {
 	/* The limit that the pod or its policies exceed, if any. The policies then isolate the pod,
 	 * but allow nothing. */
 	enum netpol_limit over;
-	/* The policy that exceeds the limit. NULL = the Pod object itself exceeds the limit. */
+	/* If `over` is set: the policy to blame. NULL = the cause is the Pod or its Namespace. */
 	const struct netpol_item *culprit;
 	bool by_namespace[NETPOL_DIRECTION__COUNT]; /* a NetworkPolicy isolates the pod */
 	/* The pod is isolated in this direction, and has ClusterNetworkPolicy rules to evaluate. */

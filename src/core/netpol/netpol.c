@@ -647,8 +647,8 @@ static bool same_rules(const struct tables_conf *a, const struct tables_conf *b)
 	       mac_eq(&a->bridge_mac, &b->bridge_mac);
 }
 
-/* Applies the node's configuration. If that changes which nftables sets exist, a new engine is
- * created. */
+/* Applies the node's configuration. A new engine is created if the subnets, the pod network or the
+ * kinds of tables have changed. */
 static void configure(struct netpol *np, struct tables_conf conf)
 {
 	conf.audit = np->mode == NETPOL_AUDIT;
@@ -788,6 +788,6 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 bool netpol_may_sweep(const struct netpol *np)
 {
 	if (np->engine && np->rules_stale)
-		return false; /* the engine adds elements before their sets are wanted */
+		return false; /* the engine's elements are added before their rules */
 	return np->built || (is_off(np) && !netpol_lacks_mode(np));
 }

@@ -30,7 +30,7 @@
 
 struct netpol_ports {
 	struct arena arena;
-	struct port *v; /* the pod interfaces whose Pod is known, sorted by ifindex */
+	struct port *v; /* the pod interfaces that have an owner, sorted by ifindex */
 	size_t n, room;
 	bool others; /* the bridge also has ports that are not in `v` */
 };
@@ -69,7 +69,7 @@ struct netpol {
 	uint64_t period_ms; /* when to call scope_end_period() next */
 	bool pod_waits;	    /* a new pod is waiting for a list */
 	struct quota quota;
-	uint64_t retry_ms, retry_wait_ms; /* when and how often evicted objects are retried */
+	uint64_t retry_ms, retry_wait_ms; /* retries of evicted and suspended objects */
 	uint64_t n_relists[NETPOL_KIND__COUNT];
 	struct netpol_ports ports, next_ports;
 	bool ports_known;
@@ -132,7 +132,7 @@ unsigned netpol_missing(const struct netpol *np);
 unsigned netpol_stale(const struct netpol *np);
 /* Fills in what to watch. The pointers in `ret` are valid until the planner's next step. */
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
-/* Returns whether no valid mode could be read. The policy tables then stay, and no pod starts. */
+/* Returns whether no valid mode was ever known. The policy tables then stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
 /* Returns whether ClusterNetworkPolicies drop packets. */
 bool netpol_enforces_tiers(const struct netpol *np);
@@ -234,8 +234,8 @@ const char *netpol_announce(struct netpol *np);
 uint64_t netpol_version(const struct netpol *np);
 /* Iterates like store_next() over the items to save. Remote pods without a class are skipped. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
-/* Iterates over the running local pods, for a state file in the agent's memory. Pods with large
- * labels are skipped to keep the file small, and their changes increase `relevant_version`. */
+/* Iterates over the running local pods, for a file that counts against the agent's memory limit. So
+ * it skips pods with large labels, whose changes increase `relevant_version` instead. */
 const struct netpol_item *netpol_next_running(const struct netpol *np, size_t *at);
 
 void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret);

@@ -45,7 +45,7 @@ struct sync {
 	bool reported; /* the planner has already reported the pending repair */
 
 	bool failed; /* an op or a list has failed since the kernel's sets were last checked */
-	/* The message of the last failure. It is cleared when the kernel's sets are correct
+	/* The error that last set `failed`. It is cleared when the kernel's sets are correct
 	 * again. */
 	char problem[200];
 	struct backoff backoff;
@@ -72,7 +72,7 @@ struct sync_job {
  * exist. */
 uint64_t sync_due_ms(const struct netpol *np);
 /* Returns the next job. If the job is SYNC_COMPUTED, this function has already done its work, which
- * is about `slice` units. */
+ * is at most about `slice` units. */
 struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, struct arena *a);
 /* Reports the end of a SYNC_LIST job. `problem` is NULL if all elements were listed. */
 void sync_listed(struct netpol *np, const char *problem, uint64_t now_ms);

@@ -77,7 +77,7 @@ struct event {
 			const char *problem;
 			/* Copied from struct ifaces (model/uplink.h). */
 			uint32_t n_unfiltered_ports;
-			/* The host's interfaces; NULL = they have not changed. */
+			/* The host's interfaces; NULL = they could not be read. */
 			const struct ifaces *ifaces;
 		} uplink;
 

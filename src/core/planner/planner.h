@@ -76,8 +76,8 @@ struct planner {
 	 * has confirmed yet. `bad` has the kinds in which the last dump showed differences that
 	 * cannot be corrected yet. The kernel's state counts as verified when both are empty. */
 	unsigned changed, bad[FAMILY__COUNT];
-	/* The kernel's state differs from the wanted state. The missing objects of a new peer do
-	 * not count. */
+	/* An object needs a repair, must wait, or is still wrong after a plan. Setting up newly
+	 * wanted objects, as for a new peer, does not count. */
 	bool fault[FAMILY__COUNT];
 	/* The wanted state's generation and the time when the kernel's state was last verified. On
 	 * a dual-stack node, differences in IPv6 are ignored. */
@@ -147,7 +147,8 @@ enum dev planner_mac_role(enum dev dev);
 /* Returns the overlay's MAC address; unset = no transport uses one. */
 struct mac planner_mac(const struct planner *pl, bool v6);
 /* Returns whether the planner maintains the policy tables now. It does so even before PHASE_RUN if
- * the pod subnet is known, because pods keep running without an uplink, a lease or an agent. */
+ * pods may exist and their subnet is known, because pods keep running without an uplink, a lease or
+ * an agent. */
 bool planner_follows_policies(const struct planner *pl);
 /* These two functions return the kinds of objects that the agent manages in the current phase.
  * planner_network_kinds() leaves out the kinds that only policies need. */

@@ -141,8 +141,8 @@ struct planner_snapshot {
 	int64_t own_expires_ms; /* when `own` expires; -1 = never */
 };
 
-/* Returns a number that changes whenever the result of planner_snapshot() does, in O(1). Returns 0
- * while there is no complete state to save. */
+/* Returns a number that changes with the state to save, in O(1). Returns 0 while there is no
+ * complete state to save. */
 uint64_t planner_snapshot_version(const struct planner *pl);
 /* Returns a number that changes when the snapshot changes, or a peer's state may have changed. It
  * is 0 if planner_snapshot_version() is 0. O(1). */

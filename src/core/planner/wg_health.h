@@ -40,7 +40,7 @@ struct wg_health {
 	struct arena arena;
 	struct wg_health_peer *peers; /* one entry for each wanted peer, in the same order */
 	size_t n;
-	size_t n_resets; /* the number of peers that the current dump recreates */
+	size_t n_resets; /* how many peers need to be recreated in the current dump */
 };
 
 /* Updates the list of peers. Call it for each new wanted state. */

@@ -53,7 +53,7 @@ static struct contest_entry *entry_for(struct contest *c, enum object_kind kind,
 		}
 		if (e->kind == kind && e->key == key)
 			return e;
-		if (e->pass < oldest->pass) /* unlike times, pass numbers have no ties */
+		if (e->pass < oldest->pass) /* several passes may have the same time */
 			oldest = e;
 	}
 	c->n_contested -= oldest->until_ms > 0;

@@ -750,7 +750,7 @@ void converge_start(struct planner *pl, unsigned kinds, struct update *ret)
 		kinds |= FIREWALL_KINDS;
 	if (pl->bad[FAMILY_BOTH] & OBJECT_BIT(OBJECT_ENVFILE) && kinds & LEAK_GUARD_KINDS)
 		kinds |= LEAK_GUARD_KINDS |
-			 OBJECT_BIT(OBJECT_ENVFILE); /* subnet.env waits for the leak guard */
+			 OBJECT_BIT(OBJECT_ENVFILE); /* subnet.env may wait for the leak guard */
 	kinds &= planner_kinds(pl);
 	pl->pass.kinds = kinds;
 	pl->pass_state = PASS_DUMP;

@@ -9,8 +9,8 @@
  * object is tried again. And at each periodic resync (audit_ms) all kinds are due, because the
  * kernel does not announce every change. The resync interval varies by ± 20 %.
  *
- * A dump of RESYNC_ANNOUNCED_KINDS reads the objects of all peers, and the kernel sends a notice
- * for any damage to them (wire/nl/watch.h). So in a large cluster, the resync skips these kinds
+ * A dump of RESYNC_ANNOUNCED_KINDS reads the objects of all peers, and a notice follows any
+ * damage to them (wire/nl/watch.h). So in a large cluster, the resync skips these kinds
  * after a dump: for one interval per RESYNC_PEERS peers, and for RESYNC_INTERVALS_MAX at most.
  */
 
