@@ -38,7 +38,6 @@ fleet_boot() {
 	node_add "$1" "${1#n}"
 	kube_mount "$1"
 	on "$1" cp "$KUBE_CONF/$1.token" /var/run/secrets/kubernetes.io/serviceaccount/token
-	kube_service "$1"
 	proxy_rules "$1"
 }
 
