@@ -684,7 +684,7 @@ void mistakes_find_foreign(struct mistakes *m)
 			continue;
 		cause = arena_printf(a, "Pod %s/%s sends or receives packets with %s",
 				     v.port_of->profile->namespace, NETPOL_NAME(v.port_of),
-				     hint ? "a link-local address"
+				     hint ? "a link-local or multicast address"
 					  : "an address that is not its own");
 		if (text_has_line(found, cause, strlen(cause)))
 			continue;
