@@ -28,7 +28,10 @@ wait_for 30 'its headline has the silence' on a sh -c 'loden status | head -n 1 
 want_match 'the first advice' '^# .*--public-ip' \
 	"$(fact a '.conditions[] | select(.id == "strangers-dropped") | .remedy[0]')"
 wait_for 60 'b reports the loss' has_condition b all-nodes-lost
-want_match 'and the port, within three lines' '^do .*UDP port 8472' "$(on b loden status | head -n 3)"
+trace=$(on b loden status | head -n 3 | sed -n 's/^do  *//p')
+want_match 'and the command that traces it, within three lines' '^loden why ' "$trace"
+# shellcheck disable=SC2086 # a command
+want_match 'which names the port' 'UDP port 8472' "$(on b $trace | tee /dev/stderr)"
 
 agent_stop b
 agent_start b --ip-masq --iface=eth0 --public-ip=198.51.100.2
