@@ -35,6 +35,8 @@ overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
 if [ "$focus" = sig-network ]; then
 	# These need SSH, a load balancer, a cloud, SCTP, or 10,000 Services.
 	focus='\[sig-network\]' skip="$skip"'|\[(Disruptive|Provider:|Feature:(LoadBalancer|PerformanceDNS))|SCTP'
+	# The first three need images that only a registry has. The last one needs a public name server.
+	skip="$skip|invalid conntrack state bug|TCP CLOSE_WAIT timeout|pull an image from a registry|Forward PTR lookup"
 fi
 
 has_sctp() {
@@ -65,14 +67,6 @@ image_e2e() {
 	ca localhost
 	cp "$C/localhost.key" "$T/e2e"
 	cp "$C/localhost.pem" "$T/e2e/localhost.crt"
-	cat >"$T/e2e/Corefile" <<-'END'
-		. {
-			ready
-			kubernetes cluster.local in-addr.arpa ip6.arpa {
-				pods insecure
-			}
-		}
-	END
 	image_make e2e "$T/e2e" /agnhost pause
 }
 
@@ -166,6 +160,18 @@ metadata: {name: dns}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
 subjects: [{kind: ServiceAccount, name: default, namespace: kube-system}]
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: coredns, namespace: kube-system}
+data:
+  Corefile: |
+    . {
+      ready
+      kubernetes cluster.local in-addr.arpa ip6.arpa {
+        pods insecure
+      }
+    }
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: coredns, namespace: kube-system}
@@ -178,8 +184,10 @@ spec:
       containers:
       - name: coredns
         image: localhost/e2e:1
-        command: [/coredns, -conf, /Corefile]
+        command: [/coredns, -conf, /etc/coredns/Corefile]
         readinessProbe: {httpGet: {path: /ready, port: 8181}}
+        volumeMounts: [{name: config, mountPath: /etc/coredns}]
+      volumes: [{name: config, configMap: {name: coredns}}]
 ---
 apiVersion: v1
 kind: Service
