@@ -53,8 +53,8 @@ deploy web a 'while :; do echo | nc -w 1 db 8080; sleep 1; done'
 quiet kubectl -n shop expose deployment db --port=8080
 want_eq 'as JSON' '[["a","ok","vxlan","on"],["b","ok","vxlan","on"]]' "$(json '[.nodes[] | [.name, .state, .backend, .policies]]' status)"
 want_eq 'one node' true "$(json .ready status a --wait)"
-want_exit 'a wait in vain' 1 kubectl loden status --for fast-path=on --timeout 1s
-want_match 'names the nodes' '^waiting +for fast-path=on on a, b$' "$out"
+want_exit 'a wait in vain' 1 kubectl loden status --for fast-path=off --timeout 1s
+want_match 'names the nodes' '^waiting +for fast-path=off on a, b$' "$out"
 quiet kubectl -n kube-flannel wait pods -l loden-part=agent --for=condition=Ready --timeout=2m
 want_match 'in a large cluster, the reports have the settings' '^policies +on$' \
 	"$(LODEN_TEST_NODES_MAX=0 kubectl loden status)"
@@ -120,8 +120,8 @@ on b nft 'add table ip other; add chain ip other forward { type filter hook forw
 wait_for 60 'a fault' eval '! viewer status'
 want_exit 'is reported' 1 viewer status
 printf '%s\n' "$out"
-want_match 'with its cause' 'b: pods here are cut off' "$out"
-want_match 'and its state' '^CUT OFF +b: ' "$out"
+want_match 'with its state and cause' '^CUT OFF +b: nftables drops pod packets' "$out"
+want_match 'and its effect' '^ +so pods here are cut off' "$out"
 want_eq 'an administrator gets its id' '["b","cut-off","pods-cut-off"]' "$(json '.nodes[0] | [.name, .state, .conditions[0].id]' status)"
 on b nft delete table ip other
 

@@ -66,9 +66,10 @@ run 2 --as tester
 want_match 'a missing permission is named' 'cannot create the namespace .*cannot create resource "namespaces"' "$out"
 want_no_match 'and nothing is left to delete' 'Cannot delete' "$out"
 quiet kubectl create clusterrolebinding test --clusterrole=loden-test --user=tester
-# The sandbox is the nodes' default gateway. It also runs kubectl, and gets the health checks of CoreDNS.
+# The sandbox is the nodes' default gateway. It also runs kubectl. Its port 53 gets the queries of CoreDNS, and the
+# outside probes of the agents and canaries.
 nft 'table inet outside { chain c { type filter hook prerouting priority 0; ip saddr 192.168.77.253 accept
-	ip daddr 192.168.77.254 udp dport 53 accept
+	ip daddr 192.168.77.254 meta l4proto { tcp, udp } th dport 53 accept
 	ether daddr 02:fe:00:00:00:fe meta l4proto { tcp, udp } counter; }; }'
 run 0 --as tester -o json
 want_eq 'all but one check pass' 'api-server IPv6 skipped' \

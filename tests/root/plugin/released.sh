@@ -18,6 +18,8 @@ STABLE='walk(if type == "object" then del(.connections, .age_ms, .report_age_s, 
 	elif type == "string" then gsub("(loden-test-|vethwhy)[0-9a-f]+"; "name") | gsub("[0-9]+"; "0") else . end)'
 # The members "outcomes" and "fault" are new, too. The script gets them only from today's agents.
 [ -z "${AGENTS:-}" ] || STABLE="del(.. | objects | .outcomes, .fault) | $STABLE"
+# Only the plugin's status traces a fault, and adds the member "cause".
+NO_CAUSE='del(.cause)'
 
 # result PROGRAM FILTER ARGUMENT…: prints the exit code and the JSON
 result() {
@@ -84,7 +86,7 @@ echo '{"Network": "10.244.0.0/16", "Backend": {"Type": "host-gw"}}' >"$T/net-con
 echo '--- healthy'
 same 0 . status
 same 0 . status a
-same 1 . status --for fast-path=on --timeout 1s
+same 1 . status --for backend=host-gw --timeout 1s
 same 0 . nodes
 same 0 . nodes a --all
 same 0 . history
@@ -132,12 +134,12 @@ fi
 quiet kubectl -n shop delete -f "$T/deny.yml"
 on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
 wait_for 60 'its Node says so' is_cut_off
-same 1 . status
+same 1 "$NO_CAUSE" status
 same 4 . doctor
 same 1 'del(.hops)' why -n shop deploy/web deploy/db:8080
 same 1 . test --quick
 kube_node_add new
-same 1 . status
+same 1 "$NO_CAUSE" status
 same 2 . status new
 same 2 . nodes
 same 2 . history
@@ -146,7 +148,8 @@ same 2 . doctor none
 echo '--- b is dead'
 quiet kubectl delete node new
 machine_kill b
-same 1 . status --timeout 3
+# Only the plugin falls back to the last report in b's Lease, where the script prints null.
+same 1 '[.nodes[] | {name, state}]' status --timeout 3
 same 2 . flows --timeout 3
 same 2 . flows --since 1h --timeout 3
 same 2 . doctor b --timeout 3
