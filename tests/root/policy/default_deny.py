@@ -250,8 +250,8 @@ def recording_problems(apps):
 Pair = collections.namedtuple("Pair", "source target port is_udp")
 
 
-def network_namespaces(pods):
-    found = {}
+def open_running_namespaces(pods, found):
+    """Adds to `found` the network namespace of each pod that has a process now."""
     for path in glob.glob("/proc/[0-9]*/environ"):
         try:
             with open(path, "rb") as file:
@@ -262,6 +262,17 @@ def network_namespaces(pods):
                 found[member] = os.open(path.replace("environ", "ns/net"), os.O_RDONLY)
         except OSError:  # the process has ended
             continue
+
+
+def network_namespaces(pods, needed):
+    """Waits for the needed pods, because a pod has no process between its init container and its main container."""
+    found, end = {}, time.monotonic() + 60 * SLOW
+    open_running_namespaces(pods, found)
+    while missing := needed - found.keys():
+        if time.monotonic() > end:
+            sys.exit(f"FAIL: these pods have no process: {', '.join(sorted(missing))}")
+        time.sleep(0.5)
+        open_running_namespaces(pods, found)
     return found
 
 
@@ -272,7 +283,8 @@ def enter(namespace):
 
 def passing(pairs, pods):
     """A reset or an ICMP error of the target also shows that policies let the packet pass."""
-    own, namespaces = os.open("/proc/self/ns/net", os.O_RDONLY), network_namespaces(pods)
+    own = os.open("/proc/self/ns/net", os.O_RDONLY)
+    namespaces = network_namespaces(pods, {pair.source for pair in pairs})
     waiting, sockets, passed = select.poll(), {}, set()
     for pair in pairs:
         enter(namespaces[pair.source])
