@@ -7,7 +7,7 @@ project(
 	license: 'Apache-2.0',
 	meson_version: '>=1.0.1',
 	default_options: [
-		'c_std=gnu17',
+		'c_std=gnu2x',       # C23, by the name that meson 1.0 and Debian's cross compilers know
 		'warning_level=2',
 		'buildtype=debugoptimized',
 		'b_pie=false',       # meson 1.0 does not know static-pie, so this file passes the flags
@@ -67,9 +67,6 @@ if cc.get_id() == 'gcc'
 		'-Wlogical-op',
 		language: 'c',
 	)
-else
-	# clang: a static_assert without a message is fine.
-	add_project_arguments('-Wno-c2x-extensions', language: 'c')
 endif
 if sanitized
 	add_project_arguments('-fno-sanitize-recover=all', '-fno-omit-frame-pointer', language: 'c')

@@ -115,7 +115,7 @@ plugin_rules() {
 	version=$(sed -n "s/^\tversion: '\(.*\)',/\1/p" meson.build) objects=''
 	cat <<-END
 		builddir = ${2%/*}
-		all = -Os -g0 -std=gnu17 -D_GNU_SOURCE -UNDEBUG -fno-strict-aliasing -fstack-protector-strong
+		all = -Os -g0 -std=gnu2x -D_GNU_SOURCE -UNDEBUG -fno-strict-aliasing -fstack-protector-strong
 		own = -Wall -Isrc -ffunction-sections -fdata-sections -DLODEN_VERSION='"$version"'
 		rule compile
 		  command = $cc \$all $cflags \$flags -MD -MF \$out.d -c \$in -o \$out

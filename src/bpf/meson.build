@@ -2,7 +2,7 @@
 # The same instructions serve all architectures. Debian keeps asm/types.h in a folder for the processor.
 # With -mcpu=v3 clang puts half registers on the stack, which Linux 6.12 refuses without CAP_PERFMON.
 bpf_args = [
-	'-target', 'bpfel', '-mcpu=v2', '-O2', '-std=gnu17', '-ffreestanding', '-fno-strict-aliasing',
+	'-target', 'bpfel', '-mcpu=v2', '-O2', '-std=gnu2x', '-ffreestanding', '-fno-strict-aliasing',
 	'-Wall', '-Wextra', '-Wshadow', '-Wno-missing-field-initializers', get_option('werror') ? '-Werror' : [],
 	'-I', src_root / 'src', '-idirafter', '/usr/include/' + build_machine.cpu_family() + '-linux-gnu',
 ]

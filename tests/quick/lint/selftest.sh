@@ -21,7 +21,7 @@ for name in excused unexcused; do
 done
 for source in core/bad model/good; do
 	layer=${source%/*}
-	${CC:-cc} -w -Wno-implicit-function-declaration -O0 -fno-pic -std=gnu17 \
+	${CC:-cc} -w -Wno-implicit-function-declaration -O0 -fno-pic -std=gnu2x \
 		-I"$work/tree/src" -I"$work/tree/src/model" \
 		-c "$work/tree/src/$source.c" -o "$work/src_${layer}_${source#*/}.c.o"
 	ar rc "$work/lib$layer.a" "$work/src_${layer}_${source#*/}.c.o"
