@@ -18,13 +18,23 @@ dev=$(dirname "$0")/../dev
 cpu=$("$dev" arch "$5" name 2>/dev/null) || cpu=$5
 debian=$("$dev" arch "$5" debian 2>/dev/null) || debian=$5
 
+# gcc_package ARCHIVE: Debian's package, or gcc=VERSION for a GCC that is not Debian's. Debian names the archive's
+# directory after the major version, and GCC itself after the full version.
+gcc_package() {
+	gcc_version=$(basename "${1%/*}")
+	case $gcc_version in
+	*.*) echo "gcc=$gcc_version" ;;
+	*) echo "libgcc-$gcc_version-dev" ;;
+	esac
+}
+
 # package_of ARCHIVE: Debian's package, and its licence
 package_of() {
 	case $1 in
 	*-musl/libc.a) echo musl-dev MIT ;;
 	*/libc.a | */libm.a | */libm-*.a) echo libc6-dev LGPL-2.1-or-later ;;
 	*/libgcc.a | */libgcc_eh.a | */libatomic.a)
-		echo "libgcc-$(basename "${1%/*}")-dev" GPL-3.0-or-later WITH GCC-exception-3.1
+		echo "$(gcc_package "$1")" GPL-3.0-or-later WITH GCC-exception-3.1
 		;;
 	*/libssl.a | */libcrypto.a) echo libssl-dev Apache-2.0 ;;
 	*/libevent*.a) echo libevent-dev BSD-3-Clause ;;
@@ -57,6 +67,8 @@ linked() {
 		[ -e "$dir/copyright" ] || dir=/usr/share/doc/$package-$debian-cross # cross compilers bring their own libc
 		source=$(zcat "$dir/changelog.Debian.gz" "$dir/changelog.gz" 2>/dev/null |
 			sed -n '1s/^\([^ ]*\) (\([^)]*\)).*/\1\t\2/p')
+		# Every GCC's runtime library has the same licence, so Debian's text applies.
+		case $package in gcc=*) source="gcc	${package#*=}" dir=/usr/share/doc/libgcc-s1 ;; esac
 		printf '%s\t%s\t%s\t%s\n' "${source:-$package	NOASSERTION}" "$licence" "$programs" "$dir/copyright"
 	done
 }

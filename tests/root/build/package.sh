@@ -70,6 +70,13 @@ deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / amd64 >"$TMPDIR/tree/usr/local/
 	fail 'a library without a licence is packed'
 grep -q libnew "$TMPDIR/log" || fail "a library without a licence is not named: $(cat "$TMPDIR/log")"
 
+# A GCC that is not Debian's has no package to take the version from.
+cp "$BUILD"/*.map "$TMPDIR/more"
+echo '/opt/other/lib/gcc/x86_64-linux-gnu/99.1.0/libgcc.a(one.o)' >>"$TMPDIR/more/loden.map"
+deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / amd64 >"$TMPDIR/licences"
+sed -n '/^--- gcc 99.1.0, GPL-3.0-or-later WITH GCC-exception-3.1, in loden$/,/^--- /p' "$TMPDIR/licences" |
+	grep -q 'GCC RUNTIME LIBRARY EXCEPTION' || fail 'the licences lack the version or the text for another GCC'
+
 # A cluster and a package get the same CNI configuration. Only a new cluster gets builtinPlugins: a package
 # upgrade replaces its file, and must not switch the plugins of a node.
 python3 -c '
