@@ -22,7 +22,7 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -182,7 +182,7 @@ func node(i int) object {
 		annotations["flannel.alpha.coreos.com/loden-pod-cidrs"] = strings.Join(cidrs, ",")
 	}
 	images := []object{}
-	for k := 0; k < 50; k++ {
+	for k := range 50 {
 		image := fmt.Sprintf("registry.example.com/team-%d/service-%d", k%7, k)
 		images = append(images, object{"sizeBytes": 10000000 + random.Intn(1000000000),
 			"names": []string{image + "@sha256:" + hex(64), fmt.Sprintf("%s:v1.%d.%d", image, k, i%7)}})
@@ -214,13 +214,11 @@ func each(n int, work func(i int) error) {
 	var next atomic.Int64
 	var all sync.WaitGroup
 	for w := 0; w < *workers; w++ {
-		all.Add(1)
-		go func() {
-			defer all.Done()
+		all.Go(func() {
 			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
 				check(work(i))
 			}
-		}()
+		})
 	}
 	all.Wait()
 }
@@ -271,7 +269,7 @@ func churn(rate float64, seconds float64) string {
 		took[i] = time.Since(due)
 		return err
 	})
-	sort.Slice(took, func(a, b int) bool { return took[a] < took[b] })
+	slices.Sort(took)
 	return fmt.Sprintf("%d heartbeats of %d Nodes, half within %v, 99 of 100 within %v", n, len(all),
 		took[n/2].Round(time.Millisecond), took[n*99/100].Round(time.Millisecond))
 }
