@@ -43,12 +43,15 @@ int targets_check_node(struct session *s, const char *node)
  * network. */
 static void add_without_agent(struct session *s, const struct census *census, struct targets *t)
 {
-	const struct overview all = census_judge(s, census, NULL);
+	const struct map *all = &census->records.by_name;
 
-	for (size_t i = 0; i < all.n; i++) {
-		if (all.v[i].object.leased && !all.v[i].object.is_windows &&
-		    !agents_of(s, all.v[i].name))
-			targets_add(s, t, all.v[i].name)->has_no_data = true;
+	for (size_t i = 0; i < all->n; i++) {
+		const struct node_record *r = map_at(all, i);
+		const bool has_subnet = r->object.is_listed && r->object.leased;
+
+		/* The name is copied, because the targets may outlive the census. */
+		if (has_subnet && !r->object.is_windows && !agents_of(s, r->name))
+			targets_add(s, t, arena_strdup(&s->a, r->name))->has_no_data = true;
 	}
 	t->unlisted = census->nodes.failure;
 }
