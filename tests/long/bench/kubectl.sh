@@ -89,7 +89,6 @@ sed 's,"10.244.0.0/16","10.0.0.0/8",' "$ROOT/deploy/kube-loden.yml" | quiet kube
 quiet kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=10m
 stop kube-controller-manager
 stop kube-scheduler
-stop kube-proxy-a
 kube nodes $((nodes - 1)) 1
 quiet kubectl -n kube-flannel patch daemonset kube-flannel-ds --subresource=status \
 	-p "{\"status\":{\"desiredNumberScheduled\":$nodes}}"
