@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Writes the files that repeat deploy/helm/manifest: the flat manifest, and the pod template,
 RBAC objects and canary of each migration. Run it after a change there.

@@ -21,7 +21,7 @@ blob() {
 
 mkdir -p "$layout/blobs/sha256"
 tar -xzOf "$archive" --wildcards --no-wildcards-match-slash '*/Chart.yaml' >"$work/Chart.yaml"
-/usr/bin/python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin.buffer), sys.stdout)' \
+python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin.buffer), sys.stdout)' \
 	<"$work/Chart.yaml" >"$work/config"
 
 config=$(blob "$work/config" application/vnd.cncf.helm.config.v1+json)

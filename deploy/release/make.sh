@@ -114,6 +114,7 @@ release() {
 	use_plugin
 	# shellcheck disable=SC2086 # lists
 	need $PKG_PLUGIN_CROSS $PKG_RELEASE
+	python_libraries
 	packages
 	cp "$packages_folder"/loden* "$staged"
 	LODEN_IMAGE_SOURCE=$repository LODEN_IMAGE_REVISION=$(revision)

@@ -12,7 +12,7 @@ alive() {
 want_exit 'no agent' 2 alive
 
 # An API server that accepts connections and never answers.
-on_bg a mute python3 -c '
+on_bg a mute /usr/bin/python3 -c '
 import socket, time
 s = socket.create_server(("127.0.0.1", 6443))
 time.sleep(1000)'
@@ -24,7 +24,7 @@ users: [{name: u, user: {token: t}}]
 contexts: [{name: x, context: {cluster: c, user: u}}]
 current-context: x
 END
-on_bg a port python3 -m http.server 8081
+on_bg a port /usr/bin/python3 -m http.server 8081
 both_ports_listen() {
 	[ "$(on a ss -Hltn '( sport = 6443 or sport = 8081 )' | wc -l)" = 2 ]
 }

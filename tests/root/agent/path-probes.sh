@@ -57,7 +57,7 @@ nft 'add table netdev card; add chain netdev card in { type filter hook ingress 
 python3 "$ROOT/tests/support/netns/careless_card.py" sw-a sw-c &
 card=$!
 c=$(on c ip -j addr show flannel.1 | jq -r '.[0].addr_info[] | select(.family == "inet").local')
-on_bg c web python3 -m http.server --bind "$c" 8000
+on_bg c web /usr/bin/python3 -m http.server --bind "$c" 8000
 wait_for 10 'pings pass' on a ping -c 1 -W 1 "$c"
 want_exit 'TCP does not' 28 on a curl -sS -m 2 "http://$c:8000/"
 agent_start a

@@ -45,7 +45,7 @@ refuses 'no option --netwrok' --netwrok 10.1.0.0/16
 
 # networks FILE: its net-conf.json, without what never changes
 networks() {
-	/usr/bin/python3 -c 'import json, sys, yaml
+	python3 -c 'import json, sys, yaml
 net = next(json.loads(d["data"]["net-conf.json"]) for d in yaml.safe_load_all(open(sys.argv[1])) if "data" in d)
 del net["EnableNFTables"]
 net.update(net.pop("Backend"))

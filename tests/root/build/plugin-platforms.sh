@@ -27,7 +27,7 @@ END
 echo '--- the archives'
 mkdir "$TMPDIR/release"
 deploy/krew.sh "$TMPDIR/plugin" "$TMPDIR/release" "$version"
-/usr/bin/python3 -c 'import sys, yaml
+python3 -c 'import sys, yaml
 for p in yaml.safe_load(sys.stdin)["spec"]["platforms"]:
     print("{os}-{arch}".format(**p["selector"]["matchLabels"]), p["uri"].split("/")[-1], p["sha256"], p["bin"])
 ' <"$TMPDIR/release/krew-loden.yaml" >"$TMPDIR/platforms"

@@ -7,7 +7,7 @@ HELM=$(realpath -m "${LODEN_PEERS:-build/peers}/helm")
 
 # registry_start: sets $registry to its host and port. It ends with the test.
 registry_start() {
-	registry=127.0.0.1:$(/usr/bin/python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+	registry=127.0.0.1:$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
 	cat >"$TMPDIR/registry.yml" <<-END
 		version: 0.1
 		storage: {filesystem: {rootdirectory: $TMPDIR/registry}}

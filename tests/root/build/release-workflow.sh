@@ -6,7 +6,7 @@
 # Stand-ins: gh, docker and skopeo record their arguments, and answer from files.
 . "$(dirname "$0")/lib.sh"
 
-/usr/bin/python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)' \
+python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)' \
 	<.github/workflows/release.yml >"$TMPDIR/workflow"
 version=$(deploy/release/tag.sh | cut -c 2-)
 

@@ -14,7 +14,7 @@ tar -xzf "$made/loden-kustomize.tgz" -C "$overlay"
 # render COMMAND…: keeps the objects that it prints
 render() {
 	"$@" >"$TMPDIR/objects.yml" 2>"$TMPDIR/error" || fail "$*: $(cat "$TMPDIR/error")"
-	/usr/bin/python3 -c 'import json, sys, yaml
+	python3 -c 'import json, sys, yaml
 json.dump([o for o in yaml.load_all(sys.stdin, yaml.CSafeLoader) if o], sys.stdout)' <"$TMPDIR/objects.yml" >"$TMPDIR/objects"
 }
 

@@ -10,7 +10,7 @@ export DEBSECAN_SOURCE="file://$TMPDIR"
 
 # tracker FLAGS VERSION: has one vulnerability of OpenSSL, which that version fixes. F: the suite has the fix.
 tracker() {
-	printf 'VERSION 1\nCVE-2000-0001,,invented\n\nopenssl,0,%s,%s,\n\n' "$1" "$2" | /usr/bin/python3 -c \
+	printf 'VERSION 1\nCVE-2000-0001,,invented\n\nopenssl,0,%s,%s,\n\n' "$1" "$2" | python3 -c \
 		'import sys, zlib; sys.stdout.buffer.write(zlib.compress(sys.stdin.buffer.read()))' >"$TMPDIR/trixie"
 }
 # scan SBOM: prints the vulnerabilities, and the exit code

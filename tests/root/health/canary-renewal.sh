@@ -6,7 +6,7 @@
 node_add a 1
 # request_renewal: sends the agent's request. Its key is the FNV-1a hash of the first half of the Pod's UID.
 request_renewal() {
-	on a python3 -c 'import functools, socket
+	on a /usr/bin/python3 -c 'import functools, socket
 key = functools.reduce(lambda h, byte: (h ^ byte) * 0x100000001b3 % 2**64, b"ab", 0xcbf29ce484222325)
 s = socket.socket(type=socket.SOCK_DGRAM)
 s.settimeout(1)

@@ -71,7 +71,7 @@ want_exit 'the label of its probes is no pending change' 0 on n1 loden plan
 echo '--- the canary answers only its agent'
 # request FROM UID: sends a request without probes from this address of n1, and succeeds if a reply comes
 request() {
-	on n1 python3 - "$1" "$2" "$(cat "$T/n1c.ip")" <<-'END'
+	on n1 /usr/bin/python3 - "$1" "$2" "$(cat "$T/n1c.ip")" <<-'END'
 		import socket, sys
 		source, uid, canary = sys.argv[1:]
 		key = 0xCBF29CE484222325  # FNV-1a

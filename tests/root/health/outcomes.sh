@@ -30,7 +30,9 @@ no_fault 'a default deny, and a restart of CoreDNS' 20
 run b2 '"volumes":[{"name":"v","secret":{"secretName":"none"}}],
 	"containers":[{"name":"b2","image":"localhost/test:1","volumeMounts":[{"name":"v","mountPath":"/v"}]}]'
 # A registry that never answers.
-on_bg c registry python3 -c 'import socket, time; s = socket.create_server(("127.0.0.1", 5000)); time.sleep(900)'
+on_bg c registry /usr/bin/python3 -c 'import socket, time
+s = socket.create_server(("127.0.0.1", 5000))
+time.sleep(900)'
 IMAGE=127.0.0.1:5000/slow:1 run c2
 run a3 '"containers":[{"name":"a3","image":"localhost/test:1","resources":{"limits":{"memory":"128m"}}}]'
 no_fault 'pods wait for a volume, for an image, and with a typo' 50

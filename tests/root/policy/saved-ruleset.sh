@@ -13,7 +13,7 @@ saved_ruleset vxlan 'ip loden_peers'
 
 # The policy forbids the first datagram. The second has a source address that is not the pod's.
 in_pod a2 ip addr add 10.244.1.99/32 dev eth0
-on_bg a sender ip netns exec a2 python3 -c 'import socket, sys, time
+on_bg a sender ip netns exec a2 /usr/bin/python3 -c 'import socket, sys, time
 own, forged = socket.socket(type=socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_DGRAM)
 forged.bind(("10.244.1.99", 0))
 while True:

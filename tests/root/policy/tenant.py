@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Writes large objects into $NAMESPACE, or "team": tenant.py HOST CERTIFICATES WHAT NUMBER...
 

@@ -161,7 +161,7 @@ kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq '{apiVersion:
 	metadata: {name: "p", labels: .spec.template.metadata.labels,
 		ownerReferences: [{apiVersion, kind} + (.metadata | {name, uid})]}}' | quiet kubectl -n kube-flannel create -f -
 kube_forget
-on_bg a port python3 -m http.server 8081
+on_bg a port /usr/bin/python3 -m http.server 8081
 taken() {
 	on a bash -c 'exec 3<>/dev/tcp/127.0.0.1/8081'
 }

@@ -82,7 +82,7 @@ cloud_setup_takes_replies() {
 tunnel_takes_replies() {
 	[ -c /dev/net/tun ] || skip 'no /dev/net/tun'
 	healthy_cluster
-	on_bg b tunnel python3 -c 'import fcntl, os, struct
+	on_bg b tunnel /usr/bin/python3 -c 'import fcntl, os, struct
 tun = os.open("/dev/net/tun", os.O_RDWR)
 fcntl.ioctl(tun, 0x400454CA, struct.pack("16sH", b"tailscale0", 0x1001))  # TUNSETIFF
 while os.read(tun, 9000): pass'

@@ -14,7 +14,7 @@ is_healthy() { # BACKEND [FINDING]
 
 # forge COMMAND…: sends a packet from 10.244.250.5 to b1 into the port of b
 forge() {
-	"$@" python3 -c 'import socket, struct, sys
+	"$@" /usr/bin/python3 -c 'import socket, struct, sys
 head = struct.pack("!BBHIBBH4s4s", 0x45, 0, 28, 0, 64, 17, 0, bytes([10, 244, 250, 5]), socket.inet_aton(sys.argv[1]))
 check = 0xffff - sum(struct.unpack("!10H", head)) % 0xffff
 packet = head[:10] + struct.pack("!H", check) + head[12:] + struct.pack("!4H", 9, 9, 8, 0)

@@ -8,7 +8,7 @@ watched_nodes
 server() {
 	node_=$1 name_=$2 port_=$3 code_=$4
 	shift 4
-	on_bg "$node_" "$name_" "$@" python3 -c "import socket, ssl, threading
+	on_bg "$node_" "$name_" "$@" /usr/bin/python3 -c "import socket, ssl, threading
 def serve(c): $code_
 s = socket.create_server(('::', $port_), family=socket.AF_INET6, dualstack_ipv6=True)
 while True: threading.Thread(target=serve, args=s.accept()[:1]).start()"

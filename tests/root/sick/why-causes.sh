@@ -8,7 +8,7 @@
 
 watched_nodes
 FEW=--no-new-privs
-on_bg b sockets ip netns exec b1 python3 -c 'import signal, socket, struct, sys
+on_bg b sockets ip netns exec b1 /usr/bin/python3 -c 'import signal, socket, struct, sys
 signed, full = socket.create_server(("", 81)), socket.create_server(("", 82), backlog=0)
 signed.setsockopt(6, 14, struct.pack("H2x4s122xH4x80s", socket.AF_INET, socket.inet_aton(sys.argv[1]), 1, b"k"))
 waiting = socket.create_connection(("127.0.0.1", 82))

@@ -11,7 +11,7 @@ with_rights() { FEW=--no-new-privs && both "$@"; }
 
 echo '--- sockets'
 want_verdict 1 '\[port-closed].*TCP port 81.* ports: 80$' with_rights "$A" "$B:81"
-on_bg b local ip netns exec b1 python3 -c 'import socket, time
+on_bg b local ip netns exec b1 /usr/bin/python3 -c 'import socket, time
 all = [socket.create_server(at) for at in (("127.0.0.1", 82), ("0.0.0.0", 83), ("0.0.0.0", 84))]
 all[2].setsockopt(socket.IPPROTO_IP, 21, 255); time.sleep(99)'
 wait_for 10 'it listens' in_pod b1 sh -c 'ss -Hltn | grep :83'
@@ -82,7 +82,7 @@ want_verdict 1 "\[network-overlap].*${A%.*}.53" why "${A%.*}.53"
 
 echo '--- what differs from a probe that passes'
 # This server takes only queries whose checksum is complete, as if a card had spoilt the others.
-on_bg b dns ip netns exec b1 python3 -c 'import socket, struct
+on_bg b dns ip netns exec b1 /usr/bin/python3 -c 'import socket, struct
 raw, udp = socket.socket(type=socket.SOCK_RAW, proto=17), socket.socket(type=socket.SOCK_DGRAM)
 udp.bind(("", 53))
 while p := raw.recv(999):
@@ -94,7 +94,7 @@ want_verdict 1 '\[checksum-offload].*6 of 24' why "$B:53/udp"
 # pausing_server SECONDS: pauses after its fourth reply, as on a busy node
 pausing_server() {
 	stop dns
-	on_bg b dns ip netns exec b1 python3 -c 'import itertools, socket, sys, time
+	on_bg b dns ip netns exec b1 /usr/bin/python3 -c 'import itertools, socket, sys, time
 udp = socket.socket(type=socket.SOCK_DGRAM)
 udp.bind(("", 53))
 for number in itertools.count():

@@ -11,7 +11,7 @@ watched_nodes
 # hinder NODE KIND WHERE. False: this kernel cannot do it.
 hinder() {
 	: >"$T/hinder.log"
-	on_bg "$1" hinder python3 "$ROOT/tests/root/sick/hinder.py" "$2" "$3"
+	on_bg "$1" hinder /usr/bin/python3 "$ROOT/tests/root/sick/hinder.py" "$2" "$3"
 	wait_for 10 "$2 is set up" grep -q . "$T/hinder.log"
 	grep -qx ready "$T/hinder.log" || { echo "--- left out: $2: $(cat "$T/hinder.log")" && false; }
 }

@@ -23,7 +23,7 @@ want_verdict 1 '\[firewall-drop].*rule 1 in chain legacy filter FORWARD .* UDP p
 on a iptables-legacy -F
 
 echo '--- a DNS server'
-on_bg b dns ip netns exec b1 python3 -c 'import socket
+on_bg b dns ip netns exec b1 /usr/bin/python3 -c 'import socket
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 s.bind(("", 53))
 while True:

@@ -6,7 +6,7 @@
 
 # tunnel_add NODE PEER_ADDRESS: the interface kubespan, to which table 180 leads. No rule selects that table yet.
 tunnel_add() {
-	on_bg "$1" "tunnel-$1" python3 "$ROOT/tests/support/netns/tunnel.py" kubespan "$2"
+	on_bg "$1" "tunnel-$1" /usr/bin/python3 "$ROOT/tests/support/netns/tunnel.py" kubespan "$2"
 	wait_for 10 "$1 has a tunnel" on "$1" ip link set kubespan mtu 1420 up
 	on "$1" ip route add default dev kubespan table 180 mtu 1420
 }

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Prints the alerts that a rule file fires, with all their labels, as the input of compare.py. It needs promtool.
 

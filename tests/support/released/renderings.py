@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Prints what one version renders from the overlays and chart values of a release, as input for compare.py.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Runs the commands of commands.txt with a kubectl plugin, and prints their exit codes and JSON.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Prints the recorded kubectl's rules for one state of states.txt: rules.py STATE"""
 import sys

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """For offers.sh: the JSON that commands print, from the calls of jansson and printf in src.
 

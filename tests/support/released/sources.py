@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """For offers.sh: the log events with their levels and keys, and the values of metrics' labels, from src."""
 import pathlib

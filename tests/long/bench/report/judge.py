@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: Apache-2.0
 """Records the rows of a bench in the file of its run, and prints them with their verdicts. ../run calls this.
 

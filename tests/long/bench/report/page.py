@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: Apache-2.0
 """Writes the results of one run into docs/measurements.md, its chart, and the other pages of PAGES.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: Apache-2.0
 """Shows how rows are judged, that a lowered target is found, and that the page has only valid figures."""
 import contextlib

@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: Apache-2.0
 """Reads ../targets.txt. As a program, it limits the targets, and checks that none is weaker than in an earlier commit."""
 import re
