@@ -11,7 +11,7 @@ done
 
 # shellcheck disable=SC2016 # expanded by the inner shell
 files 'src/*.h' | xargs -I FILE -P "$(nproc)" sh -c '
-	"$0" -std=gnu2x -D_GNU_SOURCE -Isrc -include "$1" -fsyntax-only -x c /dev/null 2>&1 |
+	LC_ALL=C "$0" -std=gnu2x -D_GNU_SOURCE -Isrc -include "$1" -fsyntax-only -x c /dev/null 2>&1 |
 		sed -n "s/^\.*\/*\([^ ]*:[0-9]*\):[0-9]*: error: \(.*\)/\1: does not compile alone: \2/p" | head -n 1' \
 	"${CC:-cc}" FILE
 
