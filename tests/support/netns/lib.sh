@@ -52,9 +52,10 @@ is_sanitized() {
 	[ "${BUILD##*/}" = sanitized ]
 }
 
-# sanitizer_paths: what such programs need of this machine in another root directory
+# sanitizer_paths: what such programs need of this machine in another root directory. The loader has no cache
+# there, so it finds libraries only in its default directories.
 sanitizer_paths() {
-	! is_sanitized || { ldd "$BUILD/loden" | grep -o '/[^ ]*' && echo "$BUILD/profiles"; }
+	! is_sanitized || { ld.so --inhibit-cache --list "$BUILD/loden" | grep -o '/[^ ]*' && echo "$BUILD/profiles"; }
 }
 
 # tests/run calls each test once with this variable, so that peers are built outside of the test's
