@@ -24,7 +24,9 @@ build() { # COMMIT
 	plugin='' # it was a script before 0.5.0
 	[ ! -d "$new/src/kubectl" ] || plugin=kubectl-loden
 	{
-		CC=gcc meson setup -Ddebug=false $static "$new/build" "$new" && ninja -C "$new/build" loden loden-cni $plugin
+		# A newer compiler has warnings that an old release could not know.
+		CC=gcc meson setup -Ddebug=false -Dwerror=false $static "$new/build" "$new" &&
+			ninja -C "$new/build" loden loden-cni $plugin
 	} >"$log" 2>&1 || {
 		echo "skip: the release with commit $1 cannot be built here: see $log"
 		exit 77
