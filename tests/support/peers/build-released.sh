@@ -24,7 +24,7 @@ build() { # COMMIT
 	plugin='' # it was a script before 0.5.0
 	[ ! -d "$new/src/kubectl" ] || plugin=kubectl-loden
 	{
-		# A newer compiler has warnings that an old release could not know.
+		# Turn off -Werror, because newer compilers warn about code in old releases.
 		CC=gcc meson setup -Ddebug=false -Dwerror=false $static "$new/build" "$new" &&
 			ninja -C "$new/build" loden loden-cni $plugin
 	} >"$log" 2>&1 || {
