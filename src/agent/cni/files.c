@@ -129,45 +129,55 @@ static int replace(const struct cni_files *f, const char *path, enum install_fou
 	return 0;
 }
 
+/* Reports that a plugin could not be read or written. */
+static void fail_plugin(const char *name, const char *path, const struct err *err,
+			struct conditions *problems)
+{
+	char what[40];
+
+	text_add(&TEXT(what), "CNI plugin %s", name);
+	/* If an older plugin file exists, pods can still start. */
+	cni_files_fail(what, err, is_file(path), problems);
+}
+
+/* Checks one plugin, and installs it if needed. The file's id is taken before the file is read, so
+ * a change in between causes another check in the next pass. */
 static void put_plugin(struct cni_files *f, size_t i, struct conditions *problems)
 {
 	const struct file_id program = file_identify(f->program);
+	struct cni_files_seen *seen = &f->seen[i];
 	char path[FILE_PATH_SIZE];
 	struct file_id there;
+	bool is_unchanged, is_wanted;
 	struct err err;
 	int r;
 
 	file_in_dir(f->opts->cni_bin_dir, plugins[i].name, path);
 	there = file_identify(path);
-	if (f->seen[i].fine && file_id_eq(&there, &f->seen[i].there) &&
-	    file_id_eq(&program, &f->seen[i].program))
+	is_unchanged = file_id_eq(&there, &seen->there) && file_id_eq(&program, &seen->program);
+	if (is_unchanged && seen->is_settled)
 		return;
-	f->seen[i].fine = false;
 	r = install_look(path, f->program, MODE_PLUGIN, &err);
-	f->seen[i].ours = r != INSTALL_OTHER;
-	if (r >= 0 && cni_files_is_to_put(r, plugins[i].always_ours, f->opts->cni_replace) &&
-	    !(r == INSTALL_OTHER && is_refused(f, plugins[i].name, problems))) {
+	is_wanted = r >= 0 && cni_files_is_to_put(r, plugins[i].always_ours, f->opts->cni_replace);
+	*seen = (struct cni_files_seen){
+		.there = there,
+		.program = program,
+		.is_settled = r >= 0 && !is_wanted && there.inode,
+		.ours = r != INSTALL_OTHER,
+	};
+	if (is_wanted && (seen->ours || !is_refused(f, plugins[i].name, problems))) {
 		const char *why = install_found_names[r];
 
 		r = replace(f, path, r, plugins[i].always_ours, &err);
 		if (r == 0)
 			f->fn(path, why, true);
-		f->seen[i].ours = true;
-		there = file_identify(path);
-	} else if (r == INSTALL_OTHER) {
+		seen->ours = true;
+	} else if (r == INSTALL_OTHER && !is_unchanged) {
 		f->fn(path, install_found_names[r], false);
 	}
-	if (r < 0) {
-		char what[40];
-
-		text_add(&TEXT(what), "CNI plugin %s", plugins[i].name);
-		/* If an older plugin file exists, pods can still start. */
-		cni_files_fail(what, &err, is_file(path), problems);
-	}
-	f->seen[i].fine = r >= 0;
-	f->seen[i].is_invalid = !f->seen[i].ours && install_is_no_program(path);
-	f->seen[i].there = there;
-	f->seen[i].program = program;
+	if (r < 0)
+		fail_plugin(plugins[i].name, path, &err, problems);
+	seen->is_invalid = !seen->ours && install_is_no_program(path);
 }
 
 void cni_files_put_plugins(struct cni_files *f, struct conditions *problems)

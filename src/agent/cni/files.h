@@ -25,6 +25,16 @@
 #define CNI_FILES_USUAL_DIR  "/opt/cni/bin"
 #define CNI_FILES_DEBIAN_DIR "/usr/lib/cni"
 
+/* The result of the last check of one plugin. */
+struct cni_files_seen {
+	struct file_id there, program; /* the installed file and loden-cni, before the check */
+	/* The check found nothing to do, so it is not repeated until one of the two files changes.
+	 * A plugin that was just installed is not settled, because another program may already have
+	 * removed it. */
+	bool is_settled;
+	bool ours, is_invalid;
+};
+
 struct cni_files {
 	const struct opts *opts;
 	char program[FILE_PATH_SIZE]; /* path of loden-cni */
@@ -35,13 +45,7 @@ struct cni_files {
 	bool pods_run;
 	/* The conflist as last read, if it has entries of other programs. Owned by this struct. */
 	json_t *extended;
-
-	/* The result of the last check of each plugin. Files that have not changed since are not
-	 * read again. */
-	struct {
-		struct file_id there, program;
-		bool fine, ours, is_invalid;
-	} seen[CNI_FILES_PLUGINS];
+	struct cni_files_seen seen[CNI_FILES_PLUGINS];
 };
 
 /* Returns whether to install a plugin, given what was `found` at its path. It has no side
