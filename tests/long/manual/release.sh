@@ -203,8 +203,13 @@ start_pods
 release_works
 
 echo '--- an upgrade with Helm'
-want_exit "the previous release's chart is installed" 0 \
-	helm upgrade loden "$ROOT/build/released/$PREVIOUS/deploy/helm"
+# No earlier revision exists, so the release goes back by the steps of docs/upgrading.md.
+previous_chart=$ROOT/build/released/$PREVIOUS/deploy/helm
+want_exit "the previous release's chart refuses a newer value" 1 helm upgrade loden "$previous_chart"
+want_match 'and names it' canary "$out"
+helm get values loden -o json | jq 'del(.loden.canary, .loden.acceleration)' >"$T/values.json"
+want_exit 'without that value it is installed' 0 helm upgrade loden "$previous_chart" -f "$T/values.json"
+want_eq 'and the canary is deleted' '' "$(must kubectl get daemonset -A -l loden-part=canary -o name)"
 rolled_out 'and runs'
 agents_run localhost/loden:$PREVIOUS_VERSION $PREVIOUS_VERSION
 follow 'upgrade loden oci://'
