@@ -161,6 +161,9 @@ layers = {
 	'cli': {'link': ['diag/cmd', 'view'], 'deps': []},
 }
 pure_layers = ['base', 'model', 'backend', 'core', 'wire', 'diag/model', 'diag/core', 'diag/wire', 'view']
+# These layers mostly wait for the kernel, so static programs compile them for size: their code is a large part of an
+# agent's memory (docs/design/build.md).
+compact_layers = static_programs ? ['os', 'agent'] : []
 
 subdir('src/bpf')
 
@@ -174,12 +177,14 @@ foreach layer, needs : layers
 		below += lib[other]
 	endforeach
 	sources = get_variable(layer.underscorify() + '_sources')
+	layer_args = layer in counted_layers ? counter_args : []
+	layer_args += layer in compact_layers ? ['-Os'] : []
 	if sources.length() > 0
 		archive = static_library(
 			layer.underscorify(), sources,
 			include_directories: include,
 			dependencies: below,
-			c_args: layer in counted_layers ? counter_args : [],
+			c_args: layer_args,
 		)
 		lib += {layer: declare_dependency(
 			link_with: archive, include_directories: include, dependencies: below,
