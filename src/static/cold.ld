@@ -39,6 +39,7 @@ SECTIONS
 		*src_core_change_preview*(.text .text.*)
 		*src_os_kernel_sample*(.text .text.*)
 		*src_os_kernel_unbind*(.text .text.*)
+		*src_os_kernel_cleanup*(.text .text.*)
 		*src_agent_handover*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)
@@ -52,7 +53,6 @@ SECTIONS
 		*src_wire_kube_netpol*(.text .text.*)
 		*src_wire_kube_read_json*(.text .text.*)
 		*src_agent_kube_lookup*(.text .text.*)
-		*src_agent_kube_successor*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)
 		*src_os_kernel_flows*(.text .text.*)
 		/* Flow history. */
@@ -60,7 +60,7 @@ SECTIONS
 		*src_core_flows_*(.text .text.*)
 		/* The fast path. An agent without it only learns that it is off. */
 		EXCLUDE_FILE(*_fast_fast.c.o) *src_agent_fast_*(.text .text.*)
-		EXCLUDE_FILE(*_fast_links.c.o) *src_core_fast_*(.text .text.*)
+		EXCLUDE_FILE(*_fast_links.c.o *_fast_levels.c.o) *src_core_fast_*(.text .text.*)
 		*src_os_fast_*(.text .text.*)
 		*src_model_fast_*(.text .text.*)
 		/* Backends other than vxlan and host-gw. */
@@ -91,6 +91,21 @@ SECTIONS
 		/* DNS: only for servers that are given by name. */
 		*libcares.a:*(EXCLUDE_FILE(*ares_library_init.o) .text .text.*)
 		*src_os_net_dns*(.text .text.*)
+		/* The start of the program and of the agent, which then unmaps these pages. */
+		*libc.a:dl-load.o(.text .text.*)
+		*libc.a:dl-reloc*(.text .text.*)
+		*libc.a:dl-lookup*(.text .text.*)
+		*libc.a:dl-find_object*(.text .text.*)
+		*libc.a:dl-support*(.text .text.*)
+		*libc.a:dl-tls.o(.text .text.*)
+		*libc.a:dl-libc*(.text .text.*)
+		*libc.a:dl-sort-maps*(.text .text.*)
+		*libc.a:dl-exception*(.text .text.*)
+		*libc.a:dl-runtime*(.text .text.*)
+		*src_agent_options_opts_notes*(.text .text.*)
+		*src_wire_kube_kubeconfig*(.text .text.*)
+		*src_wire_yaml_tree*(.text .text.*)
+		*libyaml.a:*(.text .text.*)
 		/* C++ exceptions: nothing throws one. */
 		*libgcc_eh.a:*(.text .text.*)
 
@@ -105,6 +120,8 @@ SECTIONS
 		*libssl.a:*s3_cbc.o(.text .text.*)
 		*libevent.a:bufferevent_filter*(.text .text.*)
 		*libevent.a:bufferevent_pair*(.text .text.*)
+		*libevent.a:bufferevent_sock*(.text .text.*)
+		*libevent.a:evthread.o(.text .text.*)
 		*libevent.a:poll.o(.text .text.*)
 		*libevent.a:select.o(.text .text.*)
 
@@ -157,6 +174,9 @@ SECTIONS
 		*libcrypto.a:*-ec2_*(EXCLUDE_FILE(*_err.o) .text .text.*)
 		*libcrypto.a:*-bn_gf2m*(.text .text.*)
 		*libcrypto.a:*ecp_nistp*(.text .text.*)
+		*libcrypto.a:*-x86_64-gf2m*(.text .text.*)
+		*libcrypto.a:*-ecx_meth*(.text .text.*)
+		*libcrypto.a:*-bn_exp2*(.text .text.*)
 		*libcrypto.a:*-f_generic*(.text .text.*)
 		*libcrypto.a:*-f_impl*(.text .text.*)
 		*libcrypto.a:*-bn_rsa_fips*(.text .text.*)
@@ -175,6 +195,14 @@ SECTIONS
 		*libcrypto.a:*-dsa_[ckmopsv]*(.text .text.*)
 		*libcrypto.a:*-ffc_*(EXCLUDE_FILE(*_err.o) .text .text.*)
 		*libcrypto.a:*-srp_*(EXCLUDE_FILE(*_err.o) .text .text.*)
+
+		/* Private RSA keys: only for client certificates, which a pod does not have. */
+		*libcrypto.a:*-rsaz*(.text .text.*)
+		*libcrypto.a:*-x86_64-mont5*(.text .text.*)
+		*libcrypto.a:*-bn_blind*(.text .text.*)
+		*libcrypto.a:*-rsa_oaep*(.text .text.*)
+		*libcrypto.a:*-pem_pkey*(.text .text.*)
+		*libcrypto.a:*-d2i_pr*(.text .text.*)
 
 		/* Formats and protocols other than TLS; writing keys; configuration files. */
 		*libcrypto.a:*encode_key2*(.text .text.*)
@@ -290,12 +318,14 @@ SECTIONS
 	{
 		EXCLUDE_FILE(*_main.c.o *_commands.c.o) *src_cli_*(.rodata .rodata.*)
 		*src_diag_*(.rodata .rodata.*)
+		*src_view_*(.rodata .rodata.*)
 		*src_wire_nft_packet*(.rodata .rodata.*)
 		*src_wire_status_page*(.rodata .rodata.*)
 		*src_core_netpol_review*(.rodata .rodata.*)
 		*src_wire_kube_manifest*(.rodata .rodata.*)
 		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
 		*src_os_fast_*(.rodata .rodata.*)
+		*libyaml.a:*(.rodata .rodata.*)
 		*libc.a:regex*(.rodata .rodata.*)
 		EXCLUDE_FILE(*pcre2_context.o) *libpcre2-8.a:*(.rodata .rodata.*)
 		*libcrypto.a:*curve448_tables*(.rodata .rodata.*)
@@ -310,7 +340,15 @@ SECTIONS
 		*libcrypto.a:*-set_key*(.rodata .rodata.*)
 		*libssl.a:*ssl_stat.o(.rodata .rodata.*)
 		*libssl.a:*statem_srvr.o(.rodata .rodata.*)
+		*libcrypto.a:*encode_key2*(.rodata .rodata.*)
 		*libc.a:fpioconst*(.rodata .rodata.*)
+		*libc.a:strto*_l.o(EXCLUDE_FILE(*strtol_l.o *strtoul_l.o *strtoll_l.o *strtoull_l.o)
+			.rodata .rodata.*)
+		*libc.a:gconv*(.rodata .rodata.*)
+		*libc.a:nss_*(.rodata .rodata.*)
+		*libc.a:res_*(.rodata .rodata.*)
+		*libc.a:dl-*(.rodata .rodata.*)
+		EXCLUDE_FILE(*ares_library_init.o) *libcares.a:*(.rodata .rodata.*)
 		HIDDEN(cold_end = .);
 	}
 }
