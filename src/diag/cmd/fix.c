@@ -101,6 +101,26 @@ static const struct finding *find(const struct node *node, const char *id)
 	return NULL;
 }
 
+/* Returns the record of the check with this id, if that check could not run. */
+static const struct unchecked *find_unchecked(const struct node *node, const char *id)
+{
+	for (size_t i = 0; i < node->now.n_unchecked; i++) {
+		if (strcmp(node->now.unchecked[i].id, id) == 0)
+			return &node->now.unchecked[i];
+	}
+	return NULL;
+}
+
+/* Repeats the checks a few times while the check with this id cannot run. After a fix, a firewall's
+ * reload can keep a slow node so busy that doctor runs out of time. */
+static void retry_unchecked(struct node *node, const char *id)
+{
+	for (int i = 1; i < N_LOOKS && find_unchecked(node, id); i++) {
+		sleep(1);
+		node->again(node->arg, &node->now);
+	}
+}
+
 /* Repeats the checks until the finding is gone or has a different fix. Returns false if the finding
  * stays unchanged. Several tries are needed, because services reload in the background. */
 static bool has_changed(struct node *node, const struct finding *was)
@@ -110,6 +130,7 @@ static bool has_changed(struct node *node, const struct finding *was)
 
 		sleep(i > 0);
 		node->again(node->arg, &node->now);
+		retry_unchecked(node, was->id);
 		f = find(node, was->id);
 		if (!f || strcmp(f->remedy, was->remedy) != 0)
 			return true;
@@ -119,6 +140,7 @@ static bool has_changed(struct node *node, const struct finding *was)
 
 static bool is_gone(const struct node *node, const char *id)
 {
+	const struct unchecked *unchecked = find_unchecked(node, id);
 	const struct finding *f = find(node, id);
 
 	if (f) {
@@ -131,11 +153,9 @@ static bool is_gone(const struct node *node, const char *id)
 		}
 		return false;
 	}
-	for (size_t i = 0; i < node->now.n_unchecked; i++) {
-		if (strcmp(node->now.unchecked[i].id, id) != 0)
-			continue;
+	if (unchecked) {
 		printf("  FAILED: it is not known whether %s is fixed: cannot read %s\n", id,
-		       node->now.unchecked[i].missing);
+		       unchecked->missing);
 		return false;
 	}
 	printf("fixed %s\n", id);
@@ -149,6 +169,7 @@ static bool fix_one(struct node *node, const char *id)
 {
 	const struct finding *f;
 
+	retry_unchecked(node, id);
 	for (int i = 0; i < N_REMEDIES && (f = find(node, id)); i++) {
 		if (!run(f, true))
 			return false;

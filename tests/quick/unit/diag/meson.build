@@ -5,6 +5,7 @@ unit_diag = [
 	'explain',
 	'explain_cmd',
 	'fact_record',
+	'fix',
 	'flags',
 	'k3s',
 	'kube_objects',
