@@ -45,7 +45,7 @@ ready a b
 wait_for 10 'a knows b' on a sh -c 'wg show flannel-wg-v6 peers | grep .'
 a1=$(cat "$T/a1.ip") b1=$(cat "$T/b1.ip")
 
-want_match 'the status names both ports' "inet wall in .* UDP ports 51820 and 51821" "$(on a loden status)"
+want_match 'the status names both ports' "UDP ports 51820 and 51821. .* inet wall in " "$(on a loden status)"
 want_exit 'why: the port is closed' 1 on a loden why "$a1" "$b1"
 want_match 'no handshake, and the rule' '\[firewall-drop].*no WireGuard handshake with node 192.168.77.2: .*chain inet wall in' "$(verdict)"
 want_exit 'why on the other node' 1 on b loden why "$b1" "$a1"
