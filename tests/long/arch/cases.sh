@@ -100,7 +100,8 @@ cases_begin() {
 		ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{port: 80}, {port: 5000}]}]}'
 	add_pod a1 '"app":"web"'
 	add_pod a2 ''
-	add_pod b9 '"app":"db"'
+	# With the labels of b1, the flow history would merge both pods into one workload.
+	add_pod b9 '"app":"db","component":"first"'
 	wait_for 10 'a1 reaches b9' connects a1 b9 80
 	wait_for 20 'b records it' has_flow b 'default/pod/a1 default/pod/b9 80/tcp'
 	api DELETE /api/v1/namespaces/default/pods/b9 >/dev/null
@@ -150,7 +151,7 @@ cases_fast_path() {
 	wait_for 30 'it carries a stream without a wrong byte' streams_fast
 	on b loden status | grep 'flow cache'
 
-	echo '--- only the shortcut, as in a new cluster'
+	echo '--- only the shortcut'
 	emulated_stop agent-b
 	FLOW_CACHE=false start_agent b
 	wait_for 30 'b is ready' settled b
