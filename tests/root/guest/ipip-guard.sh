@@ -89,4 +89,4 @@ want_match 'with a fix' ' do +nft insert rule inet wall in meta l4proto 4 accept
 cure ipip-closed
 want_exit "doctor's remedy helps" 0 pings a1 b1
 on a loden doctor --json >"$T/doctor.json" || :
-want_eq 'and then it finds nothing about the network' '' "$(network_findings)"
+want_eq "and then it has only a hint about the test's table" firewall-rules-unrecognized "$(network_findings)"

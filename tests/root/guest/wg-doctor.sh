@@ -14,10 +14,11 @@ wall() {
 		add rule $1 wall in udp dport 51820-51821 drop"
 }
 
+# is_healthy: doctor has only a hint about the table "wall", which belongs to no known program
 is_healthy() {
 	on a loden doctor --json >"$T/doctor.json" || :
 	network_findings
-	[ -z "$(network_findings)" ]
+	[ "$(network_findings)" = firewall-rules-unrecognized ]
 }
 
 why_works() {
@@ -57,7 +58,7 @@ unanswered() { finding no-handshake b | grep 'unanswered at 192.168.77.1'; }
 wait_for 10 'so does doctor on the other node' unanswered
 cure vxlan-port-closed
 all_ping 'its remedy opens both ports' a1 b1
-wait_for 5 'doctor finds nothing' is_healthy
+wait_for 5 'doctor finds no fault' is_healthy
 why_works 'two links'
 want_exit 'why: to a node' 0 on a loden why "$a1" 192.168.77.2
 want_match 'that is not encrypted' '^ok +encryption .* not encrypted' "$out"
