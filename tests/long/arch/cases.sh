@@ -14,7 +14,8 @@ start_agent() {
 		--shortcut --fast-path="${FLOW_CACHE:-true}" --fast-path-packets=4 $install_
 }
 
-# add_pod POD LABELS: with servers on the ports 80 and 81
+# add_pod POD LABELS: with servers on the ports 80 and 81. The flow history merges pods with the same label "app",
+# unless they differ in "component".
 add_pod() {
 	pod_object default "$1" "$2"
 	(
@@ -100,7 +101,6 @@ cases_begin() {
 		ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{port: 80}, {port: 5000}]}]}'
 	add_pod a1 '"app":"web"'
 	add_pod a2 ''
-	# With the labels of b1, the flow history would merge both pods into one workload.
 	add_pod b9 '"app":"db","component":"first"'
 	wait_for 10 'a1 reaches b9' connects a1 b9 80
 	wait_for 20 'b records it' has_flow b 'default/pod/a1 default/pod/b9 80/tcp'
@@ -140,7 +140,7 @@ cases_policy() {
 	want_dropped 'a pod of the other node is dropped' a2 b1 80
 	want_dropped 'a pod of the same node is dropped' b2 b1 80
 	wait_for 20 'the flow history has it' has_flow b 'default/pod/a2 default/pod/b1 80/tcp [0-9]+ DENIED'
-	pod_patch a2 '{"metadata":{"labels":{"app":"web"}}}'
+	pod_patch a2 '{"metadata":{"labels":{"app":"web","component":"second"}}}'
 	wait_for 10 'a label lets a2 in' connects a2 b1 80
 }
 
