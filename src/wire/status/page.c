@@ -231,13 +231,16 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 	const bool has_fix = cause && cause->remedy[0];
 	const bool needs_doctor = v->health != PAGE_HTML_OK && !has_fix && !only_peers;
 	const struct condition *c = p->status->conditions.first;
+	bool has_task;
 
 	while (c && !has_entry(p, c))
 		c = c->next;
 	if (!c && !needs_doctor)
 		return;
+	/* Beside lost packets, there may be only notes. These must not look like the fix. */
+	has_task = needs_doctor || has_fix || condition_is_fault(c);
 	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
-		 v->health == PAGE_HTML_OK ? "Worth knowing" : "What to do");
+		 v->health != PAGE_HTML_OK && has_task ? "What to do" : "Worth knowing");
 	if (cause && has_entry(p, cause))
 		add_cause(t, p, cause);
 	for (; c; c = c->next) {

@@ -313,6 +313,24 @@ static void many_nodes_with_one_fault(void **state)
 	assert_true(strstr(html, ">n10<") < strstr(html, ">n1<"));
 }
 
+static void a_note_is_no_fix_for_lost_packets(void **state)
+{
+	struct scene *x = *state;
+	struct condition *loss = give_condition(&x->s, FAULT_SOME_NODES_LOST, "packets get lost");
+
+	x->peers[0].state = REACH_SILENT;
+	x->s.n_lossy = 1;
+	give_condition(&x->s, FAULT_SETTING_IGNORED, "a setting has no effect");
+	has(format(x), "<h2>Worth knowing</h2>");
+
+	condition_advise(loss, "Open the port");
+	has(format(x), "<h2>What to do</h2>");
+	loss->remedy[0] = '\0';
+
+	give_condition(&x->s, FAULT_POLICY_LAG, "policies lag")->severity = SEVERITY_FAULT;
+	has(format(x), "<h2>What to do</h2>");
+}
+
 static void nodes_that_do_not_answer(void **state)
 {
 	struct scene *x = *state;
@@ -537,6 +555,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_node_that_works),
 		TEST(what_is_wrong_and_the_command),
+		TEST(a_note_is_no_fix_for_lost_packets),
 		TEST(nodes_that_do_not_answer),
 		TEST(what_is_not_known_yet),
 		TEST(others_see_only_numbers),
