@@ -43,6 +43,7 @@ is_broken() {
 }
 
 cluster_up
+upstream_start
 image_test
 ln -s busybox "$T/test/bin/true"
 image_make test "$T/test" sleep 1000000
