@@ -54,6 +54,15 @@ strategy() {
 	kubectl -n kube-flannel get daemonset kube-flannel-ds -o 'jsonpath={.spec.updateStrategy}'
 }
 
+index_of() { # NODE
+	on "$1" cat /sys/class/net/flannel-wg/ifindex
+}
+
+# has_new_interface NODE INDEX: flanneld recreates the interface, and its pod is Ready before that
+has_new_interface() {
+	[ "$(must index_of "$1")" != "$2" ] && on "$1" wg show flannel-wg peers | grep .
+}
+
 kube_up
 control_plane
 export KUBE_BR_NETFILTER=1 # flannel requires it
@@ -88,8 +97,11 @@ want_eq 'keys and strategy are as before' "$was" "$(key_of a) $(key_of b) $(stra
 for n in a b; do wait_for 30 "$n has nothing left to do" settled $n; done
 all_ping 'with Loden' a1 b1
 
+index_a=$(index_of a) index_b=$(index_of b)
 switch --back
 wait_for 60 'flannel alone, on both nodes' has_pods flannel
+wait_for 30 'flanneld has set up a' has_new_interface a "$index_a"
+wait_for 30 'and b' has_new_interface b "$index_b"
 all_ping 'with flannel again' a1 b1
 want_eq 'with the same keys' "$was" "$(key_of a) $(key_of b) $(strategy)"
 
