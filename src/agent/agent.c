@@ -419,7 +419,7 @@ int agent_run(const struct opts *o, struct err *err)
 	a.timer = loop_timer(a.loop, on_timer, &a);
 	r = agent_open(&a, err);
 	if (r == 0) {
-		/* Unmap the pages that only the start needs, such as the YAML parser. */
+		/* Unmap code that runs only during startup, such as the YAML parser. */
 		proc_unmap_cold_pages();
 		loop_run(a.loop);
 		if (a.removed_dir)

@@ -49,7 +49,7 @@ static void add_without_agent(struct session *s, const struct census *census, st
 		const struct node_record *r = map_at(all, i);
 		const bool has_subnet = r->object.is_listed && r->object.leased;
 
-		/* Copy the name, because the caller may free `census` before it uses `t`. */
+		/* Copy the node name, because targets may be used after `census` is freed. */
 		if (has_subnet && !r->object.is_windows && !agents_of(s, r->name))
 			targets_add(s, t, arena_strdup(&s->a, r->name))->has_no_data = true;
 	}

@@ -91,7 +91,7 @@ SECTIONS
 		/* DNS: only for servers that are given by name. */
 		*libcares.a:*(EXCLUDE_FILE(*ares_library_init.o) .text .text.*)
 		*src_os_net_dns*(.text .text.*)
-		/* The start of the program and of the agent, which then unmaps these pages. */
+		/* Code that runs only during startup. The agent unmaps it afterwards. */
 		*libc.a:dl-load.o(.text .text.*)
 		*libc.a:dl-reloc*(.text .text.*)
 		*libc.a:dl-lookup*(.text .text.*)

@@ -129,14 +129,14 @@ static int replace(const struct cni_files *f, const char *path, enum install_fou
 	return 0;
 }
 
-/* Reports that a plugin could not be read or written. */
+/* Adds a condition for a plugin file that could not be read or written. */
 static void fail_plugin(const char *name, const char *path, const struct err *err,
 			struct conditions *problems)
 {
 	char what[40];
 
 	text_add(&TEXT(what), "CNI plugin %s", name);
-	/* If an older plugin file exists, pods can still start. */
+	/* Pods can still start if the previous version of the plugin is installed. */
 	cni_files_fail(what, err, is_file(path), problems);
 }
 

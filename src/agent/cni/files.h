@@ -25,7 +25,7 @@
 #define CNI_FILES_USUAL_DIR  "/opt/cni/bin"
 #define CNI_FILES_DEBIAN_DIR "/usr/lib/cni"
 
-/* The result of the last check of one plugin. */
+/* What the installer found when it last checked a plugin file. */
 struct cni_files_seen {
 	struct file_id there, program; /* the installed file and loden-cni, before the check */
 	/* The check found nothing to do, so it is not repeated until one of the two files changes.

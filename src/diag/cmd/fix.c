@@ -101,7 +101,7 @@ static const struct finding *find(const struct node *node, const char *id)
 	return NULL;
 }
 
-/* Returns the record of the check with this id, if that check could not run. */
+/* Looks up `id` among the checks that could not run. Returns NULL if it is not one of them. */
 static const struct unchecked *find_unchecked(const struct node *node, const char *id)
 {
 	for (size_t i = 0; i < node->now.n_unchecked; i++) {

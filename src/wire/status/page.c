@@ -237,7 +237,8 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 		c = c->next;
 	if (!c && !needs_doctor)
 		return;
-	/* Beside lost packets, there may be only notes. These must not look like the fix. */
+	/* Use the heading "What to do" only if the section has a fault, a fix or a command. Readers
+	 * would otherwise mistake an unrelated note for the fix. */
 	has_task = needs_doctor || has_fix || condition_is_fault(c);
 	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
 		 v->health != PAGE_HTML_OK && has_task ? "What to do" : "Worth knowing");
