@@ -51,7 +51,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	d = direction(entry);
 	if (!has_tuple(f, v6, &d->key))
 		return UNCACHED;
-	if (skb->tc_index == (LOOKAHEAD | d->number) && d->strict)
+	if (skb->tc_index == (LOOKAHEAD | d->number) && is_tcp(f, v6))
 		return make_lookahead(skb, f, v6, d);
 	if (flags & FIN_SYN_RST || d->closed) {
 		close_flow(entry, flags & RST && (!d->strict || is_in_window(skb, f, v6, d)));

@@ -105,6 +105,9 @@
  *    it until it has left. If it reaches the egress of flannel.1 with the granted tuple, learn()
  *    records the interface, MAC addresses, hop count, mark and length as the permit (depart.h).
  *
+ *    TCP also needs limits. Copies of its first segments move conntrack's window far ahead, and
+ *    the agent then lets the flow be fast up to there (window.h).
+ *
  * 4. Fast. A packet must arrive on the same interface, with the same MAC addresses, DSCP and hop
  *    limit, and be no longer than one that the normal path has carried. Any other goes back to
  *    step 3. rewrite() in repeat.h does the NAT, and the packet is redirected to flannel.1. There
@@ -129,7 +132,7 @@
  *     shortcut.places      the hash table of the peers     packet counts
  *     shortcut.peers       addresses, proofs               permits, outer headers, probes seen
  *     buckets              the hash table of the grants
- *     directions           grants                          permits, counters, TCP windows
+ *     directions           grants, limits                  permits, counters, TCP windows
  *     tallies                                              packet counts of flows without a grant
  *
  * loden_cpu is a per-CPU array that only the programs use. It has the notes about packets with a

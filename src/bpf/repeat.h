@@ -39,8 +39,6 @@ INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6
 		U16(f, AT_IP_SUM) = minus(change + (uint16_t)~U16(f, AT_IP_SUM));
 	__sync_fetch_and_add(&d->n_packets, 1);
 	__sync_fetch_and_add(&d->n_bytes, skb->len);
-	if (d->n_bytes % FAST_WAKE_BYTES < skb->len)
-		wake_agent(FAST_NEWS_VISIT);
 	return f;
 }
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_WINDOW_H
 #define BPF_WINDOW_H
-/* Keeps conntrack's TCP window valid for a flow whose segments bypass conntrack. This is needed for
- * "strict" flows, whose sequence numbers conntrack checks (docs/design/fast-path.md#external-tcp).
+/* Keeps conntrack's TCP window ahead of a flow whose segments bypass conntrack
+ * (docs/design/fast-path.md#tcp-and-conntrack). Conntrack then accepts the segments that it sees
+ * later, and finds no unacknowledged data in them.
  *
  * Conntrack accepts a segment if its sequence number is not beyond the right edge of the receiver's
  * window, and if it acknowledges nothing beyond the highest sequence number seen. So a segment is
@@ -17,6 +18,12 @@
  * The copy takes the normal path, too. If it leaves with the granted tuple, `leave` records its
  * numbers, and drops it.
  *
+ * A flow between pods needs lookahead ACKs rarely. Their window is always the largest, 1 GiB, so
+ * each covers two thirds of that. But conntrack takes the new sequence number for unacknowledged
+ * data, and cuts the entry's timeout to 300 s. So the flow stays on the normal path until the agent
+ * has restored the timeout, and has made that number the flow's limit.
+ *
+ * A strict flow may have an outside host at one end, and its window must stay near the true one.
  * The numbers of a forged segment must never be recorded. If its sequence or ACK number is too
  * high, conntrack marks the copy as invalid, and `leave` does not record it. If a number is too
  * low, conntrack forwards the packet unchecked, so make_lookahead() drops that copy. The sequence
@@ -36,6 +43,8 @@
 /* Marks a lookahead ACK in tc_index. The low bits are the number of its flow direction. */
 #define LOOKAHEAD      0x4000u
 #define LOOKAHEAD_MASK 0xe000u
+
+#define WIDE_WINDOW_BYTES ((uint32_t)UINT16_MAX << FAST_WIDE_SCALE)
 
 /* Compares two sequence numbers, which wrap around (RFC 9293 3.4). */
 INLINE bool is_before(uint32_t a, uint32_t b)
@@ -60,9 +69,14 @@ INLINE uint32_t ack_of(const uint8_t *f, bool v6)
 	return __builtin_bswap32(U32(f, AT_TCP_ACK));
 }
 
+INLINE const struct fast_direction *reverse_of(const struct fast_direction *d)
+{
+	return direction(d->number ^ 1u);
+}
+
 INLINE const struct fast_window *receiver_of(const struct fast_direction *d)
 {
-	return &direction(d->number ^ 1u)->window;
+	return &reverse_of(d)->window;
 }
 
 /* Returns the oldest sequence number that conntrack checks: one window behind the latest. */
@@ -71,16 +85,29 @@ INLINE uint32_t oldest_seq(const struct fast_direction *d)
 	return d->window.seq - (receiver_of(d)->offered_edge - receiver_of(d)->ack);
 }
 
-/* Returns whether conntrack will accept all later segments, even if it misses this one. */
+/* Returns whether the segment and the data that it acknowledges end within the limits that the
+ * agent has set. The frame's length stands for that of the data, because BIG TCP has no IP length. */
+INLINE bool is_within_limits(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+			     const struct fast_direction *d)
+{
+	return d->has_limit && d->limit - (seq_of(f, v6) + skb->len) < WIDE_WINDOW_BYTES &&
+	       reverse_of(d)->limit - ack_of(f, v6) < WIDE_WINDOW_BYTES;
+}
+
+/* Returns whether conntrack can miss this packet without any effect on later ones. */
 INLINE bool is_covered(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 		       const struct fast_direction *d)
 {
 	const struct fast_window *w = &d->window;
 	uint32_t end, ack, edge;
 
-	if (!d->strict)
+	if (!is_tcp(f, v6))
 		return true;
-	if (!w->widest || !has(skb, f, AT_L4 + TCP_BYTES))
+	if (!has(skb, f, AT_L4 + TCP_BYTES))
+		return false;
+	if (!d->strict)
+		return is_within_limits(skb, f, v6, d);
+	if (!w->widest)
 		return false;
 	end = seq_of(f, v6) + length_of(f, v6) - IP_BYTES - (f[AT_TCP_OFFSET] >> 4) * 4;
 	if (!is_within(end, oldest_seq(d), w->seq))
@@ -98,13 +125,16 @@ INLINE bool is_in_window(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 }
 
 /* Clones the segment to the same ingress hook, where the copy becomes a lookahead ACK. If no packet
- * was fast since the previous copy, no new copy is made until the clock's next tick. */
+ * was fast since the previous copy, no new copy is made until the clock's next tick. A flow between
+ * pods makes only one until the opposite direction has made one, too: that may never be cached. */
 INLINE void request_lookahead(struct __sk_buff *skb, struct fast_direction *d)
 {
 	const uint64_t progress = now_ns() + d->n_packets;
 	const uint32_t tc_index = skb->tc_index;
 
 	if (d->window.progress == progress)
+		return;
+	if (!d->strict && d->window.widest && !receiver_of(d)->widest)
 		return;
 	d->window.progress = progress;
 	skb->tc_index = LOOKAHEAD | d->number;
@@ -142,7 +172,7 @@ INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fas
 		return DROP;
 	before = minus(sum(f + ETH_BYTES, IP_BYTES + TCP_BYTES));
 	window = SWAP(U16(f, AT_TCP_WINDOW)) * 3u / 2;
-	if (window > UINT16_MAX)
+	if (window > UINT16_MAX || !d->strict)
 		window = UINT16_MAX;
 	if (window <= d->window.widest && is_consistent(f, v6, d))
 		U32(f, AT_TCP_SEQ) = __builtin_bswap32(receiver_of(d)->offered_edge);
@@ -169,13 +199,15 @@ INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
 	struct fast_window *w = &d->window;
 	const uint8_t *f = frame_of(skb);
 	uint32_t window;
+	bool has_advanced;
 
-	if (!has(skb, f, AT_L4 + TCP_BYTES) || !is_plain_ip(f, v6) || !d->strict)
+	if (!has(skb, f, AT_L4 + TCP_BYTES) || !is_plain_ip(f, v6) || !is_tcp(f, v6))
 		return NEXT;
 	if (!has_tuple(f, v6, &d->to))
 		return has_tuple(f, v6, &d->key) ? DROP : NEXT;
 	window = SWAP(U16(f, AT_TCP_WINDOW));
-	if (!w->widest || is_before(w->seq, seq_of(f, v6)))
+	has_advanced = w->widest && is_before(w->seq, seq_of(f, v6));
+	if (!w->widest || has_advanced)
 		w->seq = seq_of(f, v6);
 	w->edge = ack_of(f, v6) + (window << w->scale);
 	w->offered_edge = ack_of(f, v6) + (window * 2 / 3 << w->scale);
@@ -184,6 +216,8 @@ INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
 		w->widest = window;
 		w->progress = 0;
 	}
+	if (has_advanced && !d->strict)
+		wake_agent(FAST_NEWS_VISIT);
 	return DROP;
 }
 

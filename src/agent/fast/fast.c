@@ -11,7 +11,8 @@
 
 /* The most ring buffer records that one callback handles. Each may need a conntrack query. */
 #define SLICE	 128
-/* The pause between two slices of records, because pods can make any number of flows busy. */
+/* The pause after a full slice of records, because pods can make any number of flows busy. After
+ * fewer records it is shorter, because a new grant soon needs the agent again, for its limits. */
 #define PAUSE_MS 20
 
 #define NOT_LOADED                                                                           \
@@ -105,16 +106,17 @@ static void on_news(void *arg, int fd _unused_)
 {
 	struct fast_agent *f = arg;
 	struct fast_tuple news;
+	size_t n = 0;
 
 	changes_check_captures(f, FAST_CHECK_IF_OLD);
 	changes_watch_routes(f);
-	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
+	for (; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
 		if (news.protocol == FAST_NEWS_PEER)
 			shortcut_prove(f, &news);
 		else if (news.protocol != FAST_NEWS_CHECK && f->grants)
 			fast_flows_take(f, &news);
 	}
-	loop_readable_pause(f->news, PAUSE_MS);
+	loop_readable_pause(f->news, MAX(PAUSE_MS * n / SLICE, (size_t)1));
 	if (f->grants)
 		fast_flows_go_on(f);
 }

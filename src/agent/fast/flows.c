@@ -86,7 +86,9 @@ static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 	if (order.remove)
 		fast_table_remove(f->programs.table, order.slot);
 	if (order.adjust)
-		entries_adjust(&f->conntrack, &e, order.how);
+		r = entries_adjust(&f->conntrack, &e, order.how);
+	if (order.set_limits && r == 0)
+		fast_table_set_limits(f->programs.table, order.slot, order.limits);
 	return true;
 }
 

@@ -4,34 +4,36 @@
 /* Decides which flows get a grant, when they lose it, and how their conntrack entries are adjusted.
  * bpf/overview.h defines the terms.
  *
- * Conntrack misses the fast packets, which would break a TCP connection between pods in four ways.
- * tests/root/assume shows the first three.
+ * Conntrack misses the fast packets, which would break a TCP connection in three ways.
+ * tests/root/assume shows the first two.
  *
- * 1. Conntrack marks the next packet as invalid, and kube-proxy drops it. So the entry is made
- *    liberal before the grant: conntrack stops checking its sequence numbers.
- * 2. Conntrack has seen data but not its ACK, so an idle connection loses its NAT after 300 s. So
- *    the agent clears the flag for unacknowledged data, and raises the timeout. It does so every
- *    two seconds during the grant, in case the agent is killed, and then every minute until the
- *    connection ends. Such a flow is called `tended`. A timeout that runs down by itself is not
- *    raised, so dead connections expire.
- * 3. After 2 GiB, conntrack mistakes a valid RST for an old one. So the agent makes it forget the
- *    last ACK every 256 MiB.
- * 4. An RST does not match the last ACK that conntrack has seen, so the entry stays established.
+ * 1. Conntrack marks the next packet as invalid, and kube-proxy drops it. So the programs keep
+ *    conntrack's window ahead of the connection, with lookahead ACKs (bpf/window.h).
+ * 2. Conntrack takes a lookahead ACK for unacknowledged data, so an idle connection would lose its
+ *    NAT after 300 s. So the agent clears the flag for unacknowledged data, and raises the timeout.
+ * 3. An RST does not match the last ACK that conntrack has seen, so the entry stays established.
  *    The program wakes the agent, which closes the entry if no other packet has followed. An RST on
  *    an interface without the program is missed, and the entry expires like an idle one.
  *
- * A new agent adopts the entries that an earlier one has made liberal. Unlike those that conntrack
- * has picked up in mid-stream, they have a known window scale.
+ * A TCP flow is of one of two kinds:
  *
- * If an outside host may be at one end, the flow is `strict` instead: conntrack keeps checking it
- * (bpf/window.h). A lookahead ACK counts as unacknowledged data, and cuts the timeout to 300 s. The
- * agent restores the timeout when the grant ends, and forgets the flow a second later. Until then
- * the entry has a label, an otherwise unused TCP flag, by which a new agent finds it.
+ *   - Liberal, between pods. Before the grant, conntrack stops checking the sequence numbers, and
+ *     gets a window of 1 GiB. The agent raises the timeout after each lookahead ACK, and only then
+ *     sets the limits up to which the flow is fast. No segment within these limits cuts the timeout
+ *     again, so the entry does not need the agent any more.
+ *
+ *   - Strict, if an outside host may be at one end. Conntrack keeps checking the flow, which needs
+ *     many lookahead ACKs. The agent raises the timeout when the grant ends, and never closes the
+ *     entry. Until then the entry has a label, an otherwise unused TCP flag.
+ *
+ * A killed agent can leave a short timeout. So a new agent adopts the entries that are labelled, or
+ * that an agent has made liberal, and adjusts them. A TCP flow is `tended` from its grant or
+ * adoption until its last adjustment.
  *
  *     when                               call             the order may say
  *     a program reports a busy flow      grants_offer()   adjust, put
  *     regularly, for each flow           grants_visit()   remove, look
- *     conntrack has answered a `look`    grants_check()   remove, adjust
+ *     conntrack has answered a `look`    grants_check()   remove, adjust, set_limits
  */
 
 #include "model/fast/fast.h"
@@ -48,14 +50,14 @@ struct grants_flow {
 	/* The tuple of the flow's first packet. Protocol 0 marks an unused element of flows[]. */
 	struct fast_tuple tuple;
 	uint64_t granted_ms, look_ms;
-	/* When the conntrack entry expires if no packet comes; UINT64_MAX = the flow was recently
-	 * fast. */
-	uint64_t expires_ms;
-	/* The slot's packet counter at the grant, and its byte counter at the last adjustment. */
-	uint64_t first_packets, adjusted_bytes;
+	uint64_t first_packets; /* the slot's packet counter at the grant */
+	/* The last lookahead ACKs before the conntrack entry was read. If `awaits_limits` is set,
+	 * they become the flow's limits after the next adjustment. */
+	struct fast_limits lookahead;
+	bool awaits_limits;
 	bool external, strict;
-	bool was_fast; /* a packet has used its grant */
-	bool reset;    /* its last packet before the grant ended was an RST */
+	bool is_cooling; /* its grant has ended, and the next check is the last */
+	bool reset;	 /* its last packet before the grant ended was an RST */
 	uint16_t slot;
 	/* 1 + the index of the next flow in the hash chain, or in the free list; 0 = none. */
 	uint16_t next;
@@ -82,7 +84,9 @@ struct grants_order {
 	bool adjust;
 	/* Write the flow into `slot`. If this or the adjustment fails, call grants_undo(). */
 	bool put;
+	bool set_limits; /* set `limits` for the flow in `slot`, if the adjustment has succeeded */
 	struct fast_adjustment how;
+	struct fast_limits limits;
 	size_t flow, slot;
 	enum fast_answer answer; /* the decision of grants_offer() */
 };

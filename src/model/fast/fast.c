@@ -153,7 +153,7 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 			.strict = strict,
 			.n_packets = d[i].n_packets,
 			.n_bytes = d[i].n_bytes,
-			.window.scale = e->scales[i],
+			.window.scale = strict ? e->scales[i] : FAST_WIDE_SCALE,
 		};
 		d[i].address_sum = address_sum(&d[i]);
 		d[i].translated = !fast_tuple_eq(&d[i].key, &d[i].to);
@@ -162,6 +162,16 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 		return true;
 	fast_table_remove(t, slot);
 	return false;
+}
+
+void fast_table_set_limits(struct fast_table *t, size_t slot, struct fast_limits limits)
+{
+	struct fast_direction *d = &t->directions[2 * slot];
+
+	for (size_t i = 0; i < 2; i++)
+		d[i].limit = limits.seq[i];
+	for (size_t i = 0; i < 2; i++)
+		__atomic_store_n(&d[i].has_limit, true, __ATOMIC_RELEASE);
 }
 
 void fast_table_remove(struct fast_table *t, size_t slot)
@@ -181,6 +191,11 @@ void fast_table_remove(struct fast_table *t, size_t slot)
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
 {
 	const struct fast_direction *d = &t->directions[2 * slot];
+	const bool has_lookahead = __atomic_load_n(&d[0].window.widest, __ATOMIC_ACQUIRE) &&
+				   __atomic_load_n(&d[1].window.widest, __ATOMIC_ACQUIRE);
+	const struct fast_limits lookahead = {{d[0].window.seq, d[1].window.seq}};
+	const bool are_limits =
+		d->has_limit && d[0].limit == lookahead.seq[0] && d[1].limit == lookahead.seq[1];
 
 	return (struct fast_use){
 		.n_packets = d[0].n_packets + d[1].n_packets,
@@ -188,6 +203,8 @@ struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
 		.until_ms = MAX(d[0].until_ns, d[1].until_ns) / 1000000,
 		.closed = d[0].closed || d[1].closed,
 		.reset = d[0].reset,
+		.has_new_lookahead = has_lookahead && !are_limits,
+		.lookahead = lookahead,
 	};
 }
 

@@ -29,8 +29,8 @@ struct fast_entry {
 	uint32_t timeout_s, mark;
 	bool established; /* a reply was seen, and TCP has not begun to close the connection */
 	bool liberal;	  /* conntrack does not check the connection's sequence numbers */
-	bool picked_up;	  /* conntrack has not seen the start of the connection */
-	bool special; /* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
+	bool is_scaled; /* conntrack has seen a handshake in which both ends offered a window scale */
+	bool special;	/* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
 	/* An agent has treated the flow as strict, and has not finished with it. This is stored in
 	 * a spare bit of the entry's TCP flags (FAST_LABEL), not in a conntrack label. */
@@ -39,7 +39,8 @@ struct fast_entry {
 };
 
 /* An update of a TCP connection's conntrack entry. Each update makes conntrack forget that data is
- * unacknowledged. Unless `strict` is set, conntrack also stops checking sequence numbers. */
+ * unacknowledged. Unless `strict` is set, conntrack also stops checking sequence numbers, and gets
+ * the window scale FAST_WIDE_SCALE. */
 struct fast_adjustment {
 	uint32_t timeout_s; /* the entry's new timeout; 0 = unchanged */
 	bool close;
@@ -61,12 +62,20 @@ enum fast_answer {
 
 extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
 
+/* A TCP sequence number for each direction of a flow. */
+struct fast_limits {
+	uint32_t seq[2];
+};
+
 /* How the eBPF programs have used a flow's slot. The counters are not reset when a new flow takes
  * the slot. */
 struct fast_use {
 	uint64_t n_packets, n_bytes;
 	uint64_t until_ms; /* when the permits of both directions have expired */
 	bool closed, reset;
+	/* Both directions have sent lookahead ACKs, and the latest are not yet the flow's limits. */
+	bool has_new_lookahead;
+	struct fast_limits lookahead;
 };
 
 struct ip fast_ip(const uint32_t words_be[4]);
@@ -78,6 +87,7 @@ bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
 bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
 /* Stores a flow in the slot. Returns false if a bucket is full; the slot then stays empty. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict);
+void fast_table_set_limits(struct fast_table *t, size_t slot, struct fast_limits limits);
 void fast_table_remove(struct fast_table *t, size_t slot);
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot);
 void fast_table_end_permits(struct fast_table *t);
@@ -204,7 +214,7 @@ struct fast_status {
 	 * while the flow cache is on, `problem` has the reason. */
 	bool external_asked, external_on;
 	size_t n_external_flows;
-	size_t n_tended; /* TCP connections that have a grant */
+	size_t n_tended; /* TCP connections that have a grant, or had one a second ago */
 	uint64_t n_packets, n_bytes;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 

@@ -15,8 +15,6 @@
 #define FAST_TALLIES	4096
 #define FAST_BUCKETS	8192
 #define FAST_BUCKET	4 /* the number of entries in one hash bucket */
-/* The agent is woken each time a flow direction has carried this many more bytes. */
-#define FAST_WAKE_BYTES (256u << 20)
 #define FAST_PERMIT_NS	1000000000ull
 /* The ring buffer holds 1,365 flow reports. Its size must be a multiple of every supported page
  * size. */
@@ -24,6 +22,10 @@
 
 /* The lifetime of a permit for a UDP flow with NAT. bpf/depart.h explains why it is shorter. */
 #define FAST_UDP_NAT_PERMIT_NS (FAST_PERMIT_NS / 10)
+
+/* The TCP window scale that conntrack gets for a flow between pods. It is the largest that TCP
+ * allows (RFC 7323 2.3), so one lookahead ACK opens a window of 1 GiB (bpf/window.h). */
+#define FAST_WIDE_SCALE 14
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader replaces
  * that constant with the map. */
@@ -85,6 +87,10 @@ struct fast_direction {
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* `key` and `to` differ */
 	bool strict;	      /* conntrack checks the flow's TCP sequence numbers */
+	/* Unless it is strict, a TCP flow is fast only up to the sequence number `limit`. That is the
+	 * number of the last lookahead ACK after which the agent has restored conntrack's timeout. */
+	bool has_limit;
+	uint32_t limit;
 
 	bool closed; /* a SYN, FIN or RST was seen in either direction */
 	bool reset;  /* the flow's last packet was an RST; set only in the first direction */
@@ -98,7 +104,7 @@ struct fast_direction {
 	struct fast_exit out;
 	uint32_t macs[3], hops;
 
-	struct fast_window window; /* used only if `strict` is set */
+	struct fast_window window; /* used only for TCP */
 };
 
 struct fast_family {

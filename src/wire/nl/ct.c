@@ -293,17 +293,27 @@ static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *po
 	*port = port_before;
 }
 
-/* Sets and clears TCP flags in both directions. Sets the state, unless `state` is
- * TCP_CONNTRACK_NONE. */
-static void put_tcp(struct nl_buf *b, uint8_t state, uint8_t set, uint8_t clear)
+/* A change of an entry's TCP state. Flags and window scale apply to both directions. */
+struct tcp_change {
+	uint8_t state; /* TCP_CONNTRACK_NONE = unchanged */
+	uint8_t set_flags, clear_flags;
+	uint8_t scale; /* 0 = unchanged */
+};
+
+static void put_tcp(struct nl_buf *b, struct tcp_change change)
 {
-	const struct nf_ct_tcp_flags flags = {set, set | clear};
+	const struct nf_ct_tcp_flags flags = {change.set_flags,
+					      change.set_flags | change.clear_flags};
 	const size_t info = nl_nest(b, CTA_PROTOINFO), tcp = nl_nest(b, CTA_PROTOINFO_TCP);
 
-	if (state != TCP_CONNTRACK_NONE)
-		nl_put_u8(b, CTA_PROTOINFO_TCP_STATE, state);
+	if (change.state != TCP_CONNTRACK_NONE)
+		nl_put_u8(b, CTA_PROTOINFO_TCP_STATE, change.state);
 	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &flags, sizeof(flags));
 	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_REPLY, &flags, sizeof(flags));
+	if (change.scale) {
+		nl_put_u8(b, CTA_PROTOINFO_TCP_WSCALE_ORIGINAL, change.scale);
+		nl_put_u8(b, CTA_PROTOINFO_TCP_WSCALE_REPLY, change.scale);
+	}
 	nl_nest_end(b, tcp);
 	nl_nest_end(b, info);
 }
@@ -334,8 +344,11 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq, const st
 	if (nl_attr_find(attrs, CTA_LABELS, &a))
 		nl_put(b, CTA_LABELS, a.value.p, a.value.n);
 	if (tcp_state(raw.info))
-		put_tcp(b, tcp_state(raw.info),
-			IP_CT_TCP_FLAG_SACK_PERM | IP_CT_TCP_FLAG_BE_LIBERAL, 0);
+		put_tcp(b,
+			(struct tcp_change){
+				.state = tcp_state(raw.info),
+				.set_flags = IP_CT_TCP_FLAG_SACK_PERM | IP_CT_TCP_FLAG_BE_LIBERAL,
+			});
 	return nl_end(b);
 }
 
@@ -400,16 +413,21 @@ bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t)
 bool nl_ct_adjust(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t,
 		  struct fast_adjustment how)
 {
+	const struct tcp_change strict = {
+		.set_flags = how.label ? FAST_LABEL : 0,
+		.clear_flags = IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | FAST_LABEL,
+	};
+	const struct tcp_change liberal = {
+		.state = how.close ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE,
+		.set_flags = IP_CT_TCP_FLAG_BE_LIBERAL,
+		.clear_flags = IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET,
+		.scale = FAST_WIDE_SCALE,
+	};
+
 	begin_fast(b, seq, IPCTNL_MSG_CT_NEW, t);
 	if (how.timeout_s)
 		nl_put_be32(b, CTA_TIMEOUT, how.timeout_s);
-	if (how.strict)
-		put_tcp(b, TCP_CONNTRACK_NONE, how.label ? FAST_LABEL : 0,
-			IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | FAST_LABEL);
-	else
-		put_tcp(b, how.close ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE,
-			IP_CT_TCP_FLAG_BE_LIBERAL,
-			IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET);
+	put_tcp(b, how.strict ? strict : liberal);
 	return nl_end(b);
 }
 
@@ -444,7 +462,8 @@ int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret)
 			       (there.proto == IPPROTO_UDP ||
 				tcp_state(raw.info) == TCP_CONNTRACK_ESTABLISHED),
 		.liberal = tcp_flags(raw.info) & IP_CT_TCP_FLAG_BE_LIBERAL,
-		.picked_up = is_picked_up(raw.info),
+		.is_scaled = tcp_flags(raw.info) & IP_CT_TCP_FLAG_WINDOW_SCALE &
+			     tcp_byte(raw.info, CTA_PROTOINFO_TCP_FLAGS_REPLY),
 		.special = raw.status & (IPS_SEQ_ADJUST | IPS_OFFLOAD) || raw.zone || there.zone ||
 			   back.zone || nl_attr_find(attrs, CTA_HELP, &(struct nl_attr){0}),
 		.snat = raw.status & IPS_SRC_NAT,

@@ -13,5 +13,5 @@ void prove(void)
 	check(!missed_carries(&c, 300), "the next packet has passed");
 	check(!missed_entry(&c, true).liberal, "it was liberal before");
 	check(missed_carries(&c, 10000), "no packet passes");
-	check(!missed_entry(&c, false).picked_up, "it looks like one that was picked up");
+	check(missed_entry(&c, false).is_scaled, "it looks like one that was picked up");
 }

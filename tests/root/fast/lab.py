@@ -19,7 +19,8 @@ import sys
 import time
 
 T = os.environ['T']
-PATIENCE_S = 30 * int(os.environ.get('SLOW', 1))
+SLOW = int(os.environ.get('SLOW', 1))
+PATIENCE_S = 30 * SLOW
 TCP, UDP = socket.SOCK_STREAM, socket.SOCK_DGRAM
 SERVICE, MASQUERADED = ('10.96.0.10', 'fd00:96::10'), ('10.96.0.11', 'fd00:96::11')
 PORT = 5000

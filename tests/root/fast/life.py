@@ -9,8 +9,8 @@ import socket
 import struct
 import time
 
-from lab import (PORT, TCP, UDP, Flow, TooSlow, address, case, changed, forwarded, holds_bpf, link_of, on, read, serve,
-                 sock, start_agent, status, stop_agent, until)
+from lab import (PORT, SLOW, TCP, UDP, Flow, TooSlow, address, case, changed, forwarded, holds_bpf, link_of, on, read,
+                 serve, sock, start_agent, status, stop_agent, until)
 
 
 def objects_of(node):
@@ -87,17 +87,6 @@ def idle():
 
 
 @case
-def tended():
-    """if a later packet cuts its timeout, the agent raises it again"""
-    setting = 'sysctl -qw net.netfilter.nf_conntrack_tcp_timeout_max_retrans='
-    with changed('a', setting + '4', setting + '300'):
-        flow = poured()
-        until('it rests', lambda: status('a')['flows'] == 0 and flow.timeout_s() > 400_000)
-        flow.conntrack('-U --timeout 290')
-        until('the timeout is long', lambda: flow.timeout_s() > 400_000)
-
-
-@case
 def zero_window():
     """a connection whose receiver does not read keeps its entry, too"""
     flow = poured()
@@ -109,21 +98,49 @@ def zero_window():
         until('the timeout is long', lambda: flow.timeout_s() > 400_000)
 
 
+def trickle(flow, back):
+    """Sends ten small segments in one direction, and returns whether they bypassed conntrack on both nodes."""
+    sender, receiver = (flow.server, flow.client) if back else (flow.client, flow.server)
+    before = [forwarded(node) for node in 'ab']
+    for _ in range(10):
+        sender.send(b'x')
+        assert receiver.recv(1)
+    return all(forwarded(node) - n < 5 for node, n in zip('ab', before))
+
+
+def have_long_timeouts(flows):
+    """A delayed ACK can take 200 ms, and conntrack has its short timeout until then."""
+    time.sleep(.3)
+    return [min(flow.timeout_s(node) for node in 'ab') > 400_000 for flow in flows]
+
+
 @case
 def orphaned():
-    """after a crash without a successor, a connection that was fast keeps its long timeout"""
-    flows = [Flow(TCP, v6).fast() for v6 in (False, True)]
-    end = time.monotonic() + 3
-    while time.monotonic() < end:
-        for flow in flows:
-            flow.talk(10)
-    until('the timeouts are long', lambda: all(flow.talk(10) or flow.timeout_s() > 400_000 for flow in flows))
-    assert time.monotonic() < end + 20, 'only the adjustment after a minute has raised them'
-    stop_agent('a', signal.SIGKILL)
+    """after a crash without a successor, idle connections keep their long timeout, however they were used"""
+    streams = [(Flow(TCP, v6), back) for v6, back in itertools.product((False, True), repeat=2)]
+    until('the slow streams are fast', lambda: all([trickle(*stream) for stream in streams]))
+    bulk = Flow(TCP).fast()
+    bulk.pour(800 // SLOW)  # beyond the first lookahead ACK
+    until('the slow streams are fast', lambda: all([trickle(*stream) for stream in streams]))
+    flows = [flow for flow, _ in streams] + [bulk.fast(), Flow(TCP).fast()]
+    for node in 'ab':
+        os.kill(int(read(f'agent-{node}.pid')), signal.SIGKILL)
+    assert all(silent := have_long_timeouts(flows)), silent
+
+    for end in itertools.chain.from_iterable((flow.client, flow.server) for flow in flows):
+        end.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 1)
+        end.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    time.sleep(1.2)
+    assert all(after_keepalives := have_long_timeouts(flows)), after_keepalives
+
+    bulk.pour(800 // SLOW)
     for flow in flows:
-        flow.talk(10)
-        assert flow.timeout_s() > 400_000
-    start_agent('a')
+        flow.talk(3)
+    assert all(after_data := have_long_timeouts(flows)), after_data
+    for flow in flows:
+        flow.ends_well()
+    for node in 'ab':
+        start_agent(node)
 
 
 @case

@@ -191,6 +191,8 @@ static void make_flow(struct flow *f)
 	f->outer.tuple = random_tuple(v6, IPPROTO_UDP);
 	f->outer.tuple.to_port_be = htons(VXLAN);
 
+	fast_table_set_limits(programs.table, 0,
+			      (struct fast_limits){{f->in.seq + 2000, f->in.ack}});
 	f->d->until_ns = UINT64_MAX / 2;
 	f->d->epoch = programs.table->epoch;
 	f->d->longest_bytes = (uint32_t)build(&f->in).n - 14;
@@ -438,6 +440,64 @@ static void strict_flows_stay_within_what_conntrack_has_seen(void **state)
 	}
 }
 
+/* Each number is at its limit, and then one beyond it. They wrap in some rounds. */
+static void flows_between_pods_stay_within_their_limits(void **state)
+{
+	enum {
+		AT_LIMITS,
+		NO_LIMITS,
+		BEYOND_SEQ,
+		BEYOND_ACK,
+		OUTDATED_SEQ,
+		OUTDATED_ACK,
+		N_WAYS
+	};
+
+	const uint32_t window = 65535u << 14;
+
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		const int how = i % N_WAYS;
+		struct frame frame;
+		struct flow f;
+
+		do
+			make_flow(&f);
+		while (f.in.tuple.protocol != IPPROTO_TCP);
+		frame = build(&f.in);
+		f.d[0].has_limit = how != NO_LIMITS;
+		f.d[0].limit = f.in.seq + (uint32_t)frame.n - (how == BEYOND_SEQ);
+		f.d[1].limit = f.in.ack - (how == BEYOND_ACK);
+		f.d[0].limit += how == OUTDATED_SEQ ? window : 0;
+		f.d[1].limit += how == OUTDATED_ACK ? window : 0;
+		if (how == AT_LIMITS) {
+			assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0),
+					 REDIRECT);
+			continue;
+		}
+		want_untouched(PROGRAMS_ENTER, frame);
+		assert_true(f.d->asking && f.d->window.progress);
+	}
+}
+
+/* Otherwise a flow that is cached in only one direction would copy its segments for good. */
+static void a_second_lookahead_waits_for_the_other_direction(void **state)
+{
+	(void)state;
+	for (uint16_t widest = 0; widest < 2; widest++) {
+		struct flow f;
+
+		do
+			make_flow(&f);
+		while (f.in.tuple.protocol != IPPROTO_TCP);
+		f.d[0].has_limit = false;
+		f.d[0].window.widest = 1;
+		f.d[1].window.widest = widest;
+		want_untouched(PROGRAMS_ENTER, build(&f.in));
+		assert_int_equal(f.d->window.progress != 0, widest);
+	}
+}
+
 /* A second may end meanwhile, and another flow may have the tally in it. */
 static void reports_a_busy_flow(void **state)
 {
@@ -501,6 +561,8 @@ int main(void)
 		cmocka_unit_test(unwraps_only_what_is_sound),
 		cmocka_unit_test(leaves_cut_packets_alone),
 		cmocka_unit_test(strict_flows_stay_within_what_conntrack_has_seen),
+		cmocka_unit_test(flows_between_pods_stay_within_their_limits),
+		cmocka_unit_test(a_second_lookahead_waits_for_the_other_direction),
 	};
 	struct fast_node node = {.port = {VXLAN, VXLAN}, .vni = 1};
 	struct err err;

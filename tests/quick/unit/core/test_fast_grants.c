@@ -61,7 +61,8 @@ static struct fast_entry between(const char *from, uint16_t port, const char *to
 	return (struct fast_entry){{tuple(from, port, to, 80), tuple(to, 80, from, port)},
 				   DAY_S,
 				   .established = true,
-				   .liberal = true};
+				   .liberal = true,
+				   .is_scaled = true};
 }
 
 static struct fast_entry usual(uint16_t port)
@@ -85,6 +86,8 @@ static struct grants_order done(struct grants_order order)
 {
 	if (order.remove)
 		fast_table_remove(table, order.slot);
+	if (order.set_limits)
+		fast_table_set_limits(table, order.slot, order.limits);
 	return order;
 }
 
@@ -131,6 +134,8 @@ static void only_connections_between_pods_get_a_grant(void **state)
 	assert_int_equal(offer(e[0]).answer, FAST_NOT_ESTABLISHED);
 	e[1].special = true;
 	assert_int_equal(offer(e[1]).answer, FAST_SPECIAL);
+	e[4].is_scaled = false;
+	assert_int_equal(offer(e[4]).answer, FAST_SPECIAL);
 	e[2].mark = NETPOL_ENDED;
 	assert_int_equal(offer(e[2]).answer, FAST_FORBIDDEN);
 	assert_int_equal(grants_offer(g, NULL, table, now_ms).answer, FAST_UNTRACKED);
@@ -176,14 +181,14 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 	(void)state;
 	assert_true(grants_next_ms(g, now_ms) == UINT64_MAX);
 	assert_true(offer(e).put);
-	assert_false(visit_after(1000).look);
-	table->directions[0].n_packets = 1;
-	for (int i = 0; i < 59; i++) {
+	for (int second = 1; second <= 121; second++) {
 		permit();
 		order = visit_after(1000);
-		assert_true(!order.remove && order.look == (i % 2 == 0));
-		if (order.look)
-			assert_int_equal(check(e, 299).how.timeout_s, DAY_S);
+		assert_true(!order.remove && order.look == (second % 60 == 0));
+		if (!order.look)
+			continue;
+		order = check(e, DAY_S - 1);
+		assert_true(!order.remove && !order.set_limits && !order.how.timeout_s);
 	}
 	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 1000);
 	table->directions[0].n_packets = 7;
@@ -194,40 +199,72 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 	order = visit_after(1000);
 	assert_true(order.remove && order.look && !fast_table_has(table, &e.tuples[0]));
 	assert_int_equal(check(e, 297).how.timeout_s, DAY_S);
-	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 60000);
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 1000);
+	assert_false(visit_after(999).look);
 
-	assert_true(visit_after(60000).look);
-	assert_int_equal(check(e, DAY_S - 60).how.timeout_s, 0);
-	assert_true(visit_after(60000).look); /* a packet has cut it */
-	assert_int_equal(check(e, 280).how.timeout_s, DAY_S);
-
-	assert_true(visit_after(60000).look);
-	assert_false(grants_check(g, 0, NULL, now_ms).adjust);
+	assert_true(visit_after(1).look); /* a late lookahead ACK has cut the timeout */
+	assert_int_equal(check(e, 300).how.timeout_s, DAY_S);
 	assert_true(g->n_flows == 0 && grants_next_ms(g, now_ms) == UINT64_MAX);
 	assert_false(visit_after(1000).look);
 }
 
-static void many_fast_flows_are_adjusted_less_often(void **state)
+static void send_lookahead(size_t direction, uint32_t seq)
 {
+	table->directions[direction].window.seq = seq;
+	table->directions[direction].window.widest = UINT16_MAX;
+}
+
+static void limits_follow_the_adjustment_after_each_lookahead(void **state)
+{
+	const struct fast_direction *d = table->directions;
+	struct grants_order order;
+
 	(void)state;
-	for (uint16_t port = 1; port <= 1000; port++)
-		offer(usual(port));
-	table->directions[0].n_packets = 1;
-	assert_true(g->n_granted > 990 && visit_after(500).look);
-	check(usual(1), 299);
-	for (int s = 1; s <= 15; s++) {
-		permit();
-		assert_int_equal(visit_after(1000).look, s == 15);
+	offer(usual(1));
+	assert_true(d[0].window.scale == 14 && d[1].window.scale == 14);
+	send_lookahead(0, 0);
+	assert_false(visit_after(1).look); /* the other direction has sent none */
+	send_lookahead(1, 0);
+	assert_true(visit_after(1).look && !d[0].has_limit);
+	order = check(usual(1), 300);
+	assert_true(order.adjust && order.how.timeout_s == DAY_S);
+	assert_true(d[0].has_limit && d[1].has_limit && !visit_after(1).look);
+
+	for (size_t i = 0; i < 2; i++) {
+		send_lookahead(i, 500);
+		assert_true(visit_after(1).look);
+		send_lookahead(i, 600); /* this one may reach conntrack after the adjustment */
+		check(usual(1), 300);
+		assert_true(d[i].limit == 500 && visit_after(1).look);
+		check(usual(1), 300);
+		assert_true(d[i].limit == 600 && !visit_after(1).look);
 	}
 }
 
-static void a_dead_connection_runs_out(void **state)
+static void another_entry_gives_no_limits(void **state)
+{
+	struct fast_entry picked_up = usual(1);
+	struct grants_order order;
+
+	(void)state;
+	picked_up.is_scaled = false;
+	offer(usual(1));
+	send_lookahead(0, 1);
+	send_lookahead(1, 2);
+	assert_true(visit_after(1).look);
+	order = check(picked_up, 300);
+	assert_true(order.remove && !order.adjust && !order.set_limits && g->n_flows == 0);
+}
+
+static void only_a_timeout_that_waits_for_an_ack_is_raised(void **state)
 {
 	(void)state;
 	offer(usual(1));
-	assert_true(visit_after(3000).remove);
-	for (uint32_t left_s = DAY_S; left_s > 0; left_s -= 60, now_ms += 60000)
-		assert_int_equal(check(usual(1), left_s).how.timeout_s, 0);
+	assert_int_equal(check(usual(1), 10).how.timeout_s, 0);
+	assert_int_equal(check(usual(1), 11).how.timeout_s, DAY_S);
+	assert_int_equal(check(usual(1), 301).how.timeout_s, 0);
+	g->timeouts.established_s = 200;
+	assert_int_equal(check(usual(1), 200).how.timeout_s, 0);
 }
 
 static void the_timeout_after_a_reset_stays(void **state)
@@ -252,17 +289,6 @@ static void a_reset_closes_the_entry(void **state)
 	order = check(usual(1), 299);
 	assert_true(order.adjust && order.how.close && order.how.timeout_s == 10 &&
 		    g->n_flows == 0);
-}
-
-static void much_data_is_adjusted_soon(void **state)
-{
-	(void)state;
-	offer(usual(1));
-	for (int i = 0; i < 8; i++) {
-		permit();
-		table->directions[0].n_bytes += 100 << 20;
-		assert_int_equal(visit_after(50).look, i % 2);
-	}
 }
 
 static void a_grant_ends_with_its_reason(void **state)
@@ -296,7 +322,6 @@ static void udp_is_not_tended(void **state)
 	assert_true(order.put && !order.adjust);
 	order = check(e, 100);
 	assert_false(order.adjust || order.remove);
-	table->directions[0].n_bytes += 1 << 30;
 	assert_false(visit_after(50).look);
 	order = visit_after(2000);
 	assert_true(order.remove && !order.look && g->n_flows == 0);
@@ -309,12 +334,11 @@ static void only_what_an_agent_has_adjusted_is_adopted(void **state)
 
 	(void)state;
 	e[1].liberal = false;
-	e[2].picked_up = true;
+	e[2].is_scaled = false;
 	e[3].special = true;
 	for (size_t i = 0; i < ARRAY_SIZE(e); i++)
 		grants_adopt(g, &e[i], now_ms);
 	assert_int_equal(g->n_flows, 1);
-	assert_int_equal(grants_next_ms(g, now_ms), now_ms);
 	assert_true(visit_after(0).look);
 	assert_int_equal(check(e[0], 120).how.timeout_s, DAY_S);
 }
@@ -412,7 +436,8 @@ static void a_strict_flow_is_tended_only_briefly(void **state)
 	(void)state;
 	assert_true(order.adjust && order.how.label && d[0].strict && d[1].strict);
 	d->until_ns = (now_ms + 1000) * 1000000;
-	d->n_bytes = 1u << 31;
+	send_lookahead(2 * order.slot, 1);
+	send_lookahead(2 * order.slot + 1, 2);
 	grants_status(g, table, now_ms, &s);
 	assert_true(s.n_external_flows == 1 && !visit_after(1000).look);
 	order = check(e, 299);
@@ -477,11 +502,11 @@ int main(void)
 		STORY(a_family_without_a_subnet_has_no_pods),
 		STORY(nat_must_be_that_of_conntrack),
 		STORY(a_flow_is_fast_rests_and_ends),
-		STORY(many_fast_flows_are_adjusted_less_often),
-		STORY(a_dead_connection_runs_out),
+		STORY(limits_follow_the_adjustment_after_each_lookahead),
+		STORY(another_entry_gives_no_limits),
+		STORY(only_a_timeout_that_waits_for_an_ack_is_raised),
 		STORY(the_timeout_after_a_reset_stays),
 		STORY(a_reset_closes_the_entry),
-		STORY(much_data_is_adjusted_soon),
 		STORY(a_grant_ends_with_its_reason),
 		STORY(udp_is_not_tended),
 		STORY(only_what_an_agent_has_adjusted_is_adopted),

@@ -28,6 +28,7 @@ struct entry {
 	uint16_t omitted; /* a tuple's attribute */
 	bool has_helper;
 	uint8_t labels[16];
+	uint8_t flags[2]; /* the TCP flags of each direction */
 };
 
 static const struct entry established = {IPPROTO_TCP, TCP_CONNTRACK_ESTABLISHED,
@@ -82,6 +83,8 @@ static const struct nl_msg *listed(const struct entry *e)
 	info = nl_nest(&b, CTA_PROTOINFO);
 	tcp = nl_nest(&b, CTA_PROTOINFO_TCP);
 	nl_put_u8(&b, CTA_PROTOINFO_TCP_STATE, e->state);
+	nl_put_u8(&b, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, e->flags[0]);
+	nl_put_u8(&b, CTA_PROTOINFO_TCP_FLAGS_REPLY, e->flags[1]);
 	nl_nest_end(&b, tcp);
 	nl_nest_end(&b, info);
 	m = end_message(&b);
@@ -135,6 +138,15 @@ static void test_the_fast_path_needs_an_established_and_ordinary_entry(void **st
 		decode_fast(&(struct entry){IPPROTO_UDP, .status = IPS_SEEN_REPLY}).established);
 	for (e.omitted = CTA_TUPLE_ORIG; e.omitted <= CTA_TUPLE_REPLY; e.omitted++)
 		assert_int_equal(nl_ct_decode_fast(listed(&e), &(struct fast_entry){0}), -EBADMSG);
+}
+
+static void test_a_window_is_scaled_only_if_both_ends_agree(void **state _unused_)
+{
+	struct entry e = established;
+
+	e.flags[0] = e.flags[1] = IP_CT_TCP_FLAG_WINDOW_SCALE | IP_CT_TCP_FLAG_SACK_PERM;
+	assert_unless(decode_fast(&e).is_scaled, e.flags[0], IP_CT_TCP_FLAG_SACK_PERM);
+	assert_unless(decode_fast(&e).is_scaled, e.flags[1], IP_CT_TCP_FLAG_SACK_PERM);
 }
 
 /* Asserts that the last request has this type and the entry's original tuple. */
@@ -204,9 +216,12 @@ static void test_a_strict_adjustment_keeps_the_window_check(void **state _unused
 	assert_int_equal(nl_get_be32(CT_ATTR(&b, CTA_TIMEOUT)), 10);
 	assert_int_equal(nl_get_u8(TCP_ATTR(&b, STATE)), TCP_CONNTRACK_CLOSE);
 	assert_int_equal(TCP_ATTR(&b, FLAGS_REPLY)->value.p[0], IP_CT_TCP_FLAG_BE_LIBERAL);
+	assert_int_equal(nl_get_u8(TCP_ATTR(&b, WSCALE_ORIGINAL)), 14);
+	assert_int_equal(nl_get_u8(TCP_ATTR(&b, WSCALE_REPLY)), 14);
 	assert_true(nl_ct_adjust(&b, 1, e.tuples, (struct fast_adjustment){.strict = true}));
 	assert_null(CT_ATTR(&b, CTA_TIMEOUT)->value.p);
 	assert_int_equal(TCP_ATTR(&b, FLAGS_REPLY)->value.p[0], 0);
+	assert_null(TCP_ATTR(&b, WSCALE_REPLY)->value.p);
 }
 
 static void test_a_dump_can_ask_for_unanswered_connections(void **state _unused_)
@@ -239,6 +254,7 @@ int main(void)
 		cmocka_unit_test(test_the_tcp_state_tells_closed_connections),
 		cmocka_unit_test(test_labels_tell_own_connections),
 		cmocka_unit_test(test_the_fast_path_needs_an_established_and_ordinary_entry),
+		cmocka_unit_test(test_a_window_is_scaled_only_if_both_ends_agree),
 		cmocka_unit_test(test_requests_name_the_listed_entry),
 		cmocka_unit_test(test_an_entry_is_recreated_completely_or_not_at_all),
 		cmocka_unit_test(test_a_recreated_ping_keeps_its_identifier),
