@@ -130,10 +130,10 @@ def agent_ends():
 
 @case
 def other_node():
-    """with --fast-path alone, a pod's node also protects a connection that another node has masqueraded"""
+    """with --fast-path alone, a pod's node leaves a connection that another node has masqueraded to conntrack"""
     stop_agent('b')
     start_agent('b')
-    flows = [remote(TCP, v6).fast() for v6 in (False, True)]
+    flows = [remote(TCP, v6).fast('a').stays(nodes='b') for v6 in (False, True)]
     survives(flows)
     stop_agent('b')
     restart('b')

@@ -31,9 +31,13 @@ def two_nodes():
 
 @case
 def masqueraded():
-    """so are masqueraded ones; on the server's node only if they come from an address of the pods' network"""
+    """so are masqueraded ones; on the server's node only UDP, and only from an address of the pods' network"""
     by_overlay = 'flannel' in on('a', 'ip route get ' + address('b1'))
-    list(all_kinds(None if by_overlay else 'a', to=MASQUERADED))
+    for flow in all_kinds('a', to=MASQUERADED):
+        if flow.kind == UDP and by_overlay:
+            flow.fast()
+        else:
+            flow.stays(nodes='b')
 
 
 @case

@@ -114,7 +114,7 @@ static void only_connections_between_pods_get_a_grant(void **state)
 		enum fast_answer answer;
 	} ends[] = {
 		{"10.244.1.2", "10.244.2.2", FAST_GRANTED},
-		{"10.244.2.0", "10.244.1.2", FAST_SPECIAL}, /* masqueraded, and already liberal */
+		{"10.244.2.0", "10.244.1.2", FAST_NO_POD}, /* masqueraded by another node */
 		{"fd00:244:0:1::2", "fd00:244:0:2::2", FAST_GRANTED},
 		{"10.244.1.2", "192.0.2.1", FAST_NO_POD},
 		{"192.0.2.1", "10.244.1.2", FAST_NO_POD},
@@ -312,7 +312,7 @@ static void a_grant_ends_with_its_reason(void **state)
 
 static void udp_is_not_tended(void **state)
 {
-	struct fast_entry e = usual(1);
+	struct fast_entry e = between("10.244.2.0", 1, "10.244.1.2"); /* masqueraded */
 	struct grants_order order;
 
 	(void)state;
@@ -415,6 +415,7 @@ static void external_flows_have_one_pod_and_are_strict(void **state)
 		assert_int_equal(order.how.strict, ends[i].strict);
 	}
 	assert_int_equal(offer(between("192.0.2.1", 2, "10.244.1.2")).answer, FAST_SPECIAL);
+	assert_int_equal(offer(between("10.244.2.0", 2, "10.244.1.2")).answer, FAST_SPECIAL);
 	g->node.remote = false;
 	assert_int_equal(offer(between("192.0.2.1", 3, "10.244.2.2")).answer, FAST_BACKEND);
 	assert_int_equal(offer(e).answer, FAST_GRANTED);
