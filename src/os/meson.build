@@ -7,6 +7,7 @@ os_sources = files(
 	'denied.c',
 	'dirwatch.c',
 	'fast/captures.c',
+	'fast/detach.c',
 	'fast/entries.c',
 	'fast/inventory.c',
 	'fast/programs.c',

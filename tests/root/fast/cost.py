@@ -3,7 +3,7 @@
 import resource
 import time
 
-from lab import TCP, Flow, case, read, status, until
+from lab import TCP, UDP, Flow, address, case, on, read, sock, start_agent, status, stop_agent, until
 
 N = 4000
 SECONDS = 65  # the agent asks conntrack about each flow once a minute
@@ -38,3 +38,20 @@ def tending():
     print('percent', round(100 * (cpu_s() - before) / (time.monotonic() - began), 2))
     print('kB', of_agent('status').split('VmRSS:')[1].split()[0])
     assert n_fast(1) > .97 * N
+
+
+@case
+def stopping():
+    """the agent of a node with 110 busy pods stops, and the next one caches flows"""
+    senders = [sock(f'a{n}', False, UDP) for n in range(1, 111)]
+
+    def n_attached():
+        for sender in senders:
+            sender.sendto(b'x', (address('b1'), 9))
+        return len(set(on('a', f'grep -h ^ifindex /proc/{read("agent-a.pid")}/fdinfo/* || :').splitlines()))
+    until('all veths have the programs', lambda: n_attached() > len(senders) + 2)
+    began = time.monotonic()
+    stop_agent('a')
+    print('ms', round(1000 * (time.monotonic() - began)))
+    start_agent('a')
+    Flow(TCP).fast()

@@ -113,6 +113,7 @@ bench_tending() {
 	measure tending.sh
 	row cpu "$(marked percent)"
 	row rss "$(marked kB)"
+	row stop "$(marked ms)"
 }
 
 # flanneld has the backend udp only on amd64.
