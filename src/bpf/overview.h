@@ -49,6 +49,9 @@
  *              before and after NAT (core/fast/grants.h). A flow has two directions, each with a
  *              permit of its own.
  *
+ * limit        The sequence number up to which one direction of a TCP flow between pods may be fast
+ *              (window.h).
+ *
  * merged       A merged packet is a GSO or GRO packet, which stands for several on the wire.
  *
  *
@@ -105,8 +108,8 @@
  *    it until it has left. If it reaches the egress of flannel.1 with the granted tuple, learn()
  *    records the interface, MAC addresses, hop count, mark and length as the permit (depart.h).
  *
- *    TCP also needs limits. Copies of its first segments move conntrack's window far ahead, and
- *    the agent then lets the flow be fast up to there (window.h).
+ *    TCP between pods also needs limits. Copies of its first segments move conntrack's window far
+ *    ahead, and the agent then lets the flow be fast up to there.
  *
  * 4. Fast. A packet must arrive on the same interface, with the same MAC addresses, DSCP and hop
  *    limit, and be no longer than one that the normal path has carried. Any other goes back to

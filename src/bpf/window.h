@@ -18,10 +18,10 @@
  * The copy takes the normal path, too. If it leaves with the granted tuple, `leave` records its
  * numbers, and drops it.
  *
- * A flow between pods needs lookahead ACKs rarely. Their window is always the largest, 1 GiB, so
- * each covers two thirds of that. But conntrack takes the new sequence number for unacknowledged
- * data, and cuts the entry's timeout to 300 s. So the flow stays on the normal path until the agent
- * has restored the timeout, and has made that number the flow's limit.
+ * A flow between pods needs lookahead ACKs rarely. Their window is always the largest, 1 GiB. That
+ * counts as 1.5 times the offered one, so the sequence number moves 680 MiB ahead. But conntrack
+ * takes that for unacknowledged data, and cuts the entry's timeout to 300 s. So the flow stays on
+ * the normal path until the agent has restored the timeout, and has made that number its limit.
  *
  * A strict flow may have an outside host at one end, and its window must stay near the true one.
  * The numbers of a forged segment must never be recorded. If its sequence or ACK number is too
@@ -86,12 +86,19 @@ INLINE uint32_t oldest_seq(const struct fast_direction *d)
 }
 
 /* Returns whether the segment and the data that it acknowledges end within the limits that the
- * agent has set. The frame's length stands for that of the data, because BIG TCP has no IP length. */
+ * agent has set. It uses the frame's length, because a BIG TCP packet has no IP length. */
 INLINE bool is_within_limits(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			     const struct fast_direction *d)
 {
 	return d->has_limit && d->limit - (seq_of(f, v6) + skb->len) < WIDE_WINDOW_BYTES &&
 	       reverse_of(d)->limit - ack_of(f, v6) < WIDE_WINDOW_BYTES;
+}
+
+/* Returns whether half of the wide window has been acknowledged since the last lookahead ACK. A new
+ * one must then move the window, before the sender reaches its limit and needs the room. */
+INLINE bool is_window_half_used(const uint8_t *f, bool v6, const struct fast_direction *d)
+{
+	return !is_before(ack_of(f, v6), d->window.ack + WIDE_WINDOW_BYTES / 2);
 }
 
 /* Returns whether conntrack can miss this packet without any effect on later ones. */
@@ -106,7 +113,7 @@ INLINE bool is_covered(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 	if (!has(skb, f, AT_L4 + TCP_BYTES))
 		return false;
 	if (!d->strict)
-		return is_within_limits(skb, f, v6, d);
+		return is_within_limits(skb, f, v6, d) && !is_window_half_used(f, v6, d);
 	if (!w->widest)
 		return false;
 	end = seq_of(f, v6) + length_of(f, v6) - IP_BYTES - (f[AT_TCP_OFFSET] >> 4) * 4;

@@ -82,6 +82,8 @@ static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 	if (!order.look)
 		return false;
 	r = entries_get(&f->conntrack, &f->grants->flows[flow].tuple, &e);
+	if (r < 0 && r != -ENOENT)
+		return true; /* a later visit tries again */
 	order = grants_check(f->grants, flow, r == 0 ? &e : NULL, now_ms);
 	if (order.remove)
 		fast_table_remove(f->programs.table, order.slot);

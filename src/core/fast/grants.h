@@ -13,14 +13,14 @@
  *    NAT after 300 s. So the agent clears the flag for unacknowledged data, and raises the timeout.
  * 3. An RST does not match the last ACK that conntrack has seen, so the entry stays established.
  *    The program wakes the agent, which closes the entry if no other packet has followed. An RST on
- *    an interface without the program is missed, and the entry expires like an idle one.
+ *    an interface without the program is missed, and the entry expires within 300 s.
  *
  * A TCP flow is of one of two kinds:
  *
  *   - Liberal, between pods. Before the grant, conntrack stops checking the sequence numbers, and
  *     gets a window of 1 GiB. The agent raises the timeout after each lookahead ACK, and only then
- *     sets the limits up to which the flow is fast. No segment within these limits cuts the timeout
- *     again, so the entry does not need the agent any more.
+ *     sets the limits up to which the flow is fast. Data within these limits does not cut the
+ *     timeout, so the entry does not need the agent any more.
  *
  *   - Strict, if an outside host may be at one end. Conntrack keeps checking the flow, which needs
  *     many lookahead ACKs. The agent raises the timeout when the grant ends, and never closes the

@@ -168,8 +168,12 @@ void fast_table_set_limits(struct fast_table *t, size_t slot, struct fast_limits
 {
 	struct fast_direction *d = &t->directions[2 * slot];
 
-	for (size_t i = 0; i < 2; i++)
+	for (size_t i = 0; i < 2; i++) {
 		d[i].limit = limits.seq[i];
+		/* Let conntrack see the next segment. One that arrived in the middle of the agent's
+		 * adjustment may have cut the timeout again. */
+		d[i].asking = true;
+	}
 	for (size_t i = 0; i < 2; i++)
 		__atomic_store_n(&d[i].has_limit, true, __ATOMIC_RELEASE);
 }

@@ -29,8 +29,8 @@ struct fast_entry {
 	uint32_t timeout_s, mark;
 	bool established; /* a reply was seen, and TCP has not begun to close the connection */
 	bool liberal;	  /* conntrack does not check the connection's sequence numbers */
-	bool is_scaled; /* conntrack has seen a handshake in which both ends offered a window scale */
-	bool special;	/* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
+	bool is_scaled;	  /* conntrack has seen both ends offer a TCP window scale */
+	bool special; /* the entry has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
 	/* An agent has treated the flow as strict, and has not finished with it. This is stored in
 	 * a spare bit of the entry's TCP flags (FAST_LABEL), not in a conntrack label. */
@@ -73,7 +73,7 @@ struct fast_use {
 	uint64_t n_packets, n_bytes;
 	uint64_t until_ms; /* when the permits of both directions have expired */
 	bool closed, reset;
-	/* Both directions have sent lookahead ACKs, and the latest are not yet the flow's limits. */
+	/* Both directions have sent lookahead ACKs, and the latest are not yet the limits. */
 	bool has_new_lookahead;
 	struct fast_limits lookahead;
 };

@@ -87,8 +87,8 @@ struct fast_direction {
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* `key` and `to` differ */
 	bool strict;	      /* conntrack checks the flow's TCP sequence numbers */
-	/* Unless it is strict, a TCP flow is fast only up to the sequence number `limit`. That is the
-	 * number of the last lookahead ACK after which the agent has restored conntrack's timeout. */
+	/* Unless it is strict, a TCP flow is fast only up to the sequence number `limit`. That is
+	 * the number of the last lookahead ACK after which the agent has restored the timeout. */
 	bool has_limit;
 	uint32_t limit;
 

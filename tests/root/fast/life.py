@@ -193,6 +193,28 @@ def late_reset():
 
 
 @case
+def full_pipe():
+    """a stream that always has data in flight stays fast beyond its first limit"""
+    flow, mib = Flow(TCP).fast(), 1500 // SLOW
+
+    def normal_packets():
+        """Each MiB has at least 16 segments."""
+        before, block, left = forwarded('a'), bytearray(1 << 20), mib << 20
+        if not (sender := os.fork()):
+            for _ in range(mib):
+                flow.client.sendall(block)
+            os._exit(0)
+        while left:
+            left -= flow.server.recv_into(block, min(left, len(block)), socket.MSG_TRUNC)
+        assert os.waitpid(sender, 0)[1] == 0
+        return forwarded('a') - before
+    flow.client.setsockopt(socket.IPPROTO_TCP, socket.TCP_CONGESTION, b'reno')  # BBR would keep the queue empty
+    queue = f'dev {link_of("b1")} root tbf rate 2gbit burst 256k limit 64m'
+    with changed('b', 'tc qdisc add ' + queue, 'tc qdisc del ' + queue):
+        until('few packets take the normal path', lambda: normal_packets() < mib / 2)
+
+
+@case
 def busy_udp():
     """the entry of a fast UDP flow does not time out"""
     setting = 'sysctl -qw net.netfilter.nf_conntrack_udp_timeout={0} net.netfilter.nf_conntrack_udp_timeout_stream={0}'

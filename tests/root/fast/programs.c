@@ -193,6 +193,8 @@ static void make_flow(struct flow *f)
 
 	fast_table_set_limits(programs.table, 0,
 			      (struct fast_limits){{f->in.seq + 2000, f->in.ack}});
+	f->d->asking = false;
+	f->d->window.ack = f->in.ack;
 	f->d->until_ns = UINT64_MAX / 2;
 	f->d->epoch = programs.table->epoch;
 	f->d->longest_bytes = (uint32_t)build(&f->in).n - 14;
@@ -450,7 +452,8 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 		BEYOND_ACK,
 		OUTDATED_SEQ,
 		OUTDATED_ACK,
-		N_WAYS
+		HALF_USED,
+		N_WAYS,
 	};
 
 	const uint32_t window = 65535u << 14;
@@ -470,6 +473,7 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 		f.d[1].limit = f.in.ack - (how == BEYOND_ACK);
 		f.d[0].limit += how == OUTDATED_SEQ ? window : 0;
 		f.d[1].limit += how == OUTDATED_ACK ? window : 0;
+		f.d->window.ack = f.in.ack - window / 2 + (how != HALF_USED);
 		if (how == AT_LIMITS) {
 			assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0),
 					 REDIRECT);

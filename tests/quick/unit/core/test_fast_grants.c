@@ -228,7 +228,7 @@ static void limits_follow_the_adjustment_after_each_lookahead(void **state)
 	assert_true(visit_after(1).look && !d[0].has_limit);
 	order = check(usual(1), 300);
 	assert_true(order.adjust && order.how.timeout_s == DAY_S);
-	assert_true(d[0].has_limit && d[1].has_limit && !visit_after(1).look);
+	assert_true(d[0].has_limit && d[1].has_limit && d[1].asking && !visit_after(1).look);
 
 	for (size_t i = 0; i < 2; i++) {
 		send_lookahead(i, 500);
