@@ -12,3 +12,4 @@ external_cluster '{"Type":"vxlan"}'
 cases ways with_shortcut
 cases forged during_grant stays_inside
 cases kernel
+cases life orphaned early_reset

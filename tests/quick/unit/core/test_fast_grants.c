@@ -70,6 +70,16 @@ static struct fast_entry usual(uint16_t port)
 	return between("10.244.1.2", port, "10.244.2.2");
 }
 
+static struct fast_entry from_outside(uint16_t port)
+{
+	struct fast_entry e = between("192.0.2.1", port, "10.244.1.2");
+
+	g->node.external = g->external_on = true;
+	e.liberal = false;
+	e.labelled = true;
+	return e;
+}
+
 /* The next three do what the agent does. */
 static struct grants_order offer(struct fast_entry e)
 {
@@ -291,6 +301,24 @@ static void a_reset_closes_the_entry(void **state)
 		    g->n_flows == 0);
 }
 
+static void a_closing_entry_keeps_its_timeout_and_loses_its_label(void **state)
+{
+	struct fast_entry e = usual(1);
+	struct grants_order order;
+
+	(void)state;
+	offer(e);
+	e.established = false;
+	order = check(e, 120);
+	assert_true(order.remove && !order.adjust && g->n_flows == 0);
+
+	offer(e = from_outside(1));
+	e.established = false;
+	order = check(e, 120);
+	assert_true(order.remove && order.adjust && g->n_flows == 0);
+	assert_true(!order.how.label && !order.how.timeout_s);
+}
+
 static void a_grant_ends_with_its_reason(void **state)
 {
 	struct fast_entry e = usual(1);
@@ -319,7 +347,7 @@ static void udp_is_not_tended(void **state)
 	e.tuples[0].protocol = e.tuples[1].protocol = IPPROTO_UDP;
 	e.liberal = false;
 	order = offer(e);
-	assert_true(order.put && !order.adjust);
+	assert_true(order.put && !order.adjust && !order.how.strict);
 	order = check(e, 100);
 	assert_false(order.adjust || order.remove);
 	assert_false(visit_after(50).look);
@@ -373,16 +401,6 @@ static void the_limits_hold(void **state)
 		    g->n_places == LIMIT_GRANTS_TENDED);
 }
 
-static struct fast_entry from_outside(uint16_t port)
-{
-	struct fast_entry e = between("192.0.2.1", port, "10.244.1.2");
-
-	g->node.external = g->external_on = true;
-	e.liberal = false;
-	e.labelled = true;
-	return e;
-}
-
 static void external_flows_have_one_pod_and_are_strict(void **state)
 {
 	static const struct {
@@ -398,6 +416,7 @@ static void external_flows_have_one_pod_and_are_strict(void **state)
 		{"192.0.2.1", "10.244.2.2", FAST_GRANTED, true},
 		{"192.0.2.1", "192.0.2.2", FAST_NO_POD},
 		{"192.0.2.1", "10.244.1.1", FAST_NO_POD},
+		{"192.0.2.7", "10.244.1.2", FAST_NO_POD}, /* from this node */
 		{"10.244.1.2", "192.0.2.7", FAST_NO_POD}, /* this node */
 		{"10.244.1.2", "10.244.1.1", FAST_NO_POD},
 	};
@@ -508,6 +527,7 @@ int main(void)
 		STORY(only_a_timeout_that_waits_for_an_ack_is_raised),
 		STORY(the_timeout_after_a_reset_stays),
 		STORY(a_reset_closes_the_entry),
+		STORY(a_closing_entry_keeps_its_timeout_and_loses_its_label),
 		STORY(a_grant_ends_with_its_reason),
 		STORY(udp_is_not_tended),
 		STORY(only_what_an_agent_has_adjusted_is_adopted),
