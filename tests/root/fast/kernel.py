@@ -89,3 +89,4 @@ def never_in_clear():
     for make in local, egress:
         make(TCP).fast().ends_well()
     stays_secret(remote(TCP).stays())
+    change_backend([flow], Type='vxlan')
