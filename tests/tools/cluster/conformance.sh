@@ -57,6 +57,8 @@ image_e2e() {
 	for program in bash curl dig getent nc nslookup wget; do
 		image_programs "$T/e2e" "$(command -v $program)"
 	done
+	# Without this cache, the loader finds no library outside its default directories, such as those of a newer GCC.
+	cp /etc/ld.so.cache "$T/e2e/etc"
 	# As a shell, busybox would run its own nc, which knows no UDP.
 	ln -s bash "$T/e2e/bin/sh"
 	cp "$(command -v busybox)" "$T/e2e/bin"
