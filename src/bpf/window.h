@@ -101,7 +101,8 @@ INLINE bool is_window_half_used(const uint8_t *f, bool v6, const struct fast_dir
 	return !is_before(ack_of(f, v6), d->window.ack + WIDE_WINDOW_BYTES / 2);
 }
 
-/* Returns whether conntrack can miss this packet without any effect on later ones. */
+/* Returns whether the packet may bypass conntrack. A TCP segment may do so only if an earlier
+ * lookahead ACK covers its sequence and ACK numbers. */
 INLINE bool is_covered(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 		       const struct fast_direction *d)
 {

@@ -73,7 +73,8 @@ struct fast_use {
 	uint64_t n_packets, n_bytes;
 	uint64_t until_ms; /* when the permits of both directions have expired */
 	bool closed, reset;
-	/* Both directions have sent lookahead ACKs, and the latest are not yet the limits. */
+	/* Both directions have sent a lookahead ACK, and the agent has not yet copied the sequence
+	 * numbers in `lookahead` to the flow's limits. */
 	bool has_new_lookahead;
 	struct fast_limits lookahead;
 };
@@ -214,7 +215,7 @@ struct fast_status {
 	 * while the flow cache is on, `problem` has the reason. */
 	bool external_asked, external_on;
 	size_t n_external_flows;
-	size_t n_tended; /* TCP connections that have a grant, or had one a second ago */
+	size_t n_tended; /* TCP connections whose conntrack entry the agent still adjusts */
 	uint64_t n_packets, n_bytes;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 

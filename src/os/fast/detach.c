@@ -14,7 +14,8 @@
 
 #define FDS_PER_MESSAGE 253 /* SCM_MAX_FD of unix(7) */
 
-/* If the message cannot be sent, close() releases the descriptors as usual. */
+/* Sends descriptors over a Unix socket. Errors are ignored: the caller's close() then detaches
+ * the programs, and waits for the kernel. */
 static void send_fds(int sock, const int *fds, size_t n)
 {
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(FDS_PER_MESSAGE * sizeof(int))] = {0};
