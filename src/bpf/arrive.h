@@ -4,7 +4,7 @@
 /* The flow cache at an ingress hook: forwards a packet whose flow has a permit. VXLAN headers are
  * left to the shortcut, which handles them only for peers that probes have tested. */
 
-#include "bpf/flows.h"
+#include "bpf/limits.h"
 
 /* Sends both directions of a flow to the normal path permanently, so that conntrack sees the end of
  * the connection. */
@@ -26,6 +26,25 @@ INLINE bool has_sound_length(const struct __sk_buff *skb, const uint8_t *f, bool
 	if (!U16(f, AT_LENGTH))
 		return skb->gso_size && is_tcp(f, v6) && !d->strict;
 	return length_of(f, v6) >= IP_BYTES + UDP_BYTES && ETH_BYTES + length_of(f, v6) <= skb->len;
+}
+
+/* Handles a lookahead ACK on its way to conntrack. That of a strict flow is still a plain copy. */
+INLINE int admit_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fast_direction *d)
+{
+	if (d->strict)
+		return make_lookahead(skb, f, v6, d);
+	return stage_of(d) == FAST_LOOKAHEAD_SENDING ? NEXT : DROP;
+}
+
+/* Returns whether conntrack is ahead of the packet, so that the packet may bypass it. */
+INLINE bool is_conntrack_ahead(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+			       const struct fast_direction *d)
+{
+	if (!is_tcp(f, v6))
+		return true;
+	if (!has(skb, f, AT_L4 + TCP_BYTES))
+		return false;
+	return d->strict ? is_covered(f, v6, d) : is_within_limits(skb, f, v6, d);
 }
 
 /* Forwards a packet if its flow has a permit, and otherwise requests a permit. Returns UNCACHED if
@@ -52,20 +71,28 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	if (!has_tuple(f, v6, &d->key))
 		return UNCACHED;
 	if (skb->tc_index == (LOOKAHEAD | d->number) && is_tcp(f, v6))
-		return make_lookahead(skb, f, v6, d);
+		return admit_lookahead(skb, f, v6, d);
 	if (flags & FIN_SYN_RST || d->closed) {
 		close_flow(entry, flags & RST && (!d->strict || is_in_window(skb, f, v6, d)));
+		if (flags & RST && has(skb, f, AT_L4 + TCP_BYTES) &&
+		    stage_of(d) != FAST_LOOKAHEAD_IDLE)
+			return shift_reset(skb, f, v6, d);
 		return NEXT;
 	}
 	if (flags != ACK || !has_sound_length(skb, f, v6, d))
 		return NEXT;
+	if (is_tcp(f, v6) && has(skb, f, AT_L4 + TCP_BYTES))
+		d->latest_ack = ack_of(f, v6);
 	if (!is_permitted(skb, f, v6, d) || skb->ifindex != d->in.ifindex) {
 		ask(skb, f, v6, d);
 		return NEXT;
 	}
-	if (!is_covered(skb, f, v6, d)) {
+	if (!is_conntrack_ahead(skb, f, v6, d)) {
 		ask(skb, f, v6, d);
-		request_lookahead(skb, d);
+		if (d->strict)
+			request_lookahead(skb, d);
+		else
+			request_limits(d);
 		return NEXT;
 	}
 	skb->tc_index = 0;

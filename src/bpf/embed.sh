@@ -3,7 +3,7 @@
 # embed.sh [OBJECT]: prints the instructions of each program as an array of C, for os/fast/programs.c.
 # Without OBJECT, the header says that this build has no fast path.
 set -eu
-programs=''
+programs=flows_look_ahead
 for level in shortcut flows; do
 	for hook in enter enter_uplink leave_overlay leave; do programs="$programs ${level}_$hook"; done
 done

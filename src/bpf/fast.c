@@ -6,9 +6,10 @@
  *	enter_uplink	at the ingress of the uplink
  *	leave_overlay	at the egress of VXLAN interfaces
  *	leave		at the egress of the others
+ *	look_ahead	at no hook: the agent runs it for a cached TCP flow (limits.h)
  *
- * Each program is compiled twice: with only the shortcut, and with the flow cache in front of the
- * shortcut. The constant `flows` is true in the second version. */
+ * Each of the first four is compiled twice: with only the shortcut, and with the flow cache in
+ * front of the shortcut. The constant `flows` is true in the second version. */
 #include "bpf/arrive.h"
 #include "bpf/depart.h"
 #include "bpf/tunnel_in.h"
@@ -76,3 +77,9 @@ PROGRAM(flows_enter, enter, true)
 PROGRAM(flows_enter_uplink, enter_uplink, true)
 PROGRAM(flows_leave_overlay, leave_overlay, true)
 PROGRAM(flows_leave, leave, true)
+
+__attribute__((section("tc.flows_look_ahead"))) int flows_look_ahead(struct __sk_buff *skb)
+{
+	look_ahead(skb);
+	return DROP;
+}

@@ -26,6 +26,7 @@
 #define csum_update    HELPER(long, csum_update, void *, uint32_t)
 #define csum_level     HELPER(long, csum_level, void *, uint64_t)
 #define hash_of_skb    HELPER(uint32_t, get_hash_recalc, void *)
+#define set_hash       HELPER(long, set_hash, void *, uint32_t)
 #define pull_data      HELPER(long, skb_pull_data, void *, uint32_t)
 #define store_bytes \
 	HELPER(long, skb_store_bytes, void *, uint32_t, const void *, uint32_t, uint64_t)

@@ -50,7 +50,7 @@
  *              permit of its own.
  *
  * limit        The sequence number up to which one direction of a TCP flow between pods may be fast
- *              (window.h).
+ *              (limits.h).
  *
  * merged       A merged packet is a GSO or GRO packet, which stands for several on the wire.
  *
@@ -58,7 +58,7 @@
  * One packet through the shortcut
  * ===============================
  *
- * Pod a1 on node A sends to pod b1 on node B. The four programs of fast.c are attached by tcx:
+ * Pod a1 on node A sends to pod b1 on node B. Four programs of fast.c are attached by tcx:
  *
  *     node A:  a1 -> port -> cni0 -> routing, netfilter -> flannel.1 -> uplink
  *                                                          (1)          (2)
@@ -108,8 +108,8 @@
  *    it until it has left. If it reaches the egress of flannel.1 with the granted tuple, learn()
  *    records the interface, MAC addresses, hop count, mark and length as the permit (depart.h).
  *
- *    TCP between pods also needs limits. Copies of its first segments move conntrack's window far
- *    ahead, and the agent then lets the flow be fast up to there.
+ *    TCP between pods also needs limits. Once both directions have a permit, the agent moves
+ *    conntrack's window far ahead, and then lets the flow be fast up to there.
  *
  * 4. Fast. A packet must arrive on the same interface, with the same MAC addresses, DSCP and hop
  *    limit, and be no longer than one that the normal path has carried. Any other goes back to
@@ -134,6 +134,7 @@
  *     header               settings, epoch, deadlines
  *     shortcut.places      the hash table of the peers     packet counts
  *     shortcut.peers       addresses, proofs               permits, outer headers, probes seen
+ *     lookahead            the flow, its stage             the new limits
  *     buckets              the hash table of the grants
  *     directions           grants, limits                  permits, counters, TCP windows
  *     tallies                                              packet counts of flows without a grant
@@ -141,8 +142,9 @@
  * loden_cpu is a per-CPU array that only the programs use. It has the notes about packets with a
  * token.
  *
- * loden_busy is a ring buffer from the programs to the agent. It carries busy flows, busy peers,
- * and requests to visit the flows or to check for packet captures (enum fast_news).
+ * loden_busy is a ring buffer from the programs to the agent. It carries busy flows, flows that
+ * need limits, busy peers, and requests to visit the flows or to check for packet captures (enum
+ * fast_news).
  *
  *
  * What ends a permit

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BPF_WINDOW_H
 #define BPF_WINDOW_H
-/* Keeps conntrack's TCP window ahead of a flow whose segments bypass conntrack
- * (docs/design/fast-path.md#tcp-and-conntrack). Conntrack then accepts the segments that it sees
- * later, and finds no unacknowledged data in them.
+/* Keeps conntrack's TCP window just ahead of a strict flow, which may have an outside host at one
+ * end (docs/design/fast-path.md#external-tcp).
  *
  * Conntrack accepts a segment if its sequence number is not beyond the right edge of the receiver's
  * window, and if it acknowledges nothing beyond the highest sequence number seen. So a segment is
@@ -18,12 +17,6 @@
  * The copy takes the normal path, too. If it leaves with the granted tuple, `leave` records its
  * numbers, and drops it.
  *
- * A flow between pods needs lookahead ACKs rarely. Their window is always the largest, 1 GiB. That
- * counts as 1.5 times the offered one, so the sequence number moves 680 MiB ahead. But conntrack
- * takes that for unacknowledged data, and cuts the entry's timeout to 300 s. So the flow stays on
- * the normal path until the agent has restored the timeout, and has made that number its limit.
- *
- * A strict flow may have an outside host at one end, and its window must stay near the true one.
  * The numbers of a forged segment must never be recorded. If its sequence or ACK number is too
  * high, conntrack marks the copy as invalid, and `leave` does not record it. If a number is too
  * low, conntrack forwards the packet unchecked, so make_lookahead() drops that copy. The sequence
@@ -38,13 +31,7 @@
  * tests/root/fast/forged.py check it on the running kernel.
  */
 
-#include "bpf/packet.h"
-
-/* Marks a lookahead ACK in tc_index. The low bits are the number of its flow direction. */
-#define LOOKAHEAD      0x4000u
-#define LOOKAHEAD_MASK 0xe000u
-
-#define WIDE_WINDOW_BYTES ((uint32_t)UINT16_MAX << FAST_WIDE_SCALE)
+#include "bpf/segment.h"
 
 /* Compares two sequence numbers, which wrap around (RFC 9293 3.4). */
 INLINE bool is_before(uint32_t a, uint32_t b)
@@ -59,21 +46,6 @@ INLINE bool is_within(uint32_t n, uint32_t first, uint32_t last)
 	return !is_before(n, first) && !is_before(last, n);
 }
 
-INLINE uint32_t seq_of(const uint8_t *f, bool v6)
-{
-	return __builtin_bswap32(U32(f, AT_TCP_SEQ));
-}
-
-INLINE uint32_t ack_of(const uint8_t *f, bool v6)
-{
-	return __builtin_bswap32(U32(f, AT_TCP_ACK));
-}
-
-INLINE const struct fast_direction *reverse_of(const struct fast_direction *d)
-{
-	return direction(d->number ^ 1u);
-}
-
 INLINE const struct fast_window *receiver_of(const struct fast_direction *d)
 {
 	return &reverse_of(d)->window;
@@ -85,36 +57,12 @@ INLINE uint32_t oldest_seq(const struct fast_direction *d)
 	return d->window.seq - (receiver_of(d)->offered_edge - receiver_of(d)->ack);
 }
 
-/* Returns whether the segment and the data that it acknowledges end within the limits that the
- * agent has set. It uses the frame's length, because a BIG TCP packet has no IP length. */
-INLINE bool is_within_limits(const struct __sk_buff *skb, const uint8_t *f, bool v6,
-			     const struct fast_direction *d)
-{
-	return d->has_limit && d->limit - (seq_of(f, v6) + skb->len) < WIDE_WINDOW_BYTES &&
-	       reverse_of(d)->limit - ack_of(f, v6) < WIDE_WINDOW_BYTES;
-}
-
-/* Returns whether half of the wide window has been acknowledged since the last lookahead ACK. A new
- * one must then move the window, before the sender reaches its limit and needs the room. */
-INLINE bool is_window_half_used(const uint8_t *f, bool v6, const struct fast_direction *d)
-{
-	return !is_before(ack_of(f, v6), d->window.ack + WIDE_WINDOW_BYTES / 2);
-}
-
-/* Returns whether the packet may bypass conntrack. A TCP segment may do so only if an earlier
- * lookahead ACK covers its sequence and ACK numbers. */
-INLINE bool is_covered(const struct __sk_buff *skb, const uint8_t *f, bool v6,
-		       const struct fast_direction *d)
+/* Returns whether an earlier lookahead ACK covers the segment's sequence and ACK numbers. */
+INLINE bool is_covered(const uint8_t *f, bool v6, const struct fast_direction *d)
 {
 	const struct fast_window *w = &d->window;
 	uint32_t end, ack, edge;
 
-	if (!is_tcp(f, v6))
-		return true;
-	if (!has(skb, f, AT_L4 + TCP_BYTES))
-		return false;
-	if (!d->strict)
-		return is_within_limits(skb, f, v6, d) && !is_window_half_used(f, v6, d);
 	if (!w->widest)
 		return false;
 	end = seq_of(f, v6) + length_of(f, v6) - IP_BYTES - (f[AT_TCP_OFFSET] >> 4) * 4;
@@ -133,16 +81,13 @@ INLINE bool is_in_window(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 }
 
 /* Clones the segment to the same ingress hook, where the copy becomes a lookahead ACK. If no packet
- * was fast since the previous copy, no new copy is made until the clock's next tick. A flow between
- * pods makes only one until the opposite direction has made one, too: that may never be cached. */
+ * was fast since the previous copy, no new copy is made until the clock's next tick. */
 INLINE void request_lookahead(struct __sk_buff *skb, struct fast_direction *d)
 {
 	const uint64_t progress = now_ns() + d->n_packets;
 	const uint32_t tc_index = skb->tc_index;
 
 	if (d->window.progress == progress)
-		return;
-	if (!d->strict && d->window.widest && !receiver_of(d)->widest)
 		return;
 	d->window.progress = progress;
 	skb->tc_index = LOOKAHEAD | d->number;
@@ -169,8 +114,7 @@ INLINE bool is_consistent(const uint8_t *f, bool v6, const struct fast_direction
 	       is_within(ack_of(f, v6), receiver->seq - bytes, receiver->seq + bytes);
 }
 
-/* Turns the copy from request_lookahead() into a lookahead ACK. The kernel later trims the payload
- * to the new IP length. */
+/* Turns the copy from request_lookahead() into a lookahead ACK. */
 INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fast_direction *d)
 {
 	uint32_t window;
@@ -180,42 +124,22 @@ INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fas
 		return DROP;
 	before = minus(sum(f + ETH_BYTES, IP_BYTES + TCP_BYTES));
 	window = SWAP(U16(f, AT_TCP_WINDOW)) * 3u / 2;
-	if (window > UINT16_MAX || !d->strict)
+	if (window > UINT16_MAX)
 		window = UINT16_MAX;
 	if (window <= d->window.widest && is_consistent(f, v6, d))
 		U32(f, AT_TCP_SEQ) = __builtin_bswap32(receiver_of(d)->offered_edge);
-	U16(f, AT_TCP_OFFSET) = SWAP(TCP_BYTES / 4 << 12 | ACK);
-	U16(f, AT_TCP_WINDOW) = SWAP(window);
-	U16(f, AT_TCP_SUM) = 0;
-	U16(f, AT_TCP_SUM) =
-		minus(sum(f + AT_FROM, 2 * ADDRESS_BYTES + TCP_BYTES) + SWAP(TCP + TCP_BYTES));
-	U16(f, AT_LENGTH) = SWAP(TCP_BYTES + (v6 ? 0 : IP_BYTES));
-	if (!v6) {
-		U16(f, AT_IP_SUM) = 0;
-		U16(f, AT_IP_SUM) = minus(sum(f + ETH_BYTES, IP_BYTES));
-	}
+	make_empty_ack(f, v6, window);
 	csum_update(skb, fold(before + sum(f + ETH_BYTES, IP_BYTES + TCP_BYTES)));
 	return NEXT;
 }
 
-/* Records the sequence number, ACK number and window of an outgoing lookahead ACK, and drops it. If
- * conntrack found the ACK invalid, NAT was not applied, and the ACK is dropped without a record.
- * Packets of other flows pass, because other programs may use tc_index, too. */
-INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
+/* Records the sequence number, ACK number and window of a lookahead ACK that conntrack has
+ * accepted. */
+INLINE void record_lookahead(const uint8_t *f, bool v6, struct fast_window *w)
 {
-	struct fast_direction *d = direction(skb->tc_index);
-	struct fast_window *w = &d->window;
-	const uint8_t *f = frame_of(skb);
-	uint32_t window;
-	bool has_advanced;
+	const uint32_t window = SWAP(U16(f, AT_TCP_WINDOW));
 
-	if (!has(skb, f, AT_L4 + TCP_BYTES) || !is_plain_ip(f, v6) || !is_tcp(f, v6))
-		return NEXT;
-	if (!has_tuple(f, v6, &d->to))
-		return has_tuple(f, v6, &d->key) ? DROP : NEXT;
-	window = SWAP(U16(f, AT_TCP_WINDOW));
-	has_advanced = w->widest && is_before(w->seq, seq_of(f, v6));
-	if (!w->widest || has_advanced)
+	if (!w->widest || is_before(w->seq, seq_of(f, v6)))
 		w->seq = seq_of(f, v6);
 	w->edge = ack_of(f, v6) + (window << w->scale);
 	w->offered_edge = ack_of(f, v6) + (window * 2 / 3 << w->scale);
@@ -224,9 +148,6 @@ INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
 		w->widest = window;
 		w->progress = 0;
 	}
-	if (has_advanced && !d->strict)
-		wake_agent(FAST_NEWS_VISIT);
-	return DROP;
 }
 
 #endif

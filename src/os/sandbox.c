@@ -115,7 +115,7 @@ static int install(struct sock_fprog *p, struct err *err)
 
 static int filter(const struct sandbox *s, struct err *err)
 {
-	struct sock_filter code[2 * SANDBOX_CALLS_MAX + 24];
+	struct sock_filter code[2 * SANDBOX_CALLS_MAX + 25];
 	struct sock_fprog p = {0, code};
 
 	assert(s->n_calls <= SANDBOX_CALLS_MAX);
@@ -145,11 +145,13 @@ static int filter(const struct sandbox *s, struct err *err)
 		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
 	}
 	if (s->attaches) {
-		add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_bpf, 0, 5));
+		add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_bpf, 0, 6));
 		add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 						     offsetof(struct seccomp_data, args)));
 		add(&p,
-		    (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, BPF_LINK_CREATE, 1, 0));
+		    (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, BPF_LINK_CREATE, 2, 0));
+		add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, BPF_PROG_TEST_RUN,
+						     1, 0));
 		add(&p,
 		    (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, BPF_PROG_QUERY, 0, 1));
 		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));

@@ -10,7 +10,7 @@
  * gains nothing from this, because the call is not executed in either case.
  *
  * Three calls are limited: tgkill to this process, for abort(); clone to what fork() does, without
- * new namespaces (os/child.h); and bpf to attaching and listing programs. */
+ * new namespaces (os/child.h); and bpf to attaching, listing and running loaded programs. */
 
 #include "base/err.h"
 
@@ -25,7 +25,7 @@ struct sandbox {
 	uint64_t capabilities;
 	const struct sandbox_call *calls; /* the allowed system calls; NULL = all */
 	size_t n_calls;			  /* at most SANDBOX_CALLS_MAX */
-	bool attaches;			  /* bpf(2) may attach and list programs */
+	bool attaches;			  /* bpf(2) may attach, list and run programs */
 };
 
 #define SANDBOX_CALLS_MAX 256

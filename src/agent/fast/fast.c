@@ -308,8 +308,8 @@ void fast_agent_tell(const struct fast_agent *f, FILE *out)
 {
 	if (!fast_agent_is_loaded(f))
 		return;
-	for (size_t i = 0; i < PROGRAMS__COUNT; i++)
-		fprintf(out, "%u%c", f->programs.ids[i], i + 1 < PROGRAMS__COUNT ? ' ' : '\n');
+	for (size_t i = 0; i < PROGRAMS_OF_HOOKS; i++)
+		fprintf(out, "%u%c", f->programs.ids[i], i + 1 < PROGRAMS_OF_HOOKS ? ' ' : '\n');
 	for (size_t i = 0; f->grants && i < f->grants->n_places; i++) {
 		const struct fast_direction *d;
 		uint64_t n_packets;

@@ -53,21 +53,18 @@ static enum fast_answer offer(struct fast_agent *f, const struct fast_tuple *tup
 	return FAST_FULL;
 }
 
-void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news)
-{
-	if (news->protocol == FAST_NEWS_VISIT)
-		f->visit_ms = 0;
-	else if (f->choice.on && !f->captured && !fast_table_has(f->programs.table, news))
-		f->n_answers[offer(f, news)]++;
-}
-
-void fast_flows_go_on(struct fast_agent *f)
-{
-	if (f->grants->n_granted || !f->visit_ms)
-		go_on(f, grants_next_ms(f->grants, loop_now_ms(f->loop)));
-}
-
 /* ---- flows that are or were fast ---- */
+
+static void look_ahead(struct fast_agent *f, const struct fast_entry *e,
+		       const struct grants_order *order)
+{
+	struct fast_table *table = f->programs.table;
+
+	fast_table_begin_lookahead(table, order->slot);
+	programs_look_ahead(&f->programs);
+	fast_table_begin_adjustment(table);
+	fast_table_end_lookahead(table, entries_adjust(&f->conntrack, e, order->how) == 0);
+}
 
 /* Calls grants_visit() for one flow, and carries out the result. Returns whether a conntrack query
  * was needed. */
@@ -87,10 +84,10 @@ static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 	order = grants_check(f->grants, flow, r == 0 ? &e : NULL, now_ms);
 	if (order.remove)
 		fast_table_remove(f->programs.table, order.slot);
-	if (order.adjust)
-		r = entries_adjust(&f->conntrack, &e, order.how);
-	if (order.set_limits && r == 0)
-		fast_table_set_limits(f->programs.table, order.slot, order.limits);
+	if (order.look_ahead)
+		look_ahead(f, &e, &order);
+	else if (order.adjust)
+		entries_adjust(&f->conntrack, &e, order.how);
 	return true;
 }
 
@@ -109,6 +106,38 @@ static void visit_some(void *arg)
 	f->visit_ms = UINT64_MAX;
 	go_on(f, f->next_flow ? now_ms : grants_next_ms(f->grants, now_ms));
 }
+
+/* ---- the ring buffer ---- */
+
+/* Handles the report of a flow that has a grant. Either it needs limits, or it was reported as busy
+ * twice. */
+static void revisit(struct fast_agent *f, const struct fast_tuple *tuple)
+{
+	size_t flow;
+
+	if (grants_find(f->grants, tuple, &flow))
+		visit(f, flow, false, clock_ms());
+}
+
+void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news)
+{
+	if (news->protocol == FAST_NEWS_VISIT)
+		f->visit_ms = 0;
+	else if (!f->choice.on || f->captured)
+		return;
+	else if (fast_table_has(f->programs.table, news))
+		revisit(f, news);
+	else
+		f->n_answers[offer(f, news)]++;
+}
+
+void fast_flows_go_on(struct fast_agent *f)
+{
+	if (f->grants->n_granted || !f->visit_ms)
+		go_on(f, grants_next_ms(f->grants, loop_now_ms(f->loop)));
+}
+
+/* ---- start, stop and status ---- */
 
 static void on_entry(void *arg, const struct fast_entry *e)
 {

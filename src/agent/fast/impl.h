@@ -121,8 +121,8 @@ void attach_stop(struct fast_agent *f);
 
 /* flows.c: gives and withdraws grants, and adjusts their conntrack entries. */
 void fast_flows_start(struct fast_agent *f);
-/* fast_flows_take() handles one ring buffer record: a busy flow, or FAST_NEWS_VISIT. Call
- * fast_flows_go_on() after a batch of records. */
+/* fast_flows_take() handles one ring buffer record: a busy flow, a flow that needs limits, or
+ * FAST_NEWS_VISIT. Call fast_flows_go_on() after a batch of records. */
 void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news);
 void fast_flows_go_on(struct fast_agent *f);
 /* Turns the flow cache on or off, according to f->choice. */

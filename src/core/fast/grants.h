@@ -8,9 +8,10 @@
  * tests/root/assume shows the first two.
  *
  * 1. Conntrack marks the next packet as invalid, and kube-proxy drops it. So the programs keep
- *    conntrack's window ahead of the connection, with lookahead ACKs (bpf/window.h).
+ *    conntrack's window ahead of the connection, with lookahead ACKs (bpf/segment.h).
  * 2. Conntrack takes a lookahead ACK for unacknowledged data, so an idle connection would lose its
- *    NAT after 300 s. So the agent clears the flag for unacknowledged data, and raises the timeout.
+ *    NAT after 300 s. So the programs acknowledge it, or else the agent clears the flag for
+ *    unacknowledged data, and raises the timeout.
  * 3. An RST does not match the last ACK that conntrack has seen, so the entry stays established.
  *    The program wakes the agent, which closes the entry if no other packet has followed. An RST on
  *    an interface without the program is missed, and the entry expires within 300 s.
@@ -18,22 +19,24 @@
  * A TCP flow is of one of two kinds:
  *
  *   - Liberal, between pods. Before the grant, conntrack stops checking the sequence numbers, and
- *     gets a window of 1 GiB. The agent raises the timeout after each lookahead ACK, and only then
- *     sets the limits up to which the flow is fast. Data within these limits does not cut the
- *     timeout, so the entry does not need the agent any more.
+ *     gets a window of 1 GiB. The agent has the lookahead ACKs sent and acknowledged, and then sets
+ *     the limits up to which the flow is fast. Data within these limits does not cut the timeout,
+ *     so the entry keeps its NAT without the agent.
  *
  *   - Strict, if an outside host may be at one end. Conntrack keeps checking the flow, which needs
  *     many lookahead ACKs. The agent raises the timeout when the grant ends, and never closes the
  *     entry. Until then the entry has a label, an otherwise unused TCP flag.
  *
- * A killed agent can leave a short timeout. So a new agent adopts the entries that are labelled, or
- * that an agent has made liberal, and adjusts them. A TCP flow is `tended` from its grant or
- * adoption until its last adjustment.
+ * A killed agent can leave a short timeout on a strict entry, and one of an older release also on a
+ * liberal entry. So a new agent adopts the entries that are labelled, or that an agent has made
+ * liberal, and adjusts them. A TCP flow is `tended` from its grant or adoption until its last
+ * adjustment.
  *
  *     when                               call             the order may say
  *     a program reports a busy flow      grants_offer()   adjust, put
  *     regularly, for each flow           grants_visit()   remove, look
- *     conntrack has answered a `look`    grants_check()   remove, adjust, set_limits
+ *     a flow reports its limit           grants_visit()   remove, look
+ *     conntrack has answered a `look`    grants_check()   remove, adjust, look_ahead
  */
 
 #include "model/fast/fast.h"
@@ -51,13 +54,10 @@ struct grants_flow {
 	struct fast_tuple tuple;
 	uint64_t granted_ms, look_ms;
 	uint64_t first_packets; /* the slot's packet counter at the grant */
-	/* The last lookahead ACKs before the conntrack entry was read. If `awaits_limits` is set,
-	 * they become the flow's limits after the next adjustment. */
-	struct fast_limits lookahead;
-	bool awaits_limits;
 	bool external, strict;
 	bool is_cooling; /* its grant has ended, and the next check is the last */
 	bool reset;	 /* its last packet before the grant ended was an RST */
+	bool needs_limits;
 	uint16_t slot;
 	/* 1 + the index of the next flow in the hash chain, or in the free list; 0 = none. */
 	uint16_t next;
@@ -84,9 +84,9 @@ struct grants_order {
 	bool adjust;
 	/* Write the flow into `slot`. If this or the adjustment fails, call grants_undo(). */
 	bool put;
-	bool set_limits; /* set `limits` for the flow in `slot`, if the adjustment has succeeded */
+	/* Send lookahead ACKs before the adjustment, and then set the limits of `slot`. */
+	bool look_ahead;
 	struct fast_adjustment how;
-	struct fast_limits limits;
 	size_t flow, slot;
 	enum fast_answer answer; /* the decision of grants_offer() */
 };
@@ -99,6 +99,8 @@ void grants_undo(struct grants *g, size_t flow, uint64_t now_ms);
  * agent starts. */
 void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms);
 
+/* Finds the flow whose first packet had the tuple `t`. Returns false if there is none. */
+bool grants_find(const struct grants *g, const struct fast_tuple *t, size_t *ret_flow);
 /* Withdraws the flow's grant if the flow is idle or closed, or if `off` is set. It also decides
  * whether to read the flow's conntrack entry. `flow` must be less than n_places. */
 struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,

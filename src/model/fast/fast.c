@@ -153,7 +153,7 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 			.strict = strict,
 			.n_packets = d[i].n_packets,
 			.n_bytes = d[i].n_bytes,
-			.window.scale = strict ? e->scales[i] : FAST_WIDE_SCALE,
+			.window.scale = e->scales[i],
 		};
 		d[i].address_sum = address_sum(&d[i]);
 		d[i].translated = !fast_tuple_eq(&d[i].key, &d[i].to);
@@ -164,18 +164,34 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 	return false;
 }
 
-void fast_table_set_limits(struct fast_table *t, size_t slot, struct fast_limits limits)
+static void set_stage(struct fast_table *t, enum fast_lookahead_stage stage)
 {
-	struct fast_direction *d = &t->directions[2 * slot];
+	__atomic_store_n(&t->lookahead.stage, stage, __ATOMIC_SEQ_CST);
+}
 
-	for (size_t i = 0; i < 2; i++) {
-		d[i].limit = limits.seq[i];
-		/* Let conntrack see the next segment. One that arrived in the middle of the agent's
-		 * adjustment may have cut the timeout again. */
-		d[i].asking = true;
-	}
+void fast_table_begin_lookahead(struct fast_table *t, size_t slot)
+{
+	t->lookahead = (struct fast_lookahead){.number = (uint32_t)(2 * slot)};
+	set_stage(t, FAST_LOOKAHEAD_SENDING);
+}
+
+void fast_table_begin_adjustment(struct fast_table *t)
+{
+	set_stage(t, FAST_LOOKAHEAD_ADJUSTING);
+}
+
+void fast_table_end_lookahead(struct fast_table *t, bool is_adjusted)
+{
+	struct fast_direction *d = &t->directions[t->lookahead.number];
+
+	set_stage(t, FAST_LOOKAHEAD_IDLE);
+	if (!is_adjusted || t->lookahead.n_passed != FAST_LOOKAHEAD_ACKS)
+		return;
+	for (size_t i = 0; i < 2; i++)
+		d[i].limit = t->lookahead.limits[i];
 	for (size_t i = 0; i < 2; i++)
 		__atomic_store_n(&d[i].has_limit, true, __ATOMIC_RELEASE);
+	__atomic_store_n(&d[0].needs_limits, false, __ATOMIC_RELEASE);
 }
 
 void fast_table_remove(struct fast_table *t, size_t slot)
@@ -195,11 +211,8 @@ void fast_table_remove(struct fast_table *t, size_t slot)
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
 {
 	const struct fast_direction *d = &t->directions[2 * slot];
-	const bool has_lookahead = __atomic_load_n(&d[0].window.widest, __ATOMIC_ACQUIRE) &&
-				   __atomic_load_n(&d[1].window.widest, __ATOMIC_ACQUIRE);
-	const struct fast_limits lookahead = {{d[0].window.seq, d[1].window.seq}};
-	const bool are_limits =
-		d->has_limit && d[0].limit == lookahead.seq[0] && d[1].limit == lookahead.seq[1];
+	/* In a new epoch an interface may have lost its programs, which lookahead ACKs need. */
+	const bool are_paths_known = d[0].epoch == t->epoch && d[1].epoch == t->epoch;
 
 	return (struct fast_use){
 		.n_packets = d[0].n_packets + d[1].n_packets,
@@ -207,8 +220,7 @@ struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
 		.until_ms = MAX(d[0].until_ns, d[1].until_ns) / 1000000,
 		.closed = d[0].closed || d[1].closed,
 		.reset = d[0].reset,
-		.has_new_lookahead = has_lookahead && !are_limits,
-		.lookahead = lookahead,
+		.needs_limits = d[0].needs_limits && are_paths_known,
 	};
 }
 

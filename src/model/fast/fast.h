@@ -62,21 +62,12 @@ enum fast_answer {
 
 extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
 
-/* A TCP sequence number for each direction of a flow. */
-struct fast_limits {
-	uint32_t seq[2];
-};
-
 /* How the eBPF programs have used a flow's slot. The counters are not reset when a new flow takes
  * the slot. */
 struct fast_use {
 	uint64_t n_packets, n_bytes;
 	uint64_t until_ms; /* when the permits of both directions have expired */
-	bool closed, reset;
-	/* Both directions have sent a lookahead ACK, and the agent has not yet copied the sequence
-	 * numbers in `lookahead` to the flow's limits. */
-	bool has_new_lookahead;
-	struct fast_limits lookahead;
+	bool closed, reset, needs_limits;
 };
 
 struct ip fast_ip(const uint32_t words_be[4]);
@@ -88,7 +79,12 @@ bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
 bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
 /* Stores a flow in the slot. Returns false if a bucket is full; the slot then stays empty. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict);
-void fast_table_set_limits(struct fast_table *t, size_t slot, struct fast_limits limits);
+/* These three take the flow in `slot` through the stages of bpf/limits.h. The last one gives the
+ * flow its new limits, if all lookahead ACKs have passed and its conntrack entry `is_adjusted`.
+ * Otherwise the flow still needs limits. */
+void fast_table_begin_lookahead(struct fast_table *t, size_t slot);
+void fast_table_begin_adjustment(struct fast_table *t);
+void fast_table_end_lookahead(struct fast_table *t, bool is_adjusted);
 void fast_table_remove(struct fast_table *t, size_t slot);
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot);
 void fast_table_end_permits(struct fast_table *t);

@@ -24,8 +24,13 @@
 #define FAST_UDP_NAT_PERMIT_NS (FAST_PERMIT_NS / 10)
 
 /* The TCP window scale that conntrack gets for a flow between pods. It is the largest that TCP
- * allows (RFC 7323 2.3), so one lookahead ACK opens a window of 1 GiB (bpf/window.h). */
-#define FAST_WIDE_SCALE 14
+ * allows (RFC 7323 2.3), so one lookahead ACK opens a window of 1 GiB (bpf/limits.h). */
+#define FAST_WIDE_SCALE		   14
+#define FAST_WIDE_WINDOW_BYTES	   ((uint32_t)UINT16_MAX << FAST_WIDE_SCALE)
+/* How far a limit is ahead. The rest of the wide window is for data that goes beyond the limit. */
+#define FAST_LOOKAHEAD_BYTES	   (680u << 20)
+#define FAST_LOOKAHEAD_ACKS	   4
+#define FAST_LOOKAHEAD_FRAME_BYTES 74 /* the Ethernet, IPv6 and TCP headers */
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader replaces
  * that constant with the map. */
@@ -34,7 +39,7 @@
 enum fast_map {
 	FAST_MAP_TABLE, /* one struct fast_table */
 	FAST_MAP_CPU,	/* one struct fast_cpu for each CPU */
-	FAST_MAP_RING,	/* the ring buffer to the agent: tuples of busy flows, and enum fast_news */
+	FAST_MAP_RING,	/* the ring buffer to the agent: tuples of flows, and enum fast_news */
 	FAST_MAP__COUNT,
 };
 
@@ -64,8 +69,8 @@ struct fast_exit {
 	uint32_t ifindex, mark, priority;
 };
 
-/* The TCP numbers of the last lookahead ACK that conntrack has accepted. Such an ACK advances
- * conntrack's window ahead of the cached packets (bpf/window.h). */
+/* The TCP numbers of a strict flow's last lookahead ACK that conntrack has accepted. Such an ACK
+ * advances conntrack's window ahead of the cached packets (bpf/window.h). */
 struct fast_window {
 	uint32_t seq, ack;
 	/* The window's right edge: as written in the lookahead ACK, and as the TCP endpoint offered
@@ -78,6 +83,21 @@ struct fast_window {
 	uint64_t progress;
 };
 
+/* bpf/limits.h describes the stages. */
+enum fast_lookahead_stage {
+	FAST_LOOKAHEAD_IDLE,
+	FAST_LOOKAHEAD_SENDING,
+	FAST_LOOKAHEAD_ADJUSTING,
+};
+
+/* The lookahead ACKs that the agent is sending for one flow between pods. */
+struct fast_lookahead {
+	uint32_t stage;	    /* enum fast_lookahead_stage */
+	uint32_t number;    /* that of the flow's first direction */
+	uint32_t n_passed;  /* the lookahead ACKs that have passed the normal path */
+	uint32_t limits[2]; /* the new limit of each direction */
+};
+
 /* One direction of a cached flow. The two directions of flow n have the numbers 2n and 2n + 1. */
 struct fast_direction {
 	/* The following fields are the grant, which the agent writes. Packets are accelerated only
@@ -87,12 +107,14 @@ struct fast_direction {
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* `key` and `to` differ */
 	bool strict;	      /* conntrack checks the flow's TCP sequence numbers */
-	/* Unless it is strict, a TCP flow is fast only up to the sequence number `limit`. That is
-	 * the number of the last lookahead ACK after which the agent has restored the timeout. */
+	/* Unless it is strict, a TCP flow is fast only up to the sequence number `limit`
+	 * (bpf/limits.h). */
 	bool has_limit;
 	uint32_t limit;
 
-	bool closed; /* a SYN, FIN or RST was seen in either direction */
+	uint32_t latest_ack; /* the opposite direction's next limit is computed from this */
+	bool needs_limits;   /* the flow is beyond its limits; set only in the first direction */
+	bool closed;	     /* a SYN, FIN or RST was seen in either direction */
 	bool reset;  /* the flow's last packet was an RST; set only in the first direction */
 	bool asking; /* a packet is on the normal path, and later packets must not overtake it */
 	uint64_t n_packets, n_bytes; /* counters of accelerated packets */
@@ -104,7 +126,7 @@ struct fast_direction {
 	struct fast_exit out;
 	uint32_t macs[3], hops;
 
-	struct fast_window window; /* used only for TCP */
+	struct fast_window window; /* used only for a strict flow */
 };
 
 struct fast_family {
@@ -127,6 +149,7 @@ struct fast_table {
 	struct shortcut_table shortcut;
 
 	/* The remaining fields exist only if the flow cache is on. */
+	struct fast_lookahead lookahead;
 	/* A bit for each bucket that is not empty. With it, most packets of uncached flows need not
 	 * read `buckets`, which avoids a CPU cache miss. */
 	uint64_t used_buckets[FAST_BUCKETS / 64];

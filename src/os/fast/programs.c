@@ -18,7 +18,7 @@
 #define CODE(name) {code_##name, sizeof(code_##name)}
 
 static const char *const names[PROGRAMS__COUNT] = {"loden_enter", "loden_uplink", "loden_overlay",
-						   "loden_leave"};
+						   "loden_leave", "loden_lookahead"};
 
 /* The code of each program. sources[0] is built without the flow cache, and sources[1] with it. */
 static const struct source {
@@ -27,7 +27,8 @@ static const struct source {
 } sources[2][PROGRAMS__COUNT] = {
 	{CODE(shortcut_enter), CODE(shortcut_enter_uplink), CODE(shortcut_leave_overlay),
 	 CODE(shortcut_leave)},
-	{CODE(flows_enter), CODE(flows_enter_uplink), CODE(flows_leave_overlay), CODE(flows_leave)},
+	{CODE(flows_enter), CODE(flows_enter_uplink), CODE(flows_leave_overlay), CODE(flows_leave),
+	 CODE(flows_look_ahead)},
 };
 
 static size_t table_bytes(const struct programs *p)
@@ -135,6 +136,7 @@ static int load_guarded(struct programs *p, struct err *err)
 {
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct had[2] = {0}, less[2];
+	const enum programs_name n_programs = p->caches ? PROGRAMS__COUNT : PROGRAMS_OF_HOOKS;
 	const bool known = syscall(SYS_capget, &head, had) == 0;
 	int r = 0;
 
@@ -155,7 +157,7 @@ static int load_guarded(struct programs *p, struct err *err)
 			r == -EPERM || r == -EACCES
 				? ". A security module, or a user namespace, forbids it"
 				: "");
-	for (enum programs_name n = 0; r >= 0 && n < PROGRAMS__COUNT; n++)
+	for (enum programs_name n = 0; r >= 0 && n < n_programs; n++)
 		r = load_one(p, n, err);
 	syscall(SYS_capset, &head, had);
 	return r;
@@ -187,7 +189,7 @@ void programs_close(struct programs *p)
 
 int programs_load(bool caches, struct programs *ret, struct err *err)
 {
-	struct programs p = {true, caches, .fds = {-1, -1, -1, -1}, .maps = {-1, -1, -1}};
+	struct programs p = {true, caches, .fds = {-1, -1, -1, -1, -1}, .maps = {-1, -1, -1}};
 	int r;
 
 	if (!CODE_IS_BUILT)
@@ -263,6 +265,18 @@ void programs_look(const struct programs *p, struct fast_link *l)
 		l->in_place[side] = found.n && found.ids[side == FAST_IN ? found.n - 1 : 0] == id;
 		l->programs |= found.n > l->in_place[side];
 	}
+}
+
+void programs_look_ahead(const struct programs *p)
+{
+	const uint8_t frame[FAST_LOOKAHEAD_FRAME_BYTES] = {0};
+	union bpf_attr attr;
+
+	memset(&attr, 0, sizeof(attr));
+	attr.test.prog_fd = (uint32_t)p->fds[PROGRAMS_LOOK_AHEAD];
+	attr.test.data_in = (uintptr_t)frame;
+	attr.test.data_size_in = sizeof(frame);
+	bpf_call(BPF_PROG_TEST_RUN, &attr);
 }
 
 /* ---- the ring: Documentation/bpf/ringbuf.rst ---- */

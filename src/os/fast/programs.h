@@ -12,8 +12,12 @@ enum programs_name {
 	PROGRAMS_ENTER_UPLINK,
 	PROGRAMS_LEAVE_OVERLAY,
 	PROGRAMS_LEAVE,
+	PROGRAMS_LOOK_AHEAD, /* only with the flow cache */
 	PROGRAMS__COUNT,
 };
+
+/* The number of programs that are attached to hooks. They come first. */
+#define PROGRAMS_OF_HOOKS PROGRAMS_LOOK_AHEAD
 
 struct programs {
 	bool is_loaded;
@@ -42,6 +46,10 @@ int programs_attach(const struct programs *p, const struct fast_link *l, enum fa
 /* Checks which eBPF programs are attached to the link. Sets l->in_place for Loden's programs, and
  * l->programs if there are any others. */
 void programs_look(const struct programs *p, struct fast_link *l);
+
+/* Runs the program that sends lookahead ACKs (bpf/limits.h). The table shows how many have
+ * passed. */
+void programs_look_ahead(const struct programs *p);
 
 /* Reads the next report of a busy flow from the ring buffer. Returns false if there is none. The
  * descriptor maps[FAST_MAP_RING] is readable while a report is waiting. */

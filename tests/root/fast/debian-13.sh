@@ -12,4 +12,5 @@ external_cluster '{"Type":"vxlan"}'
 cases ways with_shortcut
 cases forged during_grant stays_inside
 cases kernel
-cases life orphaned early_reset
+cases crash orphaned killed_in_lookahead reset_in_lookahead
+cases life early_reset

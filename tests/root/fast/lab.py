@@ -14,6 +14,7 @@ import os
 import re
 import signal
 import socket
+import struct
 import subprocess
 import sys
 import time
@@ -79,6 +80,11 @@ def sock(where, v6, kind, protocol=0, family=None):
     s.settimeout(PATIENCE_S)
     s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     return s
+
+
+def reset(s):
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
+    s.close()
 
 
 def tap(node, link):
@@ -187,15 +193,16 @@ def change_backend(flows, **backend):
           all(is_done(whole_status(n)) for n in 'ab'))
 
 
+def has_ended(pid):
+    with contextlib.suppress(OSError), open(f'/proc/{pid}/stat') as stat:
+        return ') Z ' in stat.read()
+    return True
+
+
 def stop_agent(node, how=signal.SIGTERM):
     pid = read(f'agent-{node}.pid')
     os.kill(int(pid), how)
-
-    def has_ended():
-        with contextlib.suppress(OSError), open(f'/proc/{pid}/stat') as stat:
-            return ') Z ' in stat.read()
-        return True
-    until('the agent ends', has_ended)
+    until('the agent ends', lambda: has_ended(pid))
 
 
 def start_agent(node, *before, flags=('--fast-path', '--fast-path-packets=4')):

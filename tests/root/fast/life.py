@@ -6,11 +6,10 @@ import os
 import resource
 import signal
 import socket
-import struct
 import time
 
 from lab import (PORT, SLOW, TCP, UDP, Flow, TooSlow, address, case, changed, forwarded, holds_bpf, link_of, on, read,
-                 serve, sock, start_agent, status, stop_agent, until)
+                 reset, serve, sock, start_agent, status, stop_agent, until)
 
 
 def objects_of(node):
@@ -98,51 +97,6 @@ def zero_window():
         until('the timeout is long', lambda: flow.timeout_s() > 400_000)
 
 
-def trickle(flow, back):
-    """Sends ten small segments in one direction, and returns whether they bypassed conntrack on both nodes."""
-    sender, receiver = (flow.server, flow.client) if back else (flow.client, flow.server)
-    before = [forwarded(node) for node in 'ab']
-    for _ in range(10):
-        sender.send(b'x')
-        assert receiver.recv(1)
-    return all(forwarded(node) - n < 5 for node, n in zip('ab', before))
-
-
-def have_long_timeouts(flows):
-    """A delayed ACK can take 200 ms, and conntrack has its short timeout until then."""
-    time.sleep(.3)
-    return [min(flow.timeout_s(node) for node in 'ab') > 400_000 for flow in flows]
-
-
-@case
-def orphaned():
-    """after a crash without a successor, idle connections keep their long timeout, however they were used"""
-    streams = [(Flow(TCP, v6), back) for v6, back in itertools.product((False, True), repeat=2)]
-    until('the slow streams are fast', lambda: all([trickle(*stream) for stream in streams]))
-    bulk = Flow(TCP).fast()
-    bulk.pour(800 // SLOW)  # beyond the first lookahead ACK
-    until('the slow streams are fast', lambda: all([trickle(*stream) for stream in streams]))
-    flows = [flow for flow, _ in streams] + [bulk.fast(), Flow(TCP).fast()]
-    for node in 'ab':
-        os.kill(int(read(f'agent-{node}.pid')), signal.SIGKILL)
-    assert all(silent := have_long_timeouts(flows)), silent
-
-    for end in itertools.chain.from_iterable((flow.client, flow.server) for flow in flows):
-        end.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 1)
-        end.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-    time.sleep(1.2)
-    assert all(after_keepalives := have_long_timeouts(flows)), after_keepalives
-
-    bulk.pour(800 // SLOW)
-    for flow in flows:
-        flow.talk(3)
-    assert all(after_data := have_long_timeouts(flows)), after_data
-    for flow in flows:
-        flow.ends_well()
-    for node in 'ab':
-        start_agent(node)
-
-
 @case
 def adopted():
     """a new agent corrects the short timeout that a killed one has left"""
@@ -152,11 +106,6 @@ def adopted():
     start_agent('a')
     until('the timeout is long', lambda: flow.timeout_s() > 400_000)
     flow.fast().ends_well()
-
-
-def reset(s):
-    s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
-    s.close()
 
 
 @case
@@ -251,6 +200,7 @@ def least_rights():
     stop_agent('a')
     start_agent('a', 'setpriv', '--bounding-set=-all,+bpf,+net_admin')
     Flow(UDP).fast()
+    Flow(TCP).fast()
     assert 'CapPrm:\t0000000000001000' in on('a', f'cat /proc/{read("agent-a.pid")}/status')
 
 

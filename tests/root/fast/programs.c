@@ -2,11 +2,15 @@
 /* Runs the programs of src/bpf in the kernel, on packets (BPF_PROG_TEST_RUN). The permits are
  * written by hand. What comes out must be the packet that is built anew with the other values. */
 #include <arpa/inet.h>
+#include <net/ethernet.h>
+#include <net/if.h>
+#include <poll.h>
 #include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 
 #include <cmocka.h>
 
@@ -27,7 +31,7 @@ struct packet {
 	uint8_t macs[12];
 	struct fast_tuple tuple;
 	uint8_t class, hop_limit, flags;
-	uint16_t id, n_data;
+	uint16_t id, n_data, window;
 	uint32_t seq, ack;
 	const uint8_t *data;
 };
@@ -83,7 +87,7 @@ static struct frame build(const struct packet *p)
 	put16(l4 + (tcp ? 12 : 4), tcp ? 0x5000u | p->flags : n_l4);
 	if (tcp) {
 		memcpy(l4 + 4, (uint32_t[]){htonl(p->seq), htonl(p->ack)}, 8);
-		put16(l4 + 14, WINDOW);
+		put16(l4 + 14, p->window);
 	}
 	memcpy(l4 + n_l4 - p->n_data, p->data, p->n_data);
 	sum = checksum(addresses, 2 * n_address + n_l4, p->tuple.protocol + n_l4);
@@ -181,6 +185,7 @@ static void make_flow(struct flow *f)
 	f->in.tuple = e.tuples[0];
 	f->in.hop_limit |= 2;
 	f->in.flags = 0x18;
+	f->in.window = WINDOW;
 	f->in.n_data %= sizeof(f->data);
 	f->in.data = f->data;
 	f->out = f->in;
@@ -191,10 +196,9 @@ static void make_flow(struct flow *f)
 	f->outer.tuple = random_tuple(v6, IPPROTO_UDP);
 	f->outer.tuple.to_port_be = htons(VXLAN);
 
-	fast_table_set_limits(programs.table, 0,
-			      (struct fast_limits){{f->in.seq + 2000, f->in.ack}});
-	f->d->asking = false;
-	f->d->window.ack = f->in.ack;
+	f->d[0].has_limit = true;
+	f->d[0].limit = f->in.seq + 2000;
+	f->d[1].limit = f->in.ack;
 	f->d->until_ns = UINT64_MAX / 2;
 	f->d->epoch = programs.table->epoch;
 	f->d->longest_bytes = (uint32_t)build(&f->in).n - 14;
@@ -202,6 +206,13 @@ static void make_flow(struct flow *f)
 	f->d->out = (struct fast_exit){2, 0x4000, 7};
 	memcpy(f->d->in.macs, f->in.macs, sizeof(f->in.macs));
 	memcpy(f->d->macs, f->out.macs, sizeof(f->out.macs));
+}
+
+static void make_tcp_flow(struct flow *f)
+{
+	do
+		make_flow(f);
+	while (f->in.tuple.protocol != IPPROTO_TCP);
 }
 
 /* Makes the flow's other node a proven peer with both permits. `mac` is that peer's. */
@@ -419,9 +430,7 @@ static void strict_flows_stay_within_what_conntrack_has_seen(void **state)
 		struct frame frame;
 		struct flow f;
 
-		do
-			make_flow(&f);
-		while (f.in.tuple.protocol != IPPROTO_TCP);
+		make_tcp_flow(&f);
 		w = &f.d->window;
 		f.d->strict = true;
 		f.d[1].window = (struct fast_window){.ack = 5, .offered_edge = 5 + 9000};
@@ -452,7 +461,6 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 		BEYOND_ACK,
 		OUTDATED_SEQ,
 		OUTDATED_ACK,
-		HALF_USED,
 		N_WAYS,
 	};
 
@@ -464,41 +472,166 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 		struct frame frame;
 		struct flow f;
 
-		do
-			make_flow(&f);
-		while (f.in.tuple.protocol != IPPROTO_TCP);
+		make_tcp_flow(&f);
 		frame = build(&f.in);
 		f.d[0].has_limit = how != NO_LIMITS;
 		f.d[0].limit = f.in.seq + (uint32_t)frame.n - (how == BEYOND_SEQ);
 		f.d[1].limit = f.in.ack - (how == BEYOND_ACK);
 		f.d[0].limit += how == OUTDATED_SEQ ? window : 0;
 		f.d[1].limit += how == OUTDATED_ACK ? window : 0;
-		f.d->window.ack = f.in.ack - window / 2 + (how != HALF_USED);
 		if (how == AT_LIMITS) {
 			assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0),
 					 REDIRECT);
 			continue;
 		}
 		want_untouched(PROGRAMS_ENTER, frame);
-		assert_true(f.d->asking && f.d->window.progress);
+		assert_true(f.d->asking && f.d->latest_ack == f.in.ack);
 	}
 }
 
-/* Otherwise a flow that is cached in only one direction would copy its segments for good. */
-static void a_second_lookahead_waits_for_the_other_direction(void **state)
+static int count_reports(const struct fast_tuple *tuple)
+{
+	struct fast_tuple reported;
+	int n = 0;
+
+	while (programs_next_busy(&programs, &reported))
+		n += fast_tuple_eq(&reported, tuple);
+	return n;
+}
+
+static void limits_are_requested_once_if_both_directions_have_a_permit(void **state)
 {
 	(void)state;
-	for (uint16_t widest = 0; widest < 2; widest++) {
+	for (int i = 0; i < 20; i++) {
+		const bool has_permit = i % 2;
 		struct flow f;
 
-		do
-			make_flow(&f);
-		while (f.in.tuple.protocol != IPPROTO_TCP);
+		make_tcp_flow(&f);
+		count_reports(&f.in.tuple);
 		f.d[0].has_limit = false;
-		f.d[0].window.widest = 1;
-		f.d[1].window.widest = widest;
-		want_untouched(PROGRAMS_ENTER, build(&f.in));
-		assert_int_equal(f.d->window.progress != 0, widest);
+		f.d[1].epoch = f.d[0].epoch;
+		f.d[1].until_ns = has_permit ? f.d[0].until_ns : 1;
+		for (int n = 0; n < 3; n++) {
+			f.d->asking = false;
+			want_untouched(PROGRAMS_ENTER, build(&f.in));
+		}
+		assert_int_equal(count_reports(&f.in.tuple), has_permit);
+		assert_int_equal(f.d->needs_limits, has_permit);
+	}
+}
+
+/* Returns a socket that receives what `enter` passes at the ingress of lo. */
+static int listen_behind_enter(bool v6)
+{
+	struct ifreq lo = {.ifr_name = "lo", .ifr_flags = IFF_UP};
+	const int fd = socket(AF_PACKET, SOCK_RAW, htons(v6 ? ETH_P_IPV6 : ETH_P_IP));
+
+	assert_int_equal(ioctl(fd, SIOCSIFFLAGS, &lo), 0);
+	return fd;
+}
+
+static bool receive(int fd, int wait_ms, struct frame *ret)
+{
+	if (poll(&(struct pollfd){fd, POLLIN}, 1, wait_ms) != 1)
+		return false;
+	ret->n = (size_t)recv(fd, ret->b, sizeof(ret->b), 0);
+	return true;
+}
+
+static void want_lookahead(int fd, const struct fast_direction *d, uint32_t seq, uint32_t ack)
+{
+	struct packet p = {.tuple = d->key,
+			   (uint8_t)(d->in.dscp << 2),
+			   (uint8_t)d->in.hop_limit,
+			   0x10,
+			   .window = UINT16_MAX,
+			   seq,
+			   ack,
+			   (const uint8_t *)""};
+	struct frame frame, want;
+
+	memcpy(p.macs, d->in.macs, sizeof(p.macs));
+	want = build(&p);
+	want.n = FAST_LOOKAHEAD_FRAME_BYTES;
+	assert_true(receive(fd, 10000, &frame));
+	want_frame(&frame, want);
+}
+
+static void lookahead_acks_pass_only_in_their_stage(void **state)
+{
+	const struct fast_link lo = {LOOPBACK, .role = FAST_PORT};
+	const int link = programs_attach(&programs, &lo, FAST_IN);
+	const uint32_t *limits = programs.table->lookahead.limits;
+	const int fds[2] = {listen_behind_enter(false), listen_behind_enter(true)};
+
+	(void)state;
+	assert_true(link >= 0);
+	programs.table->external = true; /* a reply may have any source address here */
+	for (int i = 0; i < 20; i++) {
+		struct frame frame;
+		struct flow f;
+		int fd;
+
+		make_tcp_flow(&f);
+		fd = fds[f.in.tuple.v6];
+		f.d[1].in = f.d[0].in;
+		f.d[0].latest_ack = f.in.ack;
+		f.d[1].latest_ack = f.in.seq;
+		fast_table_begin_lookahead(programs.table, 0);
+		programs_look_ahead(&programs);
+		assert_int_equal(limits[0], f.in.seq + FAST_LOOKAHEAD_BYTES);
+		assert_int_equal(limits[1], f.in.ack + FAST_LOOKAHEAD_BYTES);
+		want_lookahead(fd, &f.d[0], f.in.seq, f.in.ack);
+		want_lookahead(fd, &f.d[1], limits[1], f.in.seq);
+		want_lookahead(fd, &f.d[0], limits[0], limits[1]);
+		want_lookahead(fd, &f.d[1], limits[1], limits[0]);
+
+		fast_table_begin_adjustment(programs.table);
+		programs_look_ahead(&programs);
+		assert_false(receive(fd, 10, &frame));
+		fast_table_end_lookahead(programs.table, false);
+	}
+	programs.table->external = false;
+	close(fds[0]);
+	close(fds[1]);
+	close(link);
+}
+
+static void a_closed_flow_sends_no_lookahead_acks(void **state)
+{
+	struct frame frame = {.n = FAST_LOOKAHEAD_FRAME_BYTES};
+	const struct frame before = frame;
+	struct flow f;
+
+	(void)state;
+	make_tcp_flow(&f);
+	f.d->closed = true;
+	fast_table_begin_lookahead(programs.table, 0);
+	run(PROGRAMS_LOOK_AHEAD, &frame, &(struct __sk_buff){0}, 0);
+	want_frame(&frame, before);
+	fast_table_end_lookahead(programs.table, false);
+}
+
+static void a_reset_is_shifted_only_during_the_lookahead_of_its_flow(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS / 20; i++) {
+		const size_t slot = i % 2;
+		struct frame frame;
+		struct flow f;
+
+		make_tcp_flow(&f);
+		f.in.flags = 0x04;
+		frame = build(&f.in);
+		fast_table_begin_lookahead(programs.table, slot);
+		if (i % 4 < 2)
+			fast_table_begin_adjustment(programs.table);
+		assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, CARD_SUMS),
+				 NEXT);
+		f.in.seq += slot == 0 ? FAST_LOOKAHEAD_BYTES : 0;
+		want_frame(&frame, build(&f.in));
+		fast_table_end_lookahead(programs.table, false);
+		want_untouched(PROGRAMS_ENTER, frame);
 	}
 }
 
@@ -566,7 +699,10 @@ int main(void)
 		cmocka_unit_test(leaves_cut_packets_alone),
 		cmocka_unit_test(strict_flows_stay_within_what_conntrack_has_seen),
 		cmocka_unit_test(flows_between_pods_stay_within_their_limits),
-		cmocka_unit_test(a_second_lookahead_waits_for_the_other_direction),
+		cmocka_unit_test(limits_are_requested_once_if_both_directions_have_a_permit),
+		cmocka_unit_test(lookahead_acks_pass_only_in_their_stage),
+		cmocka_unit_test(a_closed_flow_sends_no_lookahead_acks),
+		cmocka_unit_test(a_reset_is_shifted_only_during_the_lookahead_of_its_flow),
 	};
 	struct fast_node node = {.port = {VXLAN, VXLAN}, .vni = 1};
 	struct err err;

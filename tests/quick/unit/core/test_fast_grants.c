@@ -96,8 +96,6 @@ static struct grants_order done(struct grants_order order)
 {
 	if (order.remove)
 		fast_table_remove(table, order.slot);
-	if (order.set_limits)
-		fast_table_set_limits(table, order.slot, order.limits);
 	return order;
 }
 
@@ -198,7 +196,7 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 		if (!order.look)
 			continue;
 		order = check(e, DAY_S - 1);
-		assert_true(!order.remove && !order.set_limits && !order.how.timeout_s);
+		assert_true(!order.remove && !order.look_ahead && !order.how.timeout_s);
 	}
 	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 1000);
 	table->directions[0].n_packets = 7;
@@ -218,37 +216,74 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 	assert_false(visit_after(1000).look);
 }
 
-static void send_lookahead(size_t direction, uint32_t seq)
+/* Does what the agent and the programs do for an order that says `look_ahead`. */
+static void look_ahead(size_t slot, uint32_t n_passed, bool is_adjusted)
 {
-	table->directions[direction].window.seq = seq;
-	table->directions[direction].window.widest = UINT16_MAX;
+	fast_table_begin_lookahead(table, slot);
+	assert_true(table->lookahead.stage == FAST_LOOKAHEAD_SENDING && !table->lookahead.n_passed);
+	assert_int_equal(table->lookahead.number, 2 * slot);
+	table->lookahead.limits[0] = 500;
+	table->lookahead.limits[1] = 600;
+	table->lookahead.n_passed = n_passed;
+	fast_table_begin_adjustment(table);
+	assert_int_equal(table->lookahead.stage, FAST_LOOKAHEAD_ADJUSTING);
+	fast_table_end_lookahead(table, is_adjusted);
+	assert_int_equal(table->lookahead.stage, FAST_LOOKAHEAD_IDLE);
 }
 
-static void limits_follow_the_adjustment_after_each_lookahead(void **state)
+static void limits_follow_the_lookahead_acks_and_the_adjustment(void **state)
 {
-	const struct fast_direction *d = table->directions;
+	struct fast_direction *d = table->directions;
 	struct grants_order order;
 
 	(void)state;
 	offer(usual(1));
-	assert_true(d[0].window.scale == 14 && d[1].window.scale == 14);
-	send_lookahead(0, 0);
-	assert_false(visit_after(1).look); /* the other direction has sent none */
-	send_lookahead(1, 0);
-	assert_true(visit_after(1).look && !d[0].has_limit);
-	order = check(usual(1), 300);
-	assert_true(order.adjust && order.how.timeout_s == DAY_S);
-	assert_true(d[0].has_limit && d[1].has_limit && d[1].asking && !visit_after(1).look);
+	assert_false(visit_after(1).look);
+	d[0].needs_limits = true;
+	assert_true(visit_after(1).look);
+	order = check(usual(1), DAY_S - 5);
+	assert_true(order.look_ahead && order.adjust && !order.how.strict);
 
+	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS - 1, true);
+	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS, false);
+	assert_true(!d[0].has_limit && visit_after(1).look);
+
+	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS, true);
+	assert_true(d[0].has_limit && d[1].has_limit && d[0].limit == 500 && d[1].limit == 600);
+	assert_false(visit_after(1).look);
+}
+
+static void limits_wait_for_permits_of_the_current_epoch(void **state)
+{
+	(void)state;
+	offer(usual(1));
+	table->directions[0].needs_limits = true;
 	for (size_t i = 0; i < 2; i++) {
-		send_lookahead(i, 500);
-		assert_true(visit_after(1).look);
-		send_lookahead(i, 600); /* this one may reach conntrack after the adjustment */
-		check(usual(1), 300);
-		assert_true(d[i].limit == 500 && visit_after(1).look);
-		check(usual(1), 300);
-		assert_true(d[i].limit == 600 && !visit_after(1).look);
+		fast_table_end_permits(table);
+		table->directions[i].epoch = table->epoch;
+		assert_false(visit_after(1).look);
 	}
+	table->directions[0].epoch = table->epoch;
+	assert_true(visit_after(1).look);
+}
+
+static void a_reported_flow_is_found_by_its_first_tuple(void **state)
+{
+	const struct fast_entry e = usual(2);
+	struct grants_order order;
+	size_t flow;
+
+	(void)state;
+	offer(usual(1));
+	offer(e);
+	assert_false(grants_find(g, &e.tuples[1], &flow));
+	assert_true(grants_find(g, &e.tuples[0], &flow) && flow == 1);
+	table->directions[2].needs_limits = true;
+	assert_true(grants_visit(g, flow, table, false, now_ms).look);
+	order = grants_check(g, flow, &e, now_ms);
+	assert_true(order.look_ahead && order.slot == 1);
+	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS, true);
+	assert_true(table->directions[3].limit == 600 && !table->directions[1].has_limit);
 }
 
 static void another_entry_gives_no_limits(void **state)
@@ -259,11 +294,10 @@ static void another_entry_gives_no_limits(void **state)
 	(void)state;
 	picked_up.is_scaled = false;
 	offer(usual(1));
-	send_lookahead(0, 1);
-	send_lookahead(1, 2);
+	table->directions[0].needs_limits = true;
 	assert_true(visit_after(1).look);
 	order = check(picked_up, 300);
-	assert_true(order.remove && !order.adjust && !order.set_limits && g->n_flows == 0);
+	assert_true(order.remove && !order.adjust && !order.look_ahead && g->n_flows == 0);
 }
 
 static void only_a_timeout_that_waits_for_an_ack_is_raised(void **state)
@@ -456,8 +490,6 @@ static void a_strict_flow_is_tended_only_briefly(void **state)
 	(void)state;
 	assert_true(order.adjust && order.how.label && d[0].strict && d[1].strict);
 	d->until_ns = (now_ms + 1000) * 1000000;
-	send_lookahead(2 * order.slot, 1);
-	send_lookahead(2 * order.slot + 1, 2);
 	grants_status(g, table, now_ms, &s);
 	assert_true(s.n_external_flows == 1 && !visit_after(1000).look);
 	order = check(e, 299);
@@ -522,7 +554,9 @@ int main(void)
 		STORY(a_family_without_a_subnet_has_no_pods),
 		STORY(nat_must_be_that_of_conntrack),
 		STORY(a_flow_is_fast_rests_and_ends),
-		STORY(limits_follow_the_adjustment_after_each_lookahead),
+		STORY(limits_follow_the_lookahead_acks_and_the_adjustment),
+		STORY(limits_wait_for_permits_of_the_current_epoch),
+		STORY(a_reported_flow_is_found_by_its_first_tuple),
 		STORY(another_entry_gives_no_limits),
 		STORY(only_a_timeout_that_waits_for_an_ack_is_raised),
 		STORY(the_timeout_after_a_reset_stays),

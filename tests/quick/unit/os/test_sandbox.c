@@ -138,6 +138,7 @@ static int only_attaches(void)
 {
 	EXPECT(!is_refused(SYS_bpf, BPF_PROG_QUERY, 0) && !is_refused(SYS_bpf, BPF_LINK_CREATE, 0));
 	EXPECT(is_refused(SYS_bpf, BPF_PROG_LOAD, 0) && is_refused(SYS_bpf, BPF_MAP_CREATE, 0));
+	EXPECT(!is_refused(SYS_bpf, BPF_PROG_TEST_RUN, 0));
 	EXPECT(is_refused(SYS_socket, BPF_PROG_QUERY, 0) && syscall(SYS_getppid) > 0);
 	return 0;
 }
