@@ -117,6 +117,10 @@ struct fast_direction {
 	bool closed;	     /* a SYN, FIN or RST was seen in either direction */
 	bool reset;  /* the flow's last packet was an RST; set only in the first direction */
 	bool asking; /* a packet is on the normal path, and later packets must not overtake it */
+	/* Conntrack may have cut the timeout for the last segment on the normal path. Both
+	 * directions then stay on the normal path. */
+	bool cuts_timeout;
+	uint32_t asked_numbers;	     /* the sum of that segment's sequence and ACK numbers */
 	uint64_t n_packets, n_bytes; /* counters of accelerated packets */
 
 	/* The permit: what the normal path has done to a packet. */

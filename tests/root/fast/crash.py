@@ -10,8 +10,9 @@ import socket
 import struct
 import time
 
-from lab import (SLOW, TCP, Flow, case, changed, forwarded, has_ended, link_of, read, reset, start_agent, stop_agent,
-                 tap, until)
+from lab import (SLOW, TCP, Flow, case, changed, forwarded, has_ended, link_of, read, reset, sock, start_agent,
+                 stop_agent, tap, until)
+from segments import ACK, numbers, segment
 
 SO_ATTACH_FILTER = 26
 
@@ -77,6 +78,34 @@ def hangs_at_limit():
     assert all(have_long_timeouts([flow]))
     flow.ends_well()
     start_agent('a')
+
+
+def cuts_timeout(flow, window):
+    """Sends four equal ACKs from the client, and returns whether conntrack has cut the timeout.
+
+    Each ACK has another TTL than the one before, so all take the normal path. With their padding, the permit of the
+    last one covers the client's next small segments.
+    """
+    flow.fast()
+    time.sleep(.25)  # for a delayed ACK
+    ack = segment(flow.client, *numbers(flow.client), ACK, window, options=b'\x01' * 40)
+    with sock('a1', False, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
+        for ttl in 61, 62, 63, 64:
+            raw.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, ttl)
+            raw.sendto(ack, (flow.client.getpeername()[0], 0))
+    return flow.timeout_s() <= 300
+
+
+@case
+def equal_acks():
+    """so does a connection that goes on for a moment after conntrack has seen equal ACKs, or a zero window"""
+    for window in 500, 0:
+        flow = Flow(TCP)
+        until('conntrack has cut the timeout', lambda: cuts_timeout(flow, window))
+        flow.talk(2, size=1)
+        stop_agent('a', signal.SIGKILL)
+        assert all(have_long_timeouts([flow]))
+        start_agent('a')
 
 
 @contextlib.contextmanager

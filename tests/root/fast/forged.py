@@ -17,8 +17,8 @@ import time
 
 from lab import TCP, UDP, case, changed, link_of, on, sock, start_agent, status, stop_agent, tap, until
 from outside import FAR, HOST, NODE_A, egress, invalid, local, remote, restart
+from segments import ACK, FIN, RST, SYN, numbers, segment
 
-FIN, SYN, RST, ACK = 1, 2, 4, 16
 # In this order they would also reopen a closed entry.
 FORGERIES = [(RST, b''), (RST | ACK, b''), (ACK, b''), (ACK, b'forged'), (FIN | ACK, b''), (FIN | ACK, b''), (ACK, b''),
              (SYN, b''), (RST, b''), (SYN, b''), (SYN | ACK, b''), (RST, b'')]
@@ -28,30 +28,16 @@ def outer_end(flow):
     return flow.server if flow.server.getsockname()[0] in HOST else flow.client
 
 
-def numbers(s):
-    """The next sequence number that this socket sends, and the next that it expects (TCP_REPAIR)."""
-    s.setsockopt(socket.IPPROTO_TCP, 19, 1)
-    found = [s.setsockopt(socket.IPPROTO_TCP, 20, queue) or s.getsockopt(socket.IPPROTO_TCP, 21) for queue in (2, 1)]
-    s.setsockopt(socket.IPPROTO_TCP, 19, -1)
-    s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # the repair mode has cleared it
-    return found
-
-
 def forge(flow, forgeries=FORGERIES):
     """Segments from the outside end, whose sequence numbers are far behind or ahead of the window."""
     end = outer_end(flow)
-    (source, source_port), (target, target_port) = end.getsockname()[:2], end.getpeername()[:2]
     seq, ack = numbers(end)
-    addresses = socket.inet_pton(end.family, source) + socket.inet_pton(end.family, target)
     with sock('o', flow.v6, socket.SOCK_RAW, socket.IPPROTO_TCP) as raw:
         # The node answers an invalid segment with an RST at its ACK number, so that must not be the exact one.
         for seq_offset, ack_offset in itertools.product((1 << 30, -1 << 30, 1 << 26, -1 << 26), (-2, -1 << 28)):
             for flags, data in forgeries:
-                segment = bytearray(struct.pack('!HHIIBBHHH', source_port, target_port, (seq + seq_offset) % 2**32,
-                                                (ack + ack_offset) % 2**32, 5 << 4, flags, 0xffff, 0, 0) + data)
-                total = int.from_bytes(addresses + struct.pack('!HH', 6, len(segment)) + segment, 'big')
-                segment[16:18] = struct.pack('!H', -total % 0xffff)
-                raw.sendto(segment, (target, 0))
+                forged = segment(end, seq + seq_offset, ack + ack_offset, flags, data=data)
+                raw.sendto(forged, (end.getpeername()[0], 0))
 
 
 def timeout_s(flow):
