@@ -120,7 +120,7 @@ struct fast_direction {
 	/* Conntrack may have cut the timeout for the last segment on the normal path. Both
 	 * directions then stay on the normal path. */
 	bool cuts_timeout;
-	uint32_t asked_numbers;	     /* the sum of that segment's sequence and ACK numbers */
+	uint32_t segment_hash;	     /* of that segment's sequence number, ACK number and length */
 	uint64_t n_packets, n_bytes; /* counters of accelerated packets */
 
 	/* The permit: what the normal path has done to a packet. */

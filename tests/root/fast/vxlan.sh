@@ -5,6 +5,6 @@
 . "$ROOT/tests/root/fast/cluster.sh"
 
 fast_cluster '{"Type":"vxlan"}'
-cases ways two_nodes masqueraded with_shortcut software_checksums one_node no_pods shown
+cases ways two_nodes quick_acks masqueraded with_shortcut software_checksums one_node no_pods shown
 cases moves back_to_flannel
 cases ways one_end

@@ -30,6 +30,21 @@ def two_nodes():
 
 
 @case
+def quick_acks():
+    """so is a connection on which each pod acknowledges a message before it answers"""
+    flow = Flow(TCP)
+
+    def n_forwarded():
+        before = forwarded('a')
+        for _ in range(50):
+            for end in flow.client, flow.server:
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
+            flow.talk(1, 8192)
+        return forwarded('a') - before
+    until('few packets take the normal path', lambda: n_forwarded() < 20)
+
+
+@case
 def masqueraded():
     """so are masqueraded ones; on the server's node only UDP, and only from an address of the pods' network"""
     by_overlay = 'flannel' in on('a', 'ip route get ' + address('b1'))
