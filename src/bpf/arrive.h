@@ -44,7 +44,7 @@ INLINE bool is_conntrack_ahead(const struct __sk_buff *skb, const uint8_t *f, bo
 		return true;
 	if (!has(skb, f, AT_L4 + TCP_BYTES))
 		return false;
-	return d->strict ? is_covered(f, v6, d) : is_within_limits(skb, f, v6, d);
+	return d->strict ? is_covered(f, v6, d) : d->has_limit;
 }
 
 /* Forwards a packet if its flow has a permit, and otherwise requests a permit. Returns UNCACHED if
@@ -82,7 +82,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	if (flags != ACK || !has_sound_length(skb, f, v6, d))
 		return NEXT;
 	if (is_tcp(f, v6) && has(skb, f, AT_L4 + TCP_BYTES))
-		d->latest_ack = ack_of(f, v6);
+		follow_segment(skb, f, v6, d);
 	if (!is_permitted(skb, f, v6, d) || skb->ifindex != d->in.ifindex) {
 		ask(skb, f, v6, d);
 		return NEXT;

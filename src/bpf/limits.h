@@ -26,13 +26,23 @@
 INLINE bool is_within_limits(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			     const struct fast_direction *d)
 {
-	return d->has_limit && d->limit - (seq_of(f, v6) + skb->len) < FAST_WIDE_WINDOW_BYTES &&
+	return d->limit - (seq_of(f, v6) + skb->len) < FAST_WIDE_WINDOW_BYTES &&
 	       reverse_of(d)->limit - ack_of(f, v6) < FAST_WIDE_WINDOW_BYTES;
 }
 
-/* Reports the flow to the agent once. The opposite direction must have a permit, too: only then its
- * latest ACK number is known. If the report is lost, the agent finds `needs_limits` at its next
- * regular visit. */
+/* Records the segment's ACK number. If the segment is beyond the limits, it ends them. They would
+ * otherwise seem valid again after the sequence numbers have wrapped around. */
+INLINE void follow_segment(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+			   struct fast_direction *d)
+{
+	d->latest_ack = ack_of(f, v6);
+	if (d->has_limit && !is_within_limits(skb, f, v6, d))
+		d->has_limit = direction(d->number ^ 1u)->has_limit = false;
+}
+
+/* Reports the flow to the agent once. The opposite direction must have a permit, too, which says
+ * where its lookahead ACKs must arrive. If the report is lost, the agent finds `needs_limits` at
+ * its next regular visit. */
 INLINE void request_limits(const struct fast_direction *d)
 {
 	struct fast_direction *first = direction(d->number & ~1u);

@@ -474,11 +474,13 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 
 		make_tcp_flow(&f);
 		frame = build(&f.in);
-		f.d[0].has_limit = how != NO_LIMITS;
+		f.d[0].has_limit = f.d[1].has_limit = how != NO_LIMITS;
 		f.d[0].limit = f.in.seq + (uint32_t)frame.n - (how == BEYOND_SEQ);
 		f.d[1].limit = f.in.ack - (how == BEYOND_ACK);
 		f.d[0].limit += how == OUTDATED_SEQ ? window : 0;
 		f.d[1].limit += how == OUTDATED_ACK ? window : 0;
+		/* The limits also end while the flow takes the normal path anyway. */
+		f.d->asking = how != AT_LIMITS && i / N_WAYS % 2;
 		if (how == AT_LIMITS) {
 			assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0),
 					 REDIRECT);
@@ -486,6 +488,7 @@ static void flows_between_pods_stay_within_their_limits(void **state)
 		}
 		want_untouched(PROGRAMS_ENTER, frame);
 		assert_true(f.d->asking && f.d->latest_ack == f.in.ack);
+		assert_false(f.d[0].has_limit || f.d[1].has_limit);
 	}
 }
 
