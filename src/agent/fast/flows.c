@@ -59,11 +59,14 @@ static void look_ahead(struct fast_agent *f, const struct fast_entry *e,
 		       const struct grants_order *order)
 {
 	struct fast_table *table = f->programs.table;
+	struct fast_adjustment how = order->how;
 
 	fast_table_begin_lookahead(table, order->slot);
 	programs_look_ahead(&f->programs);
-	fast_table_begin_adjustment(table);
-	fast_table_end_lookahead(table, entries_adjust(&f->conntrack, e, order->how) == 0);
+	/* Normally leave the timeout to conntrack, because the connection may have ended by now. */
+	if (!fast_table_begin_adjustment(table))
+		how.timeout_s = 0;
+	fast_table_end_lookahead(table, entries_adjust(&f->conntrack, e, how) == 0);
 }
 
 /* Calls grants_visit() for one flow, and carries out the result. Returns whether a conntrack query

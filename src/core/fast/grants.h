@@ -84,7 +84,8 @@ struct grants_order {
 	bool adjust;
 	/* Write the flow into `slot`. If this or the adjustment fails, call grants_undo(). */
 	bool put;
-	/* Send lookahead ACKs before the adjustment, and then set the limits of `slot`. */
+	/* Send lookahead ACKs before the adjustment, and then set the limits of `slot`. The
+	 * timeout in `how` applies only if they were interrupted. */
 	bool look_ahead;
 	struct fast_adjustment how;
 	size_t flow, slot;

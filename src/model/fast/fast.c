@@ -175,9 +175,11 @@ void fast_table_begin_lookahead(struct fast_table *t, size_t slot)
 	set_stage(t, FAST_LOOKAHEAD_SENDING);
 }
 
-void fast_table_begin_adjustment(struct fast_table *t)
+bool fast_table_begin_adjustment(struct fast_table *t)
 {
 	set_stage(t, FAST_LOOKAHEAD_ADJUSTING);
+	return t->lookahead.n_passed != FAST_LOOKAHEAD_ACKS &&
+	       !t->directions[t->lookahead.number].closed;
 }
 
 void fast_table_end_lookahead(struct fast_table *t, bool is_adjusted)

@@ -79,11 +79,13 @@ bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
 bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
 /* Stores a flow in the slot. Returns false if a bucket is full; the slot then stays empty. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict);
-/* These three take the flow in `slot` through the stages of bpf/limits.h. The last one gives the
- * flow its new limits, if all lookahead ACKs have passed and its conntrack entry `is_adjusted`.
- * Otherwise the flow still needs limits. */
+/* The next three functions take the flow in `slot` through the stages of bpf/limits.h. */
 void fast_table_begin_lookahead(struct fast_table *t, size_t slot);
-void fast_table_begin_adjustment(struct fast_table *t);
+/* Returns whether the lookahead ACKs of an open connection were interrupted. Conntrack may then
+ * have cut its timeout. */
+bool fast_table_begin_adjustment(struct fast_table *t);
+/* Gives the flow its new limits, if all lookahead ACKs have passed and its conntrack entry
+ * `is_adjusted`. Otherwise the flow still needs limits. */
 void fast_table_end_lookahead(struct fast_table *t, bool is_adjusted);
 void fast_table_remove(struct fast_table *t, size_t slot);
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot);

@@ -225,7 +225,7 @@ static void look_ahead(size_t slot, uint32_t n_passed, bool is_adjusted)
 	table->lookahead.limits[0] = 500;
 	table->lookahead.limits[1] = 600;
 	table->lookahead.n_passed = n_passed;
-	fast_table_begin_adjustment(table);
+	assert_int_equal(fast_table_begin_adjustment(table), n_passed < FAST_LOOKAHEAD_ACKS);
 	assert_int_equal(table->lookahead.stage, FAST_LOOKAHEAD_ADJUSTING);
 	fast_table_end_lookahead(table, is_adjusted);
 	assert_int_equal(table->lookahead.stage, FAST_LOOKAHEAD_IDLE);
@@ -242,7 +242,7 @@ static void limits_follow_the_lookahead_acks_and_the_adjustment(void **state)
 	d[0].needs_limits = true;
 	assert_true(visit_after(1).look);
 	order = check(usual(1), DAY_S - 5);
-	assert_true(order.look_ahead && order.adjust && !order.how.strict);
+	assert_true(order.look_ahead && !order.how.strict && order.how.timeout_s == DAY_S);
 
 	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS - 1, true);
 	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS, false);
@@ -251,6 +251,10 @@ static void limits_follow_the_lookahead_acks_and_the_adjustment(void **state)
 	look_ahead(order.slot, FAST_LOOKAHEAD_ACKS, true);
 	assert_true(d[0].has_limit && d[1].has_limit && d[0].limit == 500 && d[1].limit == 600);
 	assert_false(visit_after(1).look);
+
+	d[0].closed = true; /* the program then sends nothing */
+	fast_table_begin_lookahead(table, order.slot);
+	assert_false(fast_table_begin_adjustment(table));
 }
 
 static void limits_wait_for_permits_of_the_current_epoch(void **state)
