@@ -208,6 +208,12 @@ int programs_load(bool caches, struct programs *ret, struct err *err)
 			"SystemCallFilter=bpf",
 			strerror(-r));
 	r = load_guarded(&p, err);
+	/* The table is still empty, so this trial sends nothing. */
+	if (r == 0 && caches && (r = programs_look_ahead(&p)) < 0)
+		err_set(err, r,
+			"the kernel refuses BPF_PROG_TEST_RUN, which the flow cache needs: %s. "
+			"Allow it in the seccomp profile or security module",
+			strerror(-r));
 	if (r < 0)
 		programs_close(&p);
 	else
@@ -267,7 +273,7 @@ void programs_look(const struct programs *p, struct fast_link *l)
 	}
 }
 
-void programs_look_ahead(const struct programs *p)
+int programs_look_ahead(const struct programs *p)
 {
 	const uint8_t frame[FAST_LOOKAHEAD_FRAME_BYTES] = {0};
 	union bpf_attr attr;
@@ -276,7 +282,7 @@ void programs_look_ahead(const struct programs *p)
 	attr.test.prog_fd = (uint32_t)p->fds[PROGRAMS_LOOK_AHEAD];
 	attr.test.data_in = (uintptr_t)frame;
 	attr.test.data_size_in = sizeof(frame);
-	bpf_call(BPF_PROG_TEST_RUN, &attr);
+	return bpf_call(BPF_PROG_TEST_RUN, &attr);
 }
 
 /* ---- the ring: Documentation/bpf/ringbuf.rst ---- */

@@ -47,9 +47,9 @@ int programs_attach(const struct programs *p, const struct fast_link *l, enum fa
  * l->programs if there are any others. */
 void programs_look(const struct programs *p, struct fast_link *l);
 
-/* Runs the program that sends lookahead ACKs (bpf/limits.h). The table shows how many have
- * passed. */
-void programs_look_ahead(const struct programs *p);
+/* Runs the program that sends lookahead ACKs (bpf/limits.h). Returns 0 or -errno. The table
+ * shows how many have passed. */
+int programs_look_ahead(const struct programs *p);
 
 /* Reads the next report of a busy flow from the ring buffer. Returns false if there is none. The
  * descriptor maps[FAST_MAP_RING] is readable while a report is waiting. */

@@ -2,6 +2,8 @@
 /* Runs the programs of src/bpf in the kernel, on packets (BPF_PROG_TEST_RUN). The permits are
  * written by hand. What comes out must be the packet that is built anew with the other values. */
 #include <arpa/inet.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <net/ethernet.h>
 #include <net/if.h>
 #include <poll.h>
@@ -11,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/wait.h>
 
 #include <cmocka.h>
 
@@ -638,6 +641,34 @@ static void a_reset_is_shifted_only_during_the_lookahead_of_its_flow(void **stat
 	}
 }
 
+static void a_refused_run_is_reported_when_loading(void **state)
+{
+	struct sock_filter refuse_runs[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_bpf, 0, 3),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, BPF_PROG_TEST_RUN, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+	};
+	const struct sock_fprog filter = {ARRAY_SIZE(refuse_runs), refuse_runs};
+	const pid_t child = fork();
+	struct programs other;
+	struct err err;
+	int status;
+
+	(void)state;
+	if (child == 0) {
+		const bool is_reported =
+			syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &filter) == 0 &&
+			programs_load(true, &other, &err) == -EPERM &&
+			strstr(err.text, "BPF_PROG_TEST_RUN");
+
+		_exit(!is_reported || programs_load(false, &other, &err) < 0);
+	}
+	assert_true(waitpid(child, &status, 0) == child && status == 0);
+}
+
 /* A second may end meanwhile, and another flow may have the tally in it. */
 static void reports_a_busy_flow(void **state)
 {
@@ -704,6 +735,7 @@ int main(void)
 		cmocka_unit_test(flows_between_pods_stay_within_their_limits),
 		cmocka_unit_test(limits_are_requested_once_if_both_directions_have_a_permit),
 		cmocka_unit_test(lookahead_acks_pass_only_in_their_stage),
+		cmocka_unit_test(a_refused_run_is_reported_when_loading),
 		cmocka_unit_test(a_closed_flow_sends_no_lookahead_acks),
 		cmocka_unit_test(a_reset_is_shifted_only_during_the_lookahead_of_its_flow),
 	};
