@@ -28,7 +28,8 @@ INLINE bool has_sound_length(const struct __sk_buff *skb, const uint8_t *f, bool
 	return length_of(f, v6) >= IP_BYTES + UDP_BYTES && ETH_BYTES + length_of(f, v6) <= skb->len;
 }
 
-/* Handles a lookahead ACK on its way to conntrack. That of a strict flow is still a plain copy. */
+/* Handles a lookahead ACK on its way to conntrack. For a strict flow it arrives as the copy of a
+ * real segment, and is made into a lookahead ACK here. */
 INLINE int admit_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fast_direction *d)
 {
 	if (d->strict)

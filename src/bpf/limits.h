@@ -128,8 +128,13 @@ INLINE void send_lookahead(struct __sk_buff *skb, bool v6, int from, uint32_t se
 	clone_redirect(skb, d->in.ifindex, BPF_F_INGRESS);
 }
 
-/* Sends FAST_LOOKAHEAD_ACKS segments. The first one has the flow's true numbers, and only opens the
- * window. The next two move one direction each to its limit, and the last two acknowledge that. */
+/* Sends FAST_LOOKAHEAD_ACKS segments:
+ *
+ *   1. The first direction opens its window, with its true numbers.
+ *   2. The second direction moves to its limit, and opens its window.
+ *   3. The first direction moves to its limit, and acknowledges segment 2.
+ *   4. The second direction acknowledges segment 3.
+ */
 INLINE void send_lookaheads(struct __sk_buff *skb, bool v6)
 {
 	send_lookahead(skb, v6, 0, FAST_LOOKAHEAD_BYTES, FAST_LOOKAHEAD_BYTES);
@@ -148,7 +153,7 @@ INLINE void look_ahead(struct __sk_buff *skb)
 		return;
 	l->limits[0] = reverse_of(first)->latest_ack + FAST_LOOKAHEAD_BYTES;
 	l->limits[1] = first->latest_ack + FAST_LOOKAHEAD_BYTES;
-	/* Without a hash, RPS leaves the copies on this CPU. The kernel then handles them before
+	/* With the hash 0, RPS leaves the copies on this CPU. The kernel then handles them before
 	 * the agent's system call returns, unless it defers this CPU's softirqs. */
 	set_hash(skb, 0);
 	if (first->key.v6)
