@@ -20,6 +20,7 @@ from objects import ADDRESS, DENIED, NODES, OPEN, OUTSIDE, PODS
 FAMILY, LEVEL = (socket.AF_INET, socket.AF_INET6), (socket.IPPROTO_IP, socket.IPPROTO_IPV6)
 OPTIONS = {'tos': (1, 67), 'ttl': (2, 16), 'mtu_discover': (10, 23), 'recverr': (11, 25)}
 UDP_SEGMENT = 103
+IPV6_VXLAN_BYTES = 70
 DATA = random.Random(0).randbytes(1 << 16)
 
 
@@ -124,8 +125,11 @@ class Sockets:
         s.bind((ADDRESS[host][v6], port))
         if kind == TCP:
             s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            if self.cluster.settings.narrow_pod:  # TCP's path MTU discovery needs timers, and so has its own step
+            # TCP's path MTU discovery needs timers, and so has its own step. Elsewhere the segments must fit the path.
+            if self.cluster.settings.narrow_pod:
                 s.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, NARROW_MTU - 60)
+            elif v6:  # pods have the larger MTU of the IPv4 overlay
+                s.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, self.cluster.settings.mtu - IPV6_VXLAN_BYTES - 60)
         return s
 
     def serve(self, host, v6, port):
