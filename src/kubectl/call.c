@@ -59,7 +59,8 @@ static void begin(struct session *s, struct kubectl_call *c)
 	if (!c->child && caller)
 		c->child = start_program(s, c, caller);
 	if (!c->child) {
-		buffer_printf(&c->err, "cannot start kubectl: %s\n", strerror(errno));
+		c->start_error = errno;
+		buffer_printf(&c->err, "cannot start kubectl: %s\n", strerror(c->start_error));
 		end(c, CALL_NOT_STARTED);
 	}
 	call_extend(c, c->conf.limit_s ?: s->request.timeout_s);

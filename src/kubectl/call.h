@@ -32,7 +32,8 @@ struct call_conf {
 /* One run of kubectl. The struct is allocated in the session's arena `a`, and lasts for one
  * round. */
 struct kubectl_call {
-	int code; /* kubectl's exit code; -1 = the call has not ended */
+	int code;	 /* kubectl's exit code; -1 = the call has not ended */
+	int start_error; /* the errno with which kubectl could not be started, or 0 */
 	/* kubectl's standard output and standard error, without NUL bytes. */
 	struct buffer out, err;
 	/* When the call times out, on the clock of system_now_ms(). The caller may change the

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "kubectl/context.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -123,6 +124,12 @@ int context_open(struct session *s)
 	/* `config view --minify` fails without a kubeconfig, as in a pod. It also ignores
 	 * --user. */
 	c = call_run(s, NULL, WORDS("config", "view", "--minify", "-o", "json", s->request.kuberc));
+	if (c->start_error && c->start_error != ENOENT)
+		return session_fail(
+			s,
+			"cannot start kubectl: %s. Check the kubectl in the PATH, or in "
+			"KUBECTL_PATH",
+			strerror(c->start_error));
 	if (c->code == CALL_NOT_STARTED)
 		return session_fail(s,
 				    "this needs kubectl in the PATH, or its path in KUBECTL_PATH");
