@@ -75,7 +75,8 @@ wineserver --persistent
 wine wineboot --init >"$TMPDIR/log" 2>&1 </dev/null || fail "$(cat "$TMPDIR/log")"
 # Debian's command wine is a script that needs a PATH, which the scenarios do not have.
 for wine in /usr/lib/wine/wine64 /usr/lib/wine/wine; do [ ! -e $wine ] || break; done
-scenarios "$TMPDIR/bin/kubectl.exe" "$wine $TMPDIR/windows-amd64/kubectl-loden.exe"
+# With random addresses, the heap sometimes covers a page that wine needs, and the process then ends with code 1.
+scenarios "$TMPDIR/bin/kubectl.exe" "$(command -v setarch) --addr-no-randomize $wine $TMPDIR/windows-amd64/kubectl-loden.exe"
 
 echo '--- Windows starts no kubectl of the current directory'
 cd "$TMPDIR/bin" || exit
