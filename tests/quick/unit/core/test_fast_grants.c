@@ -549,6 +549,55 @@ static void pods_keep_half_of_the_table(void **state)
 	assert_in_range(g->n_granted, FAST_FLOWS - 10, FAST_FLOWS); /* a bucket may be full */
 }
 
+static uint32_t bucket_of(const struct fast_tuple *t)
+{
+	return fast_bucket(fast_tuple_hash(t));
+}
+
+static bool is_bucket_used(const struct fast_tuple *t)
+{
+	return table->used_buckets[bucket_of(t) / 64] >> bucket_of(t) % 64 & 1;
+}
+
+static void a_flow_enters_the_table_with_both_directions_or_none(void **state)
+{
+	const struct fast_entry e = usual(1);
+
+	(void)state;
+	for (size_t full = 0; full < 2; full++) {
+		uint32_t *bucket = table->buckets[bucket_of(&e.tuples[full])];
+
+		for (size_t i = 0; i < FAST_BUCKET; i++)
+			bucket[i] = 2u << 16 | 99; /* no flow has an even tag */
+		assert_false(fast_table_put(table, 0, &e, false));
+		assert_false(fast_table_has(table, &e.tuples[0]));
+		assert_false(fast_table_has(table, &e.tuples[1]));
+		memset(bucket, 0, sizeof(table->buckets[0]));
+	}
+	assert_true(fast_table_put(table, 0, &e, false));
+	assert_false(fast_table_put(table, 1, &e, false));
+	assert_true(is_bucket_used(&e.tuples[0]) && is_bucket_used(&e.tuples[1]));
+	fast_table_remove(table, 0);
+	assert_false(is_bucket_used(&e.tuples[0]) || is_bucket_used(&e.tuples[1]));
+}
+
+static void only_new_settings_end_the_permits(void **state)
+{
+	const struct fast_family *v4 = &table->families[IPV4];
+	uint32_t epoch;
+
+	(void)state;
+	fast_table_set_node(table, &g->node);
+	assert_int_equal(v4->network_be[3], inet_addr("10.244.0.0"));
+	assert_int_equal(v4->mask_be[3], inet_addr("255.255.0.0"));
+	epoch = table->epoch;
+	fast_table_set_node(table, &g->node);
+	assert_int_equal(table->epoch, epoch);
+	g->node.vni++;
+	fast_table_set_node(table, &g->node);
+	assert_int_not_equal(table->epoch, epoch);
+}
+
 #define STORY(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -575,6 +624,8 @@ int main(void)
 		STORY(a_reset_never_closes_a_strict_entry),
 		STORY(a_labelled_entry_is_adopted_without_the_flag),
 		STORY(pods_keep_half_of_the_table),
+		STORY(a_flow_enters_the_table_with_both_directions_or_none),
+		STORY(only_new_settings_end_the_permits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
