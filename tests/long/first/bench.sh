@@ -9,4 +9,4 @@ with_built_peers
 first bench program
 made build/bench.json
 # The traffic benches need more programs. This calls their script, because a floor can fail on a busy machine.
-quietly in_root 0 sh tests/long/bench/traffic.sh --realistic --rounds=5
+quietly in_root 0 env LODEN_BENCH=yes sh tests/long/bench/traffic.sh --realistic --rounds=5
