@@ -216,6 +216,21 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 	assert_false(visit_after(1000).look);
 }
 
+static void a_failed_query_at_the_end_of_a_grant_is_repeated(void **state)
+{
+	struct grants_order order;
+
+	(void)state;
+	assert_true(offer(usual(1)).put);
+	order = visit_after(2000);
+	assert_true(order.remove && order.look);
+
+	/* The query has failed, so the agent has not called grants_check(). */
+	assert_true(visit_after(1000).look);
+	assert_int_equal(check(usual(1), 297).how.timeout_s, DAY_S);
+	assert_false(visit_after(999).look);
+}
+
 /* Does what the agent and the programs do for an order that says `look_ahead`. */
 static void look_ahead(size_t slot, uint32_t n_passed, bool is_adjusted)
 {
@@ -607,6 +622,7 @@ int main(void)
 		STORY(a_family_without_a_subnet_has_no_pods),
 		STORY(nat_must_be_that_of_conntrack),
 		STORY(a_flow_is_fast_rests_and_ends),
+		STORY(a_failed_query_at_the_end_of_a_grant_is_repeated),
 		STORY(limits_follow_the_lookahead_acks_and_the_adjustment),
 		STORY(limits_wait_for_permits_of_the_current_epoch),
 		STORY(a_reported_flow_is_found_by_its_first_tuple),
