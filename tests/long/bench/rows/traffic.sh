@@ -116,6 +116,12 @@ bench_tending() {
 	row stop "$(marked ms)"
 }
 
+bench_teardown() {
+	local kind
+	measure teardown.sh
+	for kind in idle busy single; do paired_row $kind "$(marked $kind a)" "$(marked $kind b)"; done
+}
+
 # flanneld has the backend udp only on amd64.
 bench_udp() {
 	need flanneld
