@@ -91,6 +91,9 @@ class Soak:
         self.peer = self.boot(2, SHIPPED | {"network-policy": "off", "cluster-network-policy": "off"})
         self.node = self.boot(1, self.config)
         self.restart_with_history(variant)
+        # The agent creates this veth pair for its first forwarding probe, which churn can delay for minutes.
+        # If that happened after the first inventory, the pair would count as a leak.
+        wait_for("the agent creates vethloden", lambda: "vethloden" in output(self.node, "ip", "-o", "link"))
         self.helpers = [pid for pid in children(self.node.agent.pid)
                         if self.node.run("cat", f"/proc/{pid}/comm").stdout.startswith("loden-")]
         self.runtime = Runtime(self.node)
