@@ -3,7 +3,7 @@
 import json
 import time
 
-from lab import UDP, address, case, on, read, sock, until
+from lab import UDP, address, attached_ifindexes, case, on, sock, until
 
 SECONDS = 3  # a pod is busy after two seconds
 
@@ -15,9 +15,9 @@ def senders_on(node):
 
 def n_veths_with_programs(node):
     """Counts the pods' veths on which the agent has attached both eBPF programs."""
-    attached = on(node, f'grep -h ^ifindex /proc/{read(f"agent-{node}.pid")}/fdinfo/* || :').split()
+    attached = attached_ifindexes(node)
     veths = json.loads(on(node, 'ip -j link show master cni0'))
-    return sum(attached.count(str(veth['ifindex'])) == 2 for veth in veths)
+    return sum(attached.count(veth['ifindex']) == 2 for veth in veths)
 
 
 @case

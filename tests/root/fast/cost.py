@@ -3,7 +3,7 @@
 import resource
 import time
 
-from lab import TCP, UDP, Flow, address, case, on, read, sock, start_agent, status, stop_agent, until
+from lab import TCP, UDP, Flow, address, attached_ifindexes, case, read, sock, start_agent, status, stop_agent, until
 
 N = 4000
 SECONDS = 65  # the agent asks conntrack about each flow once a minute
@@ -48,7 +48,7 @@ def stopping():
     def n_attached():
         for sender in senders:
             sender.sendto(b'x', (address('b1'), 9))
-        return len(set(on('a', f'grep -h ^ifindex /proc/{read("agent-a.pid")}/fdinfo/* || :').splitlines()))
+        return len(set(attached_ifindexes('a')))
     until('all veths have the programs', lambda: n_attached() > len(senders) + 2)
     began = time.monotonic()
     stop_agent('a')

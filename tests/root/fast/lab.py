@@ -63,6 +63,12 @@ def holds_bpf(node):
     return 'bpf' in files
 
 
+def attached_ifindexes(node):
+    """Returns the interface index of each eBPF program that the node's agent has attached."""
+    lines = on(node, f'grep -h ^ifindex /proc/{read(f"agent-{node}.pid")}/fdinfo/* || :')
+    return [int(word) for word in lines.split()[1::2]]
+
+
 def until(what, test):
     end = time.monotonic() + PATIENCE_S
     while not (result := test()):

@@ -8,8 +8,8 @@ import signal
 import socket
 import time
 
-from lab import (PORT, SLOW, TCP, UDP, Flow, TooSlow, address, case, changed, forwarded, holds_bpf, link_of, on, read,
-                 reset, serve, sock, start_agent, status, stop_agent, until)
+from lab import (PORT, SLOW, TCP, UDP, Flow, TooSlow, address, attached_ifindexes, case, changed, forwarded, holds_bpf,
+                 link_of, on, read, reset, serve, sock, start_agent, status, stop_agent, until)
 
 
 def objects_of(node):
@@ -35,7 +35,7 @@ def poured(v6=False):
 def idle_pods():
     """a pod's veth gets the programs only when it is busy, and not for the broadcasts of other pods"""
     def attached():
-        return {int(n) for n in on('a', f'grep -h ^ifindex /proc/{read("agent-a.pid")}/fdinfo/* || :').split()[1::2]}
+        return set(attached_ifindexes('a'))
 
     def index_of(pod):
         return int(on('a', f'cat /sys/class/net/{link_of(pod)}/ifindex'))
