@@ -34,5 +34,5 @@ WORKDIR /
 ENV PATH=/usr/local/bin:/usr/bin:/
 ENTRYPOINT ["/loden"]
 LABEL org.opencontainers.image.title=loden \
-	org.opencontainers.image.version=0.7.0 \
+	org.opencontainers.image.version=0.8.0 \
 	org.opencontainers.image.licenses=Apache-2.0

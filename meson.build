@@ -3,7 +3,7 @@
 # beside. The default options are for packagers (docs/building.md). `./dev` sets others, for static programs.
 project(
 	'loden', 'c',
-	version: '0.7.0',
+	version: '0.8.0',
 	license: 'Apache-2.0',
 	meson_version: '>=1.0.1',
 	default_options: [

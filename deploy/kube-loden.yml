@@ -294,7 +294,7 @@ spec:
       initContainers:
       # Adds the plugins to the second directory that a runtime may read, so that one manifest fits
       # nodes with Debian's containerd and all others. It replaces no foreign file, and never fails.
-      - image: localhost/loden:0.7.0
+      - image: localhost/loden:0.8.0
         name: add-cni-plugins
         imagePullPolicy: IfNotPresent
         command: [/loden, install-cni, --optional, --cni-bin-dir=/host/usr/lib/cni]
@@ -313,7 +313,7 @@ spec:
         - {name: cni-parent, mountPath: /host/usr/lib}
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, agent]
         args:
@@ -480,7 +480,7 @@ spec:
       tolerations:
       - operator: Exists
       containers:
-      - image: localhost/loden:0.7.0
+      - image: localhost/loden:0.8.0
         # The charts up to 0.6.0 refuse to delete a DaemonSet without the word flannel in a container.
         name: flannel-canary
         imagePullPolicy: IfNotPresent

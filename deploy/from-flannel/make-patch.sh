@@ -6,7 +6,7 @@ crlf=''
 [ -z "$crlf" ] || { echo "$0 has CRLF line ends. Convert them to LF, as dos2unix does." >&2 && exit 2; } # no CR here
 set -eu
 
-image=localhost/loden:0.7.0
+image=localhost/loden:0.8.0
 cpus=amd64,arm64 # of that image
 
 usage() {

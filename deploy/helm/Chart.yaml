@@ -5,5 +5,5 @@ apiVersion: v2
 name: loden
 description: Loden, a pod network for Kubernetes that replaces flannel
 type: application
-version: 0.7.0
-appVersion: 0.7.0
+version: 0.8.0
+appVersion: 0.8.0

@@ -35,7 +35,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: prepare
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, install-cni]
         terminationMessagePolicy: FallbackToLogsOnError
@@ -51,7 +51,7 @@ spec:
       # The pod is Ready when the work is done. It keeps the image in use, so kubelet does not delete it.
       containers:
       - name: done
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, pause]
         securityContext: {runAsUser: 65534, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

@@ -25,7 +25,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: remove
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, uninstall, --host, --all, --cni]
         # If the agents had --bridge, --subnet-file, --run-dir or --state-dir, add the same here.
@@ -43,7 +43,7 @@ spec:
       # The pod is Ready when the work is done.
       containers:
       - name: done
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, pause]
         securityContext: {runAsUser: 65534, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

@@ -23,7 +23,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: restore
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, install-cni, --undo]
         terminationMessagePolicy: FallbackToLogsOnError
@@ -38,7 +38,7 @@ spec:
       # The pod is Ready when the work is done.
       containers:
       - name: done
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         command: [/loden, pause]
         securityContext: {runAsUser: 65534, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

@@ -4,7 +4,7 @@
 # Made by deploy/generate.py from deploy/helm/manifest, which explains the values.
 def AGENT: {
   "name": "kube-flannel",
-  "image": "localhost/loden:0.7.0",
+  "image": "localhost/loden:0.8.0",
   "imagePullPolicy": "IfNotPresent",
   "env": [
     {
@@ -132,7 +132,7 @@ def AGENT: {
   ]
 };
 def INSTALLER: {
-  "image": "localhost/loden:0.7.0",
+  "image": "localhost/loden:0.8.0",
   "name": "add-cni-plugins",
   "imagePullPolicy": "IfNotPresent",
   "command": [
@@ -502,7 +502,7 @@ def CANARY: [
           ],
           "containers": [
             {
-              "image": "localhost/loden:0.7.0",
+              "image": "localhost/loden:0.8.0",
               "name": "flannel-canary",
               "imagePullPolicy": "IfNotPresent",
               "command": [

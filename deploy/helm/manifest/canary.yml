@@ -63,7 +63,7 @@ spec:
       tolerations:
       - operator: Exists
       containers:
-      - image: localhost/loden:0.7.0
+      - image: localhost/loden:0.8.0
         # The charts up to 0.6.0 refuse to delete a DaemonSet without the word flannel in a container.
         name: flannel-canary
         imagePullPolicy: IfNotPresent

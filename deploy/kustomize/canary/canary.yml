@@ -49,7 +49,7 @@ spec:
       tolerations:
       - {operator: Exists}
       containers:
-      - image: localhost/loden:0.7.0
+      - image: localhost/loden:0.8.0
         name: flannel-canary
         imagePullPolicy: IfNotPresent
         command: [/loden]

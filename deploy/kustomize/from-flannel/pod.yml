@@ -14,7 +14,7 @@ spec:
       initContainers:
       - {name: install-cni-plugin, $patch: delete}
       - {name: install-cni, $patch: delete}
-      - image: localhost/loden:0.7.0
+      - image: localhost/loden:0.8.0
         name: add-cni-plugins
         imagePullPolicy: IfNotPresent
         command: [/loden, install-cni, --optional, --cni-bin-dir=/host/usr/lib/cni]
@@ -35,7 +35,7 @@ spec:
         - {name: cni-parent, mountPath: /host/usr/lib}
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.7.0
+        image: localhost/loden:0.8.0
         imagePullPolicy: IfNotPresent
         env:
         - {name: FLANNELD_HEALTHZ_PORT, value: '8081'}
