@@ -322,9 +322,6 @@ spec:
         - --healthz-port=8081
         - --install-cni
         - --proc-sys=/host/proc/sys
-        # Lets you go back to flannel. The price: while the agent is replaced, the VXLAN port is
-        # as open as with flannel.
-        - --vxlan-guard-stays=false
         envFrom:
         - configMapRef: {name: kube-flannel-cfg}
         env:

@@ -49,7 +49,6 @@ spec:
         - {name: FLANNELD_HEALTHZ_PORT, value: '8081'}
         - {name: FLANNELD_INSTALL_CNI, value: 'true'}
         - {name: FLANNELD_PROC_SYS, value: /host/proc/sys}
-        - {name: FLANNELD_VXLAN_GUARD_STAYS, value: 'false'}
         - name: NODE_NAME
           valueFrom:
             fieldRef: {fieldPath: spec.nodeName}

@@ -20,10 +20,6 @@ def AGENT: {
       "value": "/host/proc/sys"
     },
     {
-      "name": "FLANNELD_VXLAN_GUARD_STAYS",
-      "value": "false"
-    },
-    {
       "name": "NODE_NAME",
       "valueFrom": {
         "fieldRef": {

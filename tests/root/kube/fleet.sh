@@ -42,7 +42,7 @@ fleet_boot() {
 }
 
 fleet_agent() { # NODE
-	kube_agent_start "$1" --ip-masq --healthz-port=8081 --vxlan-guard-stays=false \
+	kube_agent_start "$1" --ip-masq --healthz-port=8081 \
 		--net-config-path="$T/config/net-conf.json"
 }
 

@@ -54,7 +54,7 @@ want_eq 'rights come only with their backend' '["/dev/net/tun"] ["--allow-extens
 done | paste -sd ' ')"
 want_eq 'without that value, the ConfigMap cannot allow commands' '["--allow-extension=false"]' "$(chart_query "$extras")"
 rights='.spec.template.spec.containers[0] | values | [.args[-1], .securityContext.capabilities.add[-1]]'
-want_eq 'the fast path has its flag and capability' '["--fast-path","BPF"] ["--vxlan-guard-stays=false","BPF"]' \
+want_eq 'the fast path has its flag and capability' '["--fast-path","BPF"] ["--proc-sys=/host/proc/sys","BPF"]' \
 	"$(chart_query "$rights" --set loden.fastPath=true) $(chart_query "$rights")"
 want_eq 'so does that for external traffic' '["--fast-path-external","BPF"]' \
 	"$(chart_query "$rights" --set loden.fastPathExternal=true)"
@@ -128,7 +128,7 @@ netpol: {enabled: true}
 END
 cat >"$T/wanted" <<'END'
 registry.example/loden:1
---allow-extension=false --healthz-port=8081 --install-cni --proc-sys=/host/proc/sys --vxlan-guard-stays=false --kube-subnet-mgr --iface=eth1 --cni-conf-file=/dev/null --healthz-port=0
+--allow-extension=false --healthz-port=8081 --install-cni --proc-sys=/host/proc/sys --kube-subnet-mgr --iface=eth1 --cni-conf-file=/dev/null --healthz-port=0
 7
 {"limits":{"memory":"64Mi"}}
 ["/bin/netpol","--hostname-override=$(MY_NODE_NAME)","--v=2"]
@@ -255,7 +255,7 @@ for things in networkpolicies pods namespaces; do
 	want_exit "with the right to watch $things" 0 kubectl auth can-i watch $things -A --as=system:serviceaccount:kube-flannel:flannel
 done
 
-echo '--- and back, with policies, the fast path and a port guard that outlives the agent'
+echo '--- and back, with policies, the fast path and the port guard'
 resolves() {
 	kubectl exec "$1" -- nslookup -type=a -timeout=2 kubernetes.default.svc.cluster.local
 }
@@ -269,7 +269,7 @@ wait_for 60 'the pod reaches CoreDNS' resolves web
 printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny},
 	spec: {policyTypes: [Ingress, Egress]}}' | quiet kubectl create -f -
 want_exit 'helm upgrade' 0 helm upgrade flannel "$chart" --reset-then-reuse-values \
-	--set 'loden.networkPolicy=on,loden.fastPath=true,flannel.args={--ip-masq,--kube-subnet-mgr,--vxlan-guard-stays=true}'
+	--set 'loden.networkPolicy=on,loden.fastPath=true'
 wait_for 120 'all are on' has_all_features
 wait_for 30 'the agent is settled' settled a
 want_eq 'with their tables' 'loden_peers loden_policy' "$(filtering_tables)"
