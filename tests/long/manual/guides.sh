@@ -11,14 +11,14 @@ for program in skopeo docker-registry; do
 	command -v $program >/dev/null || { echo "skip: no $program" && exit 77; }
 done
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	"$(dirname "$0")/../../support/peers/build-released.sh" 360f85c2 || exit
+	"$(dirname "$0")/../../support/peers/build-released.sh" 8797412c || exit
 	"$(dirname "$0")/../../support/peers/build.sh" helm || { echo 'skip: Helm could not be built' && exit 77; }
 fi
 . "$(dirname "$0")/../../root/kube/kubelet.sh"
 . "$(dirname "$0")/../../root/kube/laptop.sh"
 [ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
 
-PREVIOUS=360f85c2 PREVIOUS_VERSION=0.6.0
+PREVIOUS=8797412c PREVIOUS_VERSION=0.7.0
 VERSION=$(loden version | sed -n '1s/loden //p')
 
 # --- the pods a1 and b1, and the traffic between them ---------------------------------------------

@@ -11,7 +11,7 @@
 for program in skopeo docker-registry rpmbuild shasum; do
 	command -v $program >/dev/null || { echo "skip: no $program" && exit 77; }
 done
-PREVIOUS=360f85c2 PREVIOUS_VERSION=0.6.0
+PREVIOUS=8797412c PREVIOUS_VERSION=0.7.0
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../../support/peers/build-released.sh" $PREVIOUS || exit
 	"$(dirname "$0")/../../support/peers/build.sh" helm || { echo 'skip: Helm could not be built' && exit 77; }
@@ -205,11 +205,8 @@ release_works
 echo '--- an upgrade with Helm'
 # No earlier revision exists, so the release goes back by the steps of docs/upgrading.md.
 previous_chart=$ROOT/build/released/$PREVIOUS/deploy/helm
-want_exit "the previous release's chart refuses a newer value" 1 helm upgrade loden "$previous_chart"
-want_match 'and names it' canary "$out"
-helm get values loden -o json | jq 'del(.loden.canary, .loden.acceleration)' >"$T/values.json"
-want_exit 'without that value it is installed' 0 helm upgrade loden "$previous_chart" -f "$T/values.json"
-want_eq 'and the canary is deleted' '' "$(must kubectl get daemonset -A -l loden-part=canary -o name)"
+helm get values loden -o json >"$T/values.json"
+want_exit "the previous release's chart is installed" 0 helm upgrade loden "$previous_chart" -f "$T/values.json"
 rolled_out 'and runs'
 agents_run localhost/loden:$PREVIOUS_VERSION $PREVIOUS_VERSION
 follow 'upgrade loden oci://'

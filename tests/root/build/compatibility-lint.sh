@@ -9,34 +9,28 @@ lint_after() {
 	rm -rf "$TMPDIR/tree"
 	mkdir -p "$TMPDIR/tree/tests/support" "$TMPDIR/tree/docs"
 	cp -R src deploy CHANGELOG.md "$TMPDIR/tree"
-	cp -R docs/man docs/reference "$TMPDIR/tree/docs"
+	cp -R docs/man docs/reference docs/upgrading.md "$TMPDIR/tree/docs"
 	cp -R tests/support/released "$TMPDIR/tree/tests/support"
 	sed -i "$2" "$TMPDIR/tree/$1"
 	tests/quick/lint/released.sh "$TMPDIR/tree" >"$TMPDIR/said" || :
 }
 
-# breaks FILE SED-SCRIPT LINE: after that edit, the lint misses this line of each release in $lists
+# breaks FILE SED-SCRIPT LINE: after that edit, the lint misses this line of the release's list
 breaks() {
 	lint_after "$1" "$2"
-	for list in $lists; do
-		grep -F "$list:" "$TMPDIR/said" | grep -qF "bring back \"$3\"" || {
-			echo "after $2 in $1, $list does not miss: $3"
-			cat "$TMPDIR/said"
-			exit 1
-		}
-	done
+	grep -qF "bring back \"$3\"" "$TMPDIR/said" || {
+		echo "after $2 in $1, the lint does not miss: $3"
+		cat "$TMPDIR/said"
+		exit 1
+	}
 }
 
-lists='tests/support/released/*[0-9]*.txt'
 breaks src/agent/journal.c 's/ comm=/ process=/' 'event plan.repair key comm'
 breaks src/agent/journal.c 's/log_warn("plan.repair"/log_info("plan.repair"/' 'event plan.repair level warn'
 breaks src/wire/status/metrics.c 's/"verified"/"ok"/' 'metric loden_peers state="verified"'
 breaks src/model/object.c 's/"neigh"/"neighbour"/' 'metric loden_contested kind="neigh"'
 breaks deploy/kube-loden.yml 's/8081/9090/' 'manifest DaemonSet argument --healthz-port=8081'
 breaks deploy/kube-loden.yml '/^        k8s-app: /d' 'manifest DaemonSet pod label k8s-app: flannel'
-
-# The earlier lists lack these kinds of lines.
-lists='tests/support/released/b8396331.txt tests/support/released/21b3fc63.txt tests/support/released/360f85c2.txt'
 breaks src/diag/cmd/doctor.c 's/FAULT\] = 3/FAULT] = 2/' 'loden doctor exit 3 for FAULT'
 breaks docs/man/loden.8 's/1: not ready, 2:/3: not ready, 2:/' 'loden status exit 1'
 breaks src/model/faults/api.def 's/"clock-wrong",/"wrong-clock",/' 'finding clock-wrong'

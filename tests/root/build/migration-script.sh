@@ -46,8 +46,9 @@ switch_with() { # SCRIPT [OPTION…]
 # The order of these lists has no effect.
 SPEC='(pod | .volumes, (.containers[0] | .env, .volumeMounts)) |= sort | the("DaemonSet").spec'
 
-for release in 0fb26e20 b8396331 21b3fc63 360f85c2; do old_tree $release; done
-while read -r release backend options; do
+release=8797412c
+old_tree $release
+while read -r backend options; do
 	echo "--- migrated by $release, with $backend $options"
 	# shellcheck disable=SC2086 # a list
 	set -- $options
@@ -60,12 +61,10 @@ while read -r release backend options; do
 	switch_with "$NEW" "$@"
 	same 'the upgrade equals a new migration' "$wanted" "$(query "$SPEC")"
 done <<'END'
-0fb26e20 udp
-b8396331 wireguard --cni-bin-dir=/usr/libexec/cni
-b8396331 extension --allow-extension --image=mine:1
-b8396331 vxlan
-21b3fc63 vxlan
-360f85c2 vxlan
+udp
+wireguard --cni-bin-dir=/usr/libexec/cni
+extension --allow-extension --image=mine:1
+vxlan
 END
 
 echo "--- the user's changes"
@@ -87,7 +86,7 @@ install_flannel vxlan
 patch_with "$PWD"
 wanted=$(query "$SPEC")
 install_flannel vxlan
-patch_with "$TMPDIR/b8396331"
+patch_with "$TMPDIR/$release"
 cp "$TMPDIR/objects" "$TMPDIR/patched"
 patch_with "$PWD"
 same 'upgraded by the new patch' "$wanted" "$(query "$SPEC")"

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1200
-# Overlays on each kustomize folder of a release, and each of its chart values, render all that they rendered then.
-# TODAY=COMMIT puts that commit in the place of this version.
+# Overlays on each kustomize folder of the last release, and each of its chart values, render all that they rendered
+# then. TODAY=COMMIT puts that commit in the place of this version.
 . "$(dirname "$0")/render.sh"
 
 # prepare NAME: adds the files of `./dev image` to the tree $TMPDIR/NAME
@@ -25,15 +25,11 @@ else
 fi
 prepare today
 
-: >"$TMPDIR/differences"
-code=0
-for release in 21b3fc63 360f85c2; do
-	old_tree $release
-	prepare $release
-	renderings $release $release
-	renderings $release today
-	echo "$release: $(jq length "$TMPDIR/$release.json") cases"
-	tests/support/released/compare.py $release "$TMPDIR/$release.json" "$TMPDIR/today.json" >>"$TMPDIR/differences" || code=$?
-done
-cat "$TMPDIR/differences"
-[ $code = 0 ] || fail "$(wc -l <"$TMPDIR/differences") differences are not in tests/support/released/corrected.txt"
+release=8797412c
+old_tree $release
+prepare $release
+renderings $release $release
+renderings $release today
+echo "$(jq length "$TMPDIR/$release.json") cases"
+tests/support/released/compare.py "$TMPDIR/$release.json" "$TMPDIR/today.json" ||
+	fail 'these differences are not in tests/support/released/differences.txt'

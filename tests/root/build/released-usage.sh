@@ -1,14 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# What users wrote for a release still works: the commands of its manual, as far as they need no cluster, the names of
-# its files, and the overlays and values in tests/support/released.
+# What users wrote for the last release still works: the commands of its manual, as far as they need no cluster, and the
+# names of its files. released-renderings.sh compares what its overlays and values render.
 # shellcheck disable=SC2016 # jq's
 . "$(dirname "$0")/render.sh"
 version=${IMAGE##*:}
 
-# of_releases command|file
-of_releases() {
-	sed -n "s/^$1 //p" tests/support/released/*.usage | sort -u
+# of_release command|file
+of_release() {
+	tests/support/released/differences.py unlisted usage <tests/support/released/8797412c.usage | sed -n "s/^$1 //p"
 }
 
 # words_of TEXT REGEX: what the regular expression's group finds
@@ -40,7 +40,7 @@ try_command() {
 }
 
 echo '--- commands'
-of_releases command | sed "s,build/manifests,$made,; s/NAME/kubeadm/" >"$TMPDIR/commands"
+of_release command | sed "s,build/manifests,$made,; s/NAME/kubeadm/" >"$TMPDIR/commands"
 while read -r line; do try_command "$line"; done <"$TMPDIR/commands"
 
 echo '--- files'
@@ -51,7 +51,7 @@ for platform in linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64;
 	done
 done
 deploy/krew.sh "$TMPDIR/programs" "$made" VERSION
-for name in $(of_releases file); do [ -s "$made/$name" ] || fail "a release no longer has $name"; done
+for name in $(of_release file); do [ -s "$made/$name" ] || fail "a release no longer has $name"; done
 
 bin=$TMPDIR/'a bin'
 mkdir "$bin"
@@ -70,41 +70,17 @@ says './dev plugin'
 exits 2 plugin_on Linux x86_64 "$bin/LICENSE"
 says XDG_CACHE_HOME
 
-echo '--- overlays and values'
-# What the user has chosen, and whether agents may write Events about Nodes.
-EFFECT='[settings, (pod | (.containers[0] | .args - ["--allow-extension=false"], .resources, (.image | sub(":[0-9]+[.].*"; ""))),
-	([.volumes[] | select(.name == "cni-bin" or .name == "cni-conf")] | sort))]'
+echo '--- overlays'
+# Whether agents may write Events about Nodes.
 EVENTS='any(.[]; (.metadata.namespace // "default") == "default" and any(.rules[]?; .resources == ["events"]))'
-cp -R deploy "$TMPDIR"
-
-# base_of RELEASE: the folder that has the settings of its base. Only that of 0.5.0 had the shortcut, which the
-# archive leaves out.
-base_of() {
-	case $1 in
-	21b3fc63) echo ../deploy/kustomize/base ;;
-	*) echo loden/base ;;
-	esac
-}
-
-for release in b8396331 21b3fc63 360f85c2; do
-	old_tree $release
-	for file in tests/support/released/overlays/*; do
-		render kustomize "resources: [../$release/deploy/kustomize/base]" "$(cat "$file")"
-		wanted=$(query "$EFFECT")
-		render kustomize "resources: [$(base_of $release)]" "$(cat "$file")"
-		same "$file of $release" "$wanted" "$(query "$EFFECT")"
-		same "$file: Events" true "$(query "$EVENTS")"
-	done
-	for file in tests/support/released/values/*; do
-		render helm template "$TMPDIR/$release/deploy/helm" -f "$file"
-		wanted=$(query "$EFFECT")
-		render helm template deploy/helm -f "$file"
-		same "$file of $release" "$wanted" "$(query "$EFFECT")"
-	done
+for file in tests/support/released/overlays/*; do
+	render kustomize 'resources: [loden/base]' "$(cat "$file")"
+	same "$file: Events" true "$(query "$EVENTS")"
 done
 
 VOLUMES='pod | [.volumes[:8][].name, .containers[0].volumeMounts[:7][].name]'
-render kustomize 'resources: [../21b3fc63/deploy/kustomize/base]'
+old_tree 8797412c
+render kustomize 'resources: [../8797412c/deploy/kustomize/base]'
 wanted=$(query "$VOLUMES")
 render kustomize 'resources: [loden/base]'
 same 'volumes keep their indexes, for JSON patches' "$wanted" "$(query "$VOLUMES")"

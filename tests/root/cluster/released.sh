@@ -6,7 +6,7 @@
 # one has saved, ends its pods and starts new ones. No ping between pods is lost. Each version's commands understand the
 # other's agent. Status, metrics and log of the new version have all that the release had on the same node.
 # shellcheck disable=SC2119
-LAST=360f85c2 UPGRADED=a
+LAST=8797412c UPGRADED=a
 OF_A=${1:-$LAST} OF_B=${2:-$LAST} OF_C=${3:-$LAST}
 [ $# = 0 ] || UPGRADED='a b c'
 if [ -z "${LODEN_SANDBOX:-}" ]; then
@@ -159,7 +159,8 @@ for n in $UPGRADED; do
 	want_match "$n: and events" '^warn plan.repair first' "$(cat "$T/offered")"
 	# These lines depend on whether the first probes have ended. rollout/released waits for the outcome.
 	sed -Ei '/^outcomes\.pod_to_pod\.(age_ms|reason) |^loden_outcome_ok.outcome="pod_to_pod"/d' "$T/offered"
-	want_eq "$n: the new version has had all that" '' "$(must cat "$T/offered" | grep -vxFf "$T/offers")"
+	want_eq "$n: the new version has had all that" '' \
+		"$(must cat "$T/offered" | grep -vxFf "$T/offers" | must "$ROOT/tests/support/released/differences.py" unlisted agent)"
 	renew "${n}3" "${n}4"
 done
 

@@ -8,7 +8,7 @@
 # seldom: it boots a kernel of its own, which has both WireGuard and tcx
 # timeout: 2400
 # shellcheck disable=SC2154 # variables of the helpers
-RELEASE=${1:-360f85c2}
+RELEASE=${1:-8797412c}
 [ -n "${LODEN_SANDBOX:-}" ] || [ "${LODEN_GUEST:-}" = inside ] ||
 	"$(dirname "$0")/../../support/peers/build-released.sh" "$RELEASE" || exit
 [ "${LODEN_GUEST:-}" = inside ] || [ "${GUEST_DEBIAN:-}" = trixie ] || unset LODEN_GUEST

@@ -4,7 +4,7 @@
 # The plugin of 0.5.0, which reads no reports, stays right, and so does this one if agents may write no reports.
 # seldom: it waits for probes, Events and the end of a report
 # timeout: 900
-RELEASE=21b3fc63
+RELEASE=8797412c
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../../support/peers/build-released.sh" $RELEASE || exit
 fi

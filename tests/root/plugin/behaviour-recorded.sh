@@ -1,20 +1,19 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 480
-# plugin/behaviour without a cluster: the plugins of 0.5.0, of 0.6.0 and of today get the recorded answers of
+# plugin/behaviour without a cluster: the plugins of the last release and of today get the recorded answers of
 # tests/support/released/states.txt. Exit codes and JSON must stay. TODAY=COMMIT puts a release in the place of this
 # version.
-RELEASES='21b3fc63 360f85c2'
+RELEASE=8797412c
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	# shellcheck disable=SC2086 # a list
-	"$(dirname "$0")/../../support/peers/build-released.sh" $RELEASES || exit
+	"$(dirname "$0")/../../support/peers/build-released.sh" $RELEASE || exit
 	"$(dirname "$0")/../../support/peers/build.sh" kubernetes || { echo 'skip: kubectl could not be fetched' && exit 77; }
 fi
 . "$(dirname "$0")/../../support/netns/lib.sh"
 . "$(dirname "$0")/../../support/released/behaviour.sh"
 export T REAL_KUBECTL="${LODEN_PEERS:-$ROOT/build/peers}/${KUBERNETES:-}/kubectl"
 
-# Files are read by the real programs: by kubectl for the plugin of 0.6.0, and by an agent's `policy try`, which gets as
+# Files are read by the real programs: by kubectl, and by an agent's `policy try`, which gets as
 # far as looking for its cluster if it accepts them.
 mkdir "$T/bin"
 cat >"$T/bin/kubectl" <<'END'
@@ -35,7 +34,7 @@ chmod +x "$T/bin/kubectl"
 PATH=$T/bin:$PATH
 
 for state in healthy denied no-agent node-off; do
-	for version in $RELEASES today; do
+	for version in $RELEASE today; do
 		export RECORDED_KUBECTL="$T/calls-$state-$version"
 		mkdir "$RECORDED_KUBECTL"
 		"$ROOT/tests/support/released/rules.py" $state >"$RECORDED_KUBECTL/rules"
@@ -45,12 +44,11 @@ for state in healthy denied no-agent node-off; do
 	done
 done
 
-for release in $RELEASES; do compare "$release" today; done
+compare $RELEASE today
 want_no_differences
 
-echo '--- the comparison finds what 0.6.0 broke'
-compare 21b3fc63 360f85c2
-for broken in 'healthy: why .* --quick' 'denied: why .* --quick' 'healthy: policy try shop ' 'no-agent: flows' \
-	'healthy: policy try without-separator' 'no-agent: plan' 'no-agent: policy suggest' 'node-off: report'; do
-	want_match "$broken" "^360f85c2: 21b3fc63 \\| $broken.* \\| \\.exit_code " "$(cat "$T/differences")"
-done
+echo '--- the comparison finds a changed exit code'
+mkdir "$T/results/changed"
+jq '.["healthy: version"].exit_code = 2' "$T/results/today/healthy.json" >"$T/results/changed/healthy.json"
+compare today changed
+want_match 'it is named' '^changed: healthy: version \| \.exit_code \| 0 ' "$(cat "$T/differences")"

@@ -1,13 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 5400
-# seldom: it replaces the agents twelve times, and plugin/behaviour-recorded has the same commands
-# Programs that were written for 0.5.0 or 0.6.0 keep working. One cluster goes through four states. In each, it runs the
-# agents of each release, and then today's. Exit codes, JSON and alerts must stay, with today's plugin and with the
+# seldom: it replaces the agents eight times, and plugin/behaviour-recorded has the same commands
+# Programs that were written for 0.7.0 keep working. One cluster goes through four states. In each, it runs the
+# agents of the release, and then today's. Exit codes, JSON and alerts must stay, with today's plugin and with the
 # release's own (tests/support/released/README.md). TODAY=COMMIT puts a release in the place of this version.
-RELEASES='21b3fc63 360f85c2'
-# shellcheck disable=SC2086 # a list
-[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../../support/peers/build-released.sh" $RELEASES || exit
+RELEASE=8797412c
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../../support/peers/build-released.sh" $RELEASE || exit
 . "$(dirname "$0")/../kube/kubelet.sh"
 . "$(dirname "$0")/../../support/released/behaviour.sh"
 command -v promtool >/dev/null || skip "no promtool: install Debian's package prometheus"
@@ -61,17 +60,15 @@ visit() {
 	state=$1
 	shift
 	echo "--- $state"
-	for version in $RELEASES today; do
+	for version in $RELEASE today; do
 		install_agents "$version"
 		wait_for 60 "$version has seen it" "$@"
 		# The metrics stand for an hour, so they must not show what the commands cause for a moment.
 		collect_alerts "$state" "$version"
 		collect_live "$state" "$version" "$version"
 	done
-	for release in $RELEASES; do
-		collect_live "$state" "$release" "plugin-$release"
-		cp "$T/results/today/alerts-$state.json" "$T/results/plugin-$release"
-	done
+	collect_live "$state" $RELEASE plugin-$RELEASE
+	cp "$T/results/today/alerts-$state.json" "$T/results/plugin-$RELEASE"
 }
 
 # web_has_flow IS_ALLOWED
@@ -97,7 +94,7 @@ cluster_up
 upstream_start # without it, doctor's proofs vary with the rate limit of ICMP errors
 image_test
 image_loden
-for release in $RELEASES; do image_released "$release"; done
+image_released $RELEASE
 machine_add a 1
 machine_add b 2
 wait_for 60 'the Nodes exist' kubectl get nodes a b
@@ -128,8 +125,6 @@ wait_for 60 'Kubernetes has noticed it' eval 'kubectl get node b | grep NotReady
 wait_for 120 'conntrack has forgotten the connections to b' has_no_connection_to_b
 visit node-off has_lost_b
 
-for release in $RELEASES; do
-	compare "$release" today
-	compare "$release" "plugin-$release"
-done
+compare $RELEASE today
+compare $RELEASE plugin-$RELEASE
 want_no_differences

@@ -3,7 +3,7 @@
 # The last release writes its history and its flow history. This version opens both whole, and adds what is new in it.
 # After a rollback the release opens them again. Commits as arguments replace the last release.
 # KEEP=FOLDER copies the releases' files there, as for tests/quick/unit/agent/histories.
-[ $# != 0 ] || set -- 360f85c2
+[ $# != 0 ] || set -- 8797412c
 if [ -z "${LODEN_SANDBOX:-}" ]; then
 	"$(dirname "$0")/../../support/peers/build-released.sh" "$@" || exit
 fi
@@ -110,7 +110,7 @@ agent_stop a
 for release; do
 	echo "--- $release"
 	old=$ROOT/build/released/$release/build
-	has_flows=$(grep -c flow-history "$ROOT/tests/support/released/$release.txt" || :)
+	has_flows=$(grep -c flow-history "$old/../docs/man/loden.8" || :)
 	on a sh -c "rm -f $STATE/flows $STATE/history*; nft delete table ip loden_flows; nft delete table ip6 loden_flows; :"
 	quiet on a conntrack --flush
 	start "$old"

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1800
 # seldom: it has a dozen rollouts
-# A Git repository goes from flannel to Loden 0.6.0, to this version, to a changed setting, and back by `git revert`:
+# A Git repository goes from flannel to Loden 0.7.0, to this version, to a changed setting, and back by `git revert`:
 # with kustomize, and with the chart. Only Flux's library changes the cluster. No ping is lost, and a second sync
 # changes nothing. METHODS=chart runs one half.
 if [ -z "${LODEN_SANDBOX:-}" ]; then
-	"$(dirname "$0")/../../support/peers/build-released.sh" 360f85c2 || exit
+	"$(dirname "$0")/../../support/peers/build-released.sh" 8797412c || exit
 	"$(dirname "$0")/../../support/peers/build.sh" helm flux-sync || { echo 'skip: Helm or flux-sync could not be built' && exit 77; }
 fi
 . "$(dirname "$0")/../kube/kubelet.sh"
@@ -99,7 +99,7 @@ by_kustomize() {
 
 	tar -xzf "$OLD/loden-kustomize.tgz" -C "$REPO"
 	kustomization 'resources: [flannel.yml, loden/admission.yml]' 'components: [loden/from-flannel]' patches:
-	deliver 'Migrate to 0.6.0' loden:0.6.0
+	deliver 'Migrate to 0.7.0' loden:0.7.0
 
 	rm -r "$REPO/loden"
 	tar -xzf "$T/manifests/loden-kustomize.tgz" -C "$REPO"
@@ -131,7 +131,7 @@ by_chart() {
 
 	values=$values,loden.cluster=from-flannel
 	render "$OLD/loden-chart.tgz" $values
-	deliver 'Migrate to 0.6.0' loden:0.6.0
+	deliver 'Migrate to 0.7.0' loden:0.7.0
 
 	render "$T/manifests/loden-chart.tgz" $values
 	deliver Upgrade "$TODAY"
@@ -154,8 +154,8 @@ KUBE_ADMISSION=no cluster_up # the repository brings the policies
 image_test
 image_loden
 image_flannel
-image_released 360f85c2
-"$ROOT/build/released/360f85c2/deploy/manifests.sh" "$OLD" localhost/loden:0.6.0 amd64
+image_released 8797412c
+"$ROOT/build/released/8797412c/deploy/manifests.sh" "$OLD" localhost/loden:0.7.0 amd64
 machine_add a 1
 machine_add b 2
 cp "$ROOT/deploy/helm/manifest/namespace.yml" "$REPO"

@@ -6,7 +6,7 @@
 # the admission policies. Each version starts without the API server, from what the other has saved. No allowed
 # connection ends, and no denied packet arrives. An argument names the commit of another release.
 # guest/rollback does it with WireGuard, and manual/guides with the manifests and their init container.
-RELEASE=${1:-360f85c2}
+RELEASE=${1:-8797412c}
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	"$(dirname "$0")/../../support/peers/build-released.sh" "$RELEASE" || exit
 	"$(dirname "$0")/../../support/peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }

@@ -26,11 +26,11 @@ collect() {
 # compare RELEASE NAME: adds the differences between their results to $T/differences
 compare() {
 	for name_; do jq -s -f "$ROOT/tests/support/released/stable.jq" "$T/results/$name_"/*.json >"$T/$name_.json"; done
-	"$ROOT/tests/support/released/compare.py" "$1" "$T/$1.json" "$T/$2.json" >"$T/found" 2>&1 ||
+	"$ROOT/tests/support/released/compare.py" "$T/$1.json" "$T/$2.json" >"$T/found" 2>&1 ||
 		sed "s/^/$2: /" "$T/found" >>"$T/differences"
 }
 
 want_no_differences() {
-	want_eq "$(wc -l <"$T/differences") differences that tests/support/released/corrected.txt does not list" '' \
+	want_eq "$(wc -l <"$T/differences") differences that tests/support/released/differences.txt does not list" '' \
 		"$(must cat "$T/differences")"
 }

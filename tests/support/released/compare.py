@@ -2,22 +2,23 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the results of a release with today's, and prints what programs that were written for it would notice.
 
-    compare.py RELEASE OLD.json NEW.json
+    compare.py OLD.json NEW.json
 
-RELEASE is a commit. Each file is one JSON object, {case: result}. Additions are no difference: new cases, members and
+Each file is one JSON object, {case: result}. Additions are no difference: new cases, members and
 list items. A list item is compared with the item of the same "name", or else with the most similar one. The caller
 removes what may differ, such as times and the wording of messages.
 
-Each difference that corrected.txt does not list is printed as a line in the format of that file, followed by today's
+Each difference that differences.txt does not list is printed as a line in the format of that file, followed by today's
 value. The exit code is then 1.
 """
 import json
-import re
 import sys
 from pathlib import Path
 from typing import Any, Iterator, NamedTuple
 
-LIST = Path(__file__).with_name("corrected.txt")
+sys.dont_write_bytecode = True
+from differences import is_listed, read_list  # noqa: E402
+
 SHOWN_MAX = 200  # characters of a value
 
 
@@ -78,22 +79,7 @@ def differences(path: str, old: Any, new: Any) -> Iterator[Difference]:
         yield Difference(path or ".", show(old), show(new))
 
 
-def read_list() -> list[re.Pattern[str]]:
-    """Returns a pattern for each difference that corrected.txt lists."""
-    patterns, has_reason = [], False
-    for number, line in enumerate(LIST.read_text().splitlines(), 1):
-        if not line or line.startswith("#"):
-            has_reason = False
-        elif line.startswith(("Corrected: ", "Contradiction: ", "New default: ")):
-            has_reason = True
-        elif line.startswith("\t"):
-            if not has_reason or line.count(" | ") < 3:
-                sys.exit(f"{LIST}:{number}: write a reason, and below it: RELEASE | CASE | PATH | THE RELEASE'S VALUE")
-            patterns.append(re.compile(".*".join(map(re.escape, line.strip().split("*")))))
-    return patterns
-
-
-def main(release: str, old_file: str, new_file: str) -> int:
+def main(old_file: str, new_file: str) -> int:
     old, new = (json.loads(Path(file).read_text()) for file in (old_file, new_file))
     if not old:
         sys.exit(f"{old_file} has no results")
@@ -101,11 +87,11 @@ def main(release: str, old_file: str, new_file: str) -> int:
     for case, result in old.items():
         found = differences("", result, new[case]) if case in new else [Difference(".", show(result), "missing")]
         for path, was, now in found:
-            if not any(pattern.fullmatch(f"{release} | {case} | {path} | {was}") for pattern in listed):
-                print(f"{release} | {case} | {path} | {was[:SHOWN_MAX]}    today: {now[:SHOWN_MAX]}")
+            if not is_listed(f"{case} | {path} | {was}", listed):
+                print(f"{case} | {path} | {was[:SHOWN_MAX]}    today: {now[:SHOWN_MAX]}")
                 code = 1
     return code
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]) if len(sys.argv) == 4 else __doc__)
+    sys.exit(main(*sys.argv[1:]) if len(sys.argv) == 3 else __doc__)

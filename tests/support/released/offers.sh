@@ -8,7 +8,7 @@
 #	offers.sh [TREE]
 #
 # It needs no build: the man pages are what the programs print (docs/reference/make.py).
-# tests/quick/lint/released.sh compares with the lists beside this file, one for each release.
+# tests/quick/lint/released.sh compares with the last release's list beside this file.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 cd "${1:-.}"
