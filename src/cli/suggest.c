@@ -54,6 +54,15 @@ static int ask_cluster(const struct opts *o, struct asked *all, struct err *err)
 	return r;
 }
 
+static int explain_overflow(const struct suggestion *s, struct err *err)
+{
+	return err_set(err, -E2BIG,
+		       "no policies are printed, because some ports had more peers than the flow "
+		       "history keeps. To allow a range of addresses there, add --ranges. The "
+		       "ports: %s",
+		       TEXT_ESCAPED(s->overflowed_ports));
+}
+
 static int print(const struct suggestion *s, bool json, struct err *err)
 {
 	static char buf[OUTPUT_SIZE];
@@ -84,6 +93,7 @@ static int load(int argc, char *argv[], struct flow_query_flags *flags, struct a
 	flags->since = opts_take_value(&argc, argv, "since");
 	all->json = opts_take(&argc, argv, "json");
 	all->cluster.allows_internet = opts_take(&argc, argv, "internet");
+	all->cluster.allows_ranges = opts_take(&argc, argv, "ranges");
 	r = opts_parse_command(argc, argv, NULL, &all->o, err)
 		    ?: flow_query_parse(flags, (uint32_t)time(NULL), all->a, &all->query, err);
 	if (r < 0)
@@ -114,7 +124,7 @@ static int run_suggest(int argc, char *argv[], struct asked *all, struct err *er
 			       "the flow history has no workload in the namespace \"%s\". "
 			       "See: kubectl loden flows -A",
 			       TEXT_ESCAPED(flags.namespace));
-	return print(s, all->json, err);
+	return s->overflowed_ports ? explain_overflow(s, err) : print(s, all->json, err);
 }
 
 /* ---- policy allow ---- */
@@ -191,6 +201,8 @@ static int run_allow(int argc, char *argv[], struct asked *all, struct err *err)
 		return r;
 	do {
 		s = drops_allow(&all->history, &all->cluster, chosen, managed, all->a);
+		if (s->overflowed_ports)
+			return explain_overflow(s, err);
 		r = s->n_policies ? ask_existing(all, s, &managed, err) : explain_no_rules(s, err);
 	} while (r == MORE_ARE_MANAGED);
 	return r ?: print(s, all->json, err);

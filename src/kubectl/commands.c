@@ -78,6 +78,7 @@ static const struct commands_flag policy_suggest_flags[] = {
 	{"--since", "DURATION", "use only what was last seen in this time"},
 	{"--internet", NULL,
 	 "where a pod has reached a public address, allow the internet on that port"},
+	{"--ranges", NULL, "where a port has many peers or a NodePort, allow a range of addresses"},
 	{0},
 };
 
@@ -88,6 +89,7 @@ static const struct commands_flag policy_allow_flags[] = {
 	{"--since", "DURATION", "only those that were last seen in this time"},
 	{"--internet", NULL,
 	 "where a pod has tried a public address, allow the internet on that port"},
+	{"--ranges", NULL, "where a port has many peers or a NodePort, allow a range of addresses"},
 	{0},
 };
 

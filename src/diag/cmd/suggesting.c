@@ -166,6 +166,11 @@ const char *suggesting_advise(const struct opts *o, struct review *review,
 		result = advice_finish(&all.advice, cluster);
 	t = (struct text){arena_array(all.a, char, ADVICE_SIZE), ADVICE_SIZE};
 	suggested_advice(&result, &t);
+	if (t.cut) { /* a truncated rule would lack its ports */
+		t = (struct text){t.buf, ADVICE_SIZE};
+		suggested_advice(&(struct suggestion_advice){.obstacle = "it would be too large"},
+				 &t);
+	}
 	advice_fini(&all.advice);
 	return t.buf;
 }

@@ -59,6 +59,9 @@ struct suggestion {
 	struct suggestion_policy *policies;
 	size_t n_policies;
 	struct suggestion_closed closed;
+	/* Lists the ports that had more peers than the history keeps, or is NULL. The policies
+	 * would deny those peers, so they must not be printed. */
+	const char *overflowed_ports;
 	/* The suggestion is the advice of `why`. Its policies omit the label by which `kubectl
 	 * apply --prune` would delete them. */
 	bool is_advice;

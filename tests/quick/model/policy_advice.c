@@ -451,6 +451,8 @@ static void the_policies_of_allow_last(void **state)
 {
 	for (unsigned i = 0; i < n_seeds; i++) {
 		begin_seed(state, i, FLOW_DROPPED);
+		cluster.allows_ranges =
+			source == FROM_NODE_PORT; /* the client may enter at any node */
 		put_namespaces();
 		begin_printing();
 		for (int ops = 0; ops < 2; ops++) {
@@ -470,6 +472,8 @@ static void the_policies_of_suggest_last(void **state)
 {
 	for (unsigned i = 0; i < n_seeds; i++) {
 		begin_seed(state, i, FLOW_ALLOWED);
+		cluster.allows_ranges =
+			source == FROM_NODE_PORT; /* the client may enter at any node */
 		begin_printing();
 		suggest_for(server->namespace);
 		print(yaml, remarks);

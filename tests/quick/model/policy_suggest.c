@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Suggested policies, for random histories: they allow each answered connection that no policy has
- * dropped, and nothing else between workloads. The order of the input does not matter. */
+ * dropped, and nothing else between workloads. Without --ranges, they allow no other outside
+ * address. The order of the input does not matter. */
 #include "../unit/suggest_scene.h"
 
 #define ROUNDS	    400
@@ -111,6 +112,23 @@ static struct flow_end sample_of(struct flow_end e)
 	return e.kind == FLOW_END_MANY ? outside("198.51.100.1") : e;
 }
 
+static void check_strangers(void)
+{
+	const struct flow_end strangers[] = {outside("192.168.77.50"), outside("198.51.100.1"),
+					     outside("2001:db8::1")};
+
+	for (size_t i = 0; i < (size_t)N_WORKLOADS * N_PORTS; i++) {
+		const struct flow_end own = ends[i / N_PORTS], stranger = ONE_OF(strangers);
+		const uint8_t protocol = ports[i % N_PORTS].protocol;
+		const uint16_t port = ports[i % N_PORTS].number;
+
+		if (!text_begins(identities[i / N_PORTS], "shop"))
+			continue;
+		assert_false(allows_protocol(own, stranger, protocol, port));
+		assert_false(allows_protocol(stranger, own, protocol, port));
+	}
+}
+
 static void shuffle(void)
 {
 	for (size_t i = 1; i < history.n_records; i++) {
@@ -135,6 +153,9 @@ static void they_allow_what_was_seen_and_no_more(void **state)
 			make_workload(i);
 		for (unsigned n = pick(40); n > 0; n--)
 			make_record();
+		suggest_for("shop");
+		check_strangers();
+		cluster.allows_ranges = result->overflowed_ports;
 		suggest_for("shop");
 		for (const struct flow_record *r = history.records;
 		     r < history.records + history.n_records; r++) {

@@ -139,7 +139,7 @@ kill $watcher
 want_eq 'and the heading once' 1 "$(grep -c ^FROM "$T/watch")"
 
 echo '--- suggest, try, enforce'
-kubectl loden policy suggest -n shop >"$T/shop.yaml" || fail 'policy suggest fails'
+kubectl loden policy suggest -n shop --ranges >"$T/shop.yaml" || fail 'policy suggest fails'
 cat "$T/shop.yaml"
 want_eq 'it applies nothing' '' "$(must shop get networkpolicies -o name)"
 # A pod may have called a Service before kube-proxy had its rules. conntrack keeps that attempt for 120 s.

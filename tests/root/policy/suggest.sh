@@ -68,10 +68,12 @@ quiet in_pod a1 ping -c 1 "$(cat "$T/b1.ip")"
 wait_for 30 'all is recorded' suggests '# Deployment shop/web$' '# Job shop/job$' 'ops/metrics$' 'masqueraded clients$' \
 	'The API server$' 'shop/db 7000/udp' 'shop/web -> shop/db icmp' 'port: 5023'
 want_match 'it warns of the job' 'have no stable label.*: Job shop/job' "$(cat "$T/warnings")"
-want_match 'and of the NodePort' 'are open to all .*: web port 80 ' "$(cat "$T/warnings")"
+want_match 'and of the NodePort' 'use the flag --ranges.*: web port 80 ' "$(cat "$T/warnings")"
+want_no_match 'no rule has a range' '/0$' "$(must cat "$T/shop.yaml")"
 want_match 'of a start that it has missed' 'rollout restart .*statefulset/early' "$(cat "$T/warnings")"
 want_match 'of a port that it closes' 'any client to these ports in shop: early 8080/tcp' "$(cat "$T/warnings")"
-want_match 'of a client on the own node' 'have no probe.*: db 7000/udp' "$(cat "$T/warnings")"
+want_match 'a client on the own node gets a rule' 'port: 7000$' "$(cat "$T/shop.yaml")"
+want_match 'with the flag, the NodePort is open' 'cidr: 0.0.0.0/0$' "$(suggest --namespace=shop --ranges)"
 refuses 'a misspelled namespace' 'no workload in the namespace "shoop"' --namespace=shoop
 refuses 'no namespace' 'name the namespace'
 want_eq 'nothing is applied' '' "$(must kubectl get networkpolicies -A -o name)"

@@ -26,7 +26,9 @@ static const char *const headings[DRAFT_LIST__COUNT] = {
 	[DRAFT_HOST_CLIENTS] =
 		"The pod's own node connected to these ports, which have no probe. Such a "
 		"client, for example a hostNetwork pod, is denied once it runs on another node. "
-		"Allow the nodes with ipBlocks",
+		"They get no rule, because a policy denies the other nodes, or because the rule "
+		"would admit all clients of a NodePort. If you need it, allow the nodes with "
+		"ipBlocks",
 	[DRAFT_HIDDEN_HOST_CLIENTS] =
 		"These probed ports share a node with hostNetwork pods, whose connections look "
 		"like kubelet's probes. If one is a client, allow the nodes with ipBlocks, or it "
@@ -52,6 +54,16 @@ static const char *const headings[DRAFT_LIST__COUNT] = {
 		"other nodes masquerade it. To admit only chosen clients, set "
 		"externalTrafficPolicy: Local in the Service, and allow those in place of the "
 		"nodes",
+	[DRAFT_ONLY_OTHER_ENTRIES] =
+		"These ports admit every client of their NodePort or load balancer that another "
+		"node masquerades. A client that enters at the pod's node keeps its address, and "
+		"is denied unless it was recorded. To admit all clients, use the flag --ranges. To "
+		"admit only chosen ones, set externalTrafficPolicy: Local, and record again",
+	[DRAFT_ONLY_OWN_ENTRY] =
+		"The recorded clients of these ports entered at the pod's node. Another node "
+		"would masquerade them, and they would be denied. To keep their addresses, set "
+		"externalTrafficPolicy: Local. To admit every client through the other nodes, use "
+		"the flag --ranges",
 	[DRAFT_TWINS] =
 		"No stable label tells these workloads apart, so each gets the rules of all. "
 		"If they have different jobs, give them different app labels",

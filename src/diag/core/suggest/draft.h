@@ -11,7 +11,7 @@ struct draft_workload {
 	const char *labels; /* the workload's labels, sorted */
 	/* Describes the newest Pod; NULL = the workload has no Pod. */
 	const struct templates_entry *newest;
-	bool seen; /* a flow record has this workload; connections from its own node do not count */
+	bool seen; /* a flow record has this workload; kubelet's probes do not count */
 	const struct netpol_service **services; /* set by backends_services() */
 	/* Set by selectors_choose(): */
 	const char *selector;
@@ -36,7 +36,6 @@ enum draft_peer {
 	DRAFT_NODES,
 	DRAFT_ADDRESS,
 	DRAFT_INTERNET, /* all addresses except private networks, pods, nodes and API servers */
-	DRAFT_PUBLIC,	/* all addresses except private networks and pods */
 	DRAFT_ANYWHERE, /* all addresses except pods */
 };
 
@@ -72,6 +71,8 @@ enum draft_list {
 	DRAFT_RANGES,
 	DRAFT_OPEN_PORTS,
 	DRAFT_MASQUERADED_PORTS,
+	DRAFT_ONLY_OTHER_ENTRIES,
+	DRAFT_ONLY_OWN_ENTRY,
 	DRAFT_TWINS,
 	DRAFT_DOUBTFUL_LABELS,
 	DRAFT_SHARED_LABELS,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "diag/core/suggest/permits.h"
+#include "diag/core/suggest/verdicts.h"
 #include "diag/model/flow_words.h"
 
 /* Returns the node whose pod subnet contains the address, or NULL. */
@@ -42,6 +43,20 @@ static const char *hidden_client(const struct suggest_cluster *c, const struct i
 			first = w->name;
 	}
 	return first;
+}
+
+bool own_node_needs_rule(struct draft *d, const struct flow_record *r)
+{
+	struct draft_workload *to = draft_find(d, &r->to);
+
+	if (!draft_covers(d, to) || !to->newest || !r->answered)
+		return false;
+	if (templates_has_port(to->newest->ports.probed, r->protocol, r->port))
+		return false;
+	if (!d->cluster->allows_ranges && permits_published_by(d, to, r->protocol, r->port))
+		return false;
+	return permits_is_node(d->cluster, &r->from.ip) && !permits_obstacle(d, r) &&
+	       !verdicts_deny(d, r);
 }
 
 static void check_record(struct draft *d, const struct flow_record *r,

@@ -6,15 +6,16 @@
 #include <string.h>
 
 #include "diag/core/suggest/dns.h"
+#include "diag/core/suggest/notes.h"
 #include "diag/core/suggest/selectors.h"
 #include "diag/core/suggest/verdicts.h"
 
-/* The most public addresses that are listed for one port. More addresses suggest a CDN, or
- * arbitrary peers. */
+/* With --ranges, the most public addresses that are listed for one port. More addresses suggest a
+ * CDN, or arbitrary peers. */
 #define ADDRESSES_MAX 10
-/* The most nodes that a rule lists. Each node needs up to 6 ipBlocks, and `kubectl apply` stores a
- * copy of the policy that must fit in 256 KiB. */
-#define NODES_MAX     250
+/* From this many nodes on, their ipBlocks make a policy large. Each node needs up to 6, and
+ * `kubectl apply` stores a copy of the policy that must fit in 256 KiB. */
+#define MANY_NODES    250
 
 /* The networks that are not public: RFC 1918, RFC 6598 (shared), RFC 3927 (link-local, which
  * includes cloud metadata services), RFC 4193 and RFC 4291. */
@@ -97,20 +98,13 @@ static void add(struct draft *d, struct draft_permit p)
 /* Adds a permit for `peer`, with the same subject, direction and port as the permit `like`. */
 static void add_implied(struct draft *d, const struct draft_permit *like, enum draft_peer peer)
 {
-	if (peer == DRAFT_NODES && d->cluster->n_nodes > NODES_MAX)
-		draft_note(
-			d, SUGGESTION_WARNINGS,
-			"With more than %d nodes, the rules have only the node addresses that were "
-			"seen. Add the others.",
-			NODES_MAX);
-	else
-		add(d, (struct draft_permit){
-			       .subject = like->subject,
-			       .direction = like->direction,
-			       .peer = peer,
-			       .protocol = like->protocol,
-			       .port = like->port,
-		       });
+	add(d, (struct draft_permit){
+		       .subject = like->subject,
+		       .direction = like->direction,
+		       .peer = peer,
+		       .protocol = like->protocol,
+		       .port = like->port,
+	       });
 }
 
 static bool is_dns_server(const struct draft *d, const struct draft_workload *w)
@@ -133,11 +127,12 @@ static bool is_api_server(const struct suggest_cluster *c, const struct flow_rec
 	return false;
 }
 
-/* Returns the Service by which external clients reach this port through any node, or NULL. */
-static const struct netpol_service *published_by(const struct suggest_cluster *c,
-						 const struct netpol_profile *pod,
-						 const struct draft_permit *p)
+const struct netpol_service *permits_published_by(struct draft *d, struct draft_workload *w,
+						  uint8_t protocol, uint16_t number)
 {
+	const struct suggest_cluster *c = d->cluster;
+	const struct netpol_profile *pod = draft_pod(d, w)->profile;
+
 	for (size_t i = 0; i < c->n_services; i++) {
 		const struct netpol_service *s = &c->services[i];
 		struct netpol_port port;
@@ -145,31 +140,36 @@ static const struct netpol_service *published_by(const struct suggest_cluster *c
 		if (!s->masquerades || !s->selector[0] || strcmp(s->namespace, pod->namespace) != 0)
 			continue;
 		if (netpol_selects(s->selector, pod->labels) &&
-		    judge_port(&s->target, pod, &port) && port.protocol == p->protocol &&
-		    port.first == p->port)
+		    judge_port(&s->target, pod, &port) && port.protocol == protocol &&
+		    port.first == number)
 			return s;
 	}
 	return NULL;
 }
 
-/* Allows the second source address that a NodePort client can have. The client keeps its address if
- * it enters at the pod's node. Otherwise it gets the address of the entry node. A rollout can move
- * the pod, and so change the source address. */
+/* Handles the second source address that a NodePort client can have. The client keeps its address
+ * if it enters at the pod's node. Otherwise it gets the address of the entry node. A rule for that
+ * second address admits clients that were never recorded, so it needs --ranges, or the question of
+ * `why`. */
 static void add_other_entry(struct draft *d, struct draft_workload *target,
 			    const struct draft_permit *p, bool from_node)
 {
-	const struct netpol_service *s = published_by(d->cluster, draft_pod(d, target)->profile, p);
-	const bool admits_nodes = from_node || (s && d->cluster->n_nodes > 1);
-	const bool may_be_masqueraded = from_node && !d->knows_clients;
+	const struct netpol_service *s = permits_published_by(d, target, p->protocol, p->port);
+	enum draft_list warning = DRAFT_MASQUERADED_PORTS;
 
-	if (admits_nodes)
+	if (from_node)
 		add_implied(d, p, DRAFT_NODES);
-	if (!admits_nodes || !s)
+	if (!s || (!from_node && d->cluster->n_nodes <= 1))
 		return;
-	if (may_be_masqueraded)
+	if (!d->cluster->allows_ranges && !d->knows_clients) {
+		warning = from_node ? DRAFT_ONLY_OTHER_ENTRIES : DRAFT_ONLY_OWN_ENTRY;
+	} else if (from_node && !d->knows_clients) {
 		add_implied(d, p, DRAFT_ANYWHERE);
-	draft_list(d, may_be_masqueraded ? DRAFT_OPEN_PORTS : DRAFT_MASQUERADED_PORTS,
-		   "%s port %u (Service %s)", target->of->name, p->port, s->name);
+		warning = DRAFT_OPEN_PORTS;
+	} else {
+		add_implied(d, p, DRAFT_NODES);
+	}
+	draft_list(d, warning, "%s port %u (Service %s)", target->of->name, p->port, s->name);
 }
 
 void permits_add_side(struct draft *d, const struct flow_record *r, enum netpol_direction direction,
@@ -198,8 +198,7 @@ void permits_add_side(struct draft *d, const struct flow_record *r, enum netpol_
 		p.peer = DRAFT_ANYWHERE;
 	} else if (is_api_server(d->cluster, r)) {
 		p.peer = DRAFT_API_SERVERS;
-	} else if (is_node && d->cluster->n_nodes <= NODES_MAX &&
-		   permits_is_node(d->cluster, &far->ip)) {
+	} else if (is_node && permits_is_node(d->cluster, &far->ip)) {
 		p.peer = DRAFT_NODES;
 	} else {
 		p.peer = DRAFT_ADDRESS;
@@ -376,17 +375,37 @@ static void widen(struct draft *d, struct draft_permit *first, const struct draf
 	}
 	if (!has_many && n_public <= ADDRESSES_MAX)
 		return;
-	range = has_many && (!n_public || n_public < n_addresses) ? DRAFT_ANYWHERE : DRAFT_PUBLIC;
+	range = has_many && (!n_public || n_public < n_addresses) ? DRAFT_ANYWHERE : DRAFT_INTERNET;
 	range = for_service ? DRAFT_ANYWHERE : range;
 	draft_list(d, DRAFT_RANGES, "%s %s port %u (%s)", first->subject->of->name,
 		   netpol_direction_names[first->direction], first->port,
-		   range == DRAFT_PUBLIC ? "all public ones" : "all outside the pod network");
+		   range == DRAFT_INTERNET ? "all public ones" : "all outside the pod network");
 	for (struct draft_permit *p = first; p < end; p++) {
-		if (is_public(p) || p->peer == DRAFT_ANYWHERE) {
+		if (is_on_internet(d->cluster, p) || p->peer == DRAFT_ANYWHERE) {
 			p->peer = range;
 			p->ip = (struct ip){0};
 		}
 	}
+}
+
+/* Removes the permits for addresses that the history has not kept, and names their ports as the
+ * suggestion's obstacle. A list of the other addresses would cut off these peers. */
+static void refuse_ranges(struct draft *d)
+{
+	struct suggestion_notes *ports = arena_new(d->a, struct suggestion_notes);
+	size_t n = 0;
+
+	for (const struct draft_permit *p = d->permits; p < d->permits + d->n_permits; p++) {
+		if (p->peer != DRAFT_ANYWHERE)
+			d->permits[n++] = *p;
+		else
+			notes_add(ports,
+				  arena_printf(d->a, "%s %s port %u", p->subject->of->name,
+					       netpol_direction_names[p->direction], p->port),
+				  d->a);
+	}
+	d->n_permits = n;
+	d->result->overflowed_ports = ports->n ? notes_join(ports, d->a) : NULL;
 }
 
 void permits_finish(struct draft *d)
@@ -400,9 +419,12 @@ void permits_finish(struct draft *d)
 			continue;
 		if (d->cluster->allows_internet && d->permits[first].direction == NETPOL_OUT)
 			open_internet(d, &d->permits[first], &d->permits[i]);
-		widen(d, &d->permits[first], &d->permits[i]);
+		if (d->cluster->allows_ranges)
+			widen(d, &d->permits[first], &d->permits[i]);
 		first = i;
 	}
+	if (!d->cluster->allows_ranges)
+		refuse_ranges(d);
 	merge_equal(d);
 }
 
@@ -468,16 +490,16 @@ static void except_cluster(struct draft *d, struct exceptions *e)
 	const struct suggest_cluster *c = d->cluster;
 	const size_t n_private = e->n;
 
-	for (size_t i = 0; i < c->n_nodes && e->n - n_private <= NODES_MAX; i++) {
+	for (size_t i = 0; i < c->n_nodes && e->n - n_private <= MANY_NODES; i++) {
 		except_host(e, &c->nodes[i].published[e->v6], d->a);
 		except_host(e, &c->nodes[i].internal[e->v6], d->a);
 	}
-	if (e->n - n_private > NODES_MAX) {
+	if (e->n - n_private > MANY_NODES) {
 		e->n = n_private;
 		draft_note(d, SUGGESTION_WARNINGS,
 			   "The nodes have over %d public addresses, so the rules for the internet "
 			   "allow the nodes, too. Add their networks to except.",
-			   NODES_MAX);
+			   MANY_NODES);
 	} else if (e->n > n_private) {
 		draft_note(d, SUGGESTION_WARNINGS,
 			   "The rules for the internet except the public addresses of the nodes. A "
@@ -511,6 +533,11 @@ static void append_nodes(struct draft *d, struct suggestion_rule *r)
 {
 	const struct suggest_cluster *c = d->cluster;
 
+	if (c->n_nodes > MANY_NODES)
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "With more than %d nodes, a policy may be too large for kubectl apply. "
+			   "Add --server-side.",
+			   MANY_NODES);
 	for (size_t kind = 0; kind < (size_t)IPV__COUNT * NODE_BLOCKS; kind++) {
 		const bool v6 = kind / NODE_BLOCKS;
 
@@ -568,10 +595,9 @@ const char *permits_add_peer(struct draft *d, const struct draft_permit *p,
 	case DRAFT_INTERNET:
 		append_range(d, rule, p->peer);
 		return "The internet: all public addresses outside the cluster";
-	case DRAFT_PUBLIC:
 	case DRAFT_ANYWHERE:
 		break;
 	}
 	append_range(d, rule, p->peer);
-	return p->peer == DRAFT_PUBLIC ? "Public addresses" : "Addresses outside the pod network";
+	return "Addresses outside the pod network";
 }

@@ -10,6 +10,10 @@
 bool permits_is_node(const struct suggest_cluster *c, const struct ip *ip);
 /* Returns the reason why no NetworkPolicy can describe the flow record, or NULL if a policy can. */
 const char *permits_obstacle(const struct draft *d, const struct flow_record *r);
+/* Returns the Service by which external clients reach this port of `w` through any node, or
+ * NULL. */
+const struct netpol_service *permits_published_by(struct draft *d, struct draft_workload *w,
+						  uint8_t protocol, uint16_t number);
 /* Adds permits for the source's egress or the target's ingress, as `direction` selects. Does
  * nothing unless that source or target is in the draft's namespace. */
 void permits_add_side(struct draft *d, const struct flow_record *r, enum netpol_direction direction,
@@ -20,8 +24,8 @@ void permits_add_record(struct draft *d, const struct flow_record *r, enum draft
  * denies the queries of `w`. A NULL `w` means a pod without labels. If `w` is the DNS server,
  * queries from all pods and nodes to `w` are permitted as well. */
 void permits_add_dns(struct draft *d, struct draft_workload *w);
-/* Replaces long lists of addresses by ranges, removes duplicates, and sorts the permits by subject,
- * direction, peer and port. The permits of the default-deny policy come last. */
+/* Replaces addresses by ranges where a flag allows that, removes duplicates, and sorts the permits
+ * by subject, direction, peer and port. The permits of the default-deny policy come last. */
 void permits_finish(struct draft *d);
 
 /* Returns whether the permits let all nodes connect to this port of `w`. */

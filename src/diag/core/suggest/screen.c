@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "diag/core/suggest/backends.h"
+#include "diag/core/suggest/own_node.h"
 #include "diag/core/suggest/permits.h"
 #include "diag/core/suggest/selectors.h"
 #include "diag/core/suggest/verdicts.h"
@@ -133,7 +134,9 @@ static void screen(struct draft *d, const struct flow_record *r, const struct fa
 	const char *why;
 	bool is_scan;
 
-	if (r->from_own_node || (!draft_covers(d, from) && !draft_covers(d, to)))
+	if (!draft_covers(d, from) && !draft_covers(d, to))
+		return;
+	if (r->from_own_node && !own_node_needs_rule(d, r))
 		return;
 	is_scan = is_part_of_scan(r, failures);
 	if (is_scan)

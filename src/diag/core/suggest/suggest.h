@@ -37,6 +37,9 @@ struct suggest_cluster {
 	/* With the flag --internet, egress to one public address allows all public addresses on
 	 * that port. */
 	bool allows_internet;
+	/* With the flag --ranges, a port whose peers are many or hidden gets a range of
+	 * addresses. */
+	bool allows_ranges;
 };
 
 /* Returns the policies for a namespace, or NULL if `h` has no workload there. The result is in `a`,

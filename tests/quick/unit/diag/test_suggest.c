@@ -155,6 +155,13 @@ static void clients_of_a_node_port_may_enter_anywhere(void **state)
 	saw(client, web, 81);
 	saw(client, web, 82);
 	suggest_for("shop");
+	assert_true(allows(outside("10.244.2.0"), web, 80) && allows(client, web, 81));
+	assert_false(allows(client, web, 80) || allows(outside("10.244.2.0"), web, 81));
+	has(remarks, "and record again: web port 80 (Service web).");
+	has(remarks, "the flag --ranges: web port 81 (Service admin).");
+
+	cluster.allows_ranges = true;
+	suggest_for("shop");
 	assert_true(allows(client, web, 80));
 	assert_false(allows(app("ops", "x"), web, 80));
 	has(notes(SUGGESTION_WARNINGS), "externalTrafficPolicy: Local: web port 80 (Service web).");
@@ -171,13 +178,50 @@ static void no_rule_is_left_without_peers(void **state)
 	saw(node("a", "10.244.1.0"), web, 80);
 	saw(node("a", "10.244.1.0"), web, 81);
 	saw(outside("192.168.1.5"), web, 81);
-	for (size_t n = 0; n <= ARRAY_SIZE(nodes); n += ARRAY_SIZE(nodes)) {
-		cluster.n_nodes = n;
-		suggest_for("shop");
-		assert_true(allows(outside("10.244.1.0"), web, 80));
-		assert_false(allows(outside("10.244.2.0"), web, 80));
-	}
+	cluster.n_nodes = 0;
+	suggest_for("shop");
+	assert_true(allows(outside("10.244.1.0"), web, 80));
+	assert_false(allows(outside("10.244.2.0"), web, 80));
+}
+
+static void a_rule_lists_all_nodes_of_a_large_cluster(void **state)
+{
+	const struct flow_end web = app("shop", "web");
+
+	(void)state;
+	cluster.n_nodes = ARRAY_SIZE(nodes);
+	for (size_t i = 2; i < cluster.n_nodes; i++)
+		nodes[i] = (struct suggest_node){
+			{addr(arena_printf(&arena, "192.168.%zu.%zu", i / 100, 2 * (i % 100)))}};
+	saw(node("a", "10.244.1.0"), web, 80);
+	suggest_for("shop");
+	assert_true(allows(outside("192.168.2.198"), web, 80));
+	assert_false(allows(outside("192.168.2.197"), web, 80));
 	has(notes(SUGGESTION_WARNINGS), "With more than 250 nodes");
+}
+
+static void many_addresses_are_listed(void **state)
+{
+	const struct flow_end web = app("shop", "web");
+
+	(void)state;
+	make_dual_stack();
+	for (int i = 0; i < 100; i++) {
+		saw(outside(arena_printf(&arena, "203.0.113.%d", 2 * i)), web, 80);
+		saw(web, outside(arena_printf(&arena, "2001:db8::%d", 2 * i)), 443);
+	}
+	suggest_for("shop");
+	assert_null(result->overflowed_ports);
+	assert_true(allows(outside("203.0.113.198"), web, 80));
+	assert_true(allows(web, outside("2001:db8::198"), 443));
+	assert_false(allows(outside("203.0.113.197"), web, 80));
+	assert_false(allows(web, outside("2001:db8::197"), 443));
+
+	saw(MANY, web, 80);
+	saw(web, MANY, 25);
+	suggest_for("shop");
+	assert_string_equal(result->overflowed_ports, "web ingress port 80, web egress port 25");
+	has_not(yaml, "/0\n");
 }
 
 static void many_addresses_become_a_range(void **state)
@@ -185,6 +229,8 @@ static void many_addresses_become_a_range(void **state)
 	const struct flow_end web = app("shop", "web");
 
 	(void)state;
+	cluster.allows_ranges = true;
+	nodes[0].published[IPV4] = addr("198.51.100.77");
 	make_dual_stack();
 	for (int i = 0; i < 11; i++)
 		saw(web, outside(arena_printf(&arena, "203.0.113.%d", i)), 443);
@@ -200,6 +246,7 @@ static void many_addresses_become_a_range(void **state)
 	assert_false(allows(web, outside("192.168.1.6"), 443) ||
 		     allows(web, outside("169.254.169.254"), 25));
 	assert_false(allows(web, outside("198.51.100.1"), 80));
+	assert_false(allows(web, outside("198.51.100.77"), 443));
 	assert_true(allows(outside("192.168.1.6"), web, 8080));
 	assert_false(allows(app("ops", "x"), web, 8080) ||
 		     allows(outside("fd00:244::5"), web, 8080));
@@ -280,6 +327,7 @@ static void a_listed_client_of_a_node_port_stands_for_all(void **state)
 	add_service("shop", "entry", "app In web\n", 80, (struct netpol_port){IPPROTO_TCP, 80, 80},
 		    true);
 	saw(outside("192.168.5.5"), app("shop", "web"), 80);
+	cluster.allows_ranges = true;
 	suggest_for("shop");
 	has(remarks, "in place of the nodes: web port 80 (Service entry).");
 	cluster.n_nodes = 1;
@@ -346,6 +394,9 @@ static void the_internet_stands_for_further_public_addresses(void **state)
 	saw(web, outside("203.0.113.1"), 1);
 	saw(web, outside("203.0.113.1"), 2);
 	saw(web, outside("192.168.5.5"), 2);
+	suggest_for("shop");
+	assert_string_equal(result->overflowed_ports, "web egress port 2, web egress port 3");
+	cluster.allows_ranges = true;
 	suggest_for("shop");
 	has_not(remarks, "exception");
 	assert_true(allows(web, outside("203.0.113.77"), 1));
@@ -638,6 +689,8 @@ int main(void)
 		TEST(nodes_may_change_their_roles),
 		TEST(clients_of_a_node_port_may_enter_anywhere),
 		TEST(no_rule_is_left_without_peers),
+		TEST(a_rule_lists_all_nodes_of_a_large_cluster),
+		TEST(many_addresses_are_listed),
 		TEST(many_addresses_become_a_range),
 		TEST(all_pods_of_a_workload_with_a_varying_label_get_its_rules),
 		TEST(two_workloads_differ_only_in_labels_that_last),

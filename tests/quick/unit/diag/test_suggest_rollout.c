@@ -160,18 +160,25 @@ static void no_selector_names_a_node(void **state _unused_)
 	has(remarks, "allow a range with endPort: shop/one.\n");
 }
 
-static void a_client_on_the_own_node_is_named(void **state _unused_)
+static void a_client_on_the_own_node_may_move(void **state _unused_)
 {
 	const struct flow_end web = app("shop", "web"), own = node("a", "10.244.1.1");
 
 	for (uint16_t port = 80; port < 83; port++)
 		saw(own, web, port)->from_own_node = true;
 	saw(node("b", "10.244.2.0"), web, 82);
+	saw(own, web, 84)->from_own_node = true;
+	add_service("shop", "entry", "app In web\n", 84, (struct netpol_port){IPPROTO_TCP, 84, 84},
+		    true);
 	saw(outside("127.0.0.1"), web, 83)->from_own_node = true;
 	templates_begin(&templates, &history);
 	put_app("web", NEW_S, &(struct pod_ports){"", "81/6\n", ""});
 	suggest_with_pods();
-	has(remarks, "Allow the nodes with ipBlocks: web 80/tcp.\n");
+	assert_true(allows(outside("10.244.2.0"), web, 80));
+	assert_false(allows(outside("192.168.77.50"), web, 80));
+	assert_false(allows(outside("10.244.2.0"), web, 81));
+	assert_false(allows(outside("10.244.2.0"), web, 84));
+	has(remarks, "allow the nodes with ipBlocks: web 84/tcp.\n");
 	assert_true(allows(outside("10.244.2.0"), web, 83));
 	has_not(yaml, "127.0.0.1");
 }
@@ -269,6 +276,7 @@ static void a_second_suggestion_is_the_same_or_says_what_it_removes(void **state
 						  .kind = NETPOL_NAMESPACE});
 	make_dual_stack();
 	saw(web, db, 5432);
+	cluster.allows_ranges = true;
 	saw(MANY, web, 80);
 	saw(node("a", "10.244.1.0"), web, 81);
 	saw(app("ops", "backup"), db, 22);
@@ -334,6 +342,7 @@ static void a_rule_with_other_exceptions_counts_as_removed(void **state _unused_
 {
 	char *edited, *exception;
 
+	cluster.allows_ranges = true;
 	saw(MANY, app("shop", "web"), 80);
 	suggest_for("shop");
 	edited = arena_strdup(&arena, yaml);
@@ -441,7 +450,7 @@ int main(void)
 		TEST(a_client_reaches_all_workloads_of_the_service),
 		TEST(a_label_that_was_added_is_used),
 		TEST(no_selector_names_a_node),
-		TEST(a_client_on_the_own_node_is_named),
+		TEST(a_client_on_the_own_node_may_move),
 		TEST(the_pods_of_an_app_are_its_template),
 		TEST(a_host_pod_beside_a_probed_port_is_named),
 		TEST(one_way_udp_to_a_declared_port_gets_a_rule),
