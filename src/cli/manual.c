@@ -113,6 +113,9 @@ static const char netconf_tail[] =
 	"Sets a flag of the agent: FLANNELD_IFACE sets \\-\\-iface. Write numbers and booleans in\n"
 	"quotes. Agents read these keys only when they start, and flags in the DaemonSet override\n"
 	"them. A DaemonSet that was patched from flannel's does not read them.\n"
+	".TP\n"
+	".I any other key\n"
+	"Has no effect. The status names it, with the nearest known key.\n"
 	".SH SEE ALSO\n"
 	".BR loden (8)\n";
 

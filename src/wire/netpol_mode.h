@@ -12,6 +12,7 @@
 #define NETPOL_CLUSTER_MODE_KEY "cluster-network-policy"
 #define NETPOL_ROUTERS_KEY	"network-policy-routers"
 #define ACCELERATION_KEY	"acceleration"
+#define SHORTCUT_KEY		"shortcut"
 #define LIMIT_NETPOL_MODE_BYTES 4096
 
 /* These three functions parse a mode or an on/off switch. They also accept "true" and "false",

@@ -14,8 +14,6 @@
 
 /* syscalls: unlink unlinkat access faccessat */
 
-#define SHORTCUT_KEY "shortcut"
-
 struct settings {
 	const struct opts *opts;
 	struct netpol_news news;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_OPTIONS_FLAG_KEYS_H
 #define AGENT_OPTIONS_FLAG_KEYS_H
-/* Finds the ConfigMap's FLANNELD_ keys that are not in effect.
+/* Finds the ConfigMap's keys that are not in effect: unknown keys, and FLANNELD_ keys.
  *
- * A container gets these keys as variables, but only when it starts. The keys are also files beside
- * net-conf.json, which kubelet updates. Keys that an argument overrides are left out. */
+ * A container gets the FLANNELD_ keys as variables, but only when it starts. All keys are also
+ * files beside net-conf.json, which kubelet updates. Keys that an argument overrides are left
+ * out. */
 
 #include "agent/options/opts.h"
 #include "model/health/condition.h"
@@ -14,6 +15,8 @@ struct flag_keys {
 	uint64_t passed;  /* the variable once matched the key, so the container gets the key */
 	uint64_t pending; /* the container gets the key, and the key has changed since the start */
 	uint64_t ignored; /* the key has never matched the variable */
+	/* Names the unknown keys, each with the nearest known key; "" = there is none. */
+	char unknown[CONDITION_TEXT_SIZE];
 };
 
 /* Compares the files with the environment. Call it at the start, and after each change. */

@@ -95,10 +95,52 @@ static void only_keys_that_a_restart_applies_are_pending(void **state)
 	assert_int_equal(rmdir(dir), 0);
 }
 
+/* Returns the list of unknown keys for a ConfigMap with this key. */
+static const char *verdict_on(const char *key, struct arena *a)
+{
+	char name[] = "x", flag[] = "--net-config-path=./mine.json", *argv[] = {name, flag};
+	const char *path = arena_printf(a, "..data/%s", key);
+	struct flag_keys k = {0};
+	struct opts o;
+
+	assert_int_equal(opts_parse(2, argv, &o, NULL), 0);
+	set_key("./mine.json", "{}");
+	set_key(path, "x");
+	flag_keys_read(&k, &o);
+	set_key(path, NULL);
+	set_key("./mine.json", NULL);
+	assert_int_equal(rmdir("..data"), 0);
+	return arena_strdup(a, k.unknown);
+}
+
+static void an_unknown_key_is_named_with_the_nearest(void **state _unused_)
+{
+	static const char *const keys[][2] = {
+		{"mine.json", ""},
+		{"cni-conf.json", ""},
+		{"network-policy", ""},
+		{"FLANNELD_IFACE", ""},
+		{"networkPolicy", "networkPolicy (did you mean network-policy?)"},
+		{"loden.flowHistory", "loden.flowHistory (did you mean flow-history?)"},
+		{"FLANNELD_IFAEC", "FLANNELD_IFAEC (did you mean FLANNELD_IFACE?)"},
+		{"ip-masq", "ip-masq (did you mean FLANNELD_IP_MASQ?)"},
+		{"README", "README"},
+	};
+	_cleanup_(arena_fini) struct arena a = {0};
+	char dir[] = "/tmp/loden-keys-XXXXXX";
+
+	assert_non_null(mkdtemp(dir));
+	assert_int_equal(chdir(dir), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		assert_string_equal(verdict_on(keys[i][0], &a), keys[i][1]);
+	assert_int_equal(rmdir(dir), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_keys_that_a_restart_applies_are_pending),
+		cmocka_unit_test(an_unknown_key_is_named_with_the_nearest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
