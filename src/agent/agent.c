@@ -12,6 +12,7 @@
 #include "agent/kube/policy_settings.h"
 #include "agent/options/conf.h"
 #include "agent/state/lease_record.h"
+#include "agent/state/private_files.h"
 #include "agent/state/recorder.h"
 #include "agent/state/subnet_file.h"
 #include "base/log.h"
@@ -230,6 +231,7 @@ static int agent_open(struct agent *a, struct err *err)
 	a->earlier_loss = earlier_loss_load(a->opts->run_dir);
 	if (process_state_dir(a->opts->state_dir, err) != 0)
 		log_warn("agent.no_state_dir", "why=\"%s\"", err->text);
+	private_files_protect(a->opts);
 	if (a->process.has_lock)
 		recorder_open(a->opts->state_dir);
 	r = process_signals(&a->process, err);

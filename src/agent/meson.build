@@ -90,6 +90,7 @@ agent_sources = files(
 	'reconcile.c',
 	'reported.c',
 	'state/lease_record.c',
+	'state/private_files.c',
 	'state/private_key.c',
 	'state/recorder.c',
 	'state/saved.c',

@@ -29,7 +29,7 @@ void add_failure_write(const char *subnet_file, const char *error)
 
 	text_add(&TEXT(line), "%llu %.300s\n", at_ms, error);
 	if (path[0])
-		(void)file_replace(path, line, NULL);
+		(void)file_replace_private(path, line, NULL);
 }
 
 void add_failure_clear(const char *subnet_file)

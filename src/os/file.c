@@ -284,19 +284,39 @@ int file_new_commit(struct file_new *f, struct err *err)
 	return 0;
 }
 
+static int write_and_commit(struct file_new *f, const char *text, struct err *err)
+{
+	if (write_text(f->fd, text) < 0) {
+		const int r = fail_change(err, "write", f->path);
+
+		file_new_drop(f);
+		return r;
+	}
+	return file_new_commit(f, err);
+}
+
 int file_replace(const char *path, const char *text, struct err *err)
 {
 	struct file_new f;
-	int r = file_new_open(path, &f, err);
 
-	if (r < 0)
-		return r;
-	if (write_text(f.fd, text) < 0) {
-		r = fail_change(err, "write", path);
-		file_new_drop(&f);
-		return r;
-	}
-	return file_new_commit(&f, err);
+	return file_new_open(path, &f, err) ?: write_and_commit(&f, text, err);
+}
+
+int file_replace_private(const char *path, const char *text, struct err *err)
+{
+	struct file_new f;
+
+	return file_new_open_secret(path, FILE_MODE_PRIVATE, &f, err)
+		       ?: write_and_commit(&f, text, err);
+}
+
+void file_make_private(const char *path)
+{
+	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode))
+		(void)fchmod(fd, st.st_mode & S_IRWXU);
 }
 
 int file_make_dir(const char *path, unsigned mode, struct err *err)

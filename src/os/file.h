@@ -59,6 +59,12 @@ bool file_id_eq(const struct file_id *a, const struct file_id *b);
  * after a crash. A new file has mode 0644, a replaced file keeps its mode. Missing parent
  * directories are created with mode 0755. */
 int file_replace(const char *path, const char *text, struct err *err);
+/* Like file_replace(), but only the owner may read the file. Use it for a text that can name pods,
+ * namespaces or policies. */
+#define FILE_MODE_PRIVATE 0600
+int file_replace_private(const char *path, const char *text, struct err *err);
+/* Lets only the owner read a regular file. Does nothing if there is no such file. */
+void file_make_private(const char *path);
 
 /* A file that is being replaced atomically, as by file_replace(), but in steps. Call
  * file_new_open(), file_new_write() as often as needed, and then file_new_commit() or

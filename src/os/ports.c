@@ -108,7 +108,7 @@ static void save(const struct ports *p, const char *dir)
 	}
 	/* Ignores errors, because this agent has the table in memory. Only the next agent and
 	 * diagnostic commands read the file. */
-	file_replace(file_in_dir(dir, PORTS_NAME, path), bytes, NULL);
+	file_replace_private(file_in_dir(dir, PORTS_NAME, path), bytes, NULL);
 	free(bytes);
 }
 

@@ -123,7 +123,13 @@ uint64_t proc_memory_limit_bytes(void)
 	return limit == UINT64_MAX ? 0 : limit;
 }
 
-bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
+enum sockets {
+	UDP_SOCKETS,
+	TCP_LISTENERS,
+	TCP_SOCKETS,
+};
+
+static bool each_socket(const char *proc, enum sockets which, proc_socket_fn *fn, void *arg)
 {
 	bool stopped = false;
 
@@ -132,15 +138,15 @@ bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
 		struct proc_net_socket s;
 		FILE *table;
 
-		snprintf(path, sizeof(path), "%s/net/%s%s", proc, tcp ? "tcp" : "udp",
-			 v6 ? "6" : "");
+		snprintf(path, sizeof(path), "%s/net/%s%s", proc,
+			 which == UDP_SOCKETS ? "udp" : "tcp", v6 ? "6" : "");
 		table = fopen(path, "re");
 		while (table && !stopped && fgets(line, sizeof(line), table)) {
 			if (!proc_net_parse_socket(line, &s))
 				continue;
 			/* Stops at the first TCP socket that does not listen, because the kernel
 			 * lists listening sockets first (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
-			if (tcp && s.state != PROC_NET_LISTEN)
+			if (which == TCP_LISTENERS && s.state != PROC_NET_LISTEN)
 				break;
 			stopped = fn(arg, &s);
 		}
@@ -148,6 +154,33 @@ bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
 			fclose(table);
 	}
 	return stopped;
+}
+
+bool proc_each_socket(const char *proc, bool tcp, proc_socket_fn *fn, void *arg)
+{
+	return each_socket(proc, tcp ? TCP_LISTENERS : UDP_SOCKETS, fn, arg);
+}
+
+/* Copies the socket to `wanted` if it has the same ends. A socket that no process has open shows
+ * the uid 0, so it does not count. */
+static bool take_connection(void *wanted, const struct proc_net_socket *s)
+{
+	struct proc_net_socket *w = wanted;
+
+	if (!s->inode || s->port != w->port || s->remote_port != w->remote_port)
+		return false;
+	if (!ip_eq(&s->ip, &w->ip) || !ip_eq(&s->remote_ip, &w->remote_ip))
+		return false;
+	*w = *s;
+	return true;
+}
+
+bool proc_find_owner(struct proc_net_socket ends, uint32_t *ret_uid)
+{
+	if (!each_socket("/proc", TCP_SOCKETS, take_connection, &ends))
+		return false;
+	*ret_uid = ends.uid;
+	return true;
 }
 
 static bool has_port(void *port, const struct proc_net_socket *s)

@@ -37,6 +37,9 @@ bool proc_has_port(bool tcp, uint16_t port);
 /* Finds an IPv4 or IPv6 socket with this local port. A TCP socket counts only if it listens on an
  * address other than loopback. */
 bool proc_find_socket(const char *proc, bool tcp, uint16_t port, struct proc_net_socket *ret);
+/* Finds the user who has opened the TCP socket with these local and remote addresses and ports. It
+ * reads the list of all TCP sockets, so it is slow. */
+bool proc_find_owner(struct proc_net_socket ends, uint32_t *ret_uid);
 
 /* Returns net.ipv4.ip_local_port_range, or the kernel's default if that cannot be read. */
 struct link_ports proc_ephemeral_ports(void);

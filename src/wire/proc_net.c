@@ -30,26 +30,37 @@ static uint64_t hex_number(const char *s, size_t max_digits)
 	return n;
 }
 
-/* A line such as "12: 0100007F:2118 00000000:0000 07 … 1000 0 5678 …" has a number, the local
- * address and port, the remote address and port, and the state. Later columns are the uid, the
- * timeout, and the inode. Each 32 bits of an address are in the host's byte order. */
-bool proc_net_parse_socket(const char *line, struct proc_net_socket *ret)
+/* Parses an address and a port, such as "0100007F:2118". Each 32 bits of the address are in the
+ * host's byte order. */
+static bool parse_end(const char *text, struct ip *ret_ip, uint16_t *ret_port)
 {
-	const char *local = skip_words(line, 1);
-	const size_t n_digits = strspn(local, "0123456789ABCDEF");
+	const size_t n_digits = strspn(text, "0123456789ABCDEF");
 	uint32_t words[4];
 
-	if ((n_digits != 8 && n_digits != 32) || local[n_digits] != ':')
+	if ((n_digits != 8 && n_digits != 32) || text[n_digits] != ':')
 		return false;
 	for (size_t i = 0; i < n_digits / 8; i++)
-		words[i] = (uint32_t)hex_number(local + 8 * i, 8);
-	*ret = (struct proc_net_socket){
-		.ip = ip_from_bytes(words, n_digits / 2),
-		.port = (uint16_t)hex_number(local + n_digits + 1, 4),
+		words[i] = (uint32_t)hex_number(text + 8 * i, 8);
+	*ret_ip = ip_from_bytes(words, n_digits / 2);
+	*ret_port = (uint16_t)hex_number(text + n_digits + 1, 4);
+	return true;
+}
+
+/* A line such as "12: 0100007F:2118 00000000:0000 07 … 1000 0 5678 …" has a number, the local
+ * address and port, the remote address and port, and the state. Later columns are the uid, the
+ * timeout, and the inode. */
+bool proc_net_parse_socket(const char *line, struct proc_net_socket *ret)
+{
+	struct proc_net_socket s = {
 		.state = (uint8_t)hex_number(skip_words(line, 3), 2),
 		.uid = (uint32_t)text_number(skip_words(line, 7)),
 		.inode = (unsigned long)text_number(skip_words(line, 9)),
 	};
+
+	if (!parse_end(skip_words(line, 1), &s.ip, &s.port))
+		return false;
+	parse_end(skip_words(line, 2), &s.remote_ip, &s.remote_port);
+	*ret = s;
 	return true;
 }
 

@@ -12,6 +12,8 @@
 struct proc_net_socket {
 	struct ip ip; /* the local address; unset = "::" */
 	uint16_t port;
+	struct ip remote_ip;
+	uint16_t remote_port;
 	uint8_t state;
 	uint32_t uid;
 	unsigned long inode; /* the socket's inode number, as shown in /proc/PID/fd */

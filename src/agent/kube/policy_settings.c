@@ -112,12 +112,12 @@ static void save(struct settings *s, const char *name, const char *value)
 
 	file_in_dir(s->opts->run_dir, name, run_path);
 	(void)file_read(file_in_dir(s->opts->state_dir, name, path), old, sizeof(old), NULL);
-	if (strcmp(old, value) == 0 || file_replace(path, value, &s->unsaved) == 0) {
+	if (strcmp(old, value) == 0 || file_replace_private(path, value, &s->unsaved) == 0) {
 		unlink(run_path);
 		return;
 	}
 	unlink(path);
-	if (file_replace(run_path, value, NULL) < 0)
+	if (file_replace_private(run_path, value, NULL) < 0)
 		unlink(run_path);
 }
 

@@ -63,7 +63,8 @@ static void rotate(struct recorder *r)
 
 static int append(struct recorder *r, const char *line, size_t n, off_t *ret_offset)
 {
-	_cleanup_(file_close) int fd = open(r->path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+	_cleanup_(file_close) int fd =
+		open(r->path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE_PRIVATE);
 	char buf[sizeof(HISTORY_FIRST_LINE) + HISTORY_LINE_SIZE], last = '\n';
 	struct text t = TEXT(buf);
 	struct stat st;

@@ -51,7 +51,8 @@ static struct answer give_page(const struct httpd *h, const struct serve_request
 {
 	struct answer a = {.status = "200 OK", .type = "text/html; charset=utf-8"};
 
-	a.page = h->conf.page(h->conf.arg, r->local && host_is_no_name(r->text), a.policy);
+	a.page = h->conf.page(h->conf.arg, host_is_no_name(r->text) && serve_is_from_root(r),
+			      a.policy);
 	a.body = a.page;
 	return a;
 }

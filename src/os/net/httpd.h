@@ -18,8 +18,9 @@ typedef bool httpd_ready_fn(void *arg);
 /* Returns the text for /metrics, which must stay valid until the next call. */
 typedef const char *httpd_metrics_fn(void *arg);
 /* httpd_page_fn returns an HTML document, which the caller frees, and its Content-Security-Policy.
- * `here` means that the request comes from this machine, and that its Host header is an IP address
- * or localhost. Another site could point any other name to this machine (DNS rebinding). */
+ * `here` means that the request comes from root on this machine, and that its Host header is an IP
+ * address or localhost. Another site could point any other name to this machine (DNS
+ * rebinding). */
 #define HTTPD_POLICY_SIZE 300
 typedef char *httpd_page_fn(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE]);
 

@@ -16,10 +16,11 @@
 
 #include "os/child.h"
 #include "os/denied.h"
+#include "os/proc.h"
 #include "os/sockaddr.h"
 
 /* syscalls: socket bind listen accept4 setsockopt shutdown close ppoll */
-/* syscalls: chmod fchmod fchmodat unlink unlinkat */
+/* syscalls: chmod fchmod fchmodat unlink unlinkat getpeername getsockname geteuid */
 
 #define BACKLOG 16
 
@@ -27,7 +28,7 @@ struct client {
 	struct serve *serve;
 	struct bufferevent *bev; /* NULL = this slot is free */
 	uint64_t accepted;	 /* the client's serial number; the oldest client has the lowest */
-	bool local, answered;
+	bool answered;
 };
 
 struct serve {
@@ -241,7 +242,8 @@ static void on_read(struct bufferevent *bev, void *arg)
 	n = at.pos < 0 ? evbuffer_get_length(in) : (size_t)at.pos + strlen(end);
 	request = MUST(calloc(1, n + 1));
 	evbuffer_remove(in, request, n);
-	a.request = (struct serve_request){request, .too_long = at.pos < 0, .local = c->local};
+	a.request = (struct serve_request){request, .too_long = at.pos < 0,
+					   .fd = bufferevent_getfd(c->bev)};
 	a.is_framed = a.conf->is_long && evbuffer_search(in, SERVE_ASK_FRAME, 1, NULL).pos == 0;
 	evbuffer_drain(in, evbuffer_get_length(in));
 	if (a.conf->is_long && a.conf->is_long(request))
@@ -284,34 +286,36 @@ static struct client *free_slot(struct serve *s)
 	return oldest;
 }
 
-/* Returns whether the client uses a unix socket or a loopback address. Such a client is on this
- * machine, because the kernel drops packets from other machines that have a loopback source
- * address. */
-static bool is_local(const union sockaddr_ip *from)
+bool serve_is_from_root(const struct serve_request *request)
 {
-	struct ip ip = {0};
+	union sockaddr_ip client = {.v6 = {0}}, server = {.v6 = {0}};
+	socklen_t client_size = sizeof(client), server_size = sizeof(server);
+	struct proc_net_socket ends;
+	uint32_t uid;
 
-	if (from->any.sa_family == AF_INET)
-		ip = ip_from_bytes(&from->v4.sin_addr, sizeof(from->v4.sin_addr));
-	else if (from->any.sa_family == AF_INET6)
-		ip = ip_from_bytes(&from->v6.sin6_addr, sizeof(from->v6.sin6_addr));
-	return from->any.sa_family == AF_UNIX || ip_is_loopback(&ip);
+	if (getpeername(request->fd, &client.any, &client_size) < 0 ||
+	    getsockname(request->fd, &server.any, &server_size) < 0)
+		return false;
+	/* Both families have the port at the same place. */
+	ends = (struct proc_net_socket){.ip = sockaddr_address(&client),
+					.port = ntohs(client.v4.sin_port),
+					.remote_ip = sockaddr_address(&server),
+					.remote_port = ntohs(server.v4.sin_port)};
+	return ip_is_loopback(&ends.ip) && proc_find_owner(ends, &uid) &&
+	       (uid == 0 || uid == geteuid());
 }
 
 static void on_connect(void *arg, int fd)
 {
 	struct serve *s = arg;
-	union sockaddr_ip from = {.v6 = {0}};
-	socklen_t size = sizeof(from);
 	struct client *c;
-	int peer = accept4(fd, &from.any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+	int peer = accept4(fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 
 	if (peer < 0)
 		return;
 	c = free_slot(s);
 	c->bev = MUST(bufferevent_socket_new(loop_base(s->conf.loop), peer, BEV_OPT_CLOSE_ON_FREE));
 	c->accepted = s->n_accepted++;
-	c->local = is_local(&from);
 	bufferevent_setcb(c->bev, on_read, on_written, on_end, c);
 	bufferevent_setwatermark(c->bev, EV_READ, 0, limit_of(s));
 	set_timeout(c, SERVE_TIMEOUT_MS);

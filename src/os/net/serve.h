@@ -31,8 +31,13 @@ struct serve_request {
 	 * validated. */
 	const char *text;
 	bool too_long; /* `text` is only the beginning of the request */
-	bool local;    /* the request came over the loopback interface or a unix socket */
+	int fd;	       /* the connection, for serve_is_from_root() */
 };
+
+/* Returns whether the request came by TCP over the loopback interface, from a socket of root or of
+ * this process's user. The container runtime opens such a socket for `kubectl port-forward`. Call
+ * it only for a request that is not answered in a child. */
+bool serve_is_from_root(const struct serve_request *request);
 
 /* Handles a request, and writes the answer to `ret_answer`. */
 typedef void serve_fn(void *arg, const struct serve_request *request, FILE *ret_answer);

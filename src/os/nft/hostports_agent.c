@@ -152,7 +152,7 @@ void hostports_save(const char *dir, const struct netstate *want, uint64_t *hash
 	file_in_dir(dir, HOSTPORTS_NAME, path);
 	if (!*hash) {
 		file_remove(path, NULL);
-	} else if (file_new_open(path, &f, NULL) == 0) {
+	} else if (file_new_open_secret(path, FILE_MODE_PRIVATE, &f, NULL) == 0) {
 		write_all(want, &f);
 		file_new_commit(&f, NULL);
 	}

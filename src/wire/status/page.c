@@ -601,7 +601,7 @@ void page_format(const struct page *p, struct text *t)
 		add_node(t, p);
 	} else {
 		text_add(t, "<section>\n<h2>Details</h2>\n<p class=\"card\">Names, addresses and "
-			    "causes are shown only on the node itself, at localhost, or through "
+			    "causes are shown only to root on the node, at localhost, or through "
 			    "kubectl port-forward.</p>\n</section>\n");
 	}
 	text_add(t,
