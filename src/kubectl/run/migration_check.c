@@ -13,6 +13,7 @@
 #include "wire/lines_json.h"
 
 #define CLUSTER_CIDR_FLAG "--cluster-cidr="
+#define CONSENT_FLAG	  "--allow-unenforced-policies"
 #define USUAL_LEN(v6)	  ((v6) ? 56 : 16) /* the usual prefix length of a pod network */
 
 void migration_check_add(struct migration_check *x, const char *name, const char *fmt, ...)
@@ -270,6 +271,42 @@ static void check_kinds(struct migration_check *x)
 	}
 }
 
+/* Returns the number of objects of a standard kind of policies. */
+static size_t count_standard(struct migration_check *x, const char *resource)
+{
+	struct inventory_kind kind = {resource};
+
+	inventory_count(x->s, &kind);
+	if (kind.failure)
+		migration_check_add(x, "unknown", "cannot count %s: %s", resource, kind.failure);
+	return kind.n_objects;
+}
+
+/* Requires consent to the time in which neither pod network enforces the cluster's policies. Call
+ * check_kinds() first. */
+static void check_enforcement_gap(struct migration_check *x)
+{
+	static const char tiers[] = "clusternetworkpolicies.policy.networking.k8s.io";
+	const bool has_consent = request_has(&x->s->request, CONSENT_FLAG);
+	size_t n = count_standard(x, "networkpolicies.networking.k8s.io");
+
+	if (text_has_line(x->inv.resources ?: "", tiers, strlen(tiers)))
+		n += count_standard(x, tiers);
+	for (const struct inventory_kind *k = x->inv.kinds; k < x->inv.kinds + x->inv.n_kinds;
+	     k++) {
+		if (k->meaning.class == OTHER_KINDS_POLICY ||
+		    k->meaning.class == OTHER_KINDS_ADMIN_POLICY)
+			n += k->n_objects;
+	}
+	if (n)
+		migration_check_add(
+			x, has_consent ? "differs" : "stops",
+			"the cluster has %zu policy object(s). None is enforced from step 2 "
+			"until the end of step 5 in " OTHER_NETWORK_PAGE
+			", so all pods accept all connections in that time%s",
+			n, has_consent ? "" : ". To accept that, add " CONSENT_FLAG);
+}
+
 /* Reports the Cilium settings with which the documented migration steps may not work. */
 static void check_cilium_assumptions(struct migration_check *x, const json_t *data)
 {
@@ -366,6 +403,8 @@ struct words run_migration_check(struct session *s)
 	for (enum other_network_id id = 0; id < OTHER_NETWORK__COUNT; id++)
 		check_network(&x, id);
 	check_kinds(&x);
+	if (has_network)
+		check_enforcement_gap(&x);
 	if (x.inv.has_kube_proxy)
 		migration_check_add(&x, "kube-proxy", "DaemonSet");
 	if (failure)

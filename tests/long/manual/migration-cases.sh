@@ -142,7 +142,7 @@ want_pods_reach_each_other() {
 
 # shellcheck disable=SC2154 # $out of run_block
 step_check() { # NETWORK
-	run_block 'loden check' "s|IMAGE|$IMAGE|"
+	run_block 'loden check' "s|IMAGE|$IMAGE --allow-unenforced-policies|"
 	want_match 'the check names the network' "present pod network is $1" "$out"
 	VALUES=$(echo "$out" | grep -- '^ *--set')
 }

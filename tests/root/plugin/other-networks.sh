@@ -23,7 +23,7 @@ add() {
 	wait_for 20 "the $1 $4 exists" kubectl apply -f "$T/object.yml"
 }
 check() { # WHAT EXIT_CODE
-	want_exit "$1" "$2" kubectl loden check --image "$image" a
+	want_exit "$1" "$2" kubectl loden check --image "$image" --allow-unenforced-policies a
 }
 # break_api GROUP: registers an aggregated API without a server
 break_api() {
@@ -71,6 +71,8 @@ add QuotaPolicy quotapolicies example.com few null
 add BGPConfiguration bgpconfigurations crd.projectcalico.org default '{serviceLoadBalancerIPs: [{cidr: 192.0.2.0/24}]}'
 break_api metrics.k8s.io
 on a nft add table arp calico-arp # Felix makes it with each data plane
+want_exit 'policies need consent' 1 kubectl loden check --image "$image" a
+want_match 'it names the flag' '^STOPS .*2 policy object.*--allow-unenforced-policies' "$out"
 check 'VXLAN fits' 0
 want_match 'by its pool' '^ok .*pool v4 .* uses VXLAN' "$out"
 for kind in GlobalNetworkPolicy AdminNetworkPolicy QuotaPolicy; do want_match "$kind" "^differs .*kind $kind" "$out"; done
