@@ -116,7 +116,7 @@ plugin_rules() {
 	cat <<-END
 		builddir = ${2%/*}
 		all = -Os -g0 -std=gnu2x -D_GNU_SOURCE -UNDEBUG -fno-strict-aliasing -fstack-protector-strong
-		own = -Wall -Isrc -ffunction-sections -fdata-sections -DLODEN_VERSION='"$version"'
+		own = -Wall -Isrc -I${2%/*} -ffunction-sections -fdata-sections -DLODEN_VERSION='"$version"'
 		rule compile
 		  command = $cc \$all $cflags \$flags -MD -MF \$out.d -c \$in -o \$out
 		  depfile = \$out.d
@@ -168,6 +168,7 @@ plugin_build() (
 		fetch_zig && fetch_jansson && fetch_libyaml && plugin_licences "$1" >"$2/copyright" || exit
 		export ZIG_GLOBAL_CACHE_DIR="$PWD/$PLUGIN_CACHE/zig-cache" ZIG_LOCAL_CACHE_DIR="$PWD/$PLUGIN_CACHE/zig-cache"
 	fi
+	mkdir -p "${program%/*}/view" && src/view/vocabulary.sh "${program%/*}/view/vocabulary.h" || exit
 	plugin_rules "$1" "$program" "${3:-}" >"${program%/*}/build.ninja"
 	quiet=--quiet
 	[ ! -t 1 ] || quiet=''

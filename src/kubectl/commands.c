@@ -93,6 +93,11 @@ static const struct commands_flag policy_allow_flags[] = {
 	{0},
 };
 
+static const struct commands_flag bundle_flags[] = {
+	{"--keep-names", NULL, "keep the real names and addresses"},
+	{0},
+};
+
 static const struct commands_flag policy_try_flags[] = {
 	{"--filename", "FILE", "the same as FILE", .letter = "-f"},
 	{"--recursive", NULL, "also read the subdirectories", .letter = "-R"},
@@ -123,6 +128,8 @@ static const struct commands_flag report_flags[] = {
 };
 
 static const struct commands_flag check_flags[] = {
+	{"--allow-unenforced-policies", NULL,
+	 "accept that a migration from Cilium or Calico suspends all policies"},
 	{"--image", "IMAGE", "the image of Loden; required"},
 	{"--image-pull-secret", "NAME", "a Secret for that image, in the namespace of flannel"},
 	{0},
@@ -299,8 +306,9 @@ const struct commands_row commands_table[] = {
 		.run = run_bundle,
 		.operands = COMMANDS_NODE,
 		.summary = "Print a support bundle to attach to a bug report.",
-		.details = "It has names and addresses of nodes and pods, and all network "
-			   "policies, but no keys, tokens or passwords.",
+		.details = "It has diagnostics, logs, flows and all network policies, but no keys, "
+			   "tokens or passwords. Names and addresses are replaced.",
+		.flags = bundle_flags,
 		.examples = "kubectl loden bundle >bundle.txt\n",
 	},
 	{

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 view_sources = files(
+	'anonymize.c',
+	'anonymize_ip.c',
 	'cause.c',
 	'flow_query.c',
 	'flow_rows.c',
@@ -19,4 +21,10 @@ view_sources = files(
 	'report_page.c',
 	'symptom.c',
 	'table.c',
+)
+view_sources += custom_target(
+	'words of the messages',
+	output: 'vocabulary.h',
+	depfile: 'vocabulary.d',
+	command: [find_program('vocabulary.sh'), '@OUTPUT@', '@DEPFILE@'],
 )

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <time.h>
 
+#include "kubectl/answers.h"
 #include "kubectl/host_pods.h"
 #include "kubectl/messages.h"
 #include "kubectl/run.h"
 #include "kubectl/run/status.h"
+#include "view/anonymize.h"
 
 #define BUNDLE_MORE_S	  10
 #define LOG_LINES	  200
@@ -55,18 +57,31 @@ static void add_parts(struct session *s, struct targets *t)
 	}
 }
 
+/* Returns the text with its replacements. Returns it unchanged if `an` is NULL. */
+static const char *replaced(struct session *s, struct anonymize *an, enum anonymize_format format,
+			    const char *text)
+{
+	_cleanup_(buffer_fini) struct buffer out = {0};
+
+	if (!an || !text)
+		return text;
+	anonymize_write(an, format, text, &out);
+	return arena_strdup(&s->a, buffer_text(&out));
+}
+
 /* Prints the output of a `kubectl get` call under a heading. Prints nothing if the resource's CRD
  * is missing, as is usual for ClusterNetworkPolicy. */
-static void print_list(struct session *s, struct kubectl_call *list, struct buffer *out)
+static void print_list(struct session *s, struct anonymize *an, const struct kubectl_call *list,
+		       struct buffer *out)
 {
-	call_wait(s, list);
 	if (messages_lacks_resource(list))
 		return;
 	buffer_printf(out, "\n==== kubectl %s\n", arena_join(&s->a, (char *const *)list->words.v));
 	if (list->code == 0)
-		buffer_add_text(out, buffer_text(&list->out));
+		buffer_add_text(out, replaced(s, an, ANONYMIZE_POLICIES, buffer_text(&list->out)));
 	else
-		buffer_printf(out, "NOT KNOWN: %s\n", messages_reason(list, &s->a));
+		buffer_printf(out, "NOT KNOWN: %s\n",
+			      replaced(s, an, ANONYMIZE_TEXT, messages_reason(list, &s->a)));
 }
 
 static void print_head(struct session *s, const struct census *census, struct buffer *out)
@@ -83,31 +98,113 @@ static void print_head(struct session *s, const struct census *census, struct bu
 	run_status_print(s, census, out);
 }
 
-int run_bundle(struct session *s)
-{
-	_cleanup_(census_fini) struct census census = {0};
-	_cleanup_(buffer_fini) struct buffer cluster = {0};
-	const struct call_conf usual = {0};
-	struct kubectl_call *policies, *tiers;
-	struct targets t;
-	int r = targets_choose_worst(s, CENSUS_STATUS, &census, &t);
+/* All that a bundle prints, with the real names. */
+struct contents {
+	struct census census;
+	struct buffer head;
+	struct kubectl_call *policy_lists[2];
+	struct targets targets;
+};
 
-	r = r ?: host_pods_run(s, &t, &(struct host_pods_spec){WORDS("bundle")});
+static void contents_fini(struct contents *c)
+{
+	census_fini(&c->census);
+	buffer_fini(&c->head);
+}
+
+static int collect(struct session *s, struct contents *c)
+{
+	const struct call_conf usual = {0};
+	struct targets *t = &c->targets;
+	int r = targets_choose_worst(s, CENSUS_STATUS, &c->census, t);
+
+	/* With tags, a node keeps the real names. */
+	r = r ?: host_pods_run(s, t, &(struct host_pods_spec){WORDS("bundle"), .is_tagged = true});
 	if (r < 0)
 		return r;
-	targets_visit(s, &t, &(struct targets_visit){WORDS("bundle"), .extra_s = BUNDLE_MORE_S});
+	targets_visit(s, t,
+		      &(struct targets_visit){WORDS("bundle"), .extra_s = BUNDLE_MORE_S,
+					      .is_tagged = true});
 	output_progress(&s->output, "Reading logs, flows and NetworkPolicies");
-	policies = call_start(s, usual, WORDS("get", "networkpolicies", "-A", "-o", "yaml"));
-	tiers = call_start(s, usual, WORDS("get", "clusternetworkpolicies", "-o", "yaml"));
-	add_parts(s, &t);
-	print_head(s, &census, &cluster);
-	print_list(s, policies, &cluster);
-	print_list(s, tiers, &cluster);
-	if (s->request.json) {
-		targets_print_all_json(s, &t, false, cluster.text);
-	} else {
-		buffer_add_text(&s->output.plain, cluster.text);
-		targets_print(s, &t, &s->output.plain);
+	c->policy_lists[0] =
+		call_start(s, usual, WORDS("get", "networkpolicies", "-A", "-o", "yaml"));
+	c->policy_lists[1] =
+		call_start(s, usual, WORDS("get", "clusternetworkpolicies", "-o", "yaml"));
+	add_parts(s, t);
+	print_head(s, &c->census, &c->head);
+	for (size_t i = 0; i < ARRAY_SIZE(c->policy_lists); i++)
+		call_wait(s, c->policy_lists[i]);
+	return 0;
+}
+
+/* Returns the node's output, warnings and appendix, without tags. */
+static const char *text_of(struct session *s, const struct targets_node *n)
+{
+	_cleanup_(buffer_fini) struct buffer text = {0};
+
+	answers_add_untagged(targets_text(n, &s->a), &text);
+	return arena_strdup(&s->a, buffer_text(&text));
+}
+
+static void learn_names(struct session *s, const struct contents *c, struct anonymize *an)
+{
+	const struct map *nodes = &c->census.records.by_name;
+
+	for (size_t i = 0; i < nodes->n; i++)
+		anonymize_add_name(an, ((const struct node_record *)map_at(nodes, i))->name);
+	anonymize_learn(an, ANONYMIZE_TEXT, buffer_text(&c->head));
+	for (size_t i = 0; i < ARRAY_SIZE(c->policy_lists); i++)
+		anonymize_learn(an, ANONYMIZE_POLICIES, buffer_text(&c->policy_lists[i]->out));
+	for (const struct targets_node *n = c->targets.v; n < c->targets.v + c->targets.n; n++) {
+		anonymize_add_name(an, n->name);
+		anonymize_learn(an, ANONYMIZE_TEXT, text_of(s, n));
 	}
-	return targets_conclude(s, &t);
+}
+
+/* Prints the bundle with the replacements of `an`, which may be NULL. It goes to the stream for
+ * data, because the other streams insert the name of the user's context. */
+static void print_contents(struct session *s, const struct contents *c, struct anonymize *an)
+{
+	_cleanup_(buffer_fini) struct buffer cluster = {0};
+	struct targets shown = {arena_array(&s->a, struct targets_node, c->targets.n),
+				c->targets.n};
+
+	buffer_add_text(&cluster, replaced(s, an, ANONYMIZE_TEXT, buffer_text(&c->head)));
+	if (an)
+		buffer_add_line(&cluster, "\n" ANONYMIZE_NOTICE);
+	for (size_t i = 0; i < ARRAY_SIZE(c->policy_lists); i++)
+		print_list(s, an, c->policy_lists[i], &cluster);
+	for (size_t i = 0; i < shown.n; i++) {
+		const struct targets_node *n = &c->targets.v[i];
+
+		shown.v[i] = (struct targets_node){
+			.name = replaced(s, an, ANONYMIZE_TEXT, n->name),
+			.output = replaced(s, an, ANONYMIZE_TEXT, text_of(s, n)),
+			.warnings = "",
+			.exit_code = n->exit_code,
+			.failures = replaced(s, an, ANONYMIZE_TEXT, n->failures),
+			.appendix = "",
+		};
+	}
+	if (s->request.json) {
+		targets_print_all_json(s, &shown, false, cluster.text);
+	} else {
+		buffer_add_text(&s->output.data, cluster.text);
+		targets_print(s, &shown, &s->output.data);
+	}
+}
+
+int run_bundle(struct session *s)
+{
+	_cleanup_(anonymize_fini) struct anonymize an = {0};
+	_cleanup_(contents_fini) struct contents c = {0};
+	const bool keeps_names = request_has(&s->request, "--keep-names");
+	const int r = collect(s, &c);
+
+	if (r < 0)
+		return r;
+	if (!keeps_names)
+		learn_names(s, &c, &an);
+	print_contents(s, &c, keeps_names ? NULL : &an);
+	return targets_conclude(s, &c.targets);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "kubectl/output.h"
+#include "view/anonymize.h"
 #include "view/flow_rows.h"
 #include "view/merge.h"
 #include "view/node_records.h"
@@ -68,6 +69,19 @@ static void merge_as_json(const char *text, const json_t *answer, struct arena *
 	require(json_array_size(json_object_get(all, "nodes")) == 1);
 }
 
+/* No text makes a bundle keep a later name or address. */
+static void hide_names(const char *text, enum anonymize_format format, struct arena *a)
+{
+	_cleanup_(anonymize_fini) struct anonymize an = {0};
+	_cleanup_(buffer_fini) struct buffer out = {0};
+
+	text = arena_printf(a, "%s\nzyzzyva 2001:db8:1234:5678:9abc::1\n", text);
+	anonymize_learn(&an, format, text);
+	anonymize_write(&an, format, text, &out);
+	require(!strstr(buffer_text(&out), "zyzzyva") &&
+		!strstr(buffer_text(&out), "5678:9abc::1\n"));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -85,6 +99,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	merge_twice(text, (struct merge_conf){&out, .joins_text = true});
 	merge_twice(text, (struct merge_conf){&out, .last_rank = TAGS_UNKNOWN});
 	merge_as_json(text, answer, &a);
+	hide_names(text, ANONYMIZE_TEXT, &a);
+	hide_names(text, ANONYMIZE_POLICIES, &a);
 	peer_rows_is_isolated(answer);
 	peer_rows_print(answer, "a", &names, true, &out);
 	return 0;

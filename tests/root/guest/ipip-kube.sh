@@ -12,7 +12,7 @@ published() {
 }
 
 hides_secrets() {
-	out=$(on a loden bundle)
+	out=$(on a loden bundle --keep-names)
 	want_match "$1: the bundle is whole" '==== loden history' "$out"
 	want_no_match "$1: it has no secret" "$2" "$out$(agent_log a)"
 }

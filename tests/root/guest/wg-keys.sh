@@ -8,7 +8,7 @@
 # says_all NODE: all that its agent and the commands print
 says_all() {
 	for command in status 'status --json' plan "plan $T/other.json" nodes 'nodes --json' history 'doctor --facts' \
-		bundle "why $(cat "$T/b1.ip") --facts"; do
+		'bundle --keep-names' "why $(cat "$T/b1.ip") --facts"; do
 		# shellcheck disable=SC2086 # several words
 		on "$1" loden $command 2>&1 || :
 	done

@@ -87,7 +87,7 @@ want_match 'is named, with its object' "^kubectl-loden: $T/policies/3.yml:1: Net
 want_eq 'nothing was applied' '' "$(must kubectl get networkpolicies -A -o name)"
 quiet kubectl -n shop apply -f "$T/policies/1.yml"
 want_eq 'the bundle has flows and policies' '[true,true]' \
-	"$(json '[any(.nodes[0].output[]; test("^shop/web-")), any(.output[]; test("name: allow"))]' bundle a)"
+	"$(json '[any(.nodes[0].output[]; test("^shop/web-")), any(.output[]; test("name: allow"))]' bundle a --keep-names)"
 
 echo '--- why'
 want_exit 'a Deployment reaches a Service' 0 kubectl loden why -n shop deploy/web svc/db:8080 -v

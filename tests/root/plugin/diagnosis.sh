@@ -169,7 +169,11 @@ want_exit 'changes nothing' 4 kubectl loden doctor b
 want_exit 'bundle' 0 kubectl loden bundle
 want_eq 'has both hosts, and both logs' '2 2' \
 	"$(echo "$out" | grep -c '^==== loden doctor --facts') $(echo "$out" | grep -c '^==== the log of the agent$')"
-want_no_match 'no token' 'eyJhbGci' "$out"
+want_no_match "no tenant's name, and no address of the LAN" '\<web\>|client/|192\.168\.77\.' "$out"
+want_match 'but the pod network' '^network/10\.244\.0\.0/16 ' "$out"
+want_exit 'with the real names' 0 kubectl loden bundle --keep-names
+want_match 'it has the LAN' '192\.168\.77\.2' "$out"
+want_no_match 'but no token' 'eyJhbGci' "$out"
 want_exit 'why, by the plugin of 0.3.0' 1 old_plugin why client/client web/web:8080
 want_match 'watches both ends' 'INPUT.* node b|node b.* INPUT' "$out"
 want_no_match 'and shows no protocol lines' '^(@|story|sent)' "$out"

@@ -17,6 +17,8 @@ policy_mode on
 policy_node a 1
 policy_node c 3
 kube_agent_start c
+# As release 0.7.0 has left them.
+on a sh -c 'mkdir -p /var/lib/loden && cd /var/lib/loden && touch history history.old && chmod 644 history*'
 kube_agent_start a --ip-masq --healthz-port=8081
 wait_for 20 'a is ready' settled a
 namespace shop ''
@@ -50,6 +52,23 @@ want_eq 'nodes have names' 'node/c shop/a1, shop/a2 node/a' \
 wait_for 5 'on the page, too' page_has a 127.0.0.1 '<td>node/c</td><td>shop/a1</td>'
 wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policy drops</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
 want_no_match 'and no name' 'shop|10\.244|Pod connections' "$(must cat "$T/page")"
+
+echo '--- names are only for root'
+as_nobody() { on a setpriv --reuid=65534 --regid=65534 --clear-groups "$@"; }
+for address in 127.0.0.1 '[::1]'; do
+	want_match "root sees them at $address" shop/a1 "$(on a curl -sS "http://$address:8081/")"
+	want_exit 'another user gets the page' 0 as_nobody curl -sS "http://$address:8081/"
+	want_match 'with its numbers' 'Policy drops' "$out"
+	want_no_match 'but no name' 'shop|10\.244|Pod connections' "$out"
+done
+want_match 'the files have names' shop "$(on a cat /var/lib/loden/history)"
+want_exit 'that user is denied' 2 as_nobody grep -rl shop /var/lib/loden /run/loden /run/flannel
+want_no_match 'and finds no name' '^/' "$out"
+want_eq 'also not an old one' 600 "$(on a stat -c %a /var/lib/loden/history.old)"
+want_exit 'a bundle' 0 on a loden bundle
+want_match 'has the drop' 'dropped (name-[0-9]+)/name-[0-9]+ .*\1/name-' "$out"
+want_no_match 'but no name or outside address' '\<(shop|db|a[12])\>|192\.168\.77\.|fd77:' "$out"
+want_match 'unless a flag keeps them' 'dropped shop/a2 ' "$(on a loden bundle --keep-names)"
 
 in_pod a2 /usr/bin/python3 -c 'import socket
 for port in range(1, 3000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", ("192.168.77.3", port))'

@@ -222,7 +222,7 @@ page_names_rule() {
 wait_for 30 "so does the agent's page" page_names_rule
 
 tiers_section() { echo "$out" | sed -n '/^==== kubectl get clusternetworkpolicies/,$p'; }
-want_exit 'a bundle' 0 kubectl loden bundle "$(pod_of cache .spec.nodeName)"
+want_exit 'a bundle' 0 kubectl loden bundle --keep-names "$(pod_of cache .spec.nodeName)"
 want_match 'has the policy' '^ +name: guard$' "$(tiers_section)"
 want_match 'and its drops' 'DENIED +ingress: Admin/guard rule 2' "$out"
 kube_user support /CN=support

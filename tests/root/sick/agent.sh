@@ -53,7 +53,7 @@ echo '--- an agent with directories of its own'
 agent_start a --run-dir=/run/b --state-dir=/run/b-state --subnet-file=/run/b.env --instance=b
 wait_for 10 'it is ready' on a loden status --run-dir=/run/b
 for flag in --run-dir=/run/b --instance=b; do
-	want_exit "loden bundle $flag" 0 on a loden bundle $flag
+	want_exit "loden bundle $flag" 0 on a loden bundle --keep-names $flag
 	want_no_match 'all parts ask it' 'no agent answers|agent-away|There is no history' "$out"
 	want_match 'and its subnet is read' '^cni/subnet .* in /run/b.env' "$out"
 done
