@@ -70,7 +70,7 @@ want_eq 'so does the Dockerfile' 'x86-64 ARM aarch64' "$(architectures "$REGISTR
 want_match 'and its image runs' "^loden $VERSION" "$(docker run --rm "$REGISTRY/loden:$VERSION" version)"
 
 skip_block 1623995877 'it only lists pods'
-skip_block 3193637579 'build/container runs Podman'
+skip_block 72427225 'build/container runs Podman'
 
 run_inline './dev clean'
 want_eq 'the volume is gone' '' "$(must docker volume ls --quiet)"
