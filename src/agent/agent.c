@@ -404,6 +404,10 @@ int agent_run(const struct opts *o, struct err *err)
 		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}
+	if (getenv("POD_NAME") && !process_await_lock(o->run_dir)) {
+		iface_flags_fini(&a.iface_flags);
+		return 0;
+	}
 	if ((o->kube_subnet_mgr && kube_exec_new(o, &a.kube_exec, err) < 0) ||
 	    extension_new(o, &a.extension, err) < 0) {
 		kube_exec_free(a.kube_exec);

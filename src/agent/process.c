@@ -156,6 +156,29 @@ static void stop_signals(sigset_t *ret)
 	sigaddset(ret, SIGHUP);
 }
 
+bool process_await_lock(const char *run_dir)
+{
+	struct process p = PROCESS_INIT;
+	bool is_logged = false, is_stopped = false;
+	sigset_t set, previous;
+	struct err err;
+
+	/* Block the signals, because the first process of a container would ignore them. */
+	stop_signals(&set);
+	sigprocmask(SIG_BLOCK, &set, &previous);
+	while (!is_stopped && process_lock(&p, run_dir, &err) > 0) {
+		if (!is_logged)
+			log_warn("agent.waits",
+				 "why=\"another agent (pid %s) still runs on this node\"",
+				 p.holder);
+		is_logged = true;
+		is_stopped = sigtimedwait(&set, NULL, &(struct timespec){0}) > 0;
+	}
+	process_fini(&p);
+	sigprocmask(SIG_SETMASK, &previous, NULL);
+	return !is_stopped;
+}
+
 int process_signals(struct process *p, struct err *err)
 {
 	sigset_t set;

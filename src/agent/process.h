@@ -34,6 +34,14 @@ struct process {
  * has that agent's pid. */
 int process_lock(struct process *p, const char *run_dir, struct err *err);
 
+/* Waits until no other agent holds the lock, and does not keep the lock. Returns false if a signal
+ * has asked this process to stop.
+ *
+ * A DaemonSet with maxSurge, as for the WireGuard handover, stops the old pod only when the new pod
+ * is ready. While the new agent waits, the old agent answers its probes through the shared socket.
+ * So the rollout goes on, where an agent that exits would stall it. */
+bool process_await_lock(const char *run_dir);
+
 /* Takes the lock again if its file was removed or replaced. Returns whether this agent holds the
  * lock. */
 bool process_keep_lock(struct process *p);

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A second agent with the same run directory refuses to start and names the first. With directories
-# of their own, several agents run on one host.
+# of their own, several agents run on one host. In a pod, the second agent waits for the first to end.
 . "$(dirname "$0")/../../support/netns/lib.sh"
 
 node_add a
@@ -26,3 +26,15 @@ locked() {
 wait_for 5 'the lock is held' locked
 agent_start a
 wait_for 5 'one that is about to go is waited for' agent_says 1 a
+
+echo '--- in a pod, the second agent waits, as in a rollout with maxSurge'
+for name in stopped next; do
+	on_bg a $name env POD_NAME=$name loden agent --etcd-endpoints="$ETCD_URL"
+	wait_for 5 "$name says so" grep -q 'agent.waits' "$T/$name.log"
+done
+want_exit 'the first agent answers the probes' 0 on a loden alive
+stop stopped TERM
+want_eq 'a signal ends the wait' 0 "$code"
+agent_stop a
+wait_for 5 'the next one takes over' agent_says 1 a
+want_eq 'with the lock' "$(pid_of next)" "$(on a cat /run/loden/lock)"
