@@ -234,6 +234,7 @@ static int agent_open(struct agent *a, struct err *err)
 	private_files_protect(a->opts);
 	if (a->process.has_lock)
 		recorder_open(a->opts->state_dir);
+	a->protections = protection_file_load(a->opts, loop_now_ms(a->loop));
 	r = process_signals(&a->process, err);
 	if (r < 0)
 		return r;

@@ -67,6 +67,7 @@ static void give_status(void *arg, struct status *ret)
 	conditions_add_lines(all, FAULT_STATE_FILE_FAILED, saved_problem(a->saved));
 	conditions_add_lines(all, FAULT_STATE_FILE_FAILED, a->key.problem);
 	conditions_add_lines(all, FAULT_SETTING_IGNORED, a->opts->notes);
+	protections_conditions(&a->protections, all);
 	tun_conditions(all);
 	tunnel_entries_conditions(a->tunnel_entries, all);
 	netpol_agent_conditions(a->netpol, all);

@@ -21,6 +21,7 @@
 #include "agent/reach/reach.h"
 #include "agent/source.h"
 #include "agent/state/private_key.h"
+#include "agent/state/protection_file.h"
 #include "agent/state/saved.h"
 #include "agent/tunnel_entries.h"
 #include "os/kernel/kernel.h"
@@ -66,6 +67,7 @@ struct agent {
 	struct add_on_prober add_ons;
 	struct tunnel_entries *tunnel_entries;
 	struct earlier_loss earlier_loss;
+	struct protections protections;
 	struct private_key key;
 	struct journal journal;
 	uint64_t hostports_hash; /* hash of the file with the saved host ports */

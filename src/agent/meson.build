@@ -92,6 +92,7 @@ agent_sources = files(
 	'state/lease_record.c',
 	'state/private_files.c',
 	'state/private_key.c',
+	'state/protection_file.c',
 	'state/recorder.c',
 	'state/saved.c',
 	'state/subnet_file.c',

@@ -338,6 +338,8 @@ void reconcile_feed(struct agent *a, struct event ev)
 		a->source_ops->ask_ready(a->source, nodes,
 					 planner_reference_nodes(a->planner, nodes));
 	}
+	if (protection_file_follow(&a->protections, a->opts, a->planner, loop_now_ms(a->loop)))
+		a->todo |= UPDATE_STATUS;
 	if (take_todo(a, UPDATE_STATUS)) {
 		control_changed(a->control);
 		tell_ready(a);

@@ -26,6 +26,7 @@
 #include "agent/source.h"
 #include "agent/state/lease_record.h"
 #include "agent/state/private_key.h"
+#include "agent/state/protection_file.h"
 #include "agent/state/recorder.h"
 #include "agent/state/saved.h"
 #include "core/outcome/firewall_paths.h"
@@ -373,6 +374,16 @@ static bool remove_file(const char *dir, const char *name)
 	return true;
 }
 
+/* Removes a file, and the temporary file that an interrupted replacement of it may have left. */
+static void remove_saved(const char *dir, const char *name)
+{
+	char temporary[FILE_PATH_SIZE];
+
+	text_add(&TEXT(temporary), ".%s.tmp", name);
+	remove_file(dir, name);
+	remove_file(dir, temporary);
+}
+
 static void remove_dir(const char *dir)
 {
 	if (rmdir(dir) == 0)
@@ -618,53 +629,42 @@ static void remove_key(const struct opts *o)
 		    0 &&
 	    strncmp(ours, flannels, WG_KEY_STRLEN - 1) == 0)
 		remove_file(PRIVATE_KEY_DIR, PRIVATE_KEY_NAME);
-	remove_file(o->state_dir, PRIVATE_KEY_NAME);
-	remove_file(o->state_dir, "." PRIVATE_KEY_NAME ".tmp");
+	remove_saved(o->state_dir, PRIVATE_KEY_NAME);
 }
 
 static void remove_files(struct job *j)
 {
-	static const char *const names[] = {"loden.sock",     "last-exit",
-					    "last-exit.new",  "lock",
-					    SAVED_NAME,	      "." SAVED_NAME ".tmp",
-					    PORTS_NAME,	      "." PORTS_NAME ".tmp",
-					    HOSTPORTS_NAME,   "." HOSTPORTS_NAME ".tmp",
-					    NETPOL_PODS_NAME, "." NETPOL_PODS_NAME ".tmp"};
+	static const char *const names[] = {"loden.sock", "last-exit", "last-exit.new", "lock"};
+	static const char *const saved[] = {SAVED_NAME,	       PORTS_NAME,
+					    HOSTPORTS_NAME,    NETPOL_PODS_NAME,
+					    NETPOL_AUDIT_NAME, NETPOL_OUTDATED_NAME};
+	static const char *const keys[] = {KUBE_SAVED_RETENTION_NAME, KUBE_SAVED_MODE_NAME,
+					   KUBE_SAVED_CLUSTER_NAME, KUBE_SAVED_ROUTERS_NAME};
 	const struct opts *o = j->opts;
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		remove_file(o->run_dir, names[i]);
-	remove_file(o->run_dir, NETPOL_AUDIT_NAME);
-	remove_file(o->run_dir, "." NETPOL_AUDIT_NAME ".tmp");
+	for (size_t i = 0; i < ARRAY_SIZE(saved); i++)
+		remove_saved(o->run_dir, saved[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		remove_file(o->run_dir, keys[i]);
+		remove_file(o->state_dir, keys[i]);
+	}
 	remove_file(o->run_dir, EARLIER_LOSS_NAME);
-	remove_file(o->run_dir, NETPOL_OUTDATED_NAME);
-	remove_file(o->run_dir, "." NETPOL_OUTDATED_NAME ".tmp");
-	remove_file(o->run_dir, KUBE_SAVED_RETENTION_NAME);
-	remove_file(o->run_dir, KUBE_SAVED_MODE_NAME);
-	remove_file(o->run_dir, KUBE_SAVED_CLUSTER_NAME);
-	remove_file(o->run_dir, KUBE_SAVED_ROUTERS_NAME);
 	for (enum worked_id id = 0; id < WORKED__COUNT; id++) {
 		remove_file(o->run_dir, worked_file(id));
 		remove_file(o->state_dir, worked_file(id));
 	}
 	remove_dir(o->run_dir);
-	remove_file(o->state_dir, SAVED_NAME);
-	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
-	remove_file(o->state_dir, NETPOL_SAVED_NAME);
-	remove_file(o->state_dir, "." NETPOL_SAVED_NAME ".tmp");
-	remove_file(o->state_dir, FLOWS_STORE_NAME);
-	remove_file(o->state_dir, "." FLOWS_STORE_NAME ".tmp");
-	remove_file(o->state_dir, KUBE_SAVED_RETENTION_NAME);
-	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
-	remove_file(o->state_dir, KUBE_SAVED_CLUSTER_NAME);
-	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
+	remove_saved(o->state_dir, SAVED_NAME);
+	remove_saved(o->state_dir, NETPOL_SAVED_NAME);
+	remove_saved(o->state_dir, FLOWS_STORE_NAME);
 	add_failure_clear(o->subnet_file);
 	remove_key(o);
+	remove_saved(o->state_dir, PROTECTION_FILE_NAME);
 	remove_file(o->state_dir, KUBE_SERVERS_NAME);
-	remove_file(o->state_dir, HOST_PORT_CHECK_NAME);
-	remove_file(o->state_dir, "." HOST_PORT_CHECK_NAME ".tmp");
-	remove_file(o->state_dir, FIREWALL_PATHS_PORTS_FILE);
-	remove_file(o->state_dir, "." FIREWALL_PATHS_PORTS_FILE ".tmp");
+	remove_saved(o->state_dir, HOST_PORT_CHECK_NAME);
+	remove_saved(o->state_dir, FIREWALL_PATHS_PORTS_FILE);
 	remove_file(o->state_dir, RECORDER_NAME);
 	remove_file(o->state_dir, RECORDER_OLD_NAME);
 	if (!j->lease_failed) {

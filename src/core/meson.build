@@ -118,6 +118,7 @@ core_sources = files(
 	'status/health.c',
 	'status/history.c',
 	'status/local_cause.c',
+	'status/protections.c',
 	'status/status.c',
 	'want/bridge.c',
 	'want/bridge_choose.c',

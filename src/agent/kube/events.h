@@ -4,6 +4,10 @@
 /* Writes what is wrong with this node as one Event of its Node, for `kubectl describe node`.
  * core/status/announce.h decides which problems are written, and when.
  *
+ * The end of a protection (core/status/protections.h) is no problem of the network, and is written
+ * at once as a second Event. That Event has no lastTimestamp, so the kubectl plugin does not take
+ * it for the node's problem.
+ *
  * A failed write is retried, except after status 403 or 404. The ServiceAccount may lack the
  * permission to write Events, as with flannel's ClusterRole. The missing permission is logged
  * once. */

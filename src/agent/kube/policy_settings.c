@@ -121,7 +121,12 @@ static void save(struct settings *s, const char *name, const char *value)
 		unlink(run_path);
 }
 
-static void read_mode(struct settings *s)
+static bool is_new_node(const struct opts *o)
+{
+	return !read_saved(&(struct settings){o}, KUBE_SAVED_MODE_NAME, decode_mode);
+}
+
+static void read_mode(struct settings *s, bool has_cluster_mode)
 {
 	const char *flag = s->opts->network_policy;
 	char line[16];
@@ -132,23 +137,28 @@ static void read_mode(struct settings *s)
 		s->news.keeps_mode = true;
 		s->news.is_saved_mode = read_saved(s, KUBE_SAVED_MODE_NAME, decode_mode);
 		return;
+	} else if (s->news.mode == NETPOL_ON && !has_cluster_mode && is_new_node(s->opts)) {
+		s->news.keeps_mode = true;
+		return;
 	}
 	text_add(&TEXT(line), "%s\n", netpol_mode_names[s->news.mode]);
 	save(s, KUBE_SAVED_MODE_NAME, line);
 }
 
-/* Reads and saves the mode of ClusterNetworkPolicies. The default is saved as no value. */
-static void read_cluster_mode(struct settings *s)
+/* Reads and saves the mode of ClusterNetworkPolicies. The default is saved as no value. Returns
+ * whether the key is valid. */
+static bool read_cluster_mode(struct settings *s)
 {
 	char line[16] = "";
 
 	if (!read_key(s, NETPOL_CLUSTER_MODE_KEY, decode_cluster_mode)) {
 		read_saved(s, KUBE_SAVED_CLUSTER_NAME, decode_cluster_mode);
-		return;
+		return false;
 	}
 	if (s->news.cluster_mode != NETPOL_DEFAULT)
 		text_add(&TEXT(line), "%s\n", netpol_mode_names[s->news.cluster_mode]);
 	save(s, KUBE_SAVED_CLUSTER_NAME, line);
+	return true;
 }
 
 static void tell_flow_history(const struct opts *o, source_event_fn *fn, void *arg)
@@ -172,8 +182,7 @@ enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn
 	struct settings s = {
 		o, {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT, .cluster_mode = NETPOL_DEFAULT}};
 
-	read_mode(&s);
-	read_cluster_mode(&s);
+	read_mode(&s, read_cluster_mode(&s));
 	if (read_key(&s, NETPOL_ROUTERS_KEY, decode_routers))
 		save(&s, KUBE_SAVED_ROUTERS_NAME, s.routers);
 	else
@@ -185,6 +194,17 @@ enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn
 	fn(arg, &(struct event){.type = EVENT_NETPOL, .netpol = &s.news});
 	tell_flow_history(o, fn, arg);
 	return s.news.mode;
+}
+
+void kube_policy_settings_saved_modes(const struct opts *o, enum netpol_mode *ret_mode,
+				      enum netpol_mode *ret_cluster_mode)
+{
+	struct settings s = {o, {.mode = NETPOL_DEFAULT, .cluster_mode = NETPOL_DEFAULT}};
+
+	read_saved(&s, KUBE_SAVED_MODE_NAME, decode_mode);
+	read_saved(&s, KUBE_SAVED_CLUSTER_NAME, decode_cluster_mode);
+	*ret_mode = s.news.mode;
+	*ret_cluster_mode = s.news.cluster_mode;
 }
 
 enum fast_level kube_policy_settings_level(const struct opts *o, struct err *ret_problem)

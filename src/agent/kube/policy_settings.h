@@ -6,7 +6,8 @@
  *
  * A typo must not turn enforcement off, even after a reboot. So the last valid value of each key is
  * saved in the state directory, in the key's own format. The saved value is used while the key is
- * invalid. An absent key is valid, and means the default. */
+ * invalid. A new node has no saved value, and does not guess what the other nodes use: it starts no
+ * pod while a mode is invalid. An absent key is valid, and means the default. */
 
 #include "agent/source.h"
 
@@ -18,6 +19,10 @@
 /* Reports the settings by NETPOL_NEWS_MODE and EVENT_FLOW_HISTORY, and returns the policy mode.
  * --network-policy overrides the mode in the ConfigMap. */
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
+
+/* Returns the modes that the last agent has saved, or else the defaults. */
+void kube_policy_settings_saved_modes(const struct opts *o, enum netpol_mode *ret_mode,
+				      enum netpol_mode *ret_cluster_mode);
 
 /* Returns the level that the keys `acceleration` and `shortcut` select; *ret_problem names an
  * invalid key. These keys do not affect security, so they are not saved. While a key is invalid,

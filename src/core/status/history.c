@@ -175,6 +175,7 @@ static const struct history_kind kinds[] = {
 	{"policy.ended",
 	 .words = "a change of NetworkPolicies or labels ended connections: {connections}"},
 	{"policy.given_up", .words = "the NetworkPolicy rules were removed: {why}"},
+	{"protection.ended", .keys = {"what"}, .words = "a change of the settings ended {what}"},
 	{"kube.down", .end = "kube.up", .words = "the API server did not answer: {problem}"},
 	{"etcd.down", .end = "etcd.up", .words = "etcd did not answer: {problem}"},
 	/* A repair makes a node unready for some milliseconds, which is not worth an entry. */

@@ -88,7 +88,8 @@ void kube_patch_event(const struct kube_patch_event *e, struct text *ret)
 	json_object_set_new(event, "reason", text_json(e->reason));
 	json_object_set_new(event, "message", text_json(e->message));
 	json_object_set_new(event, "firstTimestamp", json_string(TEXT_TIME(e->first_s)));
-	json_object_set_new(event, "lastTimestamp", json_string(TEXT_TIME(e->last_s)));
+	if (e->last_s)
+		json_object_set_new(event, "lastTimestamp", json_string(TEXT_TIME(e->last_s)));
 	json_object_set_new(event, "count", json_integer(e->count));
 	print(event, ret);
 }

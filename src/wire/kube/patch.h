@@ -46,7 +46,7 @@ struct kube_patch_event {
 	const char *node;
 	const char *reason;
 	const char *message;
-	int64_t first_s, last_s; /* Unix time */
+	int64_t first_s, last_s; /* Unix time; last_s 0 = the Event has no lastTimestamp */
 	unsigned count;
 	const char *problem_id; /* the value of the Event's label "problem"; NULL = no label */
 };

@@ -49,6 +49,12 @@ data() {
 
 kube_up
 beside 6 "\"PSK\":\"$PSK\""
+kube_conf "$(wg_conf 6)"
+wait_for 20 'the status names a PSK that has ended' status_has l "has ended the use of WireGuard's PSK"
+agent_stop l
+kube_conf '{"EnableIPv4":false,"EnableIPv6":true,"IPv6Network":"fd00:10:244::/48","Backend":{"Type":"vxlan"}}'
+kube_agent_start l --ip-masq
+wait_for 20 'and encryption that has ended during a restart' status_has l 'has ended the encryption of pod traffic'
 leave f l
 
 for one in 4:auto 4:ipv4 6:auto 6:ipv6; do

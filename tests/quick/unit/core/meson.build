@@ -3,6 +3,7 @@ unit_core = [
 	'add_ons',
 	'adopt',
 	'announce',
+	'protections',
 	'canary_room',
 	'cni_bandwidth',
 	'cni_firewall',
