@@ -51,6 +51,8 @@ struct check {
 	char **facts;
 	struct text settings; /* the flags to suggest for `helm install` */
 	struct opts opts;
+	bool knows_flags; /* `opts` has flannel's flags and variables */
+	bool has_admission_obstacle;
 	struct netconf net;
 	size_t n_nodes, n_bad;
 	struct kube_node own;
@@ -148,6 +150,7 @@ static bool check_flags(struct check *c, int argc, char *argv[])
 		return false;
 	}
 	opts_env(environ, &c->opts, &t);
+	c->knows_flags = true;
 	opts_notes_variables(environ, &c->opts, &t);
 	opts_notes_arguments(n, argv, &c->opts, &t);
 	say(c, DIFFERS, "%s", notes);
@@ -165,6 +168,32 @@ static bool check_flags(struct check *c, int argc, char *argv[])
 
 /* ---- the network ---- */
 
+/* Checks that Loden will start before flanneld deletes its WireGuard interface. The chart arranges
+ * that by itself. */
+static void check_handover(struct check *c)
+{
+	const bool is_by_helm = fact(c, "manager", "Helm");
+	const char *obstacle = NULL;
+
+	if (fact(c, "beside", ""))
+		obstacle = "flannel's pod has other containers, so Loden cannot start beside it";
+	else if (fact(c, "on-delete", "") && !is_by_helm)
+		obstacle = "the DaemonSet's strategy is OnDelete, so Loden cannot start beside it";
+	else if (!fact(c, "handover", "") && !is_by_helm)
+		obstacle =
+			"use the handover, as make-patch.sh and the kustomize component "
+			"wireguard-handover do. Then repeat this check with --wireguard-handover";
+	if (obstacle)
+		say(c, STOPS,
+		    "pod traffic would leave unencrypted from the end of flanneld until Loden "
+		    "runs: %s. See \"WireGuard\" in docs/install/from-flannel.md",
+		    obstacle);
+	else
+		say(c, DIFFERS,
+		    "migrating a node pauses traffic briefly, because flanneld deletes its "
+		    "interface. Loden starts beside it, so pod traffic never leaves unencrypted");
+}
+
 static void say_backend(struct check *c)
 {
 	const struct transport t = backend_transport(&c->net);
@@ -174,9 +203,7 @@ static void say_backend(struct check *c)
 		    "the backend runs commands: it needs an image with your programs, and "
 		    "make-patch.sh --allow-extension");
 	if (t.encrypted)
-		say(c, DIFFERS,
-		    "migrating a node pauses traffic, because flanneld deletes its interface. "
-		    "Afterwards pod traffic never leaves unencrypted");
+		check_handover(c);
 	else if (t.protocol && t.kind != LINK_VXLAN && t.port[IPV4])
 		say(c, DIFFERS, "each node is cut off from the end of flanneld until Loden runs");
 	if (t.guarded && c->opts.vxlan_guard)
@@ -417,6 +444,53 @@ static void choose_port(struct check *c)
 	pod_network_suppose(&c->net);
 }
 
+/* ---- the admission policies ---- */
+
+#define NO_ADMISSION "no-admission="
+
+static void refuse_admission(struct check *c, const char *obstacle)
+{
+	say(c, DIFFERS, "do not add the admission policies yet: %s. See docs/install/admission.md",
+	    obstacle);
+	c->has_admission_obstacle = true;
+}
+
+/* Checks the cases of docs/install/admission.md that flannel's flags show. */
+static void check_admission_flags(struct check *c)
+{
+	char prefix[KUBE_PREFIX_SIZE];
+
+	if (c->opts.kubeconfig_file[0])
+		refuse_admission(c, "they do not apply to agents that log in with a kubeconfig");
+	if (kube_prefix_parse(c->opts.kube_annotation_prefix, prefix, NULL) < 0 ||
+	    strcmp(prefix, "flannel.alpha.coreos.com/") != 0)
+		refuse_admission(c, "they must first get the agents' --kube-annotation-prefix");
+}
+
+static void check_admission(struct check *c, bool has_flannel)
+{
+	if (!fact(c, "admission", ""))
+		return;
+	for (char **f = c->facts; *f; f++) {
+		if (text_begins(*f, NO_ADMISSION))
+			refuse_admission(c, *f + strlen(NO_ADMISSION));
+	}
+	if (fact(c, "other-os", ""))
+		refuse_admission(c, "flannel on nodes without Linux may use a token that belongs "
+				    "to no Node, and they would deny its writes");
+	if (c->knows_flags)
+		check_admission_flags(c);
+	else if (has_flannel)
+		refuse_admission(c, "flannel's flags are not known");
+	if (!c->has_admission_obstacle)
+		say(c, FITS,
+		    "the admission policies fit. Add admission.yml, or with Helm set "
+		    "loden.admissionPolicies=true");
+	if (fact(c, "network", "") || fact(c, "manager", "Helm"))
+		text_add(&c->settings, "%s--set loden.admissionPolicies=%s",
+			 c->settings.len ? " " : "", c->has_admission_obstacle ? "false" : "true");
+}
+
 /* ---- the command ---- */
 
 static const char *next_step(const struct check *c)
@@ -499,6 +573,7 @@ int check_main(int argc, char *argv[])
 		check_nodes(&c);
 		check_uplink(&c);
 	}
+	check_admission(&c, words < argc);
 	if (fact(&c, "json", ""))
 		print_json(&c);
 	else

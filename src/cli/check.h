@@ -10,6 +10,10 @@
  *
  *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm
  *	node=NAME	twice=NAME	other-cpu=NAME		other-os=NAME
+ *	handover	on-delete
+ *
+ * The fact "admission" says that the plugin has looked for obstacles to the admission policies. It
+ * passes each obstacle as no-admission=TEXT.
  *
  * In a cluster with another pod network there are no WORDs. The plugin then passes its own results,
  * which can repeat, and the chart values that it knows:

@@ -132,6 +132,8 @@ static const struct commands_flag check_flags[] = {
 	 "accept that a migration from Cilium or Calico suspends all policies"},
 	{"--image", "IMAGE", "the image of Loden; required"},
 	{"--image-pull-secret", "NAME", "a Secret for that image, in the namespace of flannel"},
+	{"--wireguard-handover", NULL,
+	 "you will start Loden beside flanneld, as make-patch.sh does"},
 	{0},
 };
 

@@ -20,6 +20,7 @@ kubectl_sources = files(
 	'output.c',
 	'program.c',
 	'request.c',
+	'run/admission_check.c',
 	'run/bundle.c',
 	'run/cause.c',
 	'run/check.c',

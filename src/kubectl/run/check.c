@@ -4,6 +4,7 @@
 #include "kubectl/host_pods.h"
 #include "kubectl/messages.h"
 #include "kubectl/run.h"
+#include "kubectl/run/admission_check.h"
 #include "kubectl/run/migration.h"
 #include "wire/lines_json.h"
 
@@ -141,6 +142,18 @@ static void add_strings(struct check_facts *f, const json_t *array)
 		add(f, json_string_value(json_array_get(array, i)) ?: "");
 }
 
+/* Adds whether a rollout will start Loden beside flanneld. */
+static void add_strategy(struct check_facts *f, const json_t *set)
+{
+	const json_t *limit = listings_at(set, "spec.updateStrategy.rollingUpdate.maxUnavailable");
+	const bool has_surge = json_is_integer(limit) && json_integer_value(limit) == 0;
+
+	if (strcmp(listings_text_at(set, "spec.updateStrategy.type"), "OnDelete") == 0)
+		add(f, "on-delete");
+	if (has_surge || request_has(&f->s->request, "--wireguard-handover"))
+		add(f, "handover");
+}
+
 /* Adds the facts about the DaemonSet, and flannel's command. Returns flannel's container. */
 static const json_t *add_flannel(struct check_facts *f, const json_t *set, const char *name)
 {
@@ -165,6 +178,7 @@ static const json_t *add_flannel(struct check_facts *f, const json_t *set, const
 		add(f, "entry-point");
 	if (*manager)
 		add_value(f, "manager", manager);
+	add_strategy(f, set);
 	add(f, "--");
 	if (!json_array_size(command) &&
 	    *(json_string_value(json_array_get(args, 0)) ?: "-") == '-')
@@ -195,10 +209,12 @@ static int run_pod(struct check_facts *f, struct targets *t)
 		set = json_loads(buffer_text(&c->out), 0, NULL);
 		if (!set)
 			return session_fail(s, "%s", messages_reason(c, &s->a));
+		f->words = words_join(&s->a, f->words, admission_check_run(s, &like));
 		spec.container = add_flannel(f, set, like.container);
 		spec.volumes = listings_at(set, "spec.template.spec.volumes");
 	} else {
 		f->words = words_join(&s->a, f->words, run_migration_check(s));
+		f->words = words_join(&s->a, f->words, admission_check_run(s, NULL));
 		add(f, "--");
 	}
 	like.image = request_value(&s->request, "--image");

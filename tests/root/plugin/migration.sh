@@ -36,6 +36,7 @@ want_match 'it fits' '^Loden .* fits' "$out"
 want_match 'by the real leases' '^ok .*all 2 leases' "$out"
 want_match 'and the real links' '^ok .*takes eth0 and the address 192.168.77.1' "$out"
 want_match 'what differs' '^differs .*masquerading' "$out"
+kube_is_before 1.30 || want_match 'the admission policies' '^ok +the admission policies fit' "$out"
 want_exit 'an image that is not there' 2 kubectl loden check --image localhost/none:1
 want_match 'is named' 'does not start: .*[Ii]mage' "$out"
 kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq 'del(.metadata.resourceVersion)' >"$T/flannel.json"
@@ -46,6 +47,32 @@ want_match 'the link' '^STOPS .*eth7' "$out"
 from_template '.containers[0].args += ["--frobnicate"]'
 want_exit 'a flag that Loden does not have' 1 kubectl loden check --image "$image"
 want_match 'is named' '^STOPS .*frobnicate' "$out"
+quiet kubectl -n kube-flannel create configmap wireguard \
+	--from-literal=net-conf.json='{"Network": "10.244.0.0/16", "Backend": {"Type": "wireguard"}}'
+quiet kubectl create -f - <<'END'
+apiVersion: v1
+kind: Secret
+metadata: {name: windows, namespace: kube-flannel, annotations: {kubernetes.io/service-account.name: flannel}}
+type: kubernetes.io/service-account-token
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata: {name: capacity}
+webhooks:
+- name: capacity.example.org
+  rules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes/status]}]
+  objectSelector: {matchLabels: {none: none}}
+  clientConfig: {url: "https://127.0.0.1:1"}
+  admissionReviewVersions: [v1]
+  sideEffects: None
+END
+from_template '(.volumes[].configMap | values).name = "wireguard" | .containers[0].args += ["--kube-annotation-prefix=example.org"]'
+want_exit 'wireguard, and obstacles to the admission policies' 1 kubectl loden check --image "$image" --wireguard-handover
+want_match 'OnDelete rules out the handover' '^STOPS .*unencrypted.*OnDelete' "$out"
+for obstacle in capacity.example.org 'token of the ServiceAccount kube-flannel/flannel' --kube-annotation-prefix; do
+	want_match "$obstacle" "^differs +do not add the admission policies yet: .*$obstacle" "$out"
+done
+want_no_match 'they do not fit' 'admission policies fit' "$out"
 want_no_match 'no pod stays' /loden- "$(must kubectl get pods,jobs -A -o name)"
 
 ! is_sanitized || exit 0 # the sanitizers do not fit the patch's memory limit of 32 MiB
