@@ -19,6 +19,7 @@ one. It changes nothing itself. Without names it takes all DaemonSets that run f
 
   --back                print the commands that bring flannel back
   --no-canary           leave out the canary, a small pod on each node; delete it if it runs
+  --no-handover         with wireguard: stop flanneld before Loden starts, although traffic then leaves unencrypted
   --image IMAGE         another image of Loden
   --backend NAME        flannel's backend, if its configuration is not in a ConfigMap
   --allow-extension     let the agents run the commands of the backend extension; needs --image
@@ -35,7 +36,8 @@ die() {
 	exit "$1"
 }
 
-back=false canary=true allow_extension=false own_image=false backend='' bin_dir='' conf_dir='' conf_file='' names=''
+back=false canary=true handover=true allow_extension=false own_image=false
+backend='' bin_dir='' conf_dir='' conf_file='' names=''
 while [ $# -gt 0 ]; do
 	word=$1
 	shift
@@ -43,6 +45,7 @@ while [ $# -gt 0 ]; do
 	-h | --help) usage && exit ;;
 	--back) back=true canary=false && continue ;;
 	--no-canary) canary=false && continue ;;
+	--no-handover) handover=false && continue ;;
 	--allow-extension) allow_extension=true && continue ;;
 	--*=*) value=${word#*=} ;;
 	--image | --backend | --cni-bin-dir | --cni-conf-dir | --cni-conf-file)
@@ -128,7 +131,7 @@ ask pods '.items[] | select(.spec.nodeName and .metadata.deletionTimestamp == nu
 	--slurpfile sets "$work/flannels" >"$work/daemons"
 jq_source manifest read pod plan >"$work/plan.jq"
 jq --slurpfile maps "$work/maps" --slurpfile nodes "$work/nodes" --argjson back "$back" --arg image "$image" \
-	--argjson allow_extension $allow_extension \
+	--argjson allow_extension $allow_extension --argjson handover $handover \
 	--arg cpus "$cpus" --arg backend "$backend" --arg bin_dir "$bin_dir" --arg conf_dir "$conf_dir" \
 	--arg conf_file "$conf_file" --slurpfile daemons "$work/daemons" -f "$work/plan.jq" "$work/sets" >"$work/plan"
 

@@ -58,6 +58,7 @@ spec:
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef: {fieldPath: metadata.namespace}
+        - {name: FLANNELD_VXLAN_GUARD_STAYS, $patch: delete}
         livenessProbe:
           exec:
             command: [/loden, alive]

@@ -8,13 +8,17 @@ def restoring:
   [{op: "replace", path: "/spec/updateStrategy", value: .}, {op: "remove", path: "/metadata/annotations/\(STRATEGY)"}];
 
 # flanneld deletes its WireGuard link when it is told to stop, and Kubernetes always tells it. So Loden starts beside
-# it, and makes the link again at once. Two agents of Loden cannot share a node: `after` undoes that strategy.
+# it, and makes the link again at once. Such a rollout does not stop at a failing agent: `after` undoes it.
 def with_surge($set):
   $set.spec.updateStrategy as $strategy
-  | if .type != "wireguard" or $strategy.type == "OnDelete" then .
-    elif .pod.containers | length > 1 then
-      .notes += ["with other containers in its pod, Loden cannot start beside flanneld. Each node is cut off from "
-        + "the end of flanneld until Loden runs."]
+  | def refuse_because($cause):
+      refuse("\($cause), so Loden cannot start beside flanneld. Each node would send pod traffic unencrypted from the "
+        + "end of flanneld until Loden runs. Change that first, or accept it with --no-handover.");
+    if .type != "wireguard" then .
+    elif $handover | not then
+      .notes += ["each node is cut off, and sends pod traffic unencrypted, from the end of flanneld until Loden runs."]
+    elif $strategy.type == "OnDelete" then refuse_because("its strategy is OnDelete")
+    elif .pod.containers | length > 1 then refuse_because("its pod has other containers")
     else
       # The scheduler would wait for the ports of the old pod.
       del(.pod.containers[0].ports)

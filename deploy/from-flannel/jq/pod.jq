@@ -135,6 +135,8 @@ def default_env($variable): if any(.env[]?; .name == $variable.name) then . else
 def as_agent:
   (.securityContext.capabilities.add // []) as $capabilities
   | .image = $image | .imagePullPolicy //= AGENT.imagePullPolicy
+  # Earlier patches have set this, which removes the port guard at each stop of the agent.
+  | del(.env[]? | select(. == {name: "FLANNELD_VXLAN_GUARD_STAYS", value: "false"}))
   | reduce AGENT.env[] as $variable (.; default_env($variable))
   | . + (AGENT | {livenessProbe, readinessProbe})
   # The commands of the backend extension keep the capabilities and the memory that they had.

@@ -198,6 +198,10 @@ want_eq 'during the rollout Loden starts beside flanneld' '[{"maxSurge":1,"maxUn
 quiet make_patch --back
 apply
 want_eq 'the next run undoes that' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
+SIDECAR='.containers += [{name: "side", image: "side:1"}]'
+refuses 'wireguard without the handover' "$SIDECAR" 'has other containers.* unencrypted .*--no-handover'
+want_exit 'unless the user accepts that' 0 make_patch --no-handover
+want_no_match 'the strategy then stays' maxSurge "$(must grep -v template "$T/switch.sh")"
 set_configmap "$VXLAN"
 becomes 'vxlan gets none of it' . "$EXTRAS" '[]'
 set_configmap "$(echo "$VXLAN" | jq '. + {EnableIPv6: true, IPv6Network: "fd00::/48", LodenIPv6FromIPv4: true}')"
