@@ -9,7 +9,7 @@ podCidrv6: ""
 
 loden:
   ## Selects the defaults. "new" turns on both policy modes, the flow cache and the built-in plugins. "from-flannel" only audits policies.
-  ## Empty: Helm keeps the cluster's settings, so the objects depend on the cluster.
+  ## Empty: Helm keeps the cluster's settings. `helm install` takes a cluster without any sign of a pod network for new.
   cluster: ""
   ## The agent's image. Empty: the image that the chart was built with. flannel.image and flannel.flannel_cni are ignored.
   image: ""
@@ -21,7 +21,7 @@ loden:
   declarePort: false
   ## Adds IPv6 to a cluster whose Nodes have only an IPv4 podCIDR: sets LodenIPv6FromIPv4. It needs podCidrv6.
   ipv6FromIPv4: false
-  ## The NetworkPolicy mode.
+  ## The NetworkPolicy mode. Helm stops if an empty value would begin or end enforcement in a running cluster.
   networkPolicy: ""
   ## The same for ClusterNetworkPolicies. It counts only as far as networkPolicy does.
   clusterNetworkPolicy: ""
@@ -41,13 +41,15 @@ loden:
   relay: ""
   ## With wireguard: a Secret whose key "psk" overrides flannel.psk.
   pskSecret: ""
-  ## With wireguard: starts Loden beside flanneld. Remove it after the migration.
-  wireguardHandover: false
+  ## With wireguard: starts Loden beside flanneld, so that no pod traffic leaves unencrypted. Empty: while flanneld may still run.
+  ## With `helm template`, set it to false after the migration.
+  wireguardHandover: ""
   ## Helm stops if the network, backend, VNI or port would change, or if a setting of the cluster would be lost.
   ## It then prints a code. To make that change, write the code here.
   confirm: ""
   ## Confines each agent to its own Node, and gives its requests priority. It needs Kubernetes 1.30.
-  admissionPolicies: true
+  ## Empty: a new cluster gets the policies, a running cluster keeps what it has, and `helm template` includes them.
+  admissionPolicies: ""
   ## Allows the backend extension, which runs commands as root on all nodes. The image must have their programs.
   allowExtension: false
   ## The commands of the backend extension: PreStartupCommand, PostStartupCommand, SubnetAddCommand, SubnetRemoveCommand.

@@ -21,6 +21,11 @@ spec:
         loden:
           cluster: from-flannel
           canary: true
+          # Always state the modes. Argo CD cannot notice that a removed value begins or ends enforcement.
+          networkPolicy: audit
+          clusterNetworkPolicy: audit
+          admissionPolicies: false # true, if `kubectl loden check` has found that they fit
+          # wireguardHandover: false # with the backend wireguard, add this after the migration
   destination: {server: "https://kubernetes.default.svc", namespace: kube-flannel}
   syncPolicy:
     automated: {prune: true, selfHeal: true}

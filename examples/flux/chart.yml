@@ -27,4 +27,7 @@ spec:
     loden:
       cluster: from-flannel
       canary: true # a second DaemonSet: your postRenderers must name their target
-      # wireguardHandover: true # with the backend wireguard; remove it after the rollout
+      # Always state the modes. Helm stops if a removed value would begin or end enforcement, so a revert could not undo it.
+      networkPolicy: audit
+      clusterNetworkPolicy: audit
+      admissionPolicies: false # true, if `kubectl loden check` has found that they fit

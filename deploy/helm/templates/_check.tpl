@@ -1,7 +1,8 @@
 {{- /*
 Helm forgets a release's values as soon as one new value is given, and never knows those in the values.yaml of
 another chart. So the chart looks at what the cluster has. `helm template` sees no cluster, and checks nothing.
-With loden.cluster, what the cluster has can stop Helm, but changes only the CNI version.
+With loden.cluster, what the cluster has can stop Helm, but changes only the CNI version, the WireGuard handover and
+the admission policies (_cluster.tpl).
 */}}
 
 {{- /* The data of the cluster's ConfigMap, as JSON. A copy of flannel's chart may have given it another name. */}}
@@ -32,6 +33,21 @@ acceleration: acceleration
 {{- end }}
 {{- /* Without this key, loden.shortcut alone decides between that level and none. */}}
 {{- $_ := set $is "loden.acceleration" (get . "acceleration" | default "shortcut") }}
+{{- toJson $is }}
+{{- end }}
+
+{{- /*
+The policy modes that agents use. The argument is a list: the data of the ConfigMap, and the agents' flags as text.
+*/}}
+{{- define "loden.policyModes" }}
+{{- $is := pick (include "loden.modes" (first .) | fromJson) "loden.networkPolicy" "loden.clusterNetworkPolicy" }}
+{{- range regexFindAll "--network-policy[= ][a-z]+" (last .) -1 }}
+{{- $_ := set $is "loden.networkPolicy" (regexFind "[a-z]+$" .) }}
+{{- end }}
+{{- range $name, $mode := $is }}
+{{- $word := lower $mode | trimAll " \t\r\n\"'" }}
+{{- $_ := set $is $name (get (dict "true" "on" "false" "off") $word | default $word) }}
+{{- end }}
 {{- toJson $is }}
 {{- end }}
 
@@ -135,7 +151,7 @@ another chart. So is one that looks like the pod network. Without loden.cluster,
 {{- $running := lookup "apps/v1" "DaemonSet" $namespace "kube-flannel-ds" }}
 {{- $unknown := include "loden.unknown" $top }}
 {{- $isNew := eq $cluster "new" }}
-{{- if not $cluster }}{{ $isNew = lookup "v1" "Namespace" "" "kube-system" }}{{ end }}
+{{- if not $cluster }}{{ $isNew = include "loden.seesCluster" $top }}{{ end }}
 {{- if and $unknown (or $cluster (not $running)) (or $isNew (regexMatch "(?i)cidr" $unknown)) }}
 {{- fail (printf "\n\nThe chart does not have these values: %s. Nothing was changed.\nRemove them, or correct their names. `helm show values` lists all values.\n" $unknown) }}
 {{- end }}
@@ -158,13 +174,24 @@ another chart. So is one that looks like the pod network. Without loden.cluster,
 {{- $old := dict }}
 {{- $new := get .new "net-conf.json" | include "loden.meaning" | fromJson }}
 {{- with get .there "net-conf.json" }}{{ $old = include "loden.meaning" . | fromJson }}{{ end }}
+{{- $oldFlags := "" }}
+{{- $newFlags := ($top.Values.flannel).args | default list | join " " }}
 {{- with $running }}
+{{- range .spec.template.spec.containers }}{{ $oldFlags = print $oldFlags " " (join " " (.args | default list)) }}{{ end }}
 {{- $old = merge $old (include "loden.habits" .spec.template.spec | fromJson) }}
 {{- $pod := (include (print $top.Template.BasePath "/daemonset.yaml") $top | fromYaml).spec.template.spec }}
 {{- $new = merge $new (include "loden.habits" $pod | fromJson) (dict "loden.image" "the image on each node") }}
 {{- end }}
 
-{{- /* Once the cluster has the same loden.cluster, a removed value means its default, as after the revert of a commit. */}}
+{{- if .there }}
+{{- $old = merge $old (include "loden.policyModes" (list .there $oldFlags) | fromJson) }}
+{{- $new = merge $new (include "loden.policyModes" (list .new $newFlags) | fromJson) }}
+{{- end }}
+
+{{- /*
+Once the cluster has the same loden.cluster, a removed value means its default, as after the revert of a commit.
+That does not hold for a value that would end a protection, or begin to enforce policies.
+*/}}
 {{- $declared := dig "metadata" "annotations" "loden-cluster" "" (lookup "v1" "ConfigMap" $namespace "kube-flannel-cfg") }}
 {{- $isDeclared := and $cluster (eq $cluster $declared) }}
 {{- if and $cluster .there }}
@@ -178,6 +205,7 @@ another chart. So is one that looks like the pod network. Without loden.cluster,
 {{- /* flannel's chart ignores this value with ipip, so a release may have it by mistake. */}}
 {{- if eq (get $new "flannel.backend") "ipip" }}{{ $grave = append $grave "flannel.directRouting" }}{{ end }}
 {{- $changes := "" }}
+{{- $salt := "" }}
 {{- range $name, $was := $old }}
 {{- $path := splitList "." $name }}
 {{- $given := and (eq (len $path) 2) (hasKey (get $top.Values (first $path) | default dict) (last $path)) }}
@@ -187,8 +215,14 @@ another chart. So is one that looks like the pod network. Without loden.cluster,
 {{- $given = or (kindIs "bool" $value) (not (empty $value)) }}
 {{- end }}
 {{- if eq $name "netpol.enabled" }}{{ $given = eq $was "false" }}{{ end }}
+{{- if and (eq $name "loden.networkPolicy") (contains "--network-policy" $newFlags) }}{{ $given = true }}{{ end }}
 {{- $next := get $new $name }}
-{{- if and (hasKey $new $name) (ne $was $next) (or (has $name $grave) (not (or $given $isDeclared))) }}
+{{- $isProtection := or (eq $name "loden.pskSecret") (and (hasSuffix "etworkPolicy" $name) (has "on" (list $was $next))) }}
+{{- if eq $name "netpol.enabled" }}{{ $isProtection = ne (get $new "loden.networkPolicy") "on" }}{{ end }}
+{{- $isExcused := or $given (and $isDeclared (not $isProtection)) }}
+{{- if and (hasKey $new $name) (ne $was $next) (or (has $name $grave) (not $isExcused)) }}
+{{- /* A protection can return without a code. So an old code must not allow its end a second time. */}}
+{{- if $isProtection }}{{ $salt = toString $top.Release.Revision }}{{ end }}
 {{- /* These are secrets, or may hold some. */}}
 {{- if has $name (list "flannel.psk" "loden.extension") }}
 {{- $next = eq $next "none" | ternary $next (eq $was "none" | ternary "one" "another one") }}
@@ -199,7 +233,7 @@ another chart. So is one that looks like the pod network. Without loden.cluster,
 {{- end }}
 
 {{- /* The code fits only these changes, so it does no harm when it stays among the release's values. */}}
-{{- $code := print "c" (sha256sum $changes | trunc 7) }}
+{{- $code := print "c" (print $changes $salt | sha256sum | trunc 7) }}
 {{- if and $changes (ne $code (toString ($top.Values.loden).confirm)) }}
 {{- fail (printf "\n\nThese values would change the pod network. Nothing was changed.\n%sTo keep the network, set these values as the cluster has them. With --set or -f, Helm forgets the release's\nother values, unless you add --reset-then-reuse-values.\nIf you want these changes, add: --set loden.confirm=%s\n" $changes $code) }}
 {{- end }}

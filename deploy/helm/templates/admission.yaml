@@ -1,7 +1,7 @@
 {{- $cluster := (.Values.loden).cluster }}
 {{- $hasAPI := .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
-{{- if and (ne (toString (.Values.loden).admissionPolicies) "false") (or $cluster $hasAPI) }}
-{{- if and (not $hasAPI) (lookup "v1" "Namespace" "" "kube-system") }}
+{{- if include "loden.hasAdmission" . }}
+{{- if and (not $hasAPI) (include "loden.seesCluster" .) }}
 {{- fail "\n\nThe admission policies need Kubernetes 1.30. Nothing was changed.\nAdd: --set loden.admissionPolicies=false\n" }}
 {{- end }}
 {{- /* The agents' --kube-annotation-prefix: a flag overrides the ConfigMap's variable. */}}
@@ -22,7 +22,7 @@
 {{- range include "loden.documents" (list . "admission.yml") | fromJsonArray }}
 {{- $object := replace "ame: loden-" "ame: flannel-" . | replace "flannel.alpha.coreos.com/" $prefix | fromYaml }}
 {{- range $object.spec.matchConditions }}
-{{- $_ := set . "expression" (printf "request.userInfo.username == '%s'" $account) }}
+{{- if eq .name "agent" }}{{ $_ := set . "expression" (printf "request.userInfo.username == '%s'" $account) }}{{ end }}
 {{- end }}
 {{- /* With the canary, an agent may also set the label that keeps the canary off its full Node. */}}
 {{- range $object.spec.validations }}

@@ -78,7 +78,9 @@ what it has, and only `helm install` can see that a cluster is new.
 {{- end }}
 {{- else if $there }}
 {{- range $key := append (keys $settings) "cni-conf.json" }}{{ with get $there $key }}{{ $_ := set $data $key . }}{{ end }}{{ end }}
-{{- else if and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") }}
+{{- else if include "loden.isNew" . }}
+{{- $data = $ofNew }}
+{{- else if and .Release.IsInstall (include "loden.seesCluster" .) }}
 {{- $data = omit $ofNew "network-policy" "cluster-network-policy" }}
 {{- end }}
 

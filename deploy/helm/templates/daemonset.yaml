@@ -65,10 +65,9 @@
 {{- $_ := set $agent "ports" (list (dict "name" "healthz" "containerPort" $port "protocol" "TCP")) }}
 {{- end }}
 {{- end }}
-{{- /* deploy/kustomize/wireguard-handover explains this. */}}
-{{- if (.Values.loden).wireguardHandover | toString | eq "true" }}
+{{- if include "loden.hasHandover" . }}
 {{- if (.Values.netpol).enabled }}
-{{- fail "\n\nloden.wireguardHandover would run the container of netpol.enabled twice on each node. Nothing was changed.\nRemove one of the two values.\n" }}
+{{- fail "\n\nThe WireGuard handover would run the container of netpol.enabled twice on each node. Nothing was changed.\nLet Loden enforce the policies instead: --set netpol.enabled=false,loden.networkPolicy=on\nOr accept that each node sends unencrypted pod traffic until Loden has replaced its flanneld: --set loden.wireguardHandover=false\n" }}
 {{- end }}
 {{- $_ := set $object.spec.updateStrategy "rollingUpdate" (dict "maxSurge" 1 "maxUnavailable" 0) }}
 {{- $_ := unset $agent "ports" }}

@@ -60,9 +60,11 @@ want_no_leak_guard() {
 }
 
 migrate() {
-	want_eq 'the migration' upgrade "$(deliver release_migrate '{loden: {wireguardHandover: true}}')"
+	want_eq 'the migration' upgrade "$(deliver release_migrate '{}')"
 	wait_for 300 'Loden alone, on both nodes' has_pods loden
-	want_eq 'the end of the handover' upgrade "$(deliver release_edit 'del(.spec.values.loden.wireguardHandover)')"
+	kubectl -n kube-flannel rollout restart daemonset/kube-flannel-ds
+	want_exit 'the next rollout does not stall' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
+	wait_for 300 'and leaves one pod on each node' has_pods loden
 	for n in a b; do want_match "$n has the leak guard" loden_seal "$(on $n nft list tables)"; done
 }
 
@@ -94,7 +96,7 @@ echo "      $lost pings of 50 ms were lost; the longest pause was $pause_ms ms"
 want_none_unencrypted
 all_ping 'with Loden' a1 b1
 
-want_eq 'git revert' upgrade "$(deliver repo revert --no-commit HEAD~2..HEAD)"
+want_eq 'git revert' upgrade "$(deliver repo revert --no-commit HEAD)"
 wait_for 300 'flannel alone, on both nodes' has_pods flannel
 want_no_leak_guard
 all_ping 'with flannel again' a1 b1

@@ -144,13 +144,13 @@ want_eq 'the DaemonSet' "$(cat "$T/wanted")" "$(chart_query 'select(.kind == "Da
 
 API=--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy
 kinds='.kind | select(test("Admission|Flow"))'
-want_eq 'admission policies come only with their API, and can be left out' '0 7 0' \
+want_eq 'admission policies come only with their API, and can be left out' '0 9 0' \
 	"$(for flags in '' $API "$API --set=loden.admissionPolicies=false"; do
 		# shellcheck disable=SC2086 # several words
 		chart_query "$kinds" $flags | wc -l
 	done | xargs)"
 want_eq "they name the release's ServiceAccount" "net request.userInfo.username == 'system:serviceaccount:net:flannel'" \
-	"$(chart_query '.spec | .matchConditions[]?.expression, .rules[]?.subjects[].serviceAccount.namespace' $API -n net | sort -u | paste -sd ' ')"
+	"$(chart_query '.spec | (.matchConditions[]? | select(.name == "agent").expression), .rules[]?.subjects[].serviceAccount.namespace' $API -n net | sort -u | paste -sd ' ')"
 reports='.metadata | select(.name == "flannel-reports").namespace'
 want_eq "agents may write Leases in the release's namespace, unless that is kube-system" 'net net' \
 	"$(for space in net kube-system; do chart_query "$reports" -n $space; done | xargs)"
@@ -245,8 +245,15 @@ want_eq 'the values of the release stay' --iface=eth0 "$(spec | jq -r '.template
 want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod_identity)"
 wait_for 10 'and answers' pod_answers
-kube_is_before 1.30 || want_no_match 'the agent is confined' admission-policy-missing \
-	"$(must_print kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden doctor)"
+is_confined() {
+	kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden doctor --json |
+		jq -e 'all(.findings[]; .id != "admission-policy-missing")'
+}
+if ! kube_is_before 1.30; then
+	want_exit 'a migration adds no admission policies by itself' 1 is_confined
+	want_exit 'a value does' 0 helm upgrade flannel "$chart" --reset-then-reuse-values --set loden.admissionPolicies=true
+	wait_for 30 'the agent is confined' is_confined
+fi
 want_eq 'the cluster keeps its CNI plugins' null "$(builtin_plugins)"
 want_eq 'and gets no shortcut' null "$(shortcut_key)"
 want_eq 'policies are only audited' 'null audit' "$(key) $(kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- \
@@ -274,6 +281,11 @@ wait_for 120 'all are on' has_all_features
 wait_for 30 'the agent is settled' settled a
 want_eq 'with their tables' 'loden_peers loden_policy' "$(filtering_tables)"
 want_exit 'the pod is isolated' 1 resolves web
+want_exit 'with the handover' 0 helm upgrade flannel "$chart" --reset-then-reuse-values --set loden.wireguardHandover=true
+quiet kubectl -n kube-flannel rollout restart daemonset/kube-flannel-ds
+want_exit 'a rollout from Loden to Loden ends' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=3m
+wait_for 60 'with one agent' runs_image "$loden_image"
+wait_for 60 'which has all features' has_all_features
 want_exit 'helm rollback' 0 helm rollback flannel 1
 wait_for 120 'flannel runs' runs_image localhost/flannel:1
 want_eq 'the agent has removed these tables' '' "$(filtering_tables)"
@@ -305,7 +317,7 @@ stops 'another PSK' 'flannel.psk: the cluster has one, and would get another one
 	--set flannel.backend=wireguard,flannel.psk=whisper
 want_no_match 'neither is printed' 'hush|whisper' "$out"
 
-echo '--- a new cluster'
+echo '--- a second installation, while pods run'
 want_exit 'helm uninstall' 0 helm uninstall flannel --wait
 want_exit 'a misplaced value' 1 helm install loden "$chart" --set backend=host-gw
 want_match 'is named' 'does not have these values: backend\.' "$out"
@@ -320,7 +332,7 @@ upgraded() {
 	key
 }
 want_eq 'without the key' null "$(upgraded)"
-want_eq 'the new cluster still has the built-in plugins' true "$(builtin_plugins)"
+want_eq 'the cluster still has the built-in plugins' true "$(builtin_plugins)"
 want_eq 'and the shortcut' on "$(shortcut_key)"
 want_eq 'a value sets it' on "$(upgraded --set loden.networkPolicy=on)"
 want_eq 'it stays when the value is gone' on "$(upgraded)"
@@ -338,11 +350,11 @@ want_exit 'adding it must not change a setting' 1 helm upgrade loden "$chart" --
 want_eq 'each is named' 'flannel.cniConf loden.acceleration loden.networkPolicy loden.shortcut' \
 	"$(echo "$out" | sed -n 's/: the cluster has.*//p' | xargs)"
 same_as_template upgrade 'loden.cluster=new,loden.networkPolicy=audit,loden.clusterNetworkPolicy=on,loden.flowHistory=7d'
-same_as_template upgrade 'loden.cluster=new,flannel.args={--kube-subnet-mgr}'
+same_as_template upgrade 'loden.cluster=new,loden.networkPolicy=on,flannel.args={--kube-subnet-mgr}'
 same_as_template upgrade loden.cluster=new
 want_exit 'a change of the network still needs its code' 1 helm upgrade loden "$chart" --set loden.cluster=new
 want_exit 'a new cluster has no stray value' 1 helm upgrade loden "$chart" --reuse-values --set vni=7
-for values in loden.cluster=new loden.cluster=from-flannel,vni=7; do
+for values in loden.cluster=new loden.cluster=from-flannel,loden.admissionPolicies=true,vni=7; do
 	quiet helm uninstall loden --wait
 	same_as_template install $values
 	same_as_template upgrade $values
