@@ -36,7 +36,7 @@ ABOUT_FLAT = """\
 Loden for a Kubernetes cluster. In a new cluster, first set Network (below, in net-conf.json) to
 the pod network of the cluster: with kubeadm the value of --pod-network-cidr. Then run:
     kubectl apply -f deploy/kube-loden.yml
-    kubectl apply -f deploy/helm/manifest/admission.yml    # Kubernetes 1.30 or later"""
+On Kubernetes 1.29, leave out the admission policies at the end (docs/install/admission.md)."""
 
 ABOUT_REPORTS = """\
 Allows the agents' reports. With more than 20 nodes, add this file to your resources. The component
@@ -76,9 +76,14 @@ def as_yaml(*documents: object) -> str:
     return yaml.safe_dump_all(without_aliases, sort_keys=False, default_flow_style=None, width=120)
 
 
+def admission_policies() -> str:
+    """Returns admission.yml without its licence line."""
+    return (MANIFEST / "admission.yml").read_text().partition("\n")[2]
+
+
 def flat_manifest() -> str:
     names = [*load("kustomization.yaml")[0]["resources"], "canary.yml"]
-    return "".join("---\n" + (MANIFEST / name).read_text() for name in names)
+    return "".join("---\n" + (MANIFEST / name).read_text() for name in names) + admission_policies()
 
 
 # ---- the pod template ----
@@ -128,6 +133,8 @@ def kubectl_patch(flannel_mount: str, volumes: list[Object]) -> str:
     would add a second agent. Then `flannel_mount` lacks its name, which the API server refuses."""
     agent = merged_agent()
     agent["resources"]["limits"]["memory"] = PATCHED_MEMORY_LIMIT
+    # Earlier patches have set this variable, which removes the port guard at each stop of the agent.
+    agent["env"].append({"name": "FLANNELD_VXLAN_GUARD_STAYS", "$patch": "delete"})
     agent["volumeMounts"].insert(0, {"mountPath": flannel_mount})
     return as_yaml(merge_patch({"containers": [agent], "volumes": volumes}))
 
@@ -217,6 +224,8 @@ def files() -> dict[str, tuple[str, str]]:
         "from-flannel/rights.yml": (ABOUT_RBAC, kubectl_rbac()),
         "from-flannel/jq/manifest.jq": ("What the migration script takes from the manifest.", jq_definitions()),
         "kustomize/canary/canary.yml": (ABOUT_CANARY, as_yaml(*canary_objects())),
+        "kustomize/new-cluster/admission.yml": (
+            "A copy, because a component can read only the files of its own folder.", admission_policies()),
         "kustomize/from-flannel/pod.yml": ("Puts Loden into flannel's pod.", component_patch()),
         "kustomize/from-flannel/volumes.yml": (
             "Appends Loden's volumes, so that flannel's keep their indexes for your JSON patches.",

@@ -97,6 +97,7 @@ distribution() {
 		echo ---
 		with_key cni-conf.json "$cni" <"$base/config.yml" | with_key net-conf.json "$net" | with_flags "$1"
 		objects daemonset canary
+		sed 1d "$base/admission.yml"
 	} >"$out/$1.yml"
 	{
 		heading "Upgrades what $1.yml has installed. It has no ConfigMap, so your configuration stays."

@@ -134,7 +134,6 @@ def new_cluster(release: Release) -> list[str]:
         block("pod_network=10.244.0.0/16"),
         "With kubectl, for kubeadm:",
         block(chain(f'sed "s|10.244.0.0/16|${{pod_network:?}}|" {MANIFESTS}/kubeadm.yml | kubectl apply -f -',
-                    f"kubectl apply -f {MANIFESTS}/admission.yml",
                     ROLLOUT)),
         "Or with Helm:",
         block("kubectl create namespace kube-flannel",
@@ -143,7 +142,8 @@ def new_cluster(release: Release) -> list[str]:
               chain(f"helm -n kube-flannel install loden {release.chart('loden')} \\\n"
                     '    --set loden.cluster=new --set loden.canary=true --set "podCidr=${pod_network:?}"',
                     ROLLOUT)),
-        "Before Kubernetes 1.30, leave out `admission.yml`, or add `--set loden.admissionPolicies=false`.",
+        "On Kubernetes 1.29, "
+        f"{release.page('leave out the admission policies', 'docs/install/admission.md#older-kubernetes-versions')}.",
         'For dual-stack, first add `"EnableIPv6": true` and your `"IPv6Network"` to `net-conf.json` in '
         "`kubeadm.yml`, or add `--set podCidrv6=CIDR`.",
         f"k3s, RKE2, k0s, MicroK8s and Talos have {release.page('their own steps', 'docs/README.md#installation')}.",
@@ -159,7 +159,7 @@ def migration(release: Release) -> list[str]:
         block(f"kubectl loden check --image {release.image}"),
         "With kubectl and jq, pause whatever applies flannel's manifest, and let this script print the commands:",
         block(f"{MANIFESTS}/make-patch.sh >switch.sh"),
-        "Read `switch.sh`, and run it. Afterwards, add the "
+        "Read `switch.sh`, and run it. If the check has found that they fit, then add the "
         f"{release.page('admission policies', 'docs/install/admission.md#in-an-existing-cluster')}.",
         block("sh switch.sh"),
         "Or, if Helm 3.14 or later manages flannel as the release `flannel`:",

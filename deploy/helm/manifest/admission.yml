@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Confines each agent to its own Node, and there to what Loden and flannel write (docs/install/admission.md).
-# It needs Kubernetes 1.30, whose API server puts the Node's name into the token of each pod.
+# Admission policies (docs/install/admission.md). They confine each agent to its own Node, and there to what Loden and
+# flannel write. They need Kubernetes 1.30, whose API server puts the Node's name into the token of each pod.
 #
 # If your agents have another ServiceAccount, add it to the four lists. With --kube-annotation-prefix, change `prefix`.
 ---
@@ -8,7 +8,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: loden-own-node
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -75,14 +75,14 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: loden-own-node
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec: {policyName: loden-own-node, validationActions: [Deny]}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: loden-own-events
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -108,14 +108,14 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: loden-own-events
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec: {policyName: loden-own-events, validationActions: [Deny]}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: loden-own-report
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -143,8 +143,51 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: loden-own-report
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec: {policyName: loden-own-report, validationActions: [Deny]}
+---
+# Keeps a manifest from replacing a configuration that encrypts by one that does not, or that lacks its PSK. It is no
+# access control: kubectl edit and kubectl patch change only what the user names, and the chart has a check of its own.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: loden-keeps-encryption
+  labels: {k8s-app: flannel, loden-part: admission}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps], resourceNames: [kube-flannel-cfg]}
+  matchConditions:
+  - name: whole-manifest
+    expression: >-
+      !has(request.options) || !has(request.options.fieldManager) ||
+      !request.options.fieldManager.matches('^kubectl-(edit|patch)$|helm')
+  variables:
+  - name: was
+    expression: oldObject.?data[?'net-conf.json'].orValue('')
+  - name: next
+    expression: object.?data[?'net-conf.json'].orValue('')
+  # As for flannel, the case of the keys does not matter.
+  - name: wireguard
+    expression: r'(?i)"type"\s*:\s*"wireguard"'
+  - name: psk
+    expression: r'(?i)"psk"\s*:\s*"[^"]'
+  validations:
+  - expression: >-
+      !variables.was.matches(variables.wireguard) ||
+      [variables.wireguard, variables.psk].all(p, !variables.was.matches(p) || variables.next.matches(p))
+    reason: Forbidden
+    message: >-
+      this manifest would end the encryption of pod traffic, or remove its PSK. To upgrade Loden, apply the upgrade
+      manifest. If you want this change, make it with kubectl edit or kubectl patch
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: loden-keeps-encryption
+  labels: {k8s-app: flannel, loden-part: admission}
+spec: {policyName: loden-keeps-encryption, validationActions: [Deny]}
 ---
 # Gives the agents the priority level of the ServiceAccounts in kube-system. Otherwise their requests wait with those
 # of all tenants. They are one flow, so the controllers in that level keep their share.
@@ -152,7 +195,7 @@ apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: FlowSchema
 metadata:
   name: loden-agents
-  labels: {k8s-app: flannel}
+  labels: {k8s-app: flannel, loden-part: admission}
 spec:
   priorityLevelConfiguration: {name: workload-high}
   matchingPrecedence: 1000

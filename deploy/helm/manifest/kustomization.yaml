@@ -1,5 +1,5 @@
-# deploy/kube-loden.yml has these files in this order, and then canary.yml. Here that is a component, because overlays
-# may expect one DaemonSet. admission.yml is applied by itself, because older clusters lack its kinds.
+# deploy/kube-loden.yml has these files in this order, and then canary.yml and admission.yml. Here these are in
+# components: overlays may expect one DaemonSet, and a running cluster needs a check before it gets the policies.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -37,6 +37,23 @@ exits 1 chart loden.cluster=old
 exits 1 chart loden.cluster=new,mtu=1400
 says 'does not have these values: mtu'
 
+echo '--- its admission policies'
+ADMISSION='[.[] | select(.metadata.labels["loden-part"] == "admission").kind] | length'
+for name in kubeadm debian k3s rke2 k0s talos microk8s; do
+	render cat "$made/$name.yml"
+	same "$name.yml has them" 9 "$(query "$ADMISSION")"
+done
+others=$(query 'map(select(.metadata.labels["loden-part"] != "admission"))')
+render sed '/^# Admission policies/,$d' "$made/microk8s.yml"
+same 'the command for Kubernetes 1.29 removes only them' "$others" "$(query .)"
+render cat "$made/kubeadm-upgrade.yml"
+same 'an upgrade does not add them' 0 "$(query "$ADMISSION")"
+render kustomize 'resources: [loden/base]' 'components: [loden/new-cluster]'
+same 'the component has them' 9 "$(query "$ADMISSION")"
+others=$(query 'map(select(.metadata.labels["loden-part"] != "admission"))')
+render kustomize 'resources: [loden/base]' 'components: [loden/new-cluster, loden/no-admission]'
+same 'another one removes them' "$others" "$(query .)"
+
 echo '--- a migration'
 render cat "$peers/flannel-deploy/kube-flannel.yml"
 wanted=$(query "$SETTINGS") volumes=$(query 'pod.volumes[:5]')
@@ -91,6 +108,11 @@ never_says containerPort
 render chart flannel.backend=wireguard,loden.wireguardHandover=true,loden.pskSecret=wireguard-psk,loden.declarePort=true
 same 'the chart has the same' "$said" "$(query "$WIREGUARD")"
 exits 1 chart loden.wireguardHandover=true,netpol.enabled=true
+SURGE='the("DaemonSet").spec.updateStrategy.rollingUpdate.maxSurge'
+render chart loden.cluster=from-flannel,flannel.backend=wireguard
+same 'a migration has the handover by default' 1 "$(query "$SURGE")"
+render chart loden.cluster=from-flannel,flannel.backend=wireguard,loden.wireguardHandover=false
+same 'until a value ends it' null "$(query "$SURGE")"
 
 echo '--- the canary'
 CANARY='map(select(is_canary) | del(.metadata.annotations["config.kubernetes.io/local-config"])
@@ -158,4 +180,5 @@ for file in examples/*/chart.yml; do
 	query '.[].spec | .values // .source.helm.valuesObject' >"$TMPDIR/values"
 	render helm template deploy/helm -f "$TMPDIR/values"
 	same "$file" from-flannel "$(query 'the("ConfigMap").metadata.annotations["loden-cluster"]')"
+	same 'it states the modes' 'audit audit' "$(query 'settings | [.["network-policy", "cluster-network-policy"]] | join(" ")')"
 done

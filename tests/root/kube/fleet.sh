@@ -103,7 +103,7 @@ fleet_kubectl_() {
 fleet_up() {
 	N=$1
 	kube_up
-	quiet kubectl apply --validate=false -f "$ROOT/deploy/kube-loden.yml" -f "$ROOT/deploy/helm/manifest/admission.yml"
+	quiet kubectl apply --validate=false -f "$ROOT/deploy/kube-loden.yml"
 	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json >"$T/map.json"
 	# Each agent watches the directory of its configuration, and other files in $T change all the time.
 	mkdir "$T/config"

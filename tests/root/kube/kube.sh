@@ -202,6 +202,12 @@ helm_flannel() {
 	want_exit 'helm install' 0 helm install flannel "$LODEN_PEERS/flannel-deploy/chart" -f "$1"
 }
 
+# without_admission FILE: prints a manifest without its admission policies, as docs/install/admission.md does. They
+# deny the writes of an agent that runs outside a pod, because its token names no Node.
+without_admission() {
+	sed '/^# Admission policies/,$d' "$1"
+}
+
 # kube_flannel_manifest: prints the manifest of flannel's release, made as its Makefile does, with the tests' image
 kube_flannel_manifest() {
 	kubectl kustomize "$LODEN_PEERS/flannel-deploy/release" 2>/dev/null | sed 's|image: .*|image: localhost/flannel:1|'

@@ -26,7 +26,7 @@ b_loses_nothing() {
 }
 
 kube_up
-quiet kubectl apply --validate=false -f "$ROOT/deploy/kube-loden.yml"
+without_admission "$ROOT/deploy/kube-loden.yml" | quiet kubectl apply --validate=false -f -
 kubectl -n kube-flannel create token loden | tr -d '\n' >"$KUBE_CONF/loden.token"
 kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 kube_node_add e 10.244.9.0/24

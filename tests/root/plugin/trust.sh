@@ -35,7 +35,7 @@ kube_up
 kube_node_add a 10.244.1.0/24
 quiet kubectl patch node a --subresource=status -p '{"metadata": {"labels": {"kubernetes.io/os": "linux"}},
 	"status": {"conditions": [{"type": "Ready", "status": "True"}]}}'
-quiet kubectl apply --validate=false -f "$ROOT/deploy/kube-loden.yml"
+without_admission "$ROOT/deploy/kube-loden.yml" | quiet kubectl apply --validate=false -f -
 # A node can give its mirror pod any image.
 kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq '.spec.template | .apiVersion = "v1" | .kind = "Pod" |
 	.metadata.name = "kube-flannel-ds-aaaaa" | .spec.nodeName = "a" | .spec.containers[0].image = "of-the-node" |

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Under admission.yml, the token of an agent's pod writes only Loden's annotations, condition, Events and report of its
-# own Node. All that agents and flanneld write is admitted. Doctor says when the policies are missing.
+# own Node. All that agents and flanneld write is admitted. Doctor says when the policies are missing. A manifest
+# cannot end encryption. The status and an Event report the end of enforcement, also across a restart.
 # timeout: 600
 . "$(dirname "$0")/../kube/policies.sh"
 ! kube_is_before 1.30 || skip 'admission policies need Kubernetes 1.30'
@@ -52,7 +53,7 @@ is_confined() {
 }
 
 kube_up
-quiet kubectl apply --validate=false -f "$ROOT/deploy/kube-loden.yml"
+without_admission "$ROOT/deploy/kube-loden.yml" | quiet kubectl apply --validate=false -f -
 kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 policy_mode on
 for i in a:1 b:2; do
@@ -80,7 +81,7 @@ wait_for 20 'a is ready' settled a
 want_eq 'without the policies, it has a hint' hint "$(hints)"
 want_match 'its fix covers another ServiceAccount' "add the agents' ServiceAccount" "$(on a loden doctor --json || :)"
 want_eq 'its dry run changes nothing' '{"zone":"a"}' "$(kube_node a '.metadata.labels | tojson')"
-want_exit 'they are applied' 0 kubectl apply -f "$ROOT/deploy/helm/manifest/admission.yml"
+want_exit 'the whole manifest has them' 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml"
 wait_for 10 'and in force' is_confined
 want_eq 'the hint is gone' '' "$(hints)"
 
@@ -109,7 +110,64 @@ on b nft 'table ip other { chain forward { type filter hook forward priority 0; 
 has_event() { kubectl get events --field-selector source=loden,involvedObject.name=b -o name | grep .; }
 wait_for 30 'a fault becomes an Event' has_event
 on b nft delete table ip other
+
+echo '--- enforcement ends'
+ENDED='has ended the enforcement of NetworkPolicies'
+has_reported_end() { # NODE
+	kubectl get events --field-selector "reason=ProtectionEnded,type=Warning,involvedObject.name=$1" | grep "$ENDED"
+}
+has_no_end() { # NODE
+	prints_no protection-ended fact "$1" '.conditions[].id'
+}
+want_exit 'so far nothing has ended' 0 has_no_end a
+agent_stop b
+on b rm /var/lib/loden/protections # 0.7.0 has not written it
+rm "$T/network-policy"
+kube_agent_start b --ip-masq
+for n in a b; do
+	wait_for 20 "the status of $n says so" status_has $n "$ENDED"
+	wait_for 20 'and an Event' has_reported_end $n
+done
+want_match 'and the history' 'ended the enforcement of NetworkPolicies' "$(on a loden history)"
+agent_stop b
+kube_agent_start b --ip-masq
+wait_for 20 'a restart does not hide it' status_has b "$ENDED"
+policy_mode on
+for n in a b; do wait_for 20 "the note of $n ends with the mode on" has_no_end $n; done
 want_eq 'no write was refused' '' "$(refused_writes)"
+
+echo '--- a new node does not guess an invalid mode'
+agent_stop b
+on b rm /var/lib/loden/policy-mode
+echo onn >"$T/cluster-network-policy"
+kube_agent_start b --ip-masq
+wait_for 20 'it starts no pod' has_condition b policy-mode-unknown
+want_no_match 'a node with a saved mode goes on' policy-mode-unknown "$(fact a '.conditions[].id')"
+rm "$T/cluster-network-policy"
+wait_for 30 'until the key is valid' settled b
+
+echo '--- a manifest does not end encryption'
+net_conf() {
+	must kubectl -n kube-flannel get configmap kube-flannel-cfg -o 'jsonpath={.data.net-conf\.json}'
+}
+set_backend() { # JSON
+	want_exit "kubectl patch sets $1" 0 kubectl -n kube-flannel patch configmap kube-flannel-cfg \
+		-p "$(jq -n "{data: {\"net-conf.json\": {Network: \"10.244.0.0/16\", Backend: $1} | tojson}}")"
+}
+sed 's/"vxlan"/"wireguard"/' "$ROOT/deploy/kube-loden.yml" >"$T/wireguard.yml"
+want_exit 'it may begin encryption' 0 kubectl apply -f "$T/wireguard.yml"
+for how in apply 'apply --server-side --force-conflicts' replace; do
+	# shellcheck disable=SC2086 # several words
+	want_exit "kubectl $how" 1 kubectl $how -f "$ROOT/deploy/helm/manifest/config.yml"
+	want_match 'is refused' 'would end the encryption' "$out"
+done
+want_exit 'so is the whole manifest' 1 kubectl apply -f "$ROOT/deploy/kube-loden.yml"
+want_match 'the backend stays' wireguard "$(net_conf)"
+set_backend '{type: "WireGuard", psk: "hush"}'
+want_exit 'a manifest without the PSK' 1 kubectl apply -f "$T/wireguard.yml"
+want_match 'does not remove it' hush "$(net_conf)"
+set_backend '{Type: "vxlan"}'
+want_exit 'afterwards the manifest is accepted' 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml"
 
 echo '--- a refused write is the problem in the status'
 on b cp "$KUBE_CONF/unbound.token" /var/run/secrets/kubernetes.io/serviceaccount/token

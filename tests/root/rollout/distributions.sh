@@ -40,7 +40,8 @@ delete_pod() {
 }
 # apply NAME: a file of ./dev image
 apply() {
-	want_exit "kubectl apply -f $1.yml" 0 kubectl apply -f "$T/manifests/$1.yml"
+	without_admission "$T/manifests/$1.yml" >"$T/applied.yml"
+	want_exit "kubectl apply -f $1.yml" 0 kubectl apply -f "$T/applied.yml"
 }
 # is_done DAEMONSET
 is_done() {

@@ -30,7 +30,8 @@ object() {
 }
 
 kube_up
-yaml "$ROOT/deploy/kube-loden.yml" >"$T/objects"
+without_admission "$ROOT/deploy/kube-loden.yml" >"$T/manifest.yml" # rollout/admission has them
+yaml "$T/manifest.yml" >"$T/objects"
 want_eq 'objects' 'Namespace ServiceAccount ClusterRole ClusterRoleBinding Role RoleBinding Role RoleBinding Role RoleBinding ConfigMap DaemonSet PriorityClass DaemonSet' \
 	"$(jq -r .kind "$T/objects" | xargs)"
 

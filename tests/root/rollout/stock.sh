@@ -72,7 +72,12 @@ echo '--- a new cluster'
 # As after `kubeadm init`, both CoreDNS pods start on the first node.
 machine_add a 1
 wait_for 60 'the Node exists' kubectl get node a
-roll_out "$T/manifests/kubeadm.yml"
+manifest=$T/manifests/kubeadm.yml
+if kube_is_before 1.30; then
+	without_admission "$manifest" >"$T/old-kubernetes.yml"
+	manifest=$T/old-kubernetes.yml
+fi
+roll_out "$manifest"
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 machine_add b 2
 wait_for 120 'b joins' settled b

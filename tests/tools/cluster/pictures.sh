@@ -51,7 +51,6 @@ image_loden
 for node in a:1 b:2 c:3; do machine_add "${node%:*}" "${node#*:}"; done
 wait_for 60 'the Nodes exist' kubectl get nodes a b c
 sed 's/^  network-policy: "on"$/&\n  flow-history: 7d/' "$T/manifests/kubeadm.yml" | quiet kubectl apply -f -
-quiet kubectl apply -f "$T/manifests/admission.yml"
 want_exit 'Loden runs' 0 kubectl loden status --wait
 want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 
