@@ -14,6 +14,7 @@
 #include "core/want/names.h"
 #include "os/kernel/ipv6.h"
 #include "os/kernel/unbind.h"
+#include "os/net/resolv_conf.h"
 #include "os/nft/hostports.h"
 
 #define TRIM_PAD_BYTES (16 << 10)
@@ -189,6 +190,23 @@ static bool take_todo(struct agent *a, unsigned flag)
 
 	a->todo &= ~flag;
 	return was;
+}
+
+#define NAME_SERVERS_MAX (2 * RESOLV_CONF_SERVERS_MAX)
+
+/* Reads the host's name servers, and those behind systemd-resolved. Returns their number. */
+static size_t read_name_servers(struct ip ret[NAME_SERVERS_MAX])
+{
+	static const char *const files[] = {"/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"};
+	struct resolv_conf conf;
+	size_t n = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+		resolv_conf_read(files[i], &conf);
+		for (size_t k = 0; k < RESOLV_CONF_SERVERS_MAX; k++)
+			n += ip_parse(conf.servers[k], &ret[n]);
+	}
+	return n;
 }
 
 static void choose_uplink(struct agent *a);
@@ -382,7 +400,8 @@ int reconcile_find_uplink(struct agent *a, struct os *os, const struct netconf *
 
 static void choose_uplink(struct agent *a)
 {
-	struct event ev = {.type = EVENT_UPLINK};
+	struct ip name_servers[NAME_SERVERS_MAX];
+	struct event ev = {.type = EVENT_UPLINK, .uplink.name_servers = name_servers};
 	struct reconcile_uplink found = {0};
 	struct err err = {0};
 	const int r = reconcile_find_uplink(a, a->os, planner_config(a->planner), &found, &err);
@@ -395,6 +414,7 @@ static void choose_uplink(struct agent *a)
 		ev.uplink.uplink = &found.uplink;
 	if (r != 0)
 		ev.uplink.problem = err.text;
+	ev.uplink.n_name_servers = read_name_servers(name_servers);
 	reconcile_feed(a, ev);
 	arena_fini(&found.arena);
 }

@@ -40,6 +40,7 @@ void reported_send_source(struct reported *r)
 
 	ev.source.name = r->up ? r->name : r->kind;
 	ev.source.problem = r->up ? NULL : r->problem;
+	ev.source.connected = r->connected;
 	ev.source.unreached = r->unreached.ip;
 	ev.source.unreached_port = r->up ? 0 : r->unreached.port;
 	reported_send(r, &ev);

@@ -24,6 +24,7 @@ struct reported {
 	char name[REPORTED_NAME_SIZE];
 	/* Why the source is down. "" = it is up, or has reported nothing yet. */
 	char problem[REPORTED_PROBLEM_SIZE];
+	struct ip connected;
 	struct dial_unreached unreached;
 
 	struct uplink_hints hints;

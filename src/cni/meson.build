@@ -113,6 +113,7 @@ cni_musl_sources = files(
 	'../wire/nft/missing.c',
 	'../wire/nft/put.c',
 	'../wire/nft/set.c',
+	'../wire/nft/xt_state.c',
 	'../wire/nl/nl.c',
 	'../wire/nl/pod.c',
 	'../wire/nl/rule.c',

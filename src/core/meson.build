@@ -120,6 +120,8 @@ core_sources = files(
 	'status/local_cause.c',
 	'status/protections.c',
 	'status/status.c',
+	'want/border.c',
+	'want/border_layout.c',
 	'want/bridge.c',
 	'want/bridge_choose.c',
 	'want/carry.c',

@@ -7,6 +7,7 @@ model_sources = files(
 	'firewall/fw.c',
 	'firewall/fw_exempt.c',
 	'firewall/fw_fix.c',
+	'firewall/fw_nodes.c',
 	'firewall/fw_verdict.c',
 	'firewall/fw_walk.c',
 	'firewall/nft.c',

@@ -84,8 +84,10 @@ bool object_is_for_peer(const struct object *o)
 {
 	const struct nft_table *table = object_nft_table(o);
 
-	return (OBJECT_BIT(o->kind) & OBJECT_PEER_KINDS) &&
-	       (!table || table->role == NFT_ROLE_GUARD);
+	if (o->kind == OBJECT_NFT_ELEMENT)
+		return table->role == NFT_ROLE_GUARD &&
+		       strcmp(o->nft_element->set->name, "peers") == 0;
+	return OBJECT_BIT(o->kind) & OBJECT_PEER_KINDS;
 }
 
 void *object_copy(const struct object *o, struct arena *a)

@@ -59,6 +59,7 @@ wire_sources = files(
 	'nft/put.c',
 	'nft/rule.c',
 	'nft/set.c',
+	'nft/xt_state.c',
 	'nl/addr.c',
 	'nl/between.c',
 	'nl/ct.c',

@@ -423,6 +423,11 @@ bool etcd_client_is_up(const struct etcd_client *c)
 	return c->up;
 }
 
+struct ip etcd_client_address(const struct etcd_client *c)
+{
+	return dial_address(c->dial);
+}
+
 struct dial_unreached etcd_client_unreached(const struct etcd_client *c)
 {
 	return dial_unreached(c->dial);

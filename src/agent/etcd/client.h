@@ -49,6 +49,8 @@ bool etcd_client_is_up(const struct etcd_client *c);
 /* Returns the endpoint that is connected or will be tried next, such as "etcd-1:2379". */
 const char *etcd_client_name(const struct etcd_client *c);
 struct dial_unreached etcd_client_unreached(const struct etcd_client *c);
+/* Returns the address of the connected server; unset = there is none. */
+struct ip etcd_client_address(const struct etcd_client *c);
 /* Records that the current endpoint works. */
 void etcd_client_confirm(struct etcd_client *c);
 /* Disconnects from an endpoint that is connected but does not work, and tries the next one. Calls

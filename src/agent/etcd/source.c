@@ -86,6 +86,7 @@ static void report_up(struct source *s)
 	snprintf(name, sizeof(name), "etcd %s", etcd_client_name(s->client));
 	if (!reported_up(&s->reported, name))
 		return;
+	s->reported.connected = etcd_client_address(s->client);
 	log_info("etcd.up", "endpoint=%s revision=%lld", etcd_client_name(s->client),
 		 (long long)s->revision);
 	reported_send_source(&s->reported);

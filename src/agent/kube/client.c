@@ -412,6 +412,11 @@ bool kube_client_is_up(const struct kube_client *c)
 	return c->up;
 }
 
+struct ip kube_client_address(const struct kube_client *c)
+{
+	return dial_address(c->dial);
+}
+
 struct dial_unreached kube_client_unreached(const struct kube_client *c)
 {
 	return dial_unreached(c->dial);

@@ -61,6 +61,8 @@ bool kube_client_is_up(const struct kube_client *c);
 /* Returns the name of the endpoint that is connected, or tried next. */
 const char *kube_client_name(const struct kube_client *c);
 struct dial_unreached kube_client_unreached(const struct kube_client *c);
+/* Returns the address of the connected server; unset = there is none. */
+struct ip kube_client_address(const struct kube_client *c);
 /* Marks the current endpoint as working. */
 void kube_client_confirm(struct kube_client *c);
 /* Disconnects from an endpoint that is connected but does not work, and tries the next one. This

@@ -103,6 +103,7 @@ static void report_up(struct source *s)
 	text_add(&TEXT(name), "Kubernetes API %s", kube_client_name(s->client));
 	if (!reported_up(&s->reported, name))
 		return;
+	s->reported.connected = kube_client_address(s->client);
 	log_info("kube.up", "server=%s", kube_client_name(s->client));
 	reported_send_source(&s->reported);
 }

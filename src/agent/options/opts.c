@@ -144,14 +144,15 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "true",
 	 .help = "With vxlan, ipip or udp, accept overlay packets only from the addresses of known "
-		 "nodes. Otherwise any host that reaches the node can send packets to pods"},
+		 "nodes. With any backend, drop the packets of other hosts that pose as a pod or a "
+		 "node, and keep packets for unassigned pod subnets off the default route"},
 	{.name = "vxlan-guard-stays",
 	 BOOL(vxlan_guard_stays),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you "
-		 "may roll back to flannel: without Loden, the filter blocks nodes that join "
-		 "later"},
+	 .help = "Keep the filter of --vxlan-guard when the agent stops, unless the agent "
+		 "recognizes a rollback or an uninstall. With false, any host can send packets to "
+		 "pods while the agent restarts"},
 	{.name = "vxlan-source-ports",
 	 INT(vxlan_source_ports, 0, LINK_SOURCE_PORTS_MAX),
 	 OURS,

@@ -29,6 +29,7 @@ void change_follow_direct(struct planner *pl, const struct netconf *net)
 		p->n_silent = 0;
 	}
 	l->any_held = true;
+	l->direct_off_ms = backend_transport(net).by_routes ? 0 : pl->now_ms;
 }
 
 unsigned change_holds(const struct planner *pl, const struct peer *p)

@@ -79,6 +79,8 @@ struct event {
 			uint32_t n_unfiltered_ports;
 			/* The host's interfaces; NULL = they could not be read. */
 			const struct ifaces *ifaces;
+			const struct ip *name_servers; /* from the host's resolv.conf */
+			size_t n_name_servers;
 		} uplink;
 
 		struct {
@@ -109,6 +111,7 @@ struct event {
 			bool up;
 			const char *name;    /* names the source in the status; has no secrets */
 			const char *problem; /* why the lease source does not answer */
+			struct ip connected; /* the server that answers; unset = unknown */
 			struct ip unreached; /* a server that could not be connected to */
 			uint16_t unreached_port; /* the port of `unreached`; 0 = no such server */
 		} source;

@@ -56,6 +56,14 @@ static void copy_name(char ret[LINK_NAME_SIZE], const char *name)
 	ret[i] = '\0';
 }
 
+/* A VPN checks the source address of its peers' packets. Tailscale is also recognized by name,
+ * because its interface does not have to be a tun device. */
+static bool is_closed(const struct iface *link)
+{
+	return link->inward || link->port || link->by_address ||
+	       text_begins(link->name, "tailscale");
+}
+
 static void collect(const struct ifaces *f, const char *bridge, struct host *ret)
 {
 	size_t n = 0, n_links = 0;
@@ -78,6 +86,7 @@ static void collect(const struct ifaces *f, const char *bridge, struct host *ret
 				.up = link->up,
 				.on_veth = link->veth,
 				.on_bridge = link->bridge,
+				.is_closed = is_closed(link),
 			};
 		n_links++;
 	}
@@ -124,10 +133,48 @@ static void collect_inner(const struct ifaces *f, const struct cidr *networks, s
 		qsort(ret->inner, ret->n_inner, sizeof(*ret->inner), inner_cmp);
 }
 
+static const struct iface *find_link(const struct ifaces *f, uint32_t ifindex)
+{
+	for (size_t i = 0; i < f->n_ifaces; i++) {
+		if (f->ifaces[i].ifindex == ifindex)
+			return &f->ifaces[i];
+	}
+	return NULL;
+}
+
+static void collect_outer(const struct ifaces *f, const char *bridge, const struct cidr *networks,
+			  struct host *ret)
+{
+	size_t room = 0;
+
+	for (const struct host_route *r = f->routes; r < f->routes + f->n_routes; r++) {
+		const bool v6 = !ip_is_v4(&r->dst.ip);
+		const struct iface *link;
+
+		if (!r->unicast || !cidr_is_set(&networks[v6]) ||
+		    (r->dst.len && !cidr_covers(&r->dst, &networks[v6])))
+			continue;
+		link = find_link(f, r->ifindex);
+		if (!link || is_ours(link, bridge))
+			continue;
+		ret->is_on_link[v6] |= r->on_link && is_connected(ret, &r->dst);
+		ret->outer = arena_room(&ret->arena, ret->outer, ret->n_outer, &room,
+					sizeof(*ret->outer));
+		copy_name(ret->outer[ret->n_outer++], link->name);
+	}
+}
+
 static bool host_eq(const struct host *a, const struct host *b)
 {
 	if (a->n != b->n || a->n_ports != b->n_ports || a->n_inner != b->n_inner)
 		return false;
+	if (a->n_outer != b->n_outer ||
+	    memcmp(a->is_on_link, b->is_on_link, sizeof(a->is_on_link)) != 0)
+		return false;
+	for (size_t i = 0; i < a->n_outer; i++) {
+		if (strcmp(a->outer[i], b->outer[i]) != 0)
+			return false;
+	}
 	for (size_t i = 0; i < a->n_inner; i++) {
 		if (inner_cmp(&a->inner[i], &b->inner[i]) != 0)
 			return false;
@@ -136,6 +183,7 @@ static bool host_eq(const struct host *a, const struct host *b)
 		const struct host_addr *x = &a->addrs[i], *y = &b->addrs[i];
 
 		if (!cidr_eq(&x->cidr, &y->cidr) || x->up != y->up ||
+		    x->is_closed != y->is_closed ||
 		    strcmp(a->links[x->link], b->links[y->link]) != 0)
 			return false;
 	}
@@ -150,8 +198,10 @@ bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 
 	host_init(&new);
 	collect(f, bridge, &new);
-	if (networks)
+	if (networks) {
 		collect_inner(f, networks, &new);
+		collect_outer(f, bridge, networks, &new);
+	}
 	same = host_eq(h, &new);
 	host_fini(same ? &new : h);
 	if (!same)

@@ -18,6 +18,9 @@ struct host_addr {
 	struct cidr cidr;
 	uint16_t link; /* the index of the address's link in host.links */
 	bool up, on_veth, on_bridge;
+	/* No other host can send packets with a source of its choice to the address's link: it is
+	 * a loopback or dummy interface, a port, or a VPN. */
+	bool is_closed;
 };
 
 /* A route to a part of Network that does not use one of our links. */
@@ -35,14 +38,19 @@ struct host {
 	char (*links)[LINK_NAME_SIZE]; /* the link names, with only printable characters */
 	struct host_inner *inner;      /* routes into Network; those with `connected` come first */
 	size_t n_inner;
-	uint32_t n_ports; /* the number of ports of our bridge */
+	/* The links of the routes that cover all of Network, such as the default route. */
+	char (*outer)[LINK_NAME_SIZE];
+	size_t n_outer;
+	bool is_on_link
+		[IPV__COUNT]; /* such a route is the network of one of the host's addresses */
+	uint32_t n_ports;     /* the number of ports of our bridge */
 };
 
 void host_init(struct host *h);
 void host_fini(struct host *h);
 /* Updates `h` from the host's interfaces, and returns whether anything has changed. `bridge` is the
- * name of our bridge; "" = none. `networks` has the IPv4 and IPv6 pod networks, and routes into
- * them are stored in `inner`; NULL = none. */
+ * name of our bridge; "" = none. `networks` has the IPv4 and IPv6 pod networks, whose routes are
+ * stored in `inner` and `outer`; NULL = none. */
 bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
 		const struct cidr *networks);
 

@@ -12,6 +12,7 @@
 #include "core/planner/leases.h"
 #include "core/planner/mass_delete.h"
 #include "core/reach/cut_off.h"
+#include "core/want/border_layout.h"
 #include "core/want/hostports.h"
 #include "core/want/proxies.h"
 #include "model/routing.h"
@@ -83,6 +84,7 @@ struct learnt {
 	struct default_backend default_backend;
 	struct change change;
 	bool any_held;		  /* the flag `held` may be set in some lease */
+	uint64_t direct_off_ms;	  /* when DirectRouting was switched off; 0 = it was not */
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is used */
 	/* The backend to use after a restart; BACKEND_NONE = the current backend. */
 	uint8_t next_backend;
@@ -138,6 +140,8 @@ struct learnt {
 	/* The last value of `unreached` that was inside Network; unset = none. */
 	struct ip source_ip;
 	bool source_is_routed; /* `source_ip` is not a ClusterIP, which DNAT would replace */
+	/* The server of the lease source that answered last, and then the host's name servers. */
+	struct ip servers[BORDER_SERVERS];
 	struct bridge_use bridge;
 	struct proxies proxies;
 	struct hostports_memory hostports;

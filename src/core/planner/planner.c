@@ -7,6 +7,7 @@
 #include "core/outcome/dns_denial.h"
 #include "core/outcome/probe_denial.h"
 #include "core/want/names.h"
+#include "model/firewall/fw_nodes.h"
 #include "model/service.h"
 
 struct planner *planner_new(const struct planner_conf *conf)
@@ -160,6 +161,49 @@ bool planner_is_asking(const struct planner *pl)
 bool planner_has_leak_guard(const struct planner *pl)
 {
 	return backend_transport(&pl->learnt.net).encrypted && !change_is_on(&pl->learnt.change);
+}
+
+/* How long other nodes may still send directly after this node has switched DirectRouting off.
+ * kubelet takes up to two minutes to update a ConfigMap's files. */
+#define DIRECT_LINGER_MS 600000
+
+bool planner_is_direct(const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+
+	if (backend_transport(&l->net).by_routes || planner_second_by_routes(pl))
+		return true;
+	if (!l->direct_off_ms)
+		return false;
+	/* flanneld keeps its configuration until it restarts. */
+	for (size_t i = 0; i < l->leases.n; i++) {
+		const struct peer *p = &l->leases.peers[i];
+
+		if (p->state[netconf_leads6(&l->net)] == PEER_OK && !p->lease.changes)
+			return true;
+	}
+	return pl->now_ms < l->direct_off_ms + DIRECT_LINGER_MS;
+}
+
+struct fw_fix_senders planner_senders(const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+	const struct transport t = backend_transport(&l->net);
+	struct fw_fix_senders senders = {0};
+	struct text overlay = TEXT(senders.overlay), direct = TEXT(senders.direct);
+
+	for (int v6 = 0; v6 < IPV__COUNT && l->have_config && l->have_own; v6++) {
+		const bool is_guarded = pl->conf.vxlan_guard && pl->wanted.knows_senders[v6];
+		const struct fw_nodes nodes =
+			fw_nodes_of(l->leases.peers, l->leases.n, v6, FW_FIX_SENDERS);
+
+		/* The port guard of a protocol without ports protects only the pod network. */
+		if (t.guarded && (!is_guarded || t.protocol != TRANSPORT_UDP))
+			fw_nodes_format(&nodes, &overlay);
+		if (t.by_routes || t.unrouted)
+			fw_nodes_format(&nodes, &direct);
+	}
+	return senders;
 }
 
 enum dev planner_mac_role(enum dev dev)
@@ -416,6 +460,7 @@ void planner_arrival(const struct planner *pl, struct fw_arrival *ret)
 	ret->protocol = t.protocol;
 	ret->moves = change_is_probing(&l->change);
 	ret->ptp = planner_ptp_pods(pl);
+	ret->direct = planner_is_direct(pl) || t.unrouted;
 	change_new_ports(pl, &l->change.third, ret->next_port);
 	memcpy(ret->port, t.port, sizeof(ret->port));
 	ret->local[0] = *uplink_source(&l->uplink, false);

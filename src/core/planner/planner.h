@@ -20,6 +20,7 @@
 #include "core/want/carry.h"
 #include "core/want/guard.h"
 #include "core/want/leak_guard.h"
+#include "model/firewall/fw_fix.h"
 
 /* The kinds of objects that can disappear together with a link or an address. The kernel does not
  * send a notification for all of them. */
@@ -37,9 +38,10 @@ struct wanted {
 	struct adopt urgent; /* replaces `rule` while the list of leases may be incomplete */
 	struct leases_verdict verdict;
 	struct conditions conditions; /* reports the peers that get no route */
-	struct leak_guard_layout leak_guard;
+	struct border_layout border;
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* the number of nodes with public-ip-overwrite */
+	bool knows_senders[IPV__COUNT];	      /* the last result of guard_knows_senders() */
 	/* The MAC addresses of our links, indexed by planner_mac_role(); unset = not chosen yet.
 	 * `mac_decided` is set once a dump has shown whether an existing link has an address to
 	 * keep. */
@@ -166,6 +168,10 @@ void planner_lease_changed(struct planner *pl);
 void planner_exempt_source(struct planner *pl);
 /* Returns whether the leak guard is wanted. */
 bool planner_has_leak_guard(const struct planner *pl);
+/* Returns whether other nodes may send pod traffic to this node without encapsulation. */
+bool planner_is_direct(const struct planner *pl);
+/* Returns the nodes that a fix for another firewall must name. */
+struct fw_fix_senders planner_senders(const struct planner *pl);
 /* Checks again for conflicts between the host's addresses and the peers. Call it when the addresses
  * or the peers change. */
 void planner_note_host(struct planner *pl);
@@ -210,8 +216,8 @@ void wanted_explain(struct planner *pl, const struct peer *p, bool v6,
 void wanted_build(struct planner *pl);
 void wanted_build_policies(struct planner *pl); /* for phases that maintain only policies */
 void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret);
-/* Computes the layout of the leak guard again. Returns whether the layout has changed. */
-bool wanted_leak_guard(struct planner *pl);
+/* Computes the layout of the border again. Returns whether the layout has changed. */
+bool wanted_border(struct planner *pl);
 /* Updates the wanted policy tables if a change of them is due. */
 void wanted_netpol(struct planner *pl);
 /* Decides whether our firewall replaces flannel's. */

@@ -108,9 +108,12 @@ static void note_chain(struct planner *pl, const struct fw_chain *have)
 {
 	struct chain_notes *notes =
 		have->hook == FW_HOOK_INPUT ? &pl->input_notes : &pl->forward_notes;
+	struct fw_fix_senders senders = {0};
 
 	change_see_chain(pl, have);
-	fw_chain_explain(have, &pl->learnt.net,
+	if (have->drops)
+		senders = planner_senders(pl);
+	fw_chain_explain(have, &pl->learnt.net, &senders,
 			 have->drops_unprobed ? &pl->chain_conditions : &notes->conditions);
 }
 

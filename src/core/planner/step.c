@@ -129,18 +129,22 @@ static void on_config(struct planner *pl, const struct event *ev, struct update 
 		SAY(pl->learnt.config_problem, ev->config.problem, "cannot be read");
 }
 
+/* Updates the border's layout, unless wanted_judge() is about to do that. */
+static void follow_border(struct planner *pl)
+{
+	if (!pl->wanted.stale && !pl->wanted.only_policies && wanted_border(pl))
+		planner_change_now(pl, OBJECT_NFT_KINDS);
+}
+
 static void on_host(struct planner *pl, const struct ifaces *ifaces)
 {
-	const bool sealed = backend_transport(&pl->learnt.net).encrypted;
+	const bool is_routed = !backend_transport(&pl->learnt.net).unrouted;
 	char names[DEV__COUNT][LINK_NAME_SIZE];
 
 	planner_names(pl, names);
 	if (host_learn(&pl->learnt.host, ifaces, names[DEV_BRIDGE],
-		       sealed ? pl->learnt.net.network : NULL)) {
+		       is_routed ? pl->learnt.net.network : NULL))
 		planner_note_host(pl);
-		if (wanted_leak_guard(pl))
-			planner_change_now(pl, OBJECT_NFT_KINDS);
-	}
 	bridge_choose(pl);
 	if (hostports_learn_node(&pl->learnt.hostports, ifaces, pl->learnt.net.network,
 				 names[DEV_BRIDGE]))
@@ -155,7 +159,11 @@ static void on_uplink(struct planner *pl, const struct event *ev)
 	l->n_blocked_ports = ev->uplink.ifaces ? ev->uplink.ifaces->n_blocked_ports : 0;
 	if (ev->uplink.ifaces)
 		on_host(pl, ev->uplink.ifaces);
+	for (size_t i = 0; i < BORDER_SERVERS - 1; i++)
+		l->servers[1 + i] = i < ev->uplink.n_name_servers ? ev->uplink.name_servers[i]
+								  : (struct ip){{0}};
 	uplink_follow_choice(pl, ev);
+	follow_border(pl);
 }
 
 static void on_list_end(struct planner *pl, const struct event *ev)
@@ -331,6 +339,10 @@ static void on_source(struct planner *pl, const struct event *ev)
 	l->unreached = ev->source.unreached;
 	l->unreached_port = ev->source.unreached_port;
 	planner_exempt_source(pl);
+	if (ip_is_set(&ev->source.connected)) {
+		l->servers[0] = ev->source.connected;
+		follow_border(pl);
+	}
 	SAY(l->source, ev->source.name, "");
 	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/planner/planner.h"
+#include "core/want/guard.h"
 #include "core/want/names.h"
 #include "core/want/want.h"
 
@@ -80,17 +81,8 @@ static void judge(struct planner *pl, const struct netconf *net, const struct ne
 		pl->changed |= OBJECT_BIT(OBJECT_WG_PEER);
 	arena_reset(&pl->pass.arena); /* free this before the wanted state is built */
 	w->spread = choose_spread(pl);
-	if (wanted_leak_guard(pl))
+	if (wanted_border(pl))
 		pl->changed |= OBJECT_NFT_KINDS;
-	for (int v6 = 0; v6 < 2; v6++) {
-		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
-
-		/* The port guard is off while any node sends from an unknown address. So its tables
-		 * change when the first such node appears, or the last one disappears. */
-		if (!n != !w->n_unknown_senders[v6])
-			pl->changed |= OBJECT_NFT_KINDS;
-		w->n_unknown_senders[v6] = n;
-	}
 }
 
 static void use_networks(struct adopt *rule, const struct planner *pl)
@@ -181,7 +173,8 @@ static struct want_input input(const struct planner *pl, struct netconf nets[2])
 		.key_is_taken = ip_is_set(&w->verdict.key_twin),
 		.hostports = &l->hostports,
 		.proxies = &l->proxies,
-		.leak_guard = &w->leak_guard,
+		.border = &w->border,
+		.is_direct = planner_is_direct(pl),
 		.flows = planner_flows(pl),
 		.plugin = w->plugin,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
@@ -191,7 +184,7 @@ static struct want_input input(const struct planner *pl, struct netconf nets[2])
 		.carry = pl->carry.state,
 		.needs = l->needs,
 		.spread = w->spread,
-		.unknown_senders = {w->n_unknown_senders[IPV4] > 0, w->n_unknown_senders[IPV6] > 0},
+		.knows_senders = {w->knows_senders[IPV4], w->knows_senders[IPV6]},
 	};
 
 	planner_net(pl, &nets[0]);
@@ -199,13 +192,35 @@ static struct want_input input(const struct planner *pl, struct netconf nets[2])
 	return in;
 }
 
-bool wanted_leak_guard(struct planner *pl)
+bool wanted_border(struct planner *pl)
 {
 	struct netconf nets[2];
 	const struct want_input in = input(pl, nets);
 
-	return leak_guard_update_layout(&in, &pl->learnt.host, &pl->learnt.source_ip,
-					&pl->wanted.leak_guard);
+	return border_layout_update(&in, &pl->learnt.host, &pl->learnt.source_ip,
+				    pl->learnt.servers, &pl->wanted.border);
+}
+
+/* Notes which rules depend on the leases, because a changed lease otherwise causes only a dump of
+ * the peers' objects. */
+static void follow_senders(struct planner *pl)
+{
+	struct wanted *w = &pl->wanted;
+	struct netconf nets[2];
+	const struct want_input in = input(pl, nets);
+
+	/* The accept rules list the nodes that send without an overlay. */
+	if (pl->conf.forward_rules && (in.is_direct || backend_transport(in.net).unrouted))
+		pl->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const size_t n = w->verdict.n_overwritten[v6] + pl->learnt.own.half[v6].overwritten;
+		const bool is_listed = in.net->enabled[v6] && guard_lists_vteps(&in, v6);
+
+		if (pl->conf.vxlan_guard && (is_listed || w->n_unknown_senders[v6]))
+			pl->changed |= OBJECT_NFT_KINDS;
+		w->n_unknown_senders[v6] = n;
+		w->knows_senders[v6] = guard_knows_senders(&in, v6);
+	}
 }
 
 void wanted_judge(struct planner *pl)
@@ -220,8 +235,10 @@ void wanted_judge(struct planner *pl)
 	if (l->net.enabled[IPV6] && macs && ip_is_set(&l->uplink.public_ip[IPV6]))
 		choose_mac(pl, true);
 	conditions_clear(&pl->wanted.conditions);
-	if (l->have_own)
-		judge(pl, &net, planner_second(pl, &second) ? &second : NULL);
+	if (!l->have_own)
+		return;
+	judge(pl, &net, planner_second(pl, &second) ? &second : NULL);
+	follow_senders(pl);
 }
 
 void wanted_build(struct planner *pl)

@@ -41,6 +41,7 @@ static void add_dropped(const struct guard_count counts[IPV__COUNT], const char 
 
 static void add_guard(const struct planner *pl, uint64_t now_ms, struct text *facts)
 {
+	const struct fw_fix_senders senders = planner_senders(pl);
 	char source[300] = "", unknown[300] = "";
 
 	health_why_unguarded(pl, &TEXT(source), &TEXT(unknown));
@@ -50,6 +51,10 @@ static void add_guard(const struct planner *pl, uint64_t now_ms, struct text *fa
 		    now_ms, facts);
 	add_dropped(pl->guard[GUARD_PODS], "agent/guard/pods", "agent/guard/pods/age", now_ms,
 		    facts);
+	if (senders.overlay[0])
+		facts_add(facts, "agent/senders/overlay", "%s", senders.overlay);
+	if (senders.direct[0])
+		facts_add(facts, "agent/senders/direct", "%s", senders.direct);
 }
 
 static void add_leases(const struct planner *pl, uint64_t now_ms, struct text *facts)

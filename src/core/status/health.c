@@ -39,11 +39,13 @@ void health_why_unguarded(const struct planner *pl, struct text *sources, struct
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const size_t n = pl->wanted.n_unknown_senders[v6];
 
-		if (has_guard(pl, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
+		if (!has_guard(pl, v6) || !pl->learnt.have_own || pl->wanted.knows_senders[v6])
+			continue;
+		if (!ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
 			text_add(sources, "%spublishes %s and sends from %s",
 				 sources->len ? ", " : "", ip_format(&u->public_ip[v6], published),
 				 ip_format(uplink_source(u, v6), ours));
-		if (has_guard(pl, v6) && n)
+		if (n)
 			text_add(unknowns,
 				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
 				 unknowns->len ? ", " : "", n, v6 ? "v6" : "");
@@ -85,18 +87,36 @@ static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditio
 			pods.n, pods.age_s);
 }
 
+static void add_border(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	const struct health_drops forged = health_drops(pl->guard[GUARD_FROM_OUTSIDE], now_ms);
+	const struct health_drops routed = health_drops(pl->guard[GUARD_ROUTED], now_ms);
+
+	if (forged.n)
+		conditions_add(ret, FAULT_POD_SOURCE_FROM_OUTSIDE,
+			       "%" PRIu64 " packets with a pod's address came from outside the pod "
+			       "network. They were dropped, the last ones %" PRIu64 " s ago",
+			       forged.n, forged.age_s);
+	if (routed.n)
+		conditions_add(ret, FAULT_ROUTED_THROUGH_NODE,
+			       "Other hosts routed %" PRIu64
+			       " packets through this node to pods of "
+			       "other nodes. They were dropped, the last ones %" PRIu64 " s ago",
+			       routed.n, routed.age_s);
+}
+
 /* ---- WireGuard ---- */
 
 static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
 	const struct health_drops in = health_drops(pl->clear, now_ms);
 
-	if (pl->wanted.leak_guard.n_left_out)
+	if (pl->wanted.border.n_left_out && planner_has_leak_guard(pl))
 		conditions_add(
 			ret, FAULT_NETWORK_OVERLAPS_HOST,
 			"this host has routes to more than %d networks inside Network. The rest "
 			"count as pods: their packets are dropped unless they are encrypted",
-			LIMIT_LEAK_GUARD_GAPS);
+			LIMIT_BORDER_GAPS);
 	if (!planner_has_leak_guard(pl))
 		return;
 	if (in.n)
@@ -426,6 +446,7 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 	add_source_ports(pl, ret);
 	add_workarounds(pl, ret);
 	add_guard(pl, now_ms, ret);
+	add_border(pl, now_ms, ret);
 	add_leak_guard(pl, now_ms, ret);
 	add_handshakes(pl, ret);
 	add_relay(pl, ret);

@@ -18,7 +18,7 @@ struct health_drops {
 
 /* Sums up a drop counter over the IP families in which it has grown recently. */
 struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], uint64_t now_ms);
-/* Writes why the port guard is off (core/want/guard.h:guard_is_possible), or nothing if it is on.
+/* Writes why the port guard is off (core/want/guard.h:guard_knows_senders), or nothing if it is on.
  * `sources` gets the reason if this node is behind NAT, and `unknowns` if the source addresses of
  * other nodes are unknown. */
 void health_why_unguarded(const struct planner *pl, struct text *sources, struct text *unknowns);

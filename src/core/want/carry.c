@@ -9,6 +9,7 @@
 
 #define PROTO_TCP 6
 #define TCP_SYN	  0x02
+#define CT_DNAT	  0x20 /* IPS_DST_NAT */
 #define CT_KNOWN  0x46 /* established, related, untracked */
 
 static bool moves(const struct op *op)
@@ -62,6 +63,16 @@ static void want_snat(const struct want_input *in, const struct nft_table *table
 
 	ADD(c, a, NFT_MATCHES(nft_match_not(nft_match_daddr(network))), .action = NFT_DO_RETURN);
 	ADD(c, a, NFT_MATCHES(nft_match_daddr(subnet)), .action = NFT_DO_RETURN);
+	for (size_t i = 0; i < in->border->n_gaps; i++) { /* hosts inside Network */
+		if (ip_is_v4(&in->border->gaps[i].ip) != v6)
+			ADD(c, a, NFT_MATCHES(nft_match_daddr(&in->border->gaps[i])),
+			    .action = NFT_DO_RETURN);
+	}
+	/* Leave hosts that route through this node to the border (core/want/border.h). */
+	ADD(c, a,
+	    NFT_MATCHES(unmarked, nft_match_is(NFT_FIELD_IIF, nft_value_name(in->uplink->name)),
+			nft_match_bits(NFT_FIELD_CT_STATUS, 0, CT_DNAT)),
+	    .action = NFT_DO_RETURN);
 	if (in->conf->masq[v6])
 		ADD(c, a, NFT_MATCHES(unmarked, nft_match_saddr(network)), .action = NFT_DO_RETURN);
 	else

@@ -6,7 +6,7 @@
 #include "core/netpol/netpol.h"
 #include "core/want/names.h"
 #include "core/want/own_rules.h"
-#include "model/firewall/fw_fix.h"
+#include "model/firewall/fw_nodes.h"
 
 /* srcnat (100) + 10: the chain runs after kube-proxy's chains, as flannel's rules do. */
 #define POSTROUTING_PRIORITY 110
@@ -97,11 +97,61 @@ static void add_input(const struct side *s, const struct planner_conf *conf)
 		  ARRAY_SIZE(rules));
 }
 
+static struct fw_rule *add_accept(struct fw_chain *c, const struct planner_conf *conf,
+				  struct fw_rule rule)
+{
+	struct fw_rule *r = &c->ours[c->n_ours++];
+
+	*r = rule;
+	r->verdict = FW_EFFECT_ACCEPT;
+	r->counter = true;
+	names_comment(conf, r->comment);
+	return r;
+}
+
+static void accept_link(const struct side *s, const struct planner_conf *conf, const char *link,
+			struct fw_chain *c)
+{
+	if (link[0])
+		text_copy(add_accept(c, conf, (struct fw_rule){.daddr = s->cluster})->iif,
+			  LINK_NAME_SIZE, link);
+}
+
+/* Adds the accept rules for the paths that pods need: from local pods, from other nodes, and the
+ * packets of established connections, NodePorts and host ports. */
+static void accept_pod_paths(const struct side *s, const struct want_input *in, struct fw_chain *c)
+{
+	const bool v6 = s->table.family == FW_IP6;
+	const struct planner_conf *conf = in->conf;
+	const struct transport t = backend_transport(in->net);
+	char bridge[LINK_NAME_SIZE];
+	struct fw_nodes nodes;
+
+	names_link(conf, in->net, DEV_BRIDGE, bridge);
+	add_accept(c, conf, (struct fw_rule){.saddr = s->pod});
+	add_accept(c, conf, (struct fw_rule){.saddr = s->cluster, .established_or_dnat = true});
+	add_accept(c, conf, (struct fw_rule){.daddr = s->cluster, .established_or_dnat = true});
+	accept_link(s, conf, bridge, c); /* a pod may be a router for other addresses */
+	accept_link(s, conf, t.link[v6], c);
+	if (in->second)
+		accept_link(s, conf, backend_transport(in->second).link[v6], c);
+	if (!in->is_direct && !t.unrouted)
+		return;
+	/* Without an overlay, only the source address shows that a packet comes from a node. */
+	add_accept(c, conf, (struct fw_rule){.saddr = s->cluster, .daddr = s->pod});
+	nodes = fw_nodes_of(in->peers, in->n_peers, v6, FW_NODES_MAX);
+	for (size_t i = 0; i < nodes.n; i++)
+		add_accept(c, conf, (struct fw_rule){.saddr = nodes.networks[i], .daddr = s->pod});
+}
+
+static_assert(FW_NODES_MAX + 11 <= FW_RULES_MAX, "add_accepts() adds 11 other rules");
+
 /* Adds the accept rules to iptables' own chain FORWARD. They have a form that iptables can express,
  * with a counter, because `iptables-save | iptables-restore` would change other forms. Accept rules
  * in a chain of our own would be useless, because other chains can still drop the packet. */
-static void add_accepts(const struct side *s, const struct planner_conf *conf, bool relays)
+static void add_accepts(const struct side *s, const struct want_input *in, bool relays)
 {
+	const struct cidr relayed = relays ? wg_peer_relay_network(&s->cluster) : (struct cidr){0};
 	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
 
 	*c = (struct fw_chain){
@@ -109,16 +159,15 @@ static void add_accepts(const struct side *s, const struct planner_conf *conf, b
 		.table = "filter",
 		.chain = "FORWARD",
 		.owner = FW_OWNER_IPTABLES,
-		.n_ours = 2,
-		.ours = {{.saddr = s->cluster}, {.daddr = s->cluster}},
+		.has_blanket_drop = true, /* such a chain takes all of these rules */
 	};
+	accept_pod_paths(s, in, c);
 	if (relays)
-		c->ours[c->n_ours++].saddr = wg_peer_relay_network(&s->cluster);
-	for (size_t i = 0; i < c->n_ours; i++) {
-		c->ours[i].verdict = FW_EFFECT_ACCEPT;
-		c->ours[i].counter = true;
-		names_comment(conf, c->ours[i].comment);
-	}
+		add_accept(c, in->conf, (struct fw_rule){.saddr = relayed});
+	add_accept(c, in->conf, (struct fw_rule){.saddr = s->cluster, .at_end = true});
+	add_accept(c, in->conf, (struct fw_rule){.daddr = s->cluster, .at_end = true});
+	if (relays)
+		add_accept(c, in->conf, (struct fw_rule){.saddr = relayed, .at_end = true});
 }
 
 /* Returns whether Loden's own connections get conntrack labels. They do only if another feature
@@ -149,8 +198,7 @@ static void want_family(const struct want_input *in, bool v6, struct arena *a, s
 
 	names_table(in->conf, s.table.role, s.table.name);
 	if (in->conf->forward_rules)
-		add_accepts(&s, in->conf,
-			    !v6 && ip_is_set(&relay) && ip_eq(&relay, &in->published));
+		add_accepts(&s, in, !v6 && ip_is_set(&relay) && ip_eq(&relay, &in->published));
 	if (in->ports_isolated && v6)
 		add_input(&s, in->conf);
 	if (in->conf->masq[v6])
@@ -170,22 +218,19 @@ void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 	}
 }
 
-/* Returns whether the chain has accept rules with our comment for `cluster`, in both directions. */
+/* Returns whether the chain has an accept rule with our comment for packets from `cluster`. */
 static bool accepts(const struct fw_chain *have, const struct cidr *cluster)
 {
-	bool from = false, to = false;
-
 	for (size_t i = 0; i < have->n_ours; i++) {
 		struct fw_rule r = have->ours[i];
 
 		r.counter = false;
 		r.comment[0] = '\0';
-		from = from || fw_rule_eq(&r, &(struct fw_rule){.saddr = *cluster,
-								.verdict = FW_EFFECT_ACCEPT});
-		to = to || fw_rule_eq(&r, &(struct fw_rule){.daddr = *cluster,
-							    .verdict = FW_EFFECT_ACCEPT});
+		if (fw_rule_eq(&r,
+			       &(struct fw_rule){.saddr = *cluster, .verdict = FW_EFFECT_ACCEPT}))
+			return true;
 	}
-	return from && to;
+	return false;
 }
 
 /* Lists our networks whose packets the chain sees. Returns how many. */
@@ -221,12 +266,13 @@ static bool can_fix(const struct fw_chain *have, const char *what, struct condit
 	return false;
 }
 
-static struct fw_fix fix_of(const struct fw_chain *have)
+static struct fw_fix fix_of(const struct fw_chain *have, const struct fw_fix_senders *senders)
 {
 	struct fw_fix f = {.family = fw_family_names[have->family],
 			   .table = have->table,
 			   .chain = have->chain,
 			   .ufw = have->ufw,
+			   .senders = senders,
 			   .zone = have->zone[0] && fw_name_is_plain(have->zone) ? have->zone
 										 : NULL};
 
@@ -243,7 +289,7 @@ static const char *firewall_of(const struct fw_chain *have)
 		return "UFW";
 	if (strcmp(have->table, "firewalld") == 0)
 		return "firewalld";
-	return fix_of(have).iptables ?: "nftables";
+	return fix_of(have, NULL).iptables ?: "nftables";
 }
 
 /* Adds the condition that a chain drops `packets`. The fault is `proven` if the drop is certain,
@@ -266,12 +312,12 @@ static struct condition *report_chain(const struct fw_chain *have, enum fault pr
 /* Reports an input chain that may drop the overlay's packets. Once the administrator accepts them,
  * fw_walk sees that, and the condition ends. */
 static void explain_input(const struct fw_chain *have, const struct netconf *net,
-			  struct conditions *ret)
+			  const struct fw_fix_senders *senders, struct conditions *ret)
 {
 	const struct transport t = backend_transport(net);
 	const unsigned v4 = net->enabled[IPV4] && have->family != FW_IP6 ? t.port[IPV4] : 0,
 		       v6 = net->enabled[IPV6] && have->family != FW_IP ? t.port[IPV6] : 0;
-	const struct fw_fix fix = fix_of(have);
+	const struct fw_fix fix = fix_of(have, senders);
 	char packets[32], traffic[64], protocol[8] = "udp";
 	struct fw_fix_traffic x = {FW_HOOK_INPUT, .protocol = protocol, .port = v4 ?: v6};
 	struct condition *c;
@@ -294,16 +340,16 @@ static void explain_input(const struct fw_chain *have, const struct netconf *net
 	if (!can_fix(have, packets, c))
 		return;
 	remedy = TEXT(c->remedy);
-	fw_fix_allow(&fix, &x, &remedy);
+	fw_fix_overlay(&fix, &x, &remedy);
 	x.port = v6;
 	if (v6)
-		fw_fix_allow(&fix, &x, &remedy);
+		fw_fix_overlay(&fix, &x, &remedy);
 }
 
 static void explain_forward(const struct fw_chain *have, const struct cidr *networks, size_t n,
-			    struct conditions *ret)
+			    const struct fw_fix_senders *senders, struct conditions *ret)
 {
-	const struct fw_fix fix = fix_of(have);
+	const struct fw_fix fix = fix_of(have, senders);
 	char buf[CIDR_STRLEN], list[2 * CIDR_STRLEN] = "";
 	struct text t = TEXT(list);
 	struct condition *c;
@@ -321,7 +367,7 @@ static void explain_forward(const struct fw_chain *have, const struct cidr *netw
 }
 
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      struct conditions *ret)
+		      const struct fw_fix_senders *senders, struct conditions *ret)
 {
 	struct cidr networks[2];
 	size_t n = list_networks(have, net, networks);
@@ -340,12 +386,12 @@ bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 		return true;
 	}
 	if (have->hook == FW_HOOK_INPUT) {
-		explain_input(have, net, ret);
+		explain_input(have, net, senders, ret);
 		return true;
 	}
 	if (have->owner == FW_OWNER_IPTABLES && !have->table_owned)
 		return false;
-	explain_forward(have, networks, n, ret);
+	explain_forward(have, networks, n, senders, ret);
 	return true;
 }
 

@@ -4,6 +4,7 @@
 /* The firewall: our masquerade and accept rules, and what foreign chains must let through. */
 
 #include "core/want/input.h"
+#include "model/firewall/fw_fix.h"
 #include "model/health/condition.h"
 
 #define FW_KUBE_MARK 0x4000 /* kube-proxy masquerades packets with this mark */
@@ -17,7 +18,7 @@ void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
  * suggests a command that adds accept rules with our comment. Once these rules exist, no condition
  * is added. */
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      struct conditions *ret);
+		      const struct fw_fix_senders *senders, struct conditions *ret);
 
 /* Adds a condition about rules that flanneld left (adopt_is_flannel_firewall) and that we
  * do not delete: what they are, why they stay, and the command to run. */

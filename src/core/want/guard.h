@@ -11,6 +11,12 @@
  * A pod's packet gets its node's address when it is masqueraded, and would then pass the guard of
  * any peer. So a second chain drops packets of pods that a peer would treat as overlay packets.
  *
+ * The same base chain leads to the chains of the border (core/want/border.h). So every backend has
+ * the table, and --vxlan-guard=false removes the border, too.
+ *
+ * Behind NAT, a node may send from any address. VXLAN packets of such a node are recognized by the
+ * MAC address of its overlay interface, which is the source of the frame inside.
+ *
  * The second transport (core/change/change.h) has the same chains, with a "2" at the end of their
  * names.
  *
@@ -19,22 +25,27 @@
 
 #include "core/want/input.h"
 
-/* The chains of the port guard. The last rule of each chain counts its drops. */
+/* The chains whose drops the status reports. The last two are the border's. */
 enum guard_chain {
 	GUARD_INPUT,
 	GUARD_PODS,
+	GUARD_FROM_OUTSIDE,
+	GUARD_ROUTED,
 	GUARD__COUNT,
 };
 
 extern const char *const guard_chain_names[GUARD__COUNT];
 
-/* Returns whether this node can have a port guard. It cannot if it publishes another address than
- * the one it sends from (--public-ip behind NAT). The source addresses of overlay packets then do
- * not identify the nodes. */
-bool guard_is_possible(const struct planner_conf *conf, const struct uplink *uplink, bool v6);
+/* Returns whether the source addresses of some overlay packets are unknown, so that the rules
+ * depend on the MAC addresses in the leases. That is the case for a peer with public-ip-overwrite,
+ * and for all peers if this node publishes another address than the one it sends from. */
+bool guard_lists_vteps(const struct want_input *in, bool v6);
+/* Returns whether the port guard can recognize the packets of all peers. If not, it is off. */
+bool guard_knows_senders(const struct want_input *in, bool v6);
 
-/* Appends the port guard's objects to `ret`, unsorted. It skips a family in which some node sends
- * from an unknown address. */
+/* Appends the objects of the port guard and the border to `ret`, unsorted. */
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
+/* Appends only the set elements of the peers, and their sets. */
+void guard_want_peers(const struct want_input *in, struct arena *a, struct netstate *ret);
 
 #endif

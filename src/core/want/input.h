@@ -32,8 +32,9 @@ struct want_input {
 	struct netpol *netpol;			  /* NULL = none */
 	struct flows_conf flows;
 	enum netpol_mode plugin; /* the policy mode for the CNI plugin: netpol_for_plugin() */
-	/* The result of leak_guard_update_layout() for `peers`. */
-	const struct leak_guard_layout *leak_guard;
+	/* The result of border_layout_update() for `peers`. */
+	const struct border_layout *border;
+	bool is_direct;		    /* the result of planner_is_direct() */
 	struct mac mac[IPV__COUNT]; /* the MAC addresses of the overlay's interfaces */
 	/* The MAC address of the existing bridge; unset = derive one from the gateway address. */
 	struct mac bridge_mac;
@@ -46,8 +47,8 @@ struct want_input {
 	/* Spread the routes over several route scopes, which speeds up insertion with many
 	 * peers. */
 	bool spread;
-	bool key_is_taken;		  /* another node published our WireGuard key first */
-	bool unknown_senders[IPV__COUNT]; /* some node sends from an address that is not known */
+	bool key_is_taken;		/* another node published our WireGuard key first */
+	bool knows_senders[IPV__COUNT]; /* the result of guard_knows_senders() for all peers */
 };
 
 #endif

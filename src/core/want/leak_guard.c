@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/want/leak_guard.h"
 
-#include <string.h>
-
 #include "core/want/input.h"
 #include "core/want/names.h"
 
@@ -10,7 +8,6 @@
  * programs take precedence. */
 #define METRIC	8192
 #define COMMENT "never in clear"
-#define NODES	"nodes"
 
 #define PRIORITY_RAW	(-300) /* before conntrack (-200) */
 #define PRIORITY_FILTER (-10)
@@ -21,165 +18,19 @@
 const char *const leak_guard_chain_names[LEAK_GUARD__COUNT] = {
 	[LEAK_GUARD_OUT] = "out", [LEAK_GUARD_IN] = "in", [LEAK_GUARD_ROUTED] = "routed"};
 
-/* ---- leases ---- */
-
-/* Returns whether the leak guard covers this peer's subnet. A peer that gets no route may still
- * have pods, so its subnet is covered, too, but only if it is plausible. Otherwise a bad lease
- * could cut this node off. */
-static bool is_sealed(const struct want_input *in, const struct peer *p, bool v6)
-{
-	const struct cidr *subnet = &p->lease.half[v6].subnet, *own = &in->own->half[v6].subnet;
-
-	if (p->state[v6] == PEER_OK)
-		return true;
-	return cidr_is_set(subnet) && cidr_covers(&in->net->network[v6], subnet) &&
-	       subnet->len >= own->len && !cidr_overlaps(subnet, own) &&
-	       !cidr_contains(subnet, &in->uplink->ip[v6]);
-}
-
-/* Returns whether the peer's public address lies in the pod network, and so must be exempt from the
- * leak guard. An address in a pod subnet is never exempt, because a node can publish any
- * address. */
-static bool is_node_in_network(const struct want_input *in, const struct peer *p, bool v6)
-{
-	const struct ip *ip = &p->lease.half[v6].public_ip;
-	const bool is_of_pod = p->in_pods >> v6 & 1 || cidr_contains(&in->own->half[v6].subnet, ip);
-
-	return p->state[v6] != PEER_OURS && !is_of_pod && cidr_contains(&in->net->network[v6], ip);
-}
-
-/* ---- layout ---- */
-
-static void add_gap(struct leak_guard_layout *layout, struct cidr gap)
-{
-	for (size_t i = 0; i < layout->n_gaps; i++) {
-		if (cidr_covers(&layout->gaps[i], &gap))
-			return;
-	}
-	if (layout->n_gaps < LIMIT_LEAK_GUARD_GAPS)
-		layout->gaps[layout->n_gaps++] = gap;
-	else
-		layout->n_left_out++;
-}
-
-static bool has_pods(const struct cidr *dst, const struct lease *l)
-{
-	const struct cidr *subnet = &l->half[!ip_is_v4(&dst->ip)].subnet;
-
-	return cidr_is_set(subnet) && cidr_overlaps(subnet, dst);
-}
-
-static void find_gaps(const struct want_input *in, const struct host *host,
-		      struct leak_guard_layout *layout)
-{
-	for (const struct host_inner *r = host->inner; r < host->inner + host->n_inner; r++) {
-		const bool v6 = !ip_is_v4(&r->dst.ip);
-		bool stray = has_pods(&r->dst, in->own);
-
-		if (stray && cidr_covers(&in->own->half[v6].subnet, &r->dst))
-			continue;
-		for (size_t i = 0; i < in->n_peers && !stray; i++)
-			stray = has_pods(&r->dst, &in->peers[i].lease);
-		if (r->connected || !stray)
-			add_gap(layout, r->dst);
-	}
-}
-
-static void survey_leases(const struct want_input *in, bool v6, struct leak_guard_layout *layout)
-{
-	if (!in->net->enabled[v6])
-		return;
-	layout->lengths[v6][in->own->half[v6].subnet.len] = true;
-	for (const struct peer *p = in->peers; p < in->peers + in->n_peers; p++) {
-		if (is_sealed(in, p, v6))
-			layout->lengths[v6][p->lease.half[v6].subnet.len] = true;
-		layout->has_nodes[v6] |= is_node_in_network(in, p, v6);
-	}
-}
-
-static bool is_wanted(const struct want_input *in)
-{
-	return in->own && backend_transport(in->net).encrypted && !in->second;
-}
-
-bool leak_guard_update_layout(const struct want_input *in, const struct host *host,
-			      const struct ip *source, struct leak_guard_layout *layout)
-{
-	const struct leak_guard_layout old = *layout;
-	bool same;
-
-	*layout = (struct leak_guard_layout){0};
-	if (is_wanted(in)) {
-		if (ip_is_set(source))
-			add_gap(layout, cidr_host(source));
-		find_gaps(in, host, layout);
-		survey_leases(in, IPV4, layout);
-		survey_leases(in, IPV6, layout);
-	}
-	same = old.n_gaps == layout->n_gaps &&
-	       memcmp(old.lengths, layout->lengths, sizeof(old.lengths)) == 0 &&
-	       memcmp(old.has_nodes, layout->has_nodes, sizeof(old.has_nodes)) == 0;
-	for (size_t i = 0; i < old.n_gaps; i++)
-		same = same && cidr_eq(&old.gaps[i], &layout->gaps[i]);
-	return !same;
-}
-
-/* ---- objects ---- */
-
 struct side {
 	const struct want_input *in;
 	struct nft_table table;
 	const struct cidr *network, *subnet;
 	bool v6;
-	/* The sets of pod subnets, by prefix length; NULL = no subnet has this length. */
-	const struct nft_set *subnets[LEAK_GUARD_LENGTHS];
-	/* The set of node addresses that lie in the pod network; NULL = there are none. */
-	const struct nft_set *nodes;
+	struct border_sets sets;
 	struct arena *a;
 	struct netstate *ret;
 };
 
-static const struct nft_set *add_set(const struct side *s, const char *name)
+bool leak_guard_is_wanted(const struct want_input *in)
 {
-	struct nft_set *set = arena_new(s->a, struct nft_set);
-
-	*set = (struct nft_set){s->table, name, {s->v6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4}};
-	*(struct nft_set *)netstate_append(s->ret, OBJECT_NFT_SET, 1, s->a) = *set;
-	return set;
-}
-
-static struct nft_element element(const struct side *s, const struct nft_set *set,
-				  const struct ip *ip)
-{
-	const struct nft_value value = nft_value_ip(ip);
-
-	return nft_element_make(set, &value, "", s->a);
-}
-
-static void want_sets(struct side *s)
-{
-	const struct want_input *in = s->in;
-	const struct peer *end = in->peers + in->n_peers;
-	struct nft_element *e;
-	size_t n = 0;
-
-	for (unsigned len = 0; len < LEAK_GUARD_LENGTHS; len++) {
-		if (in->leak_guard->lengths[s->v6][len])
-			s->subnets[len] = add_set(s, arena_printf(s->a, "subnets%u", len));
-	}
-	if (in->leak_guard->has_nodes[s->v6])
-		s->nodes = add_set(s, NODES);
-	for (const struct peer *p = in->peers; p < end; p++)
-		n += is_sealed(in, p, s->v6) + is_node_in_network(in, p, s->v6);
-	e = netstate_append(s->ret, OBJECT_NFT_ELEMENT, n, s->a);
-	for (const struct peer *p = in->peers; p < end; p++) {
-		const struct lease_half *half = &p->lease.half[s->v6];
-
-		if (is_sealed(in, p, s->v6))
-			*e++ = element(s, s->subnets[half->subnet.len], &half->subnet.ip);
-		if (is_node_in_network(in, p, s->v6))
-			*e++ = element(s, s->nodes, &half->public_ip);
-	}
+	return in->own && backend_transport(in->net).encrypted && !in->second;
 }
 
 static struct nft_chain *add_chain(const struct side *s, const char *name, enum fw_hook hook,
@@ -211,18 +62,14 @@ static void add_drop(const struct side *s, struct nft_chain *c, struct nft_match
 /* Matches the remote end of the packets that this chain sees. */
 static struct nft_match remote(const struct nft_chain *c, const struct cidr *net)
 {
-	return c->hook == FW_HOOK_PREROUTING ? nft_match_saddr(net) : nft_match_daddr(net);
+	return border_layout_match(c->hook == FW_HOOK_PREROUTING, net);
 }
 
 /* Matches packets whose remote address, cut to its first `len` bits, is in the set. */
 static struct nft_match remote_in(const struct side *s, const struct nft_chain *c,
 				  const struct nft_set *set, unsigned len)
 {
-	const struct nft_match prefix = remote(c, &(struct cidr){s->network->ip, (uint8_t)len});
-	struct nft_match m = NFT_MATCH_IN(set->name, prefix.key[0]);
-
-	m.other = prefix.other;
-	return m;
+	return border_layout_match_set(c->hook == FW_HOOK_PREROUTING, s->network, set, len);
 }
 
 /* Accepts the packets that the leak guard must not drop. Traffic of local pods is accepted on every
@@ -238,20 +85,20 @@ static void add_exemptions(const struct side *s, struct nft_chain *c)
 	ACCEPT(c, s, remote(c, s->subnet),
 	       nft_match_not(nft_match_is(link, nft_value_name(in->uplink->name))));
 	ACCEPT(c, s, nft_match_is(link, nft_value_name("lo")));
-	for (size_t i = 0; i < in->leak_guard->n_gaps; i++) {
-		if (ip_is_v4(&in->leak_guard->gaps[i].ip) != s->v6)
-			ACCEPT(c, s, remote(c, &in->leak_guard->gaps[i]));
+	for (size_t i = 0; i < in->border->n_gaps; i++) {
+		if (ip_is_v4(&in->border->gaps[i].ip) != s->v6)
+			ACCEPT(c, s, remote(c, &in->border->gaps[i]));
 	}
-	if (s->nodes)
-		ACCEPT(c, s, remote_in(s, c, s->nodes, cidr_max_len(s->network)));
+	if (s->sets.nodes)
+		ACCEPT(c, s, remote_in(s, c, s->sets.nodes, cidr_max_len(s->network)));
 }
 
 static void drop_leased(const struct side *s, struct nft_chain *c)
 {
 	add_drop(s, c, remote(c, s->subnet));
-	for (unsigned len = 0; len < LEAK_GUARD_LENGTHS; len++) {
-		if (s->subnets[len])
-			add_drop(s, c, remote_in(s, c, s->subnets[len], len));
+	for (unsigned len = 0; len < BORDER_LENGTHS; len++) {
+		if (s->sets.subnets[len])
+			add_drop(s, c, remote_in(s, c, s->sets.subnets[len], len));
 	}
 }
 
@@ -291,7 +138,7 @@ static void want_masquerade(const struct side *s)
 	const struct planner_conf *conf = s->in->conf;
 	const struct nft_rule masquerade = {
 		NFT_MATCHES(nft_match_saddr(s->subnet),
-			    NFT_MATCH_IN(NODES, NFT_FIELD_DADDR(s->v6))),
+			    NFT_MATCH_IN(s->sets.nodes->name, NFT_FIELD_DADDR(s->v6))),
 		.action = conf->masq_fully_random ? NFT_DO_MASQUERADE_RANDOM : NFT_DO_MASQUERADE};
 	struct nft_chain *c = add_chain(s, "to_nodes", FW_HOOK_POSTROUTING, PRIORITY_SNAT);
 
@@ -306,10 +153,10 @@ static void want_routes(const struct side *s)
 	size_t n = 0;
 
 	for (size_t i = 0; i < in->n_peers; i++)
-		n += is_sealed(in, &in->peers[i], s->v6);
+		n += border_layout_has_subnet(in, &in->peers[i], s->v6);
 	route = netstate_append(s->ret, OBJECT_ROUTE, n, s->a);
 	for (size_t i = 0; i < in->n_peers; i++) {
-		if (is_sealed(in, &in->peers[i], s->v6))
+		if (border_layout_has_subnet(in, &in->peers[i], s->v6))
 			*route++ = (struct route){.dst = in->peers[i].lease.half[s->v6].subnet,
 						  .type = ROUTE_UNREACHABLE,
 						  .proto = ROUTE_PROTO_LODEN,
@@ -319,7 +166,7 @@ static void want_routes(const struct side *s)
 
 void leak_guard_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
-	if (!is_wanted(in))
+	if (!leak_guard_is_wanted(in))
 		return;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		struct side s = {
@@ -340,9 +187,9 @@ void leak_guard_want(const struct want_input *in, struct arena *a, struct netsta
 		}
 		names_table(in->conf, s.table.role, s.table.name);
 		*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, a) = s.table;
-		want_sets(&s);
+		border_layout_want_sets(in, &s.table, true, a, ret, &s.sets);
 		want_filters(&s);
-		if (s.nodes && in->conf->masq[v6])
+		if (s.sets.nodes && in->conf->masq[v6])
 			want_masquerade(&s);
 	}
 }

@@ -11,8 +11,8 @@
  *	out	to a leased subnet, and from this node's subnet to Network. It sees them after DNAT
  *	routed	forwarded to Network: the lease of the destination may not be known yet
  *
- * Nodes, the lease source and other machines can have addresses in Network. So the node's own
- * traffic passes unless its other end is in a leased subnet, and no route covers all of Network.
+ * Nodes, the lease source and other machines can have addresses in Network. So no route covers all
+ * of Network, and the node's own traffic to other subnets is left to core/want/border.h.
  *
  * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
  * subnet. After a rollback they override flanneld's single route to Network.
@@ -20,10 +20,7 @@
  * The rules and routes depend on neither the agent nor the overlay's interface, so they still work
  * while those are gone. */
 
-#include "core/planner/host.h"
-#include "model/netstate.h"
-
-struct want_input;
+#include "core/want/border_layout.h"
 
 #define LEAK_GUARD_KINDS (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_ROUTE))
 
@@ -37,30 +34,9 @@ enum leak_guard_chain {
 
 extern const char *const leak_guard_chain_names[LEAK_GUARD__COUNT];
 
-#define LIMIT_LEAK_GUARD_GAPS 32
-
-#define LEAK_GUARD_LENGTHS 129 /* the number of possible prefix lengths, 0 to 128 */
-
-/* All that the leak guard's rules depend on. A change of a lease that leaves this struct unchanged
- * affects only set elements. */
-struct leak_guard_layout {
-	/* Gaps are parts of Network that belong to the host's networks. The leak guard exempts
-	 * them, also for pods. */
-	struct cidr gaps[LIMIT_LEAK_GUARD_GAPS];
-	uint32_t n_gaps, n_left_out;
-	/* The prefix lengths of the pod subnets. Each length has its own nftables set. */
-	bool lengths[IPV__COUNT][LEAK_GUARD_LENGTHS];
-	bool has_nodes[IPV__COUNT]; /* another node's address is in Network */
-};
-
-/* Updates `layout`, and returns whether it has changed. A route of the host into the pod network
- * becomes a gap if it is directly connected, or if it overlaps no pod subnet. `source` is the lease
- * source's address, or unset if that is unknown. It becomes a gap, too. */
-bool leak_guard_update_layout(const struct want_input *in, const struct host *host,
-			      const struct ip *source, struct leak_guard_layout *layout);
-
-/* Appends the leak guard's objects to `ret`, unsorted. It appends nothing if the backend does not
- * encrypt, or during a backend change. */
+/* Returns whether the backend encrypts, and no backend change is running. */
+bool leak_guard_is_wanted(const struct want_input *in);
+/* Appends the leak guard's objects to `ret`, unsorted, if the leak guard is wanted. */
 void leak_guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 /* Returns whether this wanted object is part of the leak guard. */
 bool leak_guard_needs(const struct object *o);

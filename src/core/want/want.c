@@ -110,7 +110,7 @@ void want_build_policies(struct netpol *np, struct arena *a, struct netstate *re
 void want_build_peers(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
 	*ret = (struct netstate){0};
-	guard_want(in, a, ret);
+	guard_want_peers(in, a, ret);
 	want_backend(in, a, ret);
 	sort(ret);
 }

@@ -26,6 +26,7 @@ const struct facts_row facts_table[] = {
 	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
 	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age "
 	 "agent/guard/pods agent/guard/pods/age agent/seal agent/seal/in agent/seal/in/age "
+	 "agent/senders/overlay agent/senders/direct "
 	 "agent/source/unreached agent/no-masq/",
 	 "expired no nf_tables address port", "core/status/facts"},
 	/* Facts about the kernel. */
@@ -59,7 +60,7 @@ const struct facts_row facts_table[] = {
 	/* Facts about firewalls. */
 	{"firewall/",
 	 "port from to network chain rule of zone packets hook handle selective text may "
-	 "divert and",
+	 "divert and protocol",
 	 "diag/os/node/firewall_verdicts"},
 	{"firewall/own-table/", "family table", "diag/os/node/firewall"},
 	{"firewall/chains-of/ firewall/legacy-chains-of/ firewall/table-of/ firewall/unrecognized/",

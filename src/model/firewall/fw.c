@@ -18,8 +18,8 @@ bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b)
 	       cidr_eq(&a->daddr, &b->daddr) && a->saddr_not == b->saddr_not &&
 	       a->daddr_not == b->daddr_not && strcmp(a->iif, b->iif) == 0 &&
 	       strcmp(a->oif, b->oif) == 0 && a->mark == b->mark && a->mark_mask == b->mark_mask &&
-	       a->counter == b->counter && a->verdict == b->verdict &&
-	       strcmp(a->comment, b->comment) == 0;
+	       a->established_or_dnat == b->established_or_dnat && a->counter == b->counter &&
+	       a->verdict == b->verdict && strcmp(a->comment, b->comment) == 0;
 }
 
 static void format_cidr(const char *what, const struct cidr *c, bool negated, struct text *t)
@@ -47,6 +47,8 @@ void fw_rule_format(const struct fw_rule *r, struct text *t)
 	format_cidr("daddr", &r->daddr, r->daddr_not, t);
 	format_name("iifname", r->iif, t);
 	format_name("oifname", r->oif, t);
+	if (r->established_or_dnat)
+		text_add(t, "established or dnat ");
 	if (r->opaque)
 		text_add(t, "(more) ");
 	text_add(t, "%s", fw_effect_names[r->verdict]);
@@ -58,6 +60,7 @@ bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)
 	       memcmp(a->peer, b->peer, sizeof(a->peer)) == 0 &&
 	       ip_eq(&a->local[0], &b->local[0]) && ip_eq(&a->local[1], &b->local[1]) &&
 	       strcmp(a->iif, b->iif) == 0 && a->moves == b->moves && a->ptp == b->ptp &&
+	       a->direct == b->direct &&
 	       memcmp(a->next_port, b->next_port, sizeof(a->next_port)) == 0;
 }
 
@@ -68,6 +71,7 @@ bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b)
 	    a->ufw != b->ufw || a->table_owned != b->table_owned ||
 	    strcmp(a->owner_name, b->owner_name) != 0 || a->priority != b->priority ||
 	    a->policy_drop != b->policy_drop || a->drops != b->drops ||
+	    a->has_blanket_drop != b->has_blanket_drop || a->overrides_drop != b->overrides_drop ||
 	    a->drops_before_ours != b->drops_before_ours || a->n_before != b->n_before ||
 	    a->n_ours != b->n_ours || a->ours_extra != b->ours_extra)
 		return false;
@@ -77,18 +81,28 @@ bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b)
 	return true;
 }
 
+bool fw_chain_takes(const struct fw_rule *ours, bool has_blanket_drop, bool policy_drop)
+{
+	return ours->at_end ? policy_drop : has_blanket_drop;
+}
+
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have)
 {
-	/* A chain that drops nothing needs none of our rules. If it has some anyway, compare them:
-	 * they may be for an older Network. */
-	if (!have->drops && have->n_ours == 0 && !have->ours_extra)
-		return true;
-	if (have->n_ours != want->n_ours || have->ours_extra || have->drops_before_ours)
+	/* The rules at the end may stay while the policy accepts, because they then change
+	 * nothing. */
+	const bool has_end = have->n_ours > 0 && have->ours[have->n_ours - 1].at_end;
+	const bool needs_end = (have->drops && have->policy_drop) || has_end;
+	size_t n = 0;
+
+	if (have->ours_extra || have->drops_before_ours || have->overrides_drop)
 		return false;
-	for (size_t i = 0; i < want->n_ours; i++)
-		if (!fw_rule_eq(&want->ours[i], &have->ours[i]))
+	for (size_t i = 0; i < want->n_ours; i++) {
+		if (!fw_chain_takes(&want->ours[i], have->has_blanket_drop, needs_end))
+			continue;
+		if (n == have->n_ours || !fw_rule_eq(&want->ours[i], &have->ours[n++]))
 			return false;
-	return true;
+	}
+	return n == have->n_ours;
 }
 
 const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS] = {

@@ -4,9 +4,9 @@
 /* Foreign chains that can drop our packets, and our accept rules in them. model/firewall/nft.h has
  * our own tables.
  *
- * Rules have only what iptables can express, too: saddr, daddr, iifname, oifname, mark, counter,
- * comment. iptables shows a rule with a set of interfaces as one without a condition, so after
- * `iptables-save | iptables-restore` such a rule would accept everything.
+ * Rules have only what iptables can express, too: addresses, interfaces, mark, conntrack state,
+ * counter, comment. iptables shows a rule with a set of interfaces as one without a condition, so
+ * after `iptables-save | iptables-restore` such a rule would accept everything.
  */
 
 #include "base/text.h"
@@ -15,7 +15,7 @@
 
 #define FW_NAME_SIZE	32
 #define FW_COMMENT_SIZE 48
-#define FW_RULES_MAX	8  /* the most rules that Loden has in one foreign chain */
+#define FW_RULES_MAX	24 /* the most rules that Loden has in one foreign chain */
 #define FW_NO_MASQ_MAX	32 /* the most networks in --no-masq */
 
 enum fw_family {
@@ -50,7 +50,12 @@ struct fw_rule {
 	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];
 	/* Matches if (packet mark & mark_mask) == mark; mask 0 = any mark. */
 	uint32_t mark, mark_mask;
+	/* Matches the conntrack states ESTABLISHED, RELATED and DNAT. */
+	bool established_or_dnat;
 	bool counter;
+	/* The rule accepts all packets from or to the pod network, as flannel's rules do. So it
+	 * belongs at the end of the chain. */
+	bool at_end;
 	uint64_t n_packets; /* only in rules read from the kernel; not compared */
 	/* The rule was read from the kernel, and has expressions that Loden never writes. */
 	bool opaque;
@@ -92,6 +97,7 @@ struct fw_arrival {
 	char iif[LINK_NAME_SIZE];
 	bool moves;	       /* pod traffic is about to move to another backend's interfaces */
 	bool ptp;	       /* the node has ptp pods, whose packets do not pass the bridge */
+	bool direct;	       /* pod traffic between nodes may use the uplink unencapsulated */
 	uint16_t next_port[2]; /* the UDP ports of a pending configuration; 0 = unchanged */
 };
 
@@ -103,9 +109,9 @@ bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b);
  * which see the overlay's packets. Of flannel's own chains, which are no base chains, only the
  * names are known.
  *
- * In `want` there is one for each family, with FW_OWNER_IPTABLES: it has the accept rules that must
- * come before the first blanket drop (model/firewall/fw_walk.h). core/want/fw.h compares them with
- * the kernel's. */
+ * In `want` there is one for each family, with FW_OWNER_IPTABLES: it has the accept rules for
+ * pod paths, and after these the rules with `at_end`. fw_chain_takes() says which of them the
+ * kernel's chain needs. */
 struct fw_chain {
 	enum fw_family family;
 	char table[FW_NAME_SIZE], chain[FW_NAME_SIZE];
@@ -117,7 +123,9 @@ struct fw_chain {
 	int32_t priority;
 	bool policy_drop;
 	bool drops;		/* the chain drops packets by its policy, or by a blanket drop */
-	bool drops_before_ours; /* the blanket drop comes before some of our accept rules */
+	bool has_blanket_drop;	/* a rule, not the chain's policy, drops them */
+	bool drops_before_ours; /* the blanket drop comes before a rule that must precede it */
+	bool overrides_drop;	/* one of our rules with `at_end` comes before a drop rule */
 	/* The chain certainly drops new overlay packets, or pod traffic between nodes. */
 	bool surely_drops;
 	char zone[FW_NAME_SIZE]; /* the firewalld zone that drops the overlay; "" = none */
@@ -138,9 +146,11 @@ struct fw_chain {
 /* Returns whether both chains are equal. It ignores surely_drops, zone, drops_unprobed, closed_devs
  * and closes_next_port. */
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b);
-/* Returns whether the foreign chain `have` lets pod traffic pass, as `want` requires. It does if it
- * has no blanket drop (model/firewall/fw_walk.h), or if all our accept rules come before the first
- * one, in order. Other rules between ours do not matter, and never cause a rule to be moved. */
+/* Returns whether a chain needs this accept rule of ours. The rules for pod paths go before a
+ * blanket drop (model/firewall/fw_walk.h). The rules with `at_end` overcome only the policy. */
+bool fw_chain_takes(const struct fw_rule *ours, bool has_blanket_drop, bool policy_drop);
+/* Returns whether the foreign chain `have` has the rules of `want` that it needs, in order and in
+ * their places. Other rules between ours do not matter, and never cause a rule to be moved. */
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have);
 
 /* A chain that flannel creates with iptables. flannel adds it to a standard table, with a jump from

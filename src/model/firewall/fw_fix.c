@@ -83,6 +83,21 @@ static void allow_in_nft(const struct fw_fix *f, const struct fw_fix_traffic *x,
 
 /* ---- UFW ---- */
 
+/* Adds a rule that the ufw command cannot express to UFW's files. */
+static void add_before_ufw(const struct fw_fix_traffic *x, struct text *t)
+{
+	static const char *const chains[] = {[FW_HOOK_INPUT] = "input",
+					     [FW_HOOK_FORWARD] = "forward",
+					     [FW_HOOK_OUTPUT] = "output",
+					     [FW_HOOK_OTHER] = "input"};
+	const char *six = x->v6 ? "6" : "";
+	char rule[RULE_SIZE];
+
+	add_line(t,
+		 "loden edit /etc/ufw/before%s.rules iptables-rule ip%s filter ufw%s-before-%s%s",
+		 six, six, six, chains[x->hook], iptables_rule(x, &TEXT(rule)));
+}
+
 static void allow_in_ufw(const struct fw_fix *f, const struct fw_fix_traffic *x, struct text *t)
 {
 	const char *ufw = x->hook == FW_HOOK_FORWARD ? "ufw route" : "ufw";
@@ -97,16 +112,14 @@ static void allow_in_ufw(const struct fw_fix *f, const struct fw_fix_traffic *x,
 			add_line(t, "# do that in /etc/ufw/before%s.rules", six);
 			return;
 		}
-		add_line(t,
-			 "loden edit /etc/ufw/before%s.rules iptables-rule ip%s "
-			 "filter ufw%s-before-%s%s",
-			 six, six, six, out ? "output" : "input", iptables_rule(x, &rule));
+		add_before_ufw(x, t);
 		add_line(t, "ufw reload");
 		return;
 	}
 	text_add(&rule, "allow%s", out ? " out" : "");
 	add_option(&rule, "from", x->from);
-	add_option(&rule, "to", x->to);
+	/* Without "to", ufw would take the port for the source port. */
+	add_option(&rule, "to", x->from && x->port ? x->to ?: "any" : x->to);
 	if (x->port)
 		text_add(&rule, has_address ? " port %u proto %s" : " %u/%s", x->port, x->protocol);
 	/* Put the rule before the administrator's rules only if it names both source and
@@ -221,6 +234,51 @@ void fw_fix_allow(const struct fw_fix *f, const struct fw_fix_traffic *x, struct
 		allow_in_nft(f, x, t);
 }
 
+/* Allows `x` for each source in a list of struct fw_fix_senders that has the IP family of `x`.
+ * Returns the number of these sources. The list may come from another node, so it is parsed. */
+static size_t allow_each(const struct fw_fix *f, struct fw_fix_traffic x, const char *list,
+			 struct text *t)
+{
+	char word[CIDR_STRLEN + 1], source[CIDR_STRLEN];
+	size_t n = 0;
+
+	x.from = source;
+	for (size_t len; *(list += strspn(list, ",")); list += len) {
+		struct cidr net;
+
+		len = strcspn(list, ",");
+		text_add(&TEXT(word), "%.*s", (int)len, list);
+		if (!cidr_parse(word, &net) || ip_is_v4(&net.ip) == x.v6)
+			continue;
+		cidr_format(&net, source);
+		if (f->ufw && x.protocol && !x.port)
+			add_before_ufw(&x, t);
+		else
+			fw_fix_allow(f, &x, t);
+		n++;
+	}
+	return n;
+}
+
+void fw_fix_overlay(const struct fw_fix *f, const struct fw_fix_traffic *x, struct text *t)
+{
+	const bool has_both = f->ufw || is_firewalld(f) || strcmp(f->family, "inet") == 0;
+	const bool has_v6 = text_ends(f->family, "6");
+	size_t n = 0;
+
+	for (int v6 = 0; f->senders && v6 < IPV__COUNT; v6++) {
+		const struct fw_fix_traffic any = {x->hook, .protocol = x->protocol,
+						   .port = x->port, .v6 = v6};
+
+		if (has_both || v6 == has_v6)
+			n += allow_each(f, any, f->senders->overlay, t);
+	}
+	if (!n)
+		fw_fix_allow(f, x, t);
+	else if (f->ufw && !x->port)
+		add_line(t, "ufw reload");
+}
+
 void fw_fix_forward(const struct fw_fix *f, const struct cidr *networks, size_t n, struct text *t)
 {
 	char net[CIDR_STRLEN];
@@ -231,14 +289,24 @@ void fw_fix_forward(const struct fw_fix *f, const struct cidr *networks, size_t 
 	}
 	for (size_t i = 0; i < n; i++) {
 		const bool v6 = !ip_is_v4(&networks[i].ip);
+		struct fw_fix_traffic to = {FW_HOOK_FORWARD, .to = net, .v6 = v6};
 
 		cidr_format(&networks[i], net);
 		fw_fix_allow(f, &(struct fw_fix_traffic){FW_HOOK_FORWARD, .from = net, .v6 = v6},
 			     t);
-		/* Also accept traffic to the pods. NodePorts and host ports need this, and so do
-		 * other nodes if there is no overlay. */
-		fw_fix_allow(f, &(struct fw_fix_traffic){FW_HOOK_FORWARD, .to = net, .v6 = v6}, t);
+		if (f->senders)
+			allow_each(f, to, f->senders->direct, t);
+		to.state = FW_FIX_RELATED;
+		if (!f->ufw) /* UFW accepts established connections by itself */
+			fw_fix_allow(f, &to, t);
+		to.state = FW_FIX_DNAT; /* NodePorts and host ports */
+		if (f->ufw)
+			add_before_ufw(&to, t);
+		else
+			fw_fix_allow(f, &to, t);
 	}
+	if (f->ufw)
+		add_line(t, "ufw reload");
 }
 
 const char *fw_fix_iptables(const char *family, const char *table, const char *chain)

@@ -17,6 +17,16 @@
 
 #define FW_FIX_SIZE 2048
 
+#define FW_FIX_SENDERS	    4 /* the most networks of nodes that a fix lists for each IP family */
+#define FW_FIX_SENDERS_SIZE (2 * FW_FIX_SENDERS * CIDR_STRLEN)
+
+/* The other nodes, as lists of networks with commas. A list is empty if a fix needs none. */
+struct fw_fix_senders {
+	/* The sources of overlay packets, if the port guard does not protect the whole node. */
+	char overlay[FW_FIX_SENDERS_SIZE];
+	char direct[FW_FIX_SENDERS_SIZE]; /* the nodes that reach pods without an overlay */
+};
+
 /* Where packets are dropped. The names must be plain (fw_name_is_plain()). */
 struct fw_fix {
 	const char *family, *table, *chain;
@@ -28,6 +38,7 @@ struct fw_fix {
 	bool before_denies;
 	bool no_reload;	  /* firewalld must not be reloaded, because that discards runtime rules */
 	const char *file; /* the file that restores the chain at boot; NULL = unknown */
+	const struct fw_fix_senders *senders; /* NULL = unknown */
 };
 
 enum fw_fix_state {
@@ -49,7 +60,10 @@ struct fw_fix_traffic {
 };
 
 void fw_fix_allow(const struct fw_fix *f, const struct fw_fix_traffic *x, struct text *t);
-/* Allows forwarding for the pod networks. */
+/* Allows incoming overlay packets: from the senders if there is such a list, else as `x` says. */
+void fw_fix_overlay(const struct fw_fix *f, const struct fw_fix_traffic *x, struct text *t);
+/* Allows forwarding from the pod networks. To pods, it allows only replies, connections after DNAT,
+ * and the nodes. */
 void fw_fix_forward(const struct fw_fix *f, const struct cidr *networks, size_t n, struct text *t);
 
 /* Returns the program that a base chain belongs to, such as "ip6tables-legacy" for the family

@@ -13,6 +13,10 @@
  * understood are skipped. If the packet is dropped, the rule of the base chain that did it, or that
  * jumped there, is the first blanket drop. At the end of the chain its default policy decides.
  *
+ * In a chain to which Loden adds rules, a drop is a blanket drop only if it cuts a path between
+ * pods that no earlier rule of the base chain accepts. Every other drop stays in force, as it does
+ * with flannel, which appends its rules.
+ *
  * model/firewall/fw_verdict.h follows one given packet instead.
  */
 
@@ -60,6 +64,16 @@ struct fw_place {
 	/* The handle of the first blanket drop; 0 = there is none, or only the chain's policy
 	 * drops. */
 	uint64_t before;
+	bool policy_drop;
+};
+
+#define FW_WALK_LINKS 4 /* the bridge, the uplink, and an interface for each transport */
+
+/* The interfaces that packets between pods pass. */
+struct fw_walk_links {
+	const char *local;		  /* the interface of local pods */
+	const char *names[FW_WALK_LINKS]; /* `local`, and the interfaces to other nodes */
+	size_t n;
 };
 
 struct fw_walk {
@@ -69,6 +83,7 @@ struct fw_walk {
 	/* The comment of our accept rules. With NULL, an accept rule counts as ours if it matches
 	 * only on interfaces and addresses, and comes before any drop. */
 	const char *comment;
+	const struct fw_walk_links *links; /* NULL = Loden adds no rules to the chain */
 };
 
 /* Reads the chain's rules, and sets the fields of `c` that depend on them. `c` must have its policy

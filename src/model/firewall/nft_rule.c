@@ -53,6 +53,7 @@ enum nft_type nft_field_type(enum nft_field field)
 		[NFT_FIELD_DADDR6_HEAD] = NFT_TYPE_PORT,
 		[NFT_FIELD_TTL] = NFT_TYPE_PROTO,
 		[NFT_FIELD_CT_LABELS] = NFT_TYPE_LABELS,
+		[NFT_FIELD_INNER_MAC_SADDR] = NFT_TYPE_MAC,
 	};
 
 	return types[field];

@@ -91,7 +91,8 @@ enum _packed_ nft_field {
 	/* The realm of the packet's route. A packet without a route never matches. */
 	NFT_FIELD_REALM,
 	NFT_FIELD_TTL,
-	NFT_FIELD_CT_LABELS, /* setting this field adds bits, and never clears any */
+	NFT_FIELD_CT_LABELS,	   /* setting this field adds bits, and never clears any */
+	NFT_FIELD_INNER_MAC_SADDR, /* the source MAC address of the frame in a VXLAN packet */
 	NFT_FIELD__COUNT,
 };
 
@@ -114,6 +115,7 @@ enum _packed_ nft_test {
 	/* Matches the conntrack states ESTABLISHED and RELATED, and uses no field. This test is for
 	 * tables of iptables, which refuses a table that has nft's native conntrack match. */
 	NFT_TEST_XT_ESTABLISHED,
+	NFT_TEST_XT_ESTABLISHED_OR_DNAT, /* also matches new connections after DNAT */
 };
 
 #define NFT_KEY_BURST_S 50 /* the burst of NFT_TEST_KEY_RATE, in seconds of its rate */

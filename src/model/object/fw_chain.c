@@ -34,6 +34,7 @@ static void key_format(const void *o, const struct devmap *m, struct text *t)
 static void value_format(const void *o, const struct devmap *m, struct text *t)
 {
 	const struct fw_chain *f = o;
+	size_t n_at_end = 0;
 
 	(void)m;
 	if (f->owner == FW_OWNER_FLANNEL || f->owner == FW_OWNER_LEGACY) {
@@ -43,16 +44,23 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 	if (f->n_ours == 0)
 		text_add(t, "without our accepts");
 	for (size_t i = 0; i < f->n_ours; i++) {
-		if (i > 0)
+		if (!f->ours[i].at_end)
+			continue;
+		if (n_at_end++ > 0)
 			text_add(t, ", ");
 		fw_rule_format(&f->ours[i], t);
 	}
+	if (n_at_end < f->n_ours)
+		text_add(t, "%s%zu accepts for a blanket drop", n_at_end ? ", " : "",
+			 f->n_ours - n_at_end);
 	if (f->ours_extra)
 		text_add(t, ", more of ours");
 	if (f->n_before > 0)
 		text_add(t, ", behind %u rules", f->n_before);
 	if (f->drops_before_ours)
 		text_add(t, ", behind a drop");
+	if (f->overrides_drop)
+		text_add(t, ", before a drop");
 	if (f->policy_drop)
 		text_add(t, ", policy drop");
 }

@@ -42,6 +42,11 @@ const struct dial_place *dial_place(const struct dial *d)
 	return &d->conf.places[d->place];
 }
 
+struct ip dial_address(const struct dial *d)
+{
+	return d->connected ? d->addresses[d->address] : (struct ip){{0}};
+}
+
 struct dial_unreached dial_unreached(const struct dial *d)
 {
 	return d->unreached;

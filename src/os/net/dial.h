@@ -78,6 +78,8 @@ void dial_set_places(struct dial *d, const struct dial_place *places, size_t n);
 struct h2 *dial_conn(const struct dial *d);
 /* Returns the server that the dialer is connected to, or will try next. */
 const struct dial_place *dial_place(const struct dial *d);
+/* Returns the address of the server that the dialer is connected to; unset = there is none. */
+struct ip dial_address(const struct dial *d);
 /* Returns the first server that could not be connected to in the last round of attempts. Call it
  * from the callback `failed`. */
 struct dial_unreached dial_unreached(const struct dial *d);

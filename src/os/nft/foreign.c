@@ -267,6 +267,22 @@ static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool
 	return drops;
 }
 
+static struct fw_walk_links links_of(const struct nft_foreign *rd, bool v6)
+{
+	const enum dev overlay = dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0]);
+
+	const enum dev devs[] = {
+		DEV_BRIDGE, overlay, dev_second(v6 && rd->dev[dev_second(true)][0]),
+		rd->arrival.direct || !rd->dev[overlay][0] ? DEV_UPLINK : DEV_NONE};
+	struct fw_walk_links links = {.local = name_of(rd, DEV_BRIDGE)};
+
+	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
+		if (devs[i] != DEV_NONE && (devs[i] == DEV_BRIDGE || rd->dev[devs[i]][0]))
+			links.names[links.n++] = name_of(rd, devs[i]);
+	}
+	return links;
+}
+
 static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
 {
 	struct fw_chain *c = &f->chain;
@@ -278,6 +294,14 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 		.table = f->table_name,
 	};
 	const struct fw_table table = {each_rule, &x};
+	const struct fw_walk_links links = links_of(rd, c->family == FW_IP6);
+	const struct fw_walk walk = {
+		.table = table,
+		.base = f->chain_name,
+		.networks = rd->networks,
+		.comment = rd->fw_comment,
+		.links = c->owner == FW_OWNER_IPTABLES && !c->table_owned ? &links : NULL,
+	};
 
 	c->ufw = c->owner != FW_OWNER_FLANNEL && rd->ufw[c->family] &&
 		 strcmp(f->table_name, "filter") == 0;
@@ -285,14 +309,16 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 		fw_walk_jumps(&table, fw_flannel_chain(c->table, c->chain)->base, c->chain,
 			      &f->place);
 	else if (c->hook != FW_HOOK_INPUT)
-		fw_walk(&(struct fw_walk){table, f->chain_name, rd->networks, rd->fw_comment}, c,
-			&f->place);
+		fw_walk(&walk, c, &f->place);
 	/* Evaluates the chain with sample packets if we add no accept rules to it. The
 	 * administrator's accept rules in such a chain may have any form. */
 	if (c->hook == FW_HOOK_INPUT || (c->drops && c->owner == FW_OWNER_NATIVE))
 		c->drops = drops_ours(rd, f, false) + drops_ours(rd, f, true) > 0;
-	if (f->dormant)
-		c->drops = c->drops_before_ours = false;
+	if (f->dormant) {
+		c->drops = c->has_blanket_drop = c->drops_before_ours = false;
+		f->place.before = 0;
+		f->place.policy_drop = false;
+	}
 	return x.result;
 }
 

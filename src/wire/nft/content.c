@@ -6,11 +6,11 @@
 #include <linux/netfilter/nf_nat.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nf_tables_compat.h>
-#include <linux/netfilter/xt_conntrack.h>
 #include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
 
 #include "wire/nft/batch.h"
+#include "wire/nft/xt_state.h"
 
 /* Describes an nftables expression that loads or sets a packet field. The struct holds the
  * attribute types of the destination and source registers, and of up to three attributes that
@@ -69,6 +69,7 @@ static const struct field {
 	[NFT_FIELD_REALM] = {&meta, {NFT_META_RTCLASSID}},
 	[NFT_FIELD_TTL] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 8, 1}},
 	[NFT_FIELD_CT_LABELS] = {&ct, {NFT_CT_LABELS}},
+	[NFT_FIELD_INNER_MAC_SADDR] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 22, 6}},
 };
 
 #define IP4_CHECKSUM_AT 10
@@ -77,18 +78,6 @@ static const int32_t verdicts[] = {
 	[NFT_DO_ACCEPT] = NF_ACCEPT, [NFT_DO_DROP] = NF_DROP,  [NFT_DO_RETURN] = NFT_RETURN,
 	[NFT_DO_JUMP] = NFT_JUMP,    [NFT_DO_GOTO] = NFT_GOTO,
 };
-
-#define XT_CONNTRACK_REVISION 3
-
-static const union {
-	struct xt_conntrack_mtinfo3 info;
-	/* Pads the size as XT_ALIGN() does. */
-	uint8_t aligned[(sizeof(struct xt_conntrack_mtinfo3) + 7) / 8 * 8];
-} established = {{
-	.match_flags = XT_CONNTRACK_STATE,
-	.state_mask =
-		XT_CONNTRACK_STATE_BIT(IP_CT_ESTABLISHED) | XT_CONNTRACK_STATE_BIT(IP_CT_RELATED),
-}};
 
 static size_t bytes_of(enum nft_field field)
 {
@@ -250,10 +239,9 @@ static void put_match(struct nl_buf *b, const struct nft_match *m)
 		put_rate(b, m, 1);
 		break;
 	case NFT_TEST_XT_ESTABLISHED:
+	case NFT_TEST_XT_ESTABLISHED_OR_DNAT:
 		e = begin(b, "match");
-		nl_put_str(b, NFTA_MATCH_NAME, "conntrack");
-		nl_put_be32(b, NFTA_MATCH_REV, XT_CONNTRACK_REVISION);
-		nl_put(b, NFTA_MATCH_INFO, &established, sizeof(established));
+		xt_state_put(b, m->test);
 		break;
 	}
 	end(b, e);
@@ -566,15 +554,14 @@ static bool read_xt(struct reader *r)
 {
 	const char *name = text(r, r->attrs, NFTA_MATCH_NAME);
 	const struct nl_bytes info = inner(r->attrs, NFTA_MATCH_INFO);
+	enum nft_test test;
 
 	if (name && strcmp(name, "comment") == 0 && !r->rule.comment) {
 		r->rule.comment = text(r, r->attrs, NFTA_MATCH_INFO);
 		return r->rule.comment && strlen(r->rule.comment) < NFT_COMMENT_SIZE;
 	}
 	return name && strcmp(name, "conntrack") == 0 && !r->n_loaded &&
-	       info.n == sizeof(established) &&
-	       memcmp(info.p, established.aligned, sizeof(established)) == 0 &&
-	       end_match(r, NFT_TEST_XT_ESTABLISHED, false);
+	       xt_state_get(info, &test) && end_match(r, test, false);
 }
 
 static bool read_counter(struct reader *r)

@@ -117,16 +117,26 @@ void nft_ops_put(struct nft_batch *t, const struct plan *plan)
 		put_chain(t, &plan->ops[i]);
 }
 
-/* Writes one of our accept rules. Each accept rule matches one network, as source or destination
- * (core/want/fw.h). */
+/* Writes one of our accept rules (core/want/fw.h), with its matches in the order of iptables. */
 static void put_accept(struct nft_batch *t, const struct nft_chain *c, uint64_t before,
 		       const struct fw_rule *ours)
 {
+	struct nft_match matches[4];
+	size_t n = 0;
+
+	if (ours->iif[0])
+		matches[n++] = nft_match_is(NFT_FIELD_IIF, nft_value_name(ours->iif));
+	if (cidr_is_set(&ours->saddr))
+		matches[n++] = nft_match_saddr(&ours->saddr);
+	if (cidr_is_set(&ours->daddr))
+		matches[n++] = nft_match_daddr(&ours->daddr);
+	if (ours->established_or_dnat)
+		matches[n++] = (struct nft_match){.test = NFT_TEST_XT_ESTABLISHED_OR_DNAT};
 	nft_put_rule(t, c, before,
-		     &(struct nft_rule){NFT_MATCHES(cidr_is_set(&ours->saddr)
-							    ? nft_match_saddr(&ours->saddr)
-							    : nft_match_daddr(&ours->daddr)),
-					.counter = ours->counter, .action = NFT_DO_ACCEPT,
+		     &(struct nft_rule){.matches = matches,
+					.n_matches = n,
+					.counter = ours->counter,
+					.action = NFT_DO_ACCEPT,
 					.comment = ours->comment});
 }
 
@@ -140,8 +150,10 @@ void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct 
 	c.name = flannels ? fw_flannel_chain(f->table, f->chain)->base : f->chain;
 	for (size_t i = 0; i < at->n_handles; i++)
 		nft_put_del_rule(t, &c, at->handles[i]);
-	for (size_t i = 0; op->verb != OP_DEL && i < f->n_ours; i++)
-		put_accept(t, &c, at->before, &f->ours[i]);
+	for (size_t i = 0; op->verb != OP_DEL && i < f->n_ours; i++) {
+		if (fw_chain_takes(&f->ours[i], at->before, at->policy_drop))
+			put_accept(t, &c, f->ours[i].at_end ? 0 : at->before, &f->ours[i]);
+	}
 	if (flannels) {
 		c.name = f->chain;
 		nft_put_del_rule(t, &c, 0);

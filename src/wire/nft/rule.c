@@ -76,7 +76,10 @@ static enum fw_scope take(const struct nft_match *m, enum fw_family packets, str
 		return FW_SCOPE_PLACE;
 	if (ip && f == NFT_FIELD_DADDR(v6) && take_net(m, &rule->daddr, &rule->daddr_not))
 		return FW_SCOPE_PLACE;
-	rule->opaque |= f != NFT_FIELD_MARK || !take_mark(m, rule);
+	if (m->test == NFT_TEST_XT_ESTABLISHED_OR_DNAT)
+		rule->established_or_dnat = true;
+	else
+		rule->opaque |= f != NFT_FIELD_MARK || !take_mark(m, rule);
 	if (f == NFT_FIELD_DPORT && is_plain(m) && !step->port)
 		step->port = get_be16(m->value.b);
 	else if (f != NFT_FIELD_PROTO || !is_plain(m) || m->value.b[0] != IPPROTO_UDP)

@@ -58,7 +58,10 @@ static void build(struct world *w)
 	};
 	struct leases_verdict verdict;
 	_cleanup_(conditions_clear) struct conditions found = {0};
+	struct border_layout layout = {0};
 	struct want_input in = {
+		.border = &layout,
+		.knows_senders = {true, true},
 		.conf = &w->conf,
 		.net = &w->net,
 		.uplink = &w->uplink,
@@ -73,6 +76,8 @@ static void build(struct world *w)
 	leases_judge(&table, &self, &w->arena, &found, &verdict);
 	in.peers = table.peers;
 	in.n_peers = table.n;
+	border_layout_update(&in, &(struct host){0}, &(struct ip){0},
+			     (struct ip[BORDER_SERVERS]){0}, &layout);
 	want_build(&in, &w->arena, &w->want);
 	leases_fini(&table);
 	w->rule = (struct adopt){.network[IPV4] = w->net.network[IPV4],

@@ -442,6 +442,7 @@ static bool do_kernel_rule(struct story *s, const struct words *w, bool blanket)
 		return false;
 	c->n_before++;
 	c->drops |= blanket;
+	c->has_blanket_drop |= blanket;
 	c->drops_before_ours |= blanket && c->n_ours > 0;
 	notice(s, OBJECT_BIT(OBJECT_FW_CHAIN), w);
 	return true;

@@ -6,6 +6,11 @@
 . "$(dirname "$0")/../../support/netns/lib.sh"
 probe=$BUILD/tests/netns/nft_probe
 net=10.244.0.0/16
+# The rules like flannel's, which go at the end, and those for pod paths, which go before a drop.
+WIDE="-A FORWARD -s $net -m comment --comment loden -j ACCEPT
+-A FORWARD -d $net -m comment --comment loden -j ACCEPT"
+PATHS="-A FORWARD -s $net -d $net -m comment --comment loden -j ACCEPT
+-A FORWARD -d $net -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -m comment --comment loden -j ACCEPT"
 
 # chains: foreign chains as dumped, without Loden's rules in them
 chains() {
@@ -54,8 +59,7 @@ want_eq 'accepts written' '' "$(must cat "$T/out")"
 is_forwarded || fail 'no ping through our accepts'
 pass 'forwarded packets pass a FORWARD that drops'
 want_eq 'as iptables reads it' "-P FORWARD DROP
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT" "$(forward)"
+$WIDE" "$(forward)"
 want_eq 'policy DROP behind ours' \
 	'chain ip filter FORWARD iptables priority 0 policy drop drops n_before 0 ours 2' "$(chains)"
 
@@ -66,8 +70,7 @@ iptables-nft-save >"$T/saved"
 iptables-nft-restore <"$T/saved"
 want_eq 'after save and restore the rules are the same' "$(cat "$T/before")" "$("$probe" dump)"
 want_eq 'and still plain' "-P FORWARD DROP
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT" "$(forward)"
+$WIDE" "$(forward)"
 is_forwarded || fail 'no ping after save and restore'
 "$probe" accepts $net
 want_eq 'written anew over what iptables wrote: no double' 2 "$(forward | grep -c loden)"
@@ -81,22 +84,25 @@ want_no_match 'and does not call it incompatible' incompatible "$(must cat "$T/c
 iptables-nft -I FORWARD -s 10.0.0.0/8 -j DROP
 dropped || fail 'a drop in front of our accepts does not drop'
 want_eq 'a drop in front of ours is seen' \
-	'chain ip filter FORWARD iptables priority 0 policy drop drops before_ours n_before 1 ours 2' \
+	'chain ip filter FORWARD iptables priority 0 policy drop drops n_before 1 ours 2' \
 	"$(chains)"
 "$probe" accepts $net
-want_eq 'ours are in front again, the others as they were' "-P FORWARD DROP
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT
+want_eq 'the pod paths are in front of it, the others as they were' "-P FORWARD DROP
+$PATHS
 -A FORWARD -s 10.0.0.0/8 -j DROP
--A FORWARD -i cni0 -m conntrack --ctstate INVALID -j DROP" "$(forward)"
+-A FORWARD -i cni0 -m conntrack --ctstate INVALID -j DROP
+$WIDE" "$(forward)"
 is_forwarded || fail 'no ping past the drop'
+"$probe" dump >"$T/before"
+iptables-nft-save | iptables-nft-restore
+want_eq 'save and restore keeps these rules, too' "$(cat "$T/before")" "$("$probe" dump)"
 
-for _ in 1 2 3 4 5 6 7 8; do
+for _ in $(seq 24); do
 	iptables-nft -A FORWARD -s $net -m comment --comment loden -j ACCEPT
 done
-want_match 'ours doubled is seen' 'ours 8 ours_extra' "$(chains)"
+want_match 'ours doubled is seen' 'ours 24 ours_extra' "$(chains)"
 "$probe" accepts $net
-want_eq 'and cleared' 2 "$(forward | grep -c loden)"
+want_eq 'and cleared' 4 "$(forward | grep -c loden)"
 
 iptables-nft -F FORWARD
 iptables-nft -P FORWARD ACCEPT
@@ -119,8 +125,7 @@ want_eq 'a reject behind a jump' \
 "$probe" accepts $net
 want_eq 'ours in front of that jump, behind the other' "-P FORWARD ACCEPT
 -A FORWARD -j USER
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT
+$PATHS
 -A FORWARD -j STAGE" "$(forward)"
 want_eq 'and that will do' \
 	'chain ip filter FORWARD iptables priority 0 policy accept drops n_before 1 ours 2' "$(chains)"
@@ -147,8 +152,7 @@ iptables-nft -A KUBE-POD-FW-3 -m mark ! --mark 0x10000/0x10000 -j REJECT
 policies=$(forward)
 "$probe" accepts $net
 want_eq 'at the end, where only the policy of the chain drops' "$policies
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT" "$(forward)"
+$WIDE" "$(forward)"
 is_forwarded || fail 'no ping between pods without a policy'
 dropped 1 3 || fail 'the answer to a policied pod passes: the policy of this test is none'
 dropped 3 || fail 'our accepts bypass the policy of a pod'
@@ -161,19 +165,21 @@ dropped 1 2 || fail 'nor its answers'
 iptables-nft -D FORWARD 1
 
 iptables-nft -A FORWARD -j REJECT
-"$probe" dump >"$T/before"
 "$probe" accepts $net
-want_eq 'a drop behind ours moves nothing' "$(cat "$T/before")" "$("$probe" dump)"
+want_eq 'only the pod paths stay before a drop that is appended' "$policies
+$PATHS
+-A FORWARD -j REJECT --reject-with icmp-port-unreachable
+$WIDE" "$(forward)"
 iptables-nft -I FORWARD 4 -i v1 -j DROP
-want_match 'a drop by interface between the policies and ours' 'drops before_ours n_before 4 ours 2' \
+want_match 'a drop by interface between the policies and ours' 'drops before_ours n_before 4 ours 4' \
 	"$(chains)"
 dropped || fail 'the drop by interface does not drop'
 "$probe" accepts $net
 want_eq 'ours are in front of it, behind the policies' "$policies
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT
+$PATHS
 -A FORWARD -i v1 -j DROP
--A FORWARD -j REJECT --reject-with icmp-port-unreachable" "$(forward)"
+-A FORWARD -j REJECT --reject-with icmp-port-unreachable
+$WIDE" "$(forward)"
 is_forwarded || fail 'no ping past the drop by interface'
 dropped 3 || fail 'our accepts bypass the policy of a pod, once moved'
 iptables-nft -I FORWARD -j DROP
@@ -181,13 +187,12 @@ want_match 'everything dropped in front of all' 'drops before_ours' "$(chains)"
 dropped || fail 'DROP at the head does not drop'
 "$probe" accepts $net
 want_eq 'ours first, then that drop' "-P FORWARD DROP
--A FORWARD -s $net -m comment --comment loden -j ACCEPT
--A FORWARD -d $net -m comment --comment loden -j ACCEPT
+$PATHS
 -A FORWARD -j DROP
 -A FORWARD -j KUBE-ROUTER-FORWARD" "$(forward | head -n 5)"
 is_forwarded || fail 'no ping past the drop at the head'
 nft flush ruleset
-want_eq 'into a chain that is not there' 'apply: -2 No such file or directory' "$("$probe" accepts $net)"
+want_eq 'a chain that is not there needs no rules, and is not created' '' "$(must "$probe" accepts $net)$(must nft list ruleset)"
 
 # --- native tables: never touched -----------------------------------------------------------------
 

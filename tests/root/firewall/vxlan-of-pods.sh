@@ -76,6 +76,6 @@ want_exit 'pods have a network with the same VNI' 0 in_pod a1 ping -qnc 1 -W 10 
 
 # As many rules, with the same comment.
 rule='add rule ip loden_peers input udp dport 8472 drop comment "loden guard 8472 vni 1 3";'
-on b nft "flush chain ip loden_peers input; $rule $rule $rule"
+on b nft "flush chain ip loden_peers input; $rule $rule $rule $rule"
 wait_for 30 'other rules in the guard are repaired' in_pod a1 ping -qnc 1 -W 1 "$(cat "$T/b1.ip")"
 want_match 'and named' 'plan.repair.*nft_chain.set ip loden_peers input .*rule 1 differs.*comm="nft"' "$(agent_log b)"

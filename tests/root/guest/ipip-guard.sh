@@ -85,7 +85,7 @@ on a nft 'add table inet wall; add chain inet wall in { type filter hook input p
 	add rule inet wall in meta l4proto 4 drop'
 want_exit 'why: a rule drops protocol 4' 1 on a loden why "$a1" "$b1"
 want_match 'it is named' '\[firewall-drop].*inet wall in .* overlay packets from 192.168.77.2' "$(echo "$out" | head -n 2 | paste -s)"
-want_match 'with a fix' ' do +nft insert rule inet wall in meta l4proto 4 accept$' "$out"
+want_match 'with a fix' ' do +nft insert rule inet wall in ip saddr 192.168.77.2/32 meta l4proto 4 accept$' "$out"
 cure ipip-closed
 want_exit "doctor's remedy helps" 0 pings a1 b1
 on a loden doctor --json >"$T/doctor.json" || :

@@ -70,7 +70,7 @@ tables() {
 replace_agents() {
 	for node in a b; do
 		agent_stop $node
-		want_eq "$node: the tables stay in between" 'loden_policy loden_seal' "$(tables $node)"
+		want_eq "$node: the tables stay in between" 'loden_peers loden_policy loden_seal' "$(tables $node)"
 		start_release $node "$1"
 	done
 	wait_for 30 'the connection is fast again' has_fast_flows

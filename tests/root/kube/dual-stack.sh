@@ -148,15 +148,17 @@ want_eq 'in IPv6, too' 'local fd77::1' "$(local_of flannel-v6.1)"
 all_ping 'with overwrites' a1 b1 c1
 wait_for 30 'a: settled' settled a
 
-echo '--- and what its packets come from is not known: no guard, as long as that is so'
+echo '--- the port guard stays, and recognizes its packets from any address'
 guards() { # NODE COUNT
 	[ "$(on "$1" nft list ruleset | grep -c 'udp dport 8472 .* != @peers counter')" = "$2" ]
 }
 for i in a c; do
-	wait_for 30 "$i: no guard" guards $i 0
-	want_match "$i: says so" '1 Node\(s\) have the annotation public-ip-overwrite.* 1 Node\(s\) have the annotation public-ipv6-overwrite' \
-		"$(fact $i '.notes | join(" ")')"
+	wait_for 30 "$i: has rules for the MAC addresses" on $i nft list chain ip6 loden_peers vteps
+	want_exit "$i: has its guard" 0 guards $i 2
+	want_no_match "$i: reports no open port" 'accepts any sender' "$(fact $i '"\(.notes)"')"
 done
+on c nft list table ip loden_peers >"$T/guard.nft"
+want_exit 'nft can load that table' 0 unshare --net nft -f "$T/guard.nft"
 on a nft flush chain inet behind out
 on a nft -f - <<-'END'
 	add rule inet behind out oif eth0 udp dport 8472 ip saddr set 203.0.113.77
@@ -173,8 +175,8 @@ on a nft delete table inet behind
 overwrite null null
 wait_for 30 'a: its own again' annotation_is a public-ip 192.168.77.1
 wait_for 30 'a: in IPv6, too' annotation_is a public-ipv6 fd77::1
-for i in a c; do wait_for 30 "$i: guarded again" guards $i 2; done
-all_ping 'guarded again' a1 b1 c1
+for i in a c; do wait_for 30 "$i: only addresses count again" prints_no vteps on $i nft list ruleset; done
+all_ping 'without overwrites' a1 b1 c1
 
 echo '--- a reboot, and nothing is left on disk: the MACs are those of the annotations'
 forgets() {

@@ -29,7 +29,9 @@
 
 #define COMMENT "loden"
 
-static struct os_names names = {.tables = {"loden"}, .fw_comment = COMMENT};
+static struct os_names names = {.tables = {"loden"},
+				.fw_comment = COMMENT,
+				.dev = {[DEV_BRIDGE] = "v1", [DEV_OVERLAY] = "v2"}};
 
 /* The linker puts these two in front of the real functions. */
 static unsigned n_chain_lists, n_element_lists;
@@ -213,13 +215,16 @@ static struct fw_chain accepts(const char *network)
 			     .table = "filter",
 			     .chain = "FORWARD",
 			     .owner = FW_OWNER_IPTABLES,
-			     .n_ours = 2};
+			     .n_ours = 4};
 
 	for (size_t i = 0; i < c.n_ours; i++)
 		c.ours[i] = (struct fw_rule){
 			.counter = true, .verdict = FW_EFFECT_ACCEPT, .comment = COMMENT};
-	c.ours[0].saddr = cidr(network);
-	c.ours[1].daddr = cidr(network);
+	/* The first two rules stand for the pod paths. */
+	c.ours[0].saddr = c.ours[0].daddr = c.ours[1].daddr = cidr(network);
+	c.ours[1].established_or_dnat = true;
+	c.ours[2].saddr = c.ours[3].daddr = cidr(network);
+	c.ours[2].at_end = c.ours[3].at_end = true;
 	return c;
 }
 

@@ -548,9 +548,12 @@ static int chain_op(struct sim *k, const struct op *op, struct text *why)
 		return fail(why, -ENOENT, "No such file or directory");
 	if (have->owner == FW_OWNER_FLANNEL)
 		return plain_op(k, op, -ENOENT, why);
-	have->n_ours = op->verb == OP_DEL ? 0 : want->n_ours;
-	memcpy(have->ours, want->ours, sizeof(have->ours));
-	have->ours_extra = false;
+	have->n_ours = 0;
+	for (size_t i = 0; op->verb != OP_DEL && i < want->n_ours; i++) {
+		if (fw_chain_takes(&want->ours[i], have->has_blanket_drop, have->policy_drop))
+			have->ours[have->n_ours++] = want->ours[i];
+	}
+	have->ours_extra = have->overrides_drop = false;
 	if (have->drops_before_ours)
 		have->n_before = 0; /* it is the first rule of all */
 	have->drops_before_ours = false;

@@ -53,6 +53,7 @@ struct dropped {
 	struct cidr networks[IPV__COUNT];
 	unsigned ports[IPV__COUNT];
 	size_t n_networks, n_ports;
+	bool is_from_peers; /* the traffic is the overlay's incoming packets */
 };
 
 static void add_dropped(struct ask *a, const struct fact *f, struct dropped *d)
@@ -82,7 +83,10 @@ static void add_commands(const struct fw_fix *fix, struct fw_fix_traffic x, cons
 	} else if (x.protocol) {
 		for (size_t i = 0; i == 0 || i < d->n_ports; i++) {
 			x.port = d->ports[i];
-			fw_fix_allow(fix, &x, t);
+			if (d->is_from_peers)
+				fw_fix_overlay(fix, &x, t);
+			else
+				fw_fix_allow(fix, &x, t);
 		}
 	} else if (x.hook == FW_HOOK_FORWARD) {
 		fw_fix_forward(fix, d->networks, d->n_networks, t);
@@ -96,6 +100,23 @@ static void add_commands(const struct fw_fix *fix, struct fw_fix_traffic x, cons
 	}
 }
 
+/* Returns the nodes that the fix must name. Without an agent, only the sender of the dropped packet
+ * is known. A fix for a protocol without ports names at least that one. */
+static struct fw_fix_senders senders_of(const struct ask *a, const struct fact *dropped)
+{
+	struct fw_fix_senders senders = {0};
+	char word[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (facts_find(a->facts, "agent/senders/direct", &f))
+		text_add(&TEXT(senders.direct), "%s", f.value);
+	if (facts_find(a->facts, "agent/senders/overlay", &f))
+		text_add(&TEXT(senders.overlay), "%s", f.value);
+	else if (fact_has(dropped, "protocol") && fact_after(dropped, "from", word)[0])
+		text_add(&TEXT(senders.overlay), "%s/32", word);
+	return senders;
+}
+
 /* Writes the commands of the fix. It also sets {owner}, and {kind} and {saved}, which select lines
  * of the fix. */
 static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_traffic x)
@@ -107,7 +128,9 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
 		word[FACT_VALUE_SIZE];
 	const struct fact *f = &d->first;
 	const struct chain_place c = chain_of(f);
+	const struct fw_fix_senders senders = senders_of(a, f);
 	struct fw_fix fix = {.family = c.family,
+			     .senders = &senders,
 			     .table = c.table,
 			     .chain = c.chain,
 			     .iptables = c.iptables,
@@ -149,7 +172,7 @@ static void set_remedy(struct ask *a, const struct dropped *d, struct fw_fix_tra
  * networks from the facts. */
 static bool drops(struct ask *a, const char *packets, struct fw_fix_traffic x)
 {
-	struct dropped d = {0};
+	struct dropped d = {.is_from_peers = strcmp(packets, "firewall/vxlan-in/") == 0};
 	const char *at = NULL;
 	struct fact f;
 

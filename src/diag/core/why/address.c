@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the addresses of the two ends against the Kubernetes API and the leases. */
+#include "diag/core/why/netfilter.h"
 #include "diag/core/why/track.h"
+#include "model/firewall/border_chains.h"
 
 static bool is_node_address(const struct api_pod *pod, const struct ip *ip)
 {
@@ -187,6 +189,18 @@ static enum hop_flow report_rejected_lease(struct walk *w)
 	return STOP;
 }
 
+/* Adds to the hop that the border has dropped the probes, because a host may have the address. */
+static void note_border(struct walk *w, struct hop *h)
+{
+	const struct rule_hit *r = netfilter_find(w, RULE_DROP);
+
+	if (!r || !text_begins(r->in.table, "loden") || !SAME(r->chain, BORDER_CHAIN_TO_UNASSIGNED))
+		return;
+	h->text = FMT(w, "%s, so Loden keeps the packets off the default route", h->text);
+	h->remedy = FMT(w, "%s\n# if a host outside the cluster has it, add a route to that host",
+			h->remedy);
+}
+
 static enum hop_flow check_unallocated(struct walk *w)
 {
 	if (w->e.agent_down)
@@ -208,6 +222,7 @@ static enum hop_flow check_unallocated(struct walk *w)
 	hop_fault(w, FAULT_ADDRESS_UNALLOCATED,
 		  WHY_FIX(w->a, FAULT_ADDRESS_UNALLOCATED, "address", w->to), "no lease covers %s",
 		  w->to);
+	note_border(w, hop_last(w));
 	return hop_ask_doctor(w, "if it is correct, why this node has not learned its lease");
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reports packets that a netfilter rule dropped. */
 #include "diag/core/why/netfilter.h"
+#include "model/firewall/border_chains.h"
 
 static bool is_loden_table(const struct rule_hit *r, const char *suffix)
 {
@@ -24,6 +25,45 @@ static enum hop_flow report_leak_guard(struct walk *w, const struct rule_hit *r,
 			"%s are dropped %s: with encryption, traffic between pods and other nodes "
 			"must be masqueraded",
 			packets, where);
+}
+
+/* Returns the fault that a drop in this chain of the port guard's table proves, or FAULT_NONE if
+ * the chain is not one of the border's. */
+static enum fault border_fault(const struct rule_hit *r)
+{
+	if (!is_loden_table(r, "_peers"))
+		return FAULT_NONE;
+	if (SAME(r->chain, BORDER_CHAIN_ROUTED))
+		return FAULT_ROUTED_THROUGH_NODE;
+	if (SAME(r->chain, BORDER_CHAIN_TO_UNASSIGNED))
+		return FAULT_UNASSIGNED_DROPPED;
+	if (SAME(r->chain, BORDER_CHAIN_FROM_OUTSIDE) || SAME(r->chain, BORDER_CHAIN_OWN_ADDRESS))
+		return FAULT_POD_SOURCE_FROM_OUTSIDE;
+	return FAULT_NONE;
+}
+
+static enum hop_flow report_border(struct walk *w, const struct rule_hit *r, const char *packets,
+				   const char *where)
+{
+	const enum fault fault = border_fault(r);
+	const char *from = ADDR(w, r->from), *to = ADDR(w, r->to);
+
+	if (fault == FAULT_ROUTED_THROUGH_NODE)
+		return hop_loss(
+			w, fault, FIX_OF_FAULT,
+			"Loden drops %s %s: %s is not a node, and routes them through a node "
+			"that does not have %s",
+			packets, where, from, to);
+	if (fault == FAULT_UNASSIGNED_DROPPED)
+		return hop_loss(
+			w, fault, FIX_OF_FAULT,
+			"Loden drops %s %s: %s is in the pod network, but no route leads to a "
+			"node with that address",
+			packets, where, to);
+	return hop_loss(w, fault, FIX_OF_FAULT,
+			"Loden drops %s %s: they come from outside the pod network, but have the "
+			"source %s",
+			packets, where, from);
 }
 
 static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, const char *packets,
@@ -69,6 +109,8 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 		return report_leak_guard(w, r, packets, where);
 	if (is_loden_table(r, "_policy"))
 		return report_policy(w, r, packets, where);
+	if (border_fault(r))
+		return report_border(w, r, packets, where);
 	if (is_loden_table(r, "_peers") && r->encapsulated)
 		return hop_loss(w, FAULT_UNKNOWN_TUNNEL_SOURCE, FIX_OF_FAULT,
 				"the overlay guard %s drops %s: their source is %s", where, packets,

@@ -465,6 +465,8 @@ static const struct scalar {
 	{"saved", {FIRST(agent_down)}},
 	{"agent/problem", {RECORD_WHOLE(evidence, agent_problem)}},
 	{"agent/source", {RECORD_WHOLE(evidence, source_problem)}},
+	{"agent/senders/overlay", {FIRST(overlay_senders)}},
+	{"agent/senders/direct", {FIRST(direct_senders)}},
 	{"agent/no-masq/*", {FIRST(no_masq_flag)}},
 	{"agent/one-way/*", {FIRST(peer_probe_age_s)}},
 	{"masquerade", {KEY(masquerade_on, "true"), KEY(masquerade_off, "false")}},

@@ -65,6 +65,7 @@ struct evidence {
 	const struct address_info *leases, *peers;
 	struct ip datastore; /* the API server or etcd, if the agent cannot reach it */
 	unsigned datastore_port;
+	const char *overlay_senders, *direct_senders; /* the lists of struct fw_fix_senders */
 	const struct node_setting *notes;
 	const char *agent_problem, *source_problem, *no_masq_flag, *peer_probe_age_s;
 	const char *outside_name; /* the external name that probe.external_dns has queried */

@@ -227,6 +227,20 @@ static bool is_blanket_drop(const struct rule_hit *r)
 	return SAME(r->in.chain, r->base.chain) || r->ufw || SAME(r->in.table, "firewalld");
 }
 
+/* Returns the nodes that a fix on the rule's node must name. Without the agent's list, a fix for a
+ * protocol without ports names the sender of the dropped packet. */
+static struct fw_fix_senders senders_of(struct walk *w, const struct rule_hit *r)
+{
+	const struct cidr sender = cidr_host(&r->from);
+	struct fw_fix_senders senders = {0};
+
+	text_add(&TEXT(senders.direct), "%s", r->node->e.direct_senders);
+	text_add(&TEXT(senders.overlay), "%s", r->node->e.overlay_senders);
+	if (!senders.overlay[0] && !w->q.overlay_port)
+		text_add(&TEXT(senders.overlay), "%s", CIDR(w, sender));
+	return senders;
+}
+
 /* Writes the commands that allow the traffic. A blanket drop gets the same fix as in `status` and
  * `doctor`. A deliberate drop gets a narrow exception. */
 static void add_commands(struct walk *w, const struct rule_hit *r, struct text *t)
@@ -235,7 +249,9 @@ static void add_commands(struct walk *w, const struct rule_hit *r, struct text *
 	const bool firewalld = SAME(c->table, "firewalld");
 	struct fw_fix_traffic x = exception_for(w, r);
 	char zone[FACT_VALUE_SIZE];
+	const struct fw_fix_senders senders = senders_of(w, r);
 	struct fw_fix fix = {.family = c->family,
+			     .senders = &senders,
 			     .table = c->table,
 			     .chain = c->chain,
 			     .iptables = c->iptables,
@@ -255,9 +271,15 @@ static void add_commands(struct walk *w, const struct rule_hit *r, struct text *
 			return;
 		}
 	}
-	if (blanket && r->encapsulated && (!firewalld || fix.zone))
-		x.from = x.to = NULL;
-	fw_fix_allow(&fix, &x, t);
+	if (!blanket || !r->encapsulated || (firewalld && !fix.zone)) {
+		fw_fix_allow(&fix, &x, t);
+		return;
+	}
+	x.from = x.to = NULL;
+	if (x.hook == FW_HOOK_INPUT)
+		fw_fix_overlay(&fix, &x, t);
+	else
+		fw_fix_allow(&fix, &x, t);
 }
 
 /* Returns commands that add an exception before the rule, because the rule itself may be needed.

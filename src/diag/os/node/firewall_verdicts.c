@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
+#include <string.h>
 
 #include "diag/os/node/firewall.h"
 
@@ -93,6 +94,15 @@ static void add_dropper(const struct fw_eval_answer *a, struct text *t)
 	fw_rule_format(r, t);
 }
 
+/* Returns whether the chain belongs to the leak guard or to the border. Their verdicts depend on
+ * the leases, and the addresses of sample packets may be in no lease. */
+static bool is_at_border(const struct fw_eval_answer *a)
+{
+	const bool is_border = text_ends(a->table, "_peers") && strcmp(a->hook, "postrouting") == 0;
+
+	return text_begins(a->table, "loden") && (text_ends(a->table, "_seal") || is_border);
+}
+
 static void on_answer(void *arg, const struct fw_eval_answer *a)
 {
 	struct firewall_list *l = arg;
@@ -102,7 +112,7 @@ static void on_answer(void *arg, const struct fw_eval_answer *a)
 	struct text t = TEXT(value);
 	struct fact before;
 
-	if (l->skips_leak_guard && text_begins(a->table, "loden") && text_ends(a->table, "_seal"))
+	if (l->skips_leak_guard && is_at_border(a))
 		return;
 	if (a->verdict.result == FW_DROPS) {
 		text_add(&t, "drops");

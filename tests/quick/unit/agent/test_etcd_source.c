@@ -38,6 +38,11 @@ void etcd_client_free(struct etcd_client *c _unused_)
 {
 }
 
+struct ip etcd_client_address(const struct etcd_client *c _unused_)
+{
+	return (struct ip){0};
+}
+
 struct dial_unreached etcd_client_unreached(const struct etcd_client *c _unused_)
 {
 	return (struct dial_unreached){0};

@@ -27,6 +27,7 @@ unit_core = [
 	'flow_workloads',
 	'flows',
 	'forward_probe',
+	'border',
 	'fw',
 	'fw_takeover',
 	'guard',

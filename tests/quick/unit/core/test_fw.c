@@ -128,7 +128,7 @@ static void test_both_families(void **state)
 	c = s.want.of[OBJECT_FW_CHAIN].items;
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 2);
 	assert_int_equal(c[1].family, FW_IP6);
-	assert_rules(c[1].ours, c[1].n_ours,
+	assert_rules(c[1].ours + c[1].n_ours - 2, 2,
 		     "saddr fd00:10:244::/56 accept # loden: flanneld forward\n"
 		     "daddr fd00:10:244::/56 accept # loden: flanneld forward\n");
 	arena_fini(&s.arena);
@@ -223,10 +223,51 @@ static void test_accepts_in_iptables_chain(void **state)
 	assert_string_equal(c->table, "filter");
 	assert_string_equal(c->chain, "FORWARD");
 	assert_true(c->ours[0].counter);
-	assert_rules(c->ours, c->n_ours,
-		     "saddr 10.244.0.0/16 accept # loden-two: flanneld forward\n"
-		     "daddr 10.244.0.0/16 accept # loden-two: flanneld forward\n");
+	assert_rules(
+		c->ours, c->n_ours,
+		"saddr 10.244.1.0/24 accept # loden-two: flanneld forward\n"
+		"saddr 10.244.0.0/16 established or dnat accept # loden-two: flanneld forward\n"
+		"daddr 10.244.0.0/16 established or dnat accept # loden-two: flanneld forward\n"
+		"daddr 10.244.0.0/16 iifname flannel.1 accept # loden-two: flanneld forward\n"
+		"saddr 10.244.0.0/16 accept # loden-two: flanneld forward\n"
+		"daddr 10.244.0.0/16 accept # loden-two: flanneld forward\n");
 	arena_fini(&s.arena);
+}
+
+static void test_accepts_name_the_nodes_without_an_overlay(void **state _unused_)
+{
+	const struct peer peer = {.lease.half[IPV4].public_ip = cidr("192.168.0.2/32").ip};
+	const struct fw_chain *c;
+	struct setting s;
+
+	setting_init(&s);
+	backend_choose(&s.net, BACKEND_HOST_GW);
+	s.in.is_direct = true;
+	s.in.peers = &peer;
+	s.in.n_peers = 1;
+	want_tables(&s);
+	c = s.want.of[OBJECT_FW_CHAIN].items;
+	assert_int_equal(c->n_ours, 7);
+	assert_rules(c->ours + 3, 2,
+		     "saddr 10.244.0.0/16 daddr 10.244.1.0/24 accept # loden: flanneld forward\n"
+		     "saddr 192.168.0.2/32 daddr 10.244.1.0/24 accept # loden: flanneld forward\n");
+	arena_fini(&s.arena);
+}
+
+/* Returns a chain that has the rules of `want` that it needs. */
+static struct fw_chain chain_with(const struct fw_chain *want, bool has_blanket_drop,
+				  bool policy_drop)
+{
+	struct fw_chain have = {.drops = has_blanket_drop || policy_drop,
+				.has_blanket_drop = has_blanket_drop,
+				.policy_drop = policy_drop};
+
+	for (size_t i = 0; i < want->n_ours; i++) {
+		if (fw_chain_takes(&want->ours[i], has_blanket_drop, policy_drop))
+			have.ours[have.n_ours++] = want->ours[i];
+	}
+	assert_true(fw_chain_satisfied(want, &have));
+	return have;
 }
 
 static void test_satisfied(void **state)
@@ -239,34 +280,39 @@ static void test_satisfied(void **state)
 	want_tables(&s);
 	want = *(struct fw_chain *)s.want.of[OBJECT_FW_CHAIN].items;
 
-	have = want;
-	assert_true(fw_chain_satisfied(&want, &have));
+	have = chain_with(&want, false, true);
+	assert_int_equal(have.n_ours, 2);
 	have.n_before = 3; /* policies, without a blanket drop */
 	assert_true(fw_chain_satisfied(&want, &have));
-	have.policy_drop = have.drops = true;
+	have.policy_drop = have.drops = false;
 	assert_true(fw_chain_satisfied(&want, &have));
-	have.drops_before_ours = true;
+	have.overrides_drop = true;
 	assert_false(fw_chain_satisfied(&want, &have));
 
-	have = want;
+	have = chain_with(&want, true, false);
+	assert_int_equal(have.n_ours, 4);
+	have.drops_before_ours = true;
+	assert_false(fw_chain_satisfied(&want, &have));
+	have.drops_before_ours = have.has_blanket_drop = have.drops = false;
+	assert_false(fw_chain_satisfied(&want, &have)); /* they could precede a later drop */
+
+	have = chain_with(&want, true, true);
 	have.ours_extra = true;
 	assert_false(fw_chain_satisfied(&want, &have));
-	have = want;
+	have = chain_with(&want, true, true);
 	have.ours[0] = want.ours[1];
 	have.ours[1] = want.ours[0];
 	assert_false(fw_chain_satisfied(&want, &have));
-	have = want;
+	have = chain_with(&want, true, true);
 	have.ours[1].opaque = true; /* somebody added a condition */
 	assert_false(fw_chain_satisfied(&want, &have));
 
-	have = want;
-	have.n_ours = 0;
-	assert_true(fw_chain_satisfied(&want, &have)); /* without a drop, no rule is needed */
-	have.drops = true;
+	have = chain_with(&want, false, false);
+	assert_int_equal(have.n_ours, 0); /* without a drop, no rule is needed */
+	have.drops = have.policy_drop = true;
 	assert_false(fw_chain_satisfied(&want, &have));
-	have.drops = false;
+	have = chain_with(&want, false, false);
 	have.n_ours = 1; /* for instance of an older Network */
-	have.ours[0].saddr.len = 12;
 	assert_false(fw_chain_satisfied(&want, &have));
 	arena_fini(&s.arena);
 }
@@ -282,8 +328,8 @@ static void assert_explained(const struct setting *s, const struct fw_chain *hav
 	char buf[CONDITION_LINE_SIZE] = "";
 	struct text t = TEXT(buf);
 
-	CONDITIONS_AS_TEXT(&t,
-			   assert_int_equal(fw_chain_explain(have, &s->net, found), want != NULL));
+	CONDITIONS_AS_TEXT(
+		&t, assert_int_equal(fw_chain_explain(have, &s->net, NULL, found), want != NULL));
 	assert_string_equal(line_of(buf), want ? want : "");
 }
 
@@ -332,7 +378,9 @@ static void test_explain(void **state)
 		&s, &have,
 		"nf_tables chain inet site fwd (priority 10, policy drop) may drop pod "
 		"packets: run: nft insert rule inet site fwd ip saddr 10.244.0.0/16 accept; "
-		"nft insert rule inet site fwd ip daddr 10.244.0.0/16 accept");
+		"nft insert rule inet site fwd ip daddr 10.244.0.0/16 "
+		"ct state established,related accept; "
+		"nft insert rule inet site fwd ip daddr 10.244.0.0/16 ct status dnat accept");
 
 	have.table_owned = true;
 	assert_explained(
@@ -368,7 +416,7 @@ static void test_explain_ends_when_the_command_was_run(void **state)
 		.drops = true,
 		.n_ours = 2,
 	};
-	char buf[700] = "";
+	char buf[CONDITION_LINE_SIZE] = "";
 	struct text t = TEXT(buf);
 
 	(void)state;
@@ -378,16 +426,16 @@ static void test_explain_ends_when_the_command_was_run(void **state)
 	text_copy(have.ours[0].comment, sizeof(have.ours[0].comment), "loden: flanneld forward");
 	assert_explained(&s, &have, NULL);
 	have.drops_before_ours = true;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, NULL, found)));
 	have.drops_before_ours = false;
 	have.n_ours = 1;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, NULL, found)));
 	have.n_ours = 2;
 	s.net.enabled[IPV6] = true; /* it also drops packets */
 	t.len = 0;
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, NULL, found)));
 	assert_non_null(
-		strstr(buf, "nft insert rule inet site fwd ip6 daddr fd00:10:244::/56 accept"));
+		strstr(buf, "nft insert rule inet site fwd ip6 saddr fd00:10:244::/56 accept"));
 	arena_fini(&s.arena);
 }
 
@@ -408,7 +456,7 @@ static void test_the_longest_fix_fits(void **state)
 	s.net.enabled[IPV6] = true;
 	assert_true(cidr_parse("192.168.128.0/17", &s.net.network[IPV4]));
 	assert_true(cidr_parse("fd00:1111:2222:3333:4444:5555::/96", &s.net.network[IPV6]));
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, NULL, found)));
 	assert_non_null(strstr(buf, "5555::/96; firewall-cmd --reload"));
 	arena_fini(&s.arena);
 }
@@ -430,7 +478,10 @@ static void test_explain_legacy(void **state)
 	assert_explained(&s, &have,
 			 "iptables-legacy chain filter FORWARD (policy drop) may drop pod packets: "
 			 "run: iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT; "
-			 "iptables-legacy -I FORWARD -d 10.244.0.0/16 -j ACCEPT");
+			 "iptables-legacy -I FORWARD -d 10.244.0.0/16 -m conntrack "
+			 "--ctstate RELATED,ESTABLISHED -j ACCEPT; "
+			 "iptables-legacy -I FORWARD -d 10.244.0.0/16 -m conntrack "
+			 "--ctstate DNAT -j ACCEPT");
 	have.n_ours = 2;
 	have.ours[0] = (struct fw_rule){.daddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
 	have.ours[1] = (struct fw_rule){.saddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
@@ -644,6 +695,7 @@ int main(void)
 		cmocka_unit_test(test_isolated_ports),
 		cmocka_unit_test(test_no_masq),
 		cmocka_unit_test(test_accepts_in_iptables_chain),
+		cmocka_unit_test(test_accepts_name_the_nodes_without_an_overlay),
 		cmocka_unit_test(test_satisfied),
 		cmocka_unit_test(test_explain),
 		cmocka_unit_test(test_explain_input),

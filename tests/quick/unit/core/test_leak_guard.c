@@ -35,8 +35,10 @@ static struct netconf conf_of(uint8_t backend)
 	return net;
 }
 
+static const struct ip no_servers[BORDER_SERVERS];
+
 /* The host has 10.244.250.1/24, pods in 10.244.1.0/24, and two peers. */
-static struct leak_guard_layout gaps_of(const struct host_route *routes, size_t n)
+static struct border_layout gaps_of(const struct host_route *routes, size_t n)
 {
 	const struct cidr networks[IPV__COUNT] = {cidr("10.244.0.0/16")};
 	const struct iface_addr addr = {cidr("10.244.250.1/24")};
@@ -49,19 +51,20 @@ static struct leak_guard_layout gaps_of(const struct host_route *routes, size_t 
 		{lease("10.244.2.0/24", "10.244.100.2/32"), .state[IPV4] = PEER_OK},
 		{lease("10.244.250.128/25", "192.168.0.3/32"), .state[IPV4] = PEER_REFUSED}};
 	const struct netconf net = conf_of(BACKEND_WIREGUARD);
-	const struct want_input in = {.net = &net,
+	const struct want_input in = {.conf = &(struct planner_conf){0},
+				      .net = &net,
 				      .uplink = &uplink,
 				      .own = &own,
 				      .peers = peers,
 				      .n_peers = ARRAY_SIZE(peers)};
-	struct leak_guard_layout gaps = {0};
+	struct border_layout gaps = {0};
 	struct host host;
 
 	host_init(&host);
 	assert_true(host_learn(&host, &f, "cni0", networks));
 	assert_false(host_learn(&host, &f, "cni0", networks));
-	assert_true(leak_guard_update_layout(&in, &host, &(struct ip){0}, &gaps));
-	assert_false(leak_guard_update_layout(&in, &host, &(struct ip){0}, &gaps));
+	assert_true(border_layout_update(&in, &host, &(struct ip){0}, no_servers, &gaps));
+	assert_false(border_layout_update(&in, &host, &(struct ip){0}, no_servers, &gaps));
 	host_fini(&host);
 	return gaps;
 }
@@ -89,7 +92,7 @@ static void networks_of_the_host_are_gaps_and_stray_routes_are_not(void **state 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct host_route r = {cidr(rows[i].dst), .unicast = true,
 					     .on_link = rows[i].on_link};
-		const struct leak_guard_layout gaps = gaps_of((struct host_route[]){r, r}, 2);
+		const struct border_layout gaps = gaps_of((struct host_route[]){r, r}, 2);
 		char buf[CIDR_STRLEN];
 
 		assert_int_equal(gaps.n_gaps, rows[i].gap != NULL);
@@ -100,14 +103,14 @@ static void networks_of_the_host_are_gaps_and_stray_routes_are_not(void **state 
 
 static void of_too_many_gaps_the_host_s_own_network_stays(void **state _unused_)
 {
-	struct host_route routes[LIMIT_LEAK_GUARD_GAPS + 2];
-	struct leak_guard_layout gaps;
+	struct host_route routes[LIMIT_BORDER_GAPS + 2];
+	struct border_layout gaps;
 
 	for (uint32_t i = 0; i < ARRAY_SIZE(routes); i++)
 		routes[i] = (struct host_route){
 			{ip_from_v4(0x0af4fa00 - (i << 8)), 24}, .unicast = true, .on_link = true};
 	gaps = gaps_of(routes, ARRAY_SIZE(routes));
-	assert_int_equal(gaps.n_gaps, LIMIT_LEAK_GUARD_GAPS);
+	assert_int_equal(gaps.n_gaps, LIMIT_BORDER_GAPS);
 	assert_int_equal(gaps.n_left_out, 2);
 	assert_true(cidr_eq(gaps.gaps, &routes[0].dst));
 }
@@ -125,7 +128,7 @@ static void assert_want(uint8_t backend, bool nf_tables, const char *lines)
 	const struct cidr source = cidr("10.244.3.9/32");
 	const struct planner_conf conf = {.no_nf_tables = !nf_tables, .masq[IPV4] = true};
 	const struct netconf net = conf_of(backend);
-	struct leak_guard_layout layout = {0};
+	struct border_layout layout = {0};
 	const struct want_input in = {&conf,
 				      &net,
 				      NULL,
@@ -133,14 +136,14 @@ static void assert_want(uint8_t backend, bool nf_tables, const char *lines)
 				      &own,
 				      .peers = peers,
 				      .n_peers = ARRAY_SIZE(peers),
-				      .leak_guard = &layout};
+				      .border = &layout};
 	struct netstate want = {0};
 	struct arena arena;
 	char buf[3000] = "";
 	struct text t = TEXT(buf);
 
 	arena_init(&arena, 0);
-	leak_guard_update_layout(&in, &(struct host){0}, &source.ip, &layout);
+	border_layout_update(&in, &(struct host){0}, &source.ip, no_servers, &layout);
 	leak_guard_want(&in, &arena, &want);
 	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++) {
 		for (size_t i = 0; i < want.of[kind].n; i++) {

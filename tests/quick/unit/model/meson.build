@@ -4,6 +4,7 @@ unit_model = [
 	'equality',
 	'fault',
 	'fw',
+	'fw_fix',
 	'fw_verdict',
 	'fw_walk',
 	'hostport',

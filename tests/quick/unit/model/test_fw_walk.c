@@ -11,13 +11,14 @@
 
 #define CHAINS_MAX 6
 
-/* A chain is written in words. "ours" is one of our accepts. Others are an effect and its
- * condition:
+/* A chain is written in words. "ours" is one of our accepts, and "wide" one like flannel's.
+ * Others are an effect and its condition:
  *
  *	drop			on some condition
  *	drop!			always
  *	drop~			by interface
  *	drop~s=10.0.0.0/8	by source; s!= any other source; d= and d!= for the destination
+ *	drop~i=eth0,o=cni0	by incoming and outgoing interface
  *	jump:NAME, goto:NAME	with any of these conditions
  */
 struct chain {
@@ -35,9 +36,12 @@ static void parse_addresses(char *s, struct fw_rule *r)
 
 	for (char *p = strtok_r(s, ",", &save); p; p = strtok_r(NULL, ",", &save)) {
 		bool negated = p[1] == '!';
-		bool ok = cidr_parse(p + 2 + negated, *p == 's' ? &r->saddr : &r->daddr);
 
-		if (!ok)
+		if (*p == 'i' || *p == 'o') {
+			text_copy(*p == 'i' ? r->iif : r->oif, LINK_NAME_SIZE, p + 2);
+			continue;
+		}
+		if (!cidr_parse(p + 2 + negated, *p == 's' ? &r->saddr : &r->daddr))
 			fail_msg("no address: %s", p);
 		*(*p == 's' ? &r->saddr_not : &r->daddr_not) = negated;
 	}
@@ -51,6 +55,12 @@ static struct parsed parse(const char *word)
 	snprintf(buf, sizeof(buf), "%s", word);
 	if (strcmp(buf, "ours") == 0) {
 		p.rule = (struct fw_rule){.comment = "ours"};
+		p.step.effect = FW_EFFECT_ACCEPT;
+		return p;
+	}
+	if (strcmp(buf, "wide") == 0) {
+		p.rule = (struct fw_rule){.comment = "ours"};
+		assert_true(cidr_parse("10.244.0.0/16", &p.rule.daddr));
 		p.step.effect = FW_EFFECT_ACCEPT;
 		return p;
 	}
@@ -439,11 +449,53 @@ static void test_without_a_comment(void **state)
 	assert_true(at.n_handles == 1 && at.handles[0] == 3);
 }
 
+static void test_only_a_drop_of_pod_paths_is_overridden(void **state _unused_)
+{
+	static const struct {
+		const char *rules;
+		unsigned before; /* the handle of the blanket drop */
+		bool overrides;
+	} rows[] = {
+		{"drop~i=eth0,d=10.244.0.0/16"},
+		{"drop~i=cni0,o=eth1 drop!", 2},
+		{"drop~d=10.244.0.0/16", 1},
+		{"drop~i=flannel.1", 1},
+		{"accept~i=cni0 drop~d=10.244.0.0/16", 2},
+		{"accept~i=cni0 accept~i=flannel.1 drop~d=10.244.0.0/16"},
+		{"accept~s=10.244.0.0/16 drop!"},
+		{"accept~s=10.244.1.0/24 drop!", 2},
+		{"drop! accept~s=10.244.0.0/16", 1},
+		{"wide drop~i=eth0", 0, true},
+		{"wide jump:other!", 2, true},
+		{"ours drop! wide", 2},
+	};
+	const struct fw_walk_links links = {"cni0", {"cni0", "flannel.1"}, 2};
+	struct cidr networks[2] = {0};
+
+	assert_true(cidr_parse("10.244.0.0/16", &networks[0]));
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct chain chains[] = {{"base", rows[i].rules}, {"other", "drop!"}};
+		const struct fw_walk walk = {.table = {each_rule, chains},
+					     .base = "base",
+					     .networks = networks,
+					     .comment = "ours",
+					     .links = &links};
+		struct fw_chain c = {0};
+		struct fw_place at;
+
+		fw_walk(&walk, &c, &at);
+		if (at.before != rows[i].before || c.overrides_drop != rows[i].overrides ||
+		    c.drops_before_ours)
+			fail_msg("%s: drop at %u", rows[i].rules, (unsigned)at.before);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_base_chain),
 		cmocka_unit_test(test_place),
+		cmocka_unit_test(test_only_a_drop_of_pod_paths_is_overridden),
 		cmocka_unit_test(test_jumps),
 		cmocka_unit_test(test_the_wild),
 		cmocka_unit_test(test_without_a_comment),

@@ -94,8 +94,8 @@ static const struct fw_chain chain = {
 	.table = "filter",
 	.chain = "FORWARD",
 	.n_ours = 2,
-	.ours = {{.saddr = {V4(10, 244, 0, 0), 16}, .verdict = FW_EFFECT_ACCEPT},
-		 {.daddr = {V4(10, 244, 0, 0), 16}, .verdict = FW_EFFECT_ACCEPT}},
+	.ours = {{.saddr = {V4(10, 244, 0, 0), 16}, .verdict = FW_EFFECT_ACCEPT, .at_end = true},
+		 {.daddr = {V4(10, 244, 0, 0), 16}, .verdict = FW_EFFECT_ACCEPT, .at_end = true}},
 };
 static const struct fw_chain dropping = {
 	.family = FW_IP,

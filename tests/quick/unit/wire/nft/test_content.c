@@ -58,6 +58,7 @@ static int make_rules(void **state)
 	add(&(struct nft_rule){NFT_MATCHES(nft_match_not(NFT_MATCH_IN("s", NFT_FIELD_SADDR4)))});
 	add(&(struct nft_rule){NFT_MATCHES(map), .counter = true, .action = NFT_DO_DNAT});
 	add(&(struct nft_rule){NFT_MATCHES({.test = NFT_TEST_XT_ESTABLISHED})});
+	add(&(struct nft_rule){NFT_MATCHES({.test = NFT_TEST_XT_ESTABLISHED_OR_DNAT})});
 	add(&(struct nft_rule){.action = NFT_DO_SET, .field = NFT_FIELD_PRIORITY});
 	add(&(struct nft_rule){.action = NFT_DO_SET, .field = NFT_FIELD_PRIORITY, .value = {{1}}});
 	add(&(struct nft_rule){.action = NFT_DO_SET, .field = NFT_FIELD_MAC_DADDR, .value = {{1}}});

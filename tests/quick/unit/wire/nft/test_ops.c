@@ -103,12 +103,14 @@ static const struct fw_place two_rules = {2, {5, 8}};
 /* Rules that are added before a foreign rule keep their order. */
 static void accepts_replace_ours(void **state)
 {
-	const struct fw_chain c = {
+	struct fw_chain c = {
 		.table = "filter",
 		.chain = "FORWARD",
 		.n_ours = 2,
 		.ours = {{.saddr = scene_cidr("10.244.0.0/16"),
 			  .verdict = FW_EFFECT_ACCEPT,
+			  .iif = "cni0",
+			  .established_or_dnat = true,
 			  .comment = "a"},
 			 {.daddr = scene_cidr("10.244.0.0/16"),
 			  .verdict = FW_EFFECT_ACCEPT,
@@ -119,8 +121,10 @@ static void accepts_replace_ours(void **state)
 
 	(void)state;
 	for (uint64_t before = 0; before < 10; before += 9) {
+		c.ours[0].at_end = c.ours[1].at_end = !before;
 		t = scene_begin();
-		nft_ops_put_foreign(&t, &op, &(struct fw_place){.before = before});
+		nft_ops_put_foreign(&t, &op,
+				    &(struct fw_place){.before = before, .policy_drop = true});
 		scene_end(&t);
 		for (size_t i = 0; i < c.n_ours; i++) {
 			struct nl_bytes peek = scene_rest, attrs = {0};
