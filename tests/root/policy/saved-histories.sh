@@ -110,7 +110,7 @@ agent_stop a
 for release; do
 	echo "--- $release"
 	old=$ROOT/build/released/$release/build
-	has_flows=$(grep -c flow-history "$old/../docs/man/loden.8" || :)
+	has_flows=$(find "$old/../src" -name "flow_lines.c" | wc -l)
 	on a sh -c "rm -f $STATE/flows $STATE/history*; nft delete table ip loden_flows; nft delete table ip6 loden_flows; :"
 	quiet on a conntrack --flush
 	start "$old"

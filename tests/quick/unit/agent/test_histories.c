@@ -13,7 +13,8 @@
 
 #define FILE_SIZE 8192
 
-static const char *const releases[] = {"32796390", "0fb26e20", "b8396331", "21b3fc63", "360f85c2"};
+static const char *const releases[] = {"32796390", "0fb26e20", "b8396331",
+				       "21b3fc63", "360f85c2", "8797412c"};
 static const size_t first_with_flows = 2;
 
 static const char *folder_of(size_t release, struct arena *a)
