@@ -103,6 +103,12 @@ struct tables_conf {
 	struct cidr network[IPV__COUNT]; /* the pod network; no nftables rule depends on it */
 };
 
+/* The name of each direction's chain, and the prefix of its sets. */
+extern const char *const tables_sides[NETPOL_DIRECTION__COUNT];
+
+/* Returns how many of tables_ip.peers this IP family has. */
+size_t tables_n_peer_maps(bool v6);
+
 /* Fills in `t` with the definitions of all sets. The sets' names are allocated in `a`. */
 void tables_init(struct tables *t, const struct tables_conf *conf, struct arena *a);
 /* Adds the policy tables with their sets and chains to `ret`, which must not have chains yet. */
