@@ -107,7 +107,7 @@ static void audit_tiers(struct netpol_recheck *n, const struct local_pods *own,
 static int judge(struct netpol_recheck *n, const struct local_pods *own,
 		 const struct flows_connection *c)
 {
-	struct packets_connection judged = {0};
+	struct packets_connection judged;
 	bool ends;
 	int r;
 
@@ -115,8 +115,11 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 		audit_tiers(n, own, c);
 	if (!packets_has_isolated_end(own, &c->flow))
 		return 0;
-	if (c->open)
-		judged = packets_judge_established(own, &c->flow, c->from_port, c->picked_up);
+	if (n->np->mode != NETPOL_ON && !c->open)
+		return 0;
+	/* Judge closed entries too. Conntrack passes their packets, and an RST that the other end
+	 * has ignored closes only the entry. */
+	judged = packets_judge_established(own, &c->flow, c->from_port, c->picked_up);
 	ends = judged.verdict.denied && !flows_walk_is_local(n->walk, &c->flow.from);
 	/* Report only answered connections. The kernel's rules already count the packets of
 	 * unanswered ones. */
@@ -126,7 +129,7 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 	if (n->np->mode != NETPOL_ON || ends == c->ended)
 		return 0;
 	r = flows_set_ended(n->walk, ends, &n->problem);
-	n->n_ended += r > 0 && ends && !c->is_own;
+	n->n_ended += r > 0 && ends && c->open && !c->is_own;
 	return MIN(r, 0);
 }
 

@@ -56,6 +56,15 @@ const struct local_pod *local_pods_at(const struct local_pods *own, const struct
 	return NULL;
 }
 
+const struct local_pod *local_pods_at_port(const struct local_pods *own, uint32_t ifindex)
+{
+	for (size_t i = 0; i < own->n; i++) {
+		if (own->v[i].ifindex == ifindex)
+			return &own->v[i];
+	}
+	return NULL;
+}
+
 static bool is_ours(const struct local_pods *own, const struct ip *ip)
 {
 	const struct cidr *subnet = &own->subnet[!ip_is_v4(ip)];
@@ -277,8 +286,11 @@ struct local_pods_verdict local_pods_judge(const struct local_pods *own,
 					   const struct netpol_flow *flow)
 {
 	static const enum netpol_direction order[] = {NETPOL_OUT, NETPOL_IN};
+	const struct ip gateway = ip_add(&own->subnet[!ip_is_v4(&flow->from)].ip, 1);
 	struct local_pods_verdict allowed = {0};
 
+	if (ip_eq(&flow->from, &gateway))
+		return allowed;
 	for (size_t i = 0; i < ARRAY_SIZE(order); i++) {
 		const enum netpol_direction d = order[i];
 		const struct ip *other = d == NETPOL_OUT ? &flow->to : &flow->from;

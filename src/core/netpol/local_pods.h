@@ -109,6 +109,8 @@ static inline bool local_pods_is_isolated(const struct local_pod *p)
 
 /* Returns the local pod with this address, or NULL. */
 const struct local_pod *local_pods_at(const struct local_pods *own, const struct ip *ip);
+/* Returns the local pod with this interface, or NULL. */
+const struct local_pod *local_pods_at_port(const struct local_pods *own, uint32_t ifindex);
 /* Returns the Pod with this address, on this node or another, or NULL if none is known. */
 const struct netpol_item *local_pods_item_at(const struct local_pods *own, const struct ip *ip);
 
@@ -122,7 +124,7 @@ struct local_pods_verdict {
 };
 
 /* Judges a connection by the egress rules of a local source, and then by the ingress rules of a
- * local destination. */
+ * local destination. A connection from the pods' gateway address is always allowed. */
 struct local_pods_verdict local_pods_judge(const struct local_pods *own,
 					   const struct netpol_flow *flow);
 

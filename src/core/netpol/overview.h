@@ -140,9 +140,7 @@
  * The first packet of a connection to a1 meets these rules; "..." stands for others (tables.h).
  * The packet's priority field serves as a variable that holds the peer's class.
  *
- *     chain judge {
- *         ...
- *         ct state established,related accept
+ *     chain verdict {
  *         ...
  *         ip daddr @selected_in jump in
  *     }

@@ -15,9 +15,12 @@
 /* A packet priority after the last lookup, which means: the pod's interface is gone. */
 #define GONE 1
 
-#define CT_ESTABLISHED_RELATED 6 /* the kernel's NF_CT_STATE_BIT()s of both states */
-#define ROUTE_LOCAL	       2 /* RTN_LOCAL, linux/rtnetlink.h */
-#define TCP_SYN		       2 /* RFC 9293 */
+#define CT_ESTABLISHED 2 /* the kernel's NF_CT_STATE_BIT() of this state */
+#define CT_RELATED     4
+#define CT_REPLY       1    /* IP_CT_DIR_REPLY */
+#define ROUTE_LOCAL    2    /* RTN_LOCAL, linux/rtnetlink.h */
+#define TCP_SYN	       0x02 /* RFC 9293 */
+#define TCP_ACK	       0x10
 
 static const char *const answers[NETPOL_DIRECTION__COUNT] = {"answer_in", "answer_out"};
 static const char *const probes[NETPOL_DIRECTION__COUNT] = {"in_denied_probe", "out_denied_probe"};
@@ -33,6 +36,7 @@ static void set_class(struct chains *w, uint32_t number)
 struct end {
 	enum nft_field address, head, type, port, link, link_index;
 	const char *gone;	  /* the chain that looks up this end's liveness route */
+	const char *is_node;	  /* the chain that accepts the packet if this end is the node */
 	const char *second_class; /* the chain that want_second_class() adds for this end */
 };
 
@@ -46,6 +50,7 @@ static struct end end_of(bool source, bool v6)
 				    .link = NFT_FIELD_IIF,
 				    .link_index = NFT_FIELD_IIF_INDEX,
 				    .gone = "source_gone",
+				    .is_node = "source_is_node",
 				    .second_class = "source_second_class"};
 	return (struct end){.address = NFT_FIELD_DADDR(v6),
 			    .head = v6 ? NFT_FIELD_DADDR6_HEAD : NFT_FIELD_DADDR4_HEAD,
@@ -54,6 +59,7 @@ static struct end end_of(bool source, bool v6)
 			    .link = NFT_FIELD_OIF,
 			    .link_index = NFT_FIELD_OIF_INDEX,
 			    .gone = "target_gone",
+			    .is_node = "target_is_node",
 			    .second_class = "target_second_class"};
 }
 
@@ -158,6 +164,24 @@ static void try_portset(struct chains *w, const struct tables_ip *t, enum netpol
 	allow_other_protocols(w, NFT_MATCH_IN(t->shared_others.name, number));
 }
 
+/* Adds the rules that accept a connection from the node. kubelet's probes come from the pods'
+ * gateway address, so they also pass if the kernel refuses the chain of want_is_node(). */
+static void accept_node(struct chains *w, struct end client, bool v6)
+{
+	const struct ip gateway = ip_add(&w->conf->subnet[v6].ip, 1);
+
+	RULE(w, NFT_MATCHES(nft_match_is(client.address, nft_value_ip(&gateway))), ACCEPT,
+	     .comment = "a node reaches its own pods");
+	RULE(w, .action = NFT_DO_JUMP, .chain = client.is_node);
+}
+
+static void want_is_node(struct chains *w, struct end client)
+{
+	chains_begin_optional(w, client.is_node); /* the lookup needs the module nft_fib */
+	RULE(w, NFT_MATCHES(nft_match_is(client.type, nft_value_number(ROUTE_LOCAL))), ACCEPT,
+	     .comment = "a node reaches its own pods");
+}
+
 /* Adds the chain that judges one direction. With `answer`, the packet's sender is the server. */
 static void want_side(struct chains *w, const struct tables_ip *t, enum netpol_direction d,
 		      bool answer, bool v6)
@@ -169,8 +193,6 @@ static void want_side(struct chains *w, const struct tables_ip *t, enum netpol_d
 					    : "no NetworkPolicy allows this egress";
 
 	chains_begin(w, answer ? answers[d] : tables_sides[d]);
-	RULE(w, NFT_MATCHES(nft_match_is(client.type, nft_value_number(ROUTE_LOCAL))), ACCEPT,
-	     .comment = "a node reaches its own pods");
 	set_class(w, CLASSES_ANY);
 	find_class(w, t, tables_n_peer_maps(v6) - 1, peer, v6);
 	try_class(w, t, d, pod.address, server.port);
@@ -180,6 +202,7 @@ static void want_side(struct chains *w, const struct tables_ip *t, enum netpol_d
 		   v6); /* lookup 2 may have reset the class */
 	try_portset(w, t, d, pod.address, server.port);
 	set_class(w, 0);
+	accept_node(w, client, v6);
 	if (tables_has_liveness_routes(w->conf, v6)) {
 		RULE(w, .action = NFT_DO_JUMP, .chain = pod.gone);
 		RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_PRIORITY, nft_value_number(GONE))),
@@ -211,6 +234,7 @@ static void want_sides(struct chains *w, const struct tables_ip *t, bool answer,
 	     .action = NFT_DO_JUMP, .chain = chains[NETPOL_IN]);
 	want_side(w, t, NETPOL_IN, answer, v6);
 	want_side(w, t, NETPOL_OUT, answer, v6);
+	want_is_node(w, end_of(!answer, v6));
 }
 
 /* Adds the rule that detects a TCP reply without SYN by its ports: see local_pods_is_answer(). */
@@ -228,10 +252,14 @@ static void jump_if_answer(struct chains *w, bool v6)
 	     .action = NFT_DO_JUMP, .chain = "answer");
 }
 
-static struct nft_match is_known_connection(void)
+static struct nft_match has_ct_state(uint32_t states)
 {
-	return nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_ESTABLISHED_RELATED));
+	return nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, states));
 }
+
+/* Matches the TCP segment that opens a connection: a SYN without ACK. */
+static const struct nft_match is_first_segment = {
+	{NFT_FIELD_TCP_FLAGS}, .value = {{TCP_SYN}}, .other = {{(uint8_t)~(TCP_SYN | TCP_ACK)}}};
 
 /* Adds the chain that drops an isolated pod's connections that have the mark NETPOL_ENDED. */
 static void want_marked(struct chains *w, const struct tables_ip *t, bool v6)
@@ -245,16 +273,17 @@ static void want_marked(struct chains *w, const struct tables_ip *t, bool v6)
 	}
 }
 
-/* Adds a base chain. Its first two rules accept nearly all packets, to keep the cost low. */
+/* Adds a base chain. Its first two rules accept most packets, to keep the cost low. */
 static void want_hook(struct chains *w, const char *name, enum fw_hook hook, int32_t priority,
 		      bool v6)
 {
 	const struct cidr *subnet = &w->conf->subnet[v6];
-	const struct nft_match known[] = {is_known_connection(),
-					  nft_match_bits(NFT_FIELD_CT_MARK, 0, NETPOL_ENDED)};
+	const struct nft_match known[] = {
+		chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP), nft_match_not(is_first_segment),
+		has_ct_state(CT_ESTABLISHED), nft_match_bits(NFT_FIELD_CT_MARK, 0, NETPOL_ENDED)};
 
 	chains_begin_hook(w, name, hook, priority);
-	RULE(w, .matches = known, .n_matches = w->conf->audit ? 1 : 2, ACCEPT);
+	RULE(w, .matches = known, .n_matches = ARRAY_SIZE(known) - w->conf->audit, ACCEPT);
 	RULE(w,
 	     NFT_MATCHES(nft_match_not(nft_match_saddr(subnet)),
 			 nft_match_not(nft_match_daddr(subnet))),
@@ -262,17 +291,32 @@ static void want_hook(struct chains *w, const char *name, enum fw_hook hook, int
 	RULE(w, GOTO("judge"));
 }
 
-void chains_want_ip(struct chains *w, const struct tables_ip *t, bool v6)
+/* Adds the chain that selects the packets that need a verdict. Conntrack reports a new connection
+ * as established if it has an old entry with the same ports. So each SYN gets a verdict. In other
+ * protocols, any packet of the client may be the first, so each gets a verdict. An audit judges
+ * only the first of those, because it counts connections. */
+static void want_judge(struct chains *w)
 {
-	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
-	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
-	chains_begin_optional(w, "repeated_probe"); /* no nat chain sees a repeated probe */
-	own_rules_keep_hops(w->chain, &w->conf->subnet[v6], w->a);
 	chains_begin(w, "judge");
 	if (!w->conf->audit)
 		RULE(w, NFT_MATCHES(nft_match_bits(NFT_FIELD_CT_MARK, NETPOL_ENDED, NETPOL_ENDED)),
 		     .action = NFT_DO_JUMP, .chain = "marked");
-	RULE(w, NFT_MATCHES(is_known_connection()), ACCEPT);
+	RULE(w, NFT_MATCHES(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP), is_first_segment),
+	     GOTO("verdict"));
+	RULE(w, NFT_MATCHES(chains_is_byte(NFT_FIELD_CT_DIRECTION, CT_REPLY)), ACCEPT);
+	RULE(w, NFT_MATCHES(has_ct_state(CT_RELATED | (w->conf->audit ? CT_ESTABLISHED : 0))),
+	     ACCEPT);
+	RULE(w, GOTO("verdict"));
+}
+
+void chains_want_ip(struct chains *w, const struct tables_ip *t, bool v6)
+{
+	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
+	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
+	want_judge(w);
+	chains_begin_optional(w, "repeated_probe"); /* no nat chain sees a repeated probe */
+	own_rules_keep_hops(w->chain, &w->conf->subnet[v6], w->a);
+	chains_begin(w, "verdict");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "repeated_probe");
 	if (v6)
 		chains_accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);

@@ -236,6 +236,8 @@ bool side_allows(const struct netpol_flow *f, bool out)
 
 	if (!pod || (pod - world.pods) % 2)
 		return true;
+	if (is_text(&f->from, ip_is_v4(&f->from) ? "10.0.1.1" : "fd00:1::1"))
+		return true; /* the node reaches its own pods */
 	for (const struct policy *p = world.policies; p < world.policies + POLICIES; p++) {
 		if (!p->exists || p->space != pod->space || !p->isolates[out] ||
 		    !selects(&p->pods, pod->labels))
