@@ -651,6 +651,7 @@ static void remove_files(struct job *j)
 		remove_file(o->state_dir, keys[i]);
 	}
 	remove_file(o->run_dir, EARLIER_LOSS_NAME);
+	remove_saved(o->run_dir, NETPOL_WAITING_NAME);
 	for (enum worked_id id = 0; id < WORKED__COUNT; id++) {
 		remove_file(o->run_dir, worked_file(id));
 		remove_file(o->state_dir, worked_file(id));

@@ -6,9 +6,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cni/without_agent.h"
+#include "model/netpol/netpol.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/net/ask.h"
+#include "os/netns.h"
 
 #define PAUSE_MAX_MS 64
 /* The agent's first response line if the pod must still wait (agent/control/control.h). */
@@ -53,6 +56,7 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 			args, ARRAY_SIZE(args), a->c->arena, NULL);
 	if (!args[0].value || !args[1].value)
 		return;
+	a->id = args[2].value && args[2].value[0] ? netpol_id(args[0].value, args[2].value) : 0;
 	text_add(&t, "pod %s %s %s %s", word(args[0].value), word(args[1].value),
 		 word(args[2].value), word(link));
 	for (size_t i = 0; i < MIN(result->n_ips, (size_t)IPV__COUNT); i++)
@@ -84,6 +88,26 @@ static bool is_admitted(struct admit *a, struct err *why)
 	return false;
 }
 
+static bool has_no_agent(const struct admit *a)
+{
+	return a->fd == -ENOENT || a->fd == -ECONNREFUSED;
+}
+
+/* Isolates the pod if the agent has been missing for long. Returns whether the pod may start. An agent
+ * that has started meanwhile may have missed the pod, and so must approve it. */
+static bool starts_in_quarantine(struct call *c, const struct cni_result *result)
+{
+	struct admit *a = c->admit;
+
+	if (!has_no_agent(a) || !without_agent_is_due(a->env->policy_socket) || !a->id)
+		return false;
+	if (netns_enter(a->host_fd, NULL) < 0 ||
+	    without_agent_isolate(c, link_of(result), a->id, result, NULL) < 0)
+		return false;
+	send_request(a);
+	return has_no_agent(a);
+}
+
 int admit_pod(struct call *c, const struct cni_result *result)
 {
 	const uint64_t end_ms = clock_ms() + ADMIT_MS;
@@ -92,6 +116,8 @@ int admit_pod(struct call *c, const struct cni_result *result)
 
 	admit_ask(a, link_of(result), result);
 	if (!a || !a->request[0] || !a->env->policy_waits)
+		return 0;
+	if (starts_in_quarantine(c, result))
 		return 0;
 	for (long ms = 1; !is_admitted(a, &why); ms = MIN(2 * ms, PAUSE_MAX_MS)) {
 		if (clock_ms() >= end_ms || call_stopped())

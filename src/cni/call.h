@@ -22,7 +22,7 @@ struct call {
 	/* The path of subnet.env. The flannel plugin sets it for its delegate, which then knows
 	 * that the configured subnet is the node's pod subnet. */
 	const char *subnet_file;
-	/* Set by the flannel plugin while NetworkPolicies exist (cni/admit.h). */
+	/* Set by the flannel plugin unless the policy mode is off (cni/admit.h). */
 	struct admit *admit;
 	bool big_tcp; /* the flannel plugin's key bigTCP */
 	/* The flannel plugin's key builtinPlugins. Without that key, needs_builtin() in

@@ -23,6 +23,7 @@
 #include "cni/route_mtu.h"
 #include "os/add_failure.h"
 #include "os/file.h"
+#include "os/netns.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/flannel.h"
 #include "wire/envfile.h"
@@ -209,7 +210,7 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 {
 	struct cni_flannel conf = {0};
 	struct flannel_env env = {0};
-	struct admit asking = {c, &env, .fd = -1};
+	struct admit asking = {c, &env, .host_fd = -1, .fd = -1};
 	struct call d = {0};
 	int r, dir_fd = -1;
 
@@ -225,6 +226,8 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 	if (r == 0) {
 		d.subnet_file = conf.subnet_file;
 		d.admit = env.policy_socket[0] ? &asking : NULL;
+		if (env.policy_waits)
+			netns_open_own(&asking.host_fd, NULL);
 		r = delegate_add(&d, type_of(&d), ret);
 		if (r == 0)
 			r = admit(&d, ret);
@@ -233,6 +236,7 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 	}
 	tell_agent(c, conf.subnet_file, r);
 	file_close(&asking.fd);
+	file_close(&asking.host_fd);
 	file_close(&dir_fd);
 	if (r == 0 && env.route_mtu_bytes)
 		route_mtu_set(c, env.route_mtu_bytes);

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/ports.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "os/file.h"
 
 /* The size limit of the file in bytes. A bridge has at most 1024 ports (BR_MAX_PORTS). */
-#define FILE_MAX (1 << 18)
-#define PTP_MARK " ptp"
+#define FILE_MAX   (1 << 18)
+#define LINE_BYTES 192
+#define PTP_MARK   " ptp"
 
 static void add(struct ports_list *l, const struct port *port)
 {
@@ -84,27 +87,42 @@ void ports_open(struct ports *p, const char *dir, const char *bridge)
 	sort(&p->known);
 }
 
+static void write_line(const struct port *port, const char *bridge, struct text *t)
+{
+	char ip[IP_STRLEN], ip6[IP_STRLEN];
+
+	text_add(t, "%u %s", port->ifindex, port->name);
+	if (port->owner || ip_is_set(&port->ip[IPV4]) || ip_is_set(&port->ip[IPV6]))
+		text_add(t, " pod %" PRIx64 " %s %s", port->owner, ip_format(&port->ip[IPV4], ip),
+			 ip_format(&port->ip[IPV6], ip6));
+	if (port->place == PORT_PTP)
+		text_add(t, PTP_MARK);
+	else
+		port_mark(port, bridge, t);
+	text_add(t, "\n");
+}
+
+int ports_append(const char *dir, const char *bridge, const struct port *port, struct err *err)
+{
+	char path[FILE_PATH_SIZE], line[LINE_BYTES];
+	_cleanup_(file_close) int fd = open(file_in_dir(dir, PORTS_NAME, path),
+					    O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
+
+	write_line(port, bridge, &TEXT(line));
+	if (fd < 0 || write(fd, line, strlen(line)) < 0)
+		return file_fail(err, "write", path);
+	return 0;
+}
+
 static void save(const struct ports *p, const char *dir)
 {
-	const size_t size_bytes = p->known.n * 192 + 1;
-	char ip[IP_STRLEN], ip6[IP_STRLEN];
+	const size_t size_bytes = p->known.n * LINE_BYTES + 1;
 	char path[FILE_PATH_SIZE], *bytes = MUST(calloc(1, size_bytes));
 	struct text t = {.buf = bytes, .size_bytes = size_bytes};
 
 	for (size_t i = 0; i < p->known.n; i++) {
-		const struct port *port = &p->known.v[i];
-
-		if (!port->pod)
-			continue;
-		text_add(&t, "%u %s", port->ifindex, port->name);
-		if (port->owner || ip_is_set(&port->ip[IPV4]) || ip_is_set(&port->ip[IPV6]))
-			text_add(&t, " pod %" PRIx64 " %s %s", port->owner,
-				 ip_format(&port->ip[IPV4], ip), ip_format(&port->ip[IPV6], ip6));
-		if (port->place == PORT_PTP)
-			text_add(&t, PTP_MARK);
-		else
-			port_mark(port, p->bridge, &t);
-		text_add(&t, "\n");
+		if (p->known.v[i].pod)
+			write_line(&p->known.v[i], p->bridge, &t);
 	}
 	/* Ignores errors, because this agent has the table in memory. Only the next agent and
 	 * diagnostic commands read the file. */

@@ -9,7 +9,7 @@
  *
  *	12 veth1234abcd on cni0 hairpin
  *
- * While policies exist, the pod's id and its addresses follow the name ("-" = no address):
+ * Unless the policy mode is off, the pod's id and its addresses follow the name ("-" = no address):
  *
  *	12 veth1234abcd pod 9f3c0a7755e1d2b3 10.244.1.5 - on cni0 hairpin
  *
@@ -51,6 +51,9 @@ void ports_end(struct ports *p, const char *dir);
 /* Adds or updates one bridge port or ptp interface without a dump. It also copies the data of
  * p->pending into the table, and writes the file. */
 const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir);
+
+/* Adds a port to the file, for the next agent. Call it only while no agent runs. */
+int ports_append(const char *dir, const char *bridge, const struct port *port, struct err *err);
 
 /* Returns whether the interface `seen`, from a notification, differs from its entry in the
  * table. */

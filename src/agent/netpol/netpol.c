@@ -8,6 +8,7 @@
 #include "agent/netpol/saved.h"
 #include "base/log.h"
 #include "core/netpol/netpol.h"
+#include "os/file.h"
 
 /* The delay before new pods are announced, so that a waiting CNI plugin gets its answer first. */
 #define ANNOUNCE_MS 5
@@ -75,7 +76,7 @@ void netpol_agent_give_up(struct netpol_agent *n, const char *why)
 {
 	const struct netpol_news off = {NETPOL_NEWS_MODE, .mode = NETPOL_OFF};
 
-	if (!n->np->has_tables && !n->np->tables_seen)
+	if (netpol_for_plugin(n->np) == NETPOL_OFF && !n->np->has_tables && !n->np->tables_seen)
 		return;
 	log_warn("policy.given_up", "why=\"%s\"", why);
 	n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &off});
@@ -110,6 +111,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 				      const struct netpol_agent_calls *c)
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
+	char path[FILE_PATH_SIZE];
 
 	*n = (struct netpol_agent){
 		.loop = loop,
@@ -119,6 +121,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 		.subjects_fn = c->subjects,
 		.arg = c->arg,
 	};
+	file_remove(file_in_dir(o->run_dir, NETPOL_WAITING_NAME, path), NULL);
 	n->np->early.has_subjects = has_subjects;
 	n->np->early.arg = n;
 	n->log = netpol_log_new(loop, o->run_dir, pl, c);

@@ -93,6 +93,8 @@ enum _packed_ nft_field {
 	NFT_FIELD_TTL,
 	NFT_FIELD_CT_LABELS,	   /* setting this field adds bits, and never clears any */
 	NFT_FIELD_INNER_MAC_SADDR, /* the source MAC address of the frame in a VXLAN packet */
+	/* The user who owns the packet's socket. A forwarded packet never matches. */
+	NFT_FIELD_SOCKET_UID,
 	NFT_FIELD__COUNT,
 };
 

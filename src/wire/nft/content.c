@@ -70,6 +70,7 @@ static const struct field {
 	[NFT_FIELD_TTL] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 8, 1}},
 	[NFT_FIELD_CT_LABELS] = {&ct, {NFT_CT_LABELS}},
 	[NFT_FIELD_INNER_MAC_SADDR] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 22, 6}},
+	[NFT_FIELD_SOCKET_UID] = {&meta, {NFT_META_SKUID}},
 };
 
 #define IP4_CHECKSUM_AT 10
