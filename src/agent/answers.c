@@ -477,6 +477,7 @@ static enum control_exit admit(void *arg, const char *request, struct text *why)
 		ips[IPV__COUNT][IP_STRLEN] = {""};
 	struct agent *a = arg;
 	struct netpol *np = planner_netpol(a->planner);
+	struct netpol_pod_name who = {namespace, name};
 	struct netpol_item pod = {0};
 	bool admitted;
 	struct ip ip;
@@ -490,8 +491,12 @@ static enum control_exit admit(void *arg, const char *request, struct text *why)
 		if (ip_parse(ips[i], &ip))
 			pod.ip[!ip_is_v4(&ip)] = ip;
 	}
-	pod.id = netpol_find_pod(
-		np, &(struct netpol_pod_name){namespace, name, strcmp(uid, "-") ? uid : ""});
+	who.uid = strcmp(uid, "-") ? uid : "";
+	if (netpol_exempts(np, &who)) {
+		refusals_answer(&np->refused_pods, namespace, name, "", loop_now_ms(a->loop));
+		return CONTROL_READY;
+	}
+	pod.id = netpol_find_pod(np, &who);
 	if (netpol_holds_back(np, pod.id)) {
 		/* Run a reconcile pass, which notifies the lease source that a pod is waiting. */
 		reconcile_feed(a, (struct event){.type = EVENT_TIMER});

@@ -486,7 +486,6 @@ static struct review review_of(struct policies *p, enum selection namespaced, en
 	struct review r = policies_review(p);
 	struct judge_policies *all = &r.policies;
 
-	r.any_policy |= namespaced == WITH_FILES;
 	all->n = keep_policies(&p->store, all->v, all->n, namespaced);
 	all->n_cluster = keep_policies(&p->store, all->cluster, all->n_cluster, tiered);
 	return r;
@@ -730,12 +729,6 @@ static int compare(struct run *r, struct err *err)
 					 r->n_connections));
 	print_changes(r, rows, n, false);
 	print_left_out(&r->traffic);
-	if (!r->p.any_policy)
-		printf("\nThe cluster's first policy turns on the address check: each pod may "
-		       "then use only its own addresses.\n"
-		       "  This command saw only %d s of packets. The mode audit finds the "
-		       "rest.\n  If a pod routes for others, " FIX_ROUTER_STEPS ".\n",
-		       SAMPLE_MS / 1000);
 	code = check_beyond_connections(r, err);
 	if (!n_ended && code == 0 && tags_node())
 		print_clear("all", "");

@@ -216,7 +216,7 @@ struct flannel_env {
 	 * still run; else 0. */
 	uint32_t route_mtu_bytes;
 	bool ip_masq;		 /* the agent masquerades, so the bridge must not */
-	char policy_socket[108]; /* the agent's socket; "" = no NetworkPolicies exist */
+	char policy_socket[108]; /* the agent's socket; "" = the policy mode is off */
 	bool policy_waits;	 /* policies are enforced, so ADD waits for the agent */
 };
 

@@ -59,7 +59,7 @@ struct port {
 	bool routed;		/* the port was isolated only so that local traffic is routed */
 	bool filtered;		/* br_netfilter is on for an IP family of the pods */
 	bool stranded;		/* the pod has an address from a foreign or earlier subnet */
-	/* The remaining fields are set only while policies exist. The exception is `ip`, which is
+	/* The remaining fields are unset if the policy mode is off. The exception is `ip`, which is
 	 * also set for ptp pods, and with LodenIPv6FromIPv4. */
 	struct ip ip[IPV__COUNT]; /* the pod's first addresses seen within this node's subnets */
 	uint64_t owner;		  /* netpol_id() of the pod, as reported by the plugin; else 0 */

@@ -308,6 +308,20 @@ def ROLES: [
       },
       {
         "apiGroups": [
+          "apiextensions.k8s.io"
+        ],
+        "resources": [
+          "customresourcedefinitions"
+        ],
+        "resourceNames": [
+          "clusternetworkpolicies.policy.networking.k8s.io"
+        ],
+        "verbs": [
+          "get"
+        ]
+      },
+      {
+        "apiGroups": [
           "policy.networking.k8s.io"
         ],
         "resources": [

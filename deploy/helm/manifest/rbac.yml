@@ -44,6 +44,11 @@ rules:
 - apiGroups: [policy.networking.k8s.io]
   resources: [clusternetworkpolicies]
   verbs: [list, watch]
+# Names the conversion webhook, if there is one. Its pods may start while that list fails.
+- apiGroups: [apiextensions.k8s.io]
+  resources: [customresourcedefinitions]
+  resourceNames: [clusternetworkpolicies.policy.networking.k8s.io]
+  verbs: [get]
 # Only for `loden doctor`, which warns that these older kinds are not enforced.
 - apiGroups: [policy.networking.k8s.io]
   resources: [adminnetworkpolicies, baselineadminnetworkpolicies]

@@ -16,6 +16,7 @@ enum kube_crd_answer {
 	/* Served only in unknown API versions. kube_crd.other_version names one of them. */
 	KUBE_CRD_OTHER_VERSION,
 	KUBE_CRD_FORBIDDEN, /* the agent may not read the discovery documents */
+	KUBE_CRD_WEBHOOK,   /* kube_crd_ask_webhook() has updated kube_crd.webhook */
 };
 
 /* The caller sets the members before `other_version`. Those members are borrowed. */
@@ -27,6 +28,9 @@ struct kube_crd {
 	uint64_t max_wait_ms;
 
 	char other_version[KUBE_NETPOL_DISCOVERY_VERSION_SIZE];
+	/* The namespace of the CRD's conversion webhook; "" = none is known. */
+	char webhook[KUBE_NETPOL_DISCOVERY_VERSION_SIZE];
+	bool reads_crd; /* `request` is that of kube_crd_ask_webhook() */
 	struct loop_watch *timer;
 	struct kube_request *request;
 	uint64_t wait_ms;
@@ -43,6 +47,8 @@ void kube_crd_ask(struct kube_crd *c, uint64_t ms);
 /* Starts the discovery after a wait that is twice as long as the last one. The wait is at least 1
  * s, and at most `max_wait_ms`. */
 void kube_crd_ask_later(struct kube_crd *c);
+/* Reads the CRD itself, unless a request is running. It does not retry after a failure. */
+void kube_crd_ask_webhook(struct kube_crd *c);
 /* Stops the discovery. Call it before the Kubernetes client is freed. */
 void kube_crd_fini(struct kube_crd *c);
 

@@ -139,7 +139,7 @@ static void on_begin(void *arg)
 static void report_refusal(struct one *one)
 {
 	report(one, (struct netpol_news){NETPOL_NEWS_REFUSED, .forbidden = one->forbidden,
-					 .problem = one->refusal});
+					 .problem = one->refusal, .webhook = one->crd.webhook});
 }
 
 static void on_listed(void *arg)
@@ -163,8 +163,7 @@ static void on_listed(void *arg)
 static void on_changed(void *arg, enum kube_watch_state state)
 {
 	report(arg, (struct netpol_news){state == KUBE_WATCH_CURRENT ? NETPOL_NEWS_RESUMED
-								     : NETPOL_NEWS_INTERRUPTED,
-					 .is_connected = state != KUBE_WATCH_LOST});
+								     : NETPOL_NEWS_INTERRUPTED});
 }
 
 static void on_bad(void *arg, const struct kube_node *n, const char *problem)
@@ -271,7 +270,10 @@ static void on_crd_answer(void *arg, enum kube_crd_answer answer)
 	struct one *one = arg;
 	const bool lists_lack_it = one->n_not_found >= CRD_VERSIONS;
 
-	if (answer == KUBE_CRD_MISSING || (answer == KUBE_CRD_FORBIDDEN && lists_lack_it)) {
+	if (answer == KUBE_CRD_WEBHOOK) {
+		if (one->refused)
+			report_refusal(one);
+	} else if (answer == KUBE_CRD_MISSING || (answer == KUBE_CRD_FORBIDDEN && lists_lack_it)) {
 		lose_crd(one);
 	} else if (answer == KUBE_CRD_OTHER_VERSION && (one->lacks_crd || !one->forbidden)) {
 		refuse_version(one);
@@ -307,7 +309,7 @@ static void on_not_found(struct one *one)
 			kube_crd_ask_later(crd_of(one));
 	}
 	if (one->had_crd)
-		on_changed(one, KUBE_WATCH_STALLED);
+		on_changed(one, KUBE_WATCH_INTERRUPTED);
 	replace_watch(one);
 }
 
@@ -329,6 +331,9 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	else
 		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
+	/* The list may need a conversion webhook, whose pods must then not wait for the list. */
+	if (one->resource.is_custom && !one->forbidden && one->p->enforced)
+		kube_crd_ask_webhook(crd_of(one));
 	/* A missing CRD can also cause status 403. */
 	if (one->resource.is_custom && one->forbidden)
 		kube_crd_ask(crd_of(one), 0);

@@ -35,7 +35,7 @@
  * server answers 429 while it fills the cache of a resource, and permanently if it cannot fill that
  * cache. */
 #define CACHE_START_MS	10000
-/* After the server has ended a watch, the state becomes KUBE_WATCH_STALLED if the next watch has
+/* After the server has ended a watch, the state becomes KUBE_WATCH_INTERRUPTED if the next watch has
  * not begun within this time. */
 #define RENEW_MS	1000
 /* The delay before a watch that has begun counts as current. The server accepts a watch before it
@@ -152,7 +152,7 @@ static void wait_ms(struct kube_watch *w, enum status_restart reason, uint64_t m
 	w->due_ms = MAX(loop_now_ms(w->conf.loop) + ms, w->slow_until_ms);
 	loop_timer_at(w->timer, w->due_ms + jitter_ms);
 	if (ms)
-		report_state(w, KUBE_WATCH_STALLED);
+		report_state(w, KUBE_WATCH_INTERRUPTED);
 }
 
 /* ---- answers ---- */
@@ -445,7 +445,7 @@ static void on_timer(void *arg)
 	if (w->state == STATE_WAITING)
 		go(w);
 	else if (w->state != STATE_IDLE)
-		report_state(w, w->has_begun ? KUBE_WATCH_CURRENT : KUBE_WATCH_STALLED);
+		report_state(w, w->has_begun ? KUBE_WATCH_CURRENT : KUBE_WATCH_INTERRUPTED);
 }
 
 static void schedule_refresh(struct kube_watch *w, uint64_t ms)
@@ -467,7 +467,7 @@ static void on_refresh_timer(void *arg)
 	stop(w, STATUS_RESTART_RELIST);
 	w->list_wanted = true;
 	list(w);
-	report_state(w, KUBE_WATCH_STALLED);
+	report_state(w, KUBE_WATCH_INTERRUPTED);
 }
 
 /* ---- connection and lifecycle ---- */
@@ -489,7 +489,7 @@ void kube_watch_lost(struct kube_watch *w)
 {
 	stop(w, STATUS_RESTART_LOST);
 	w->of_etcd = false;
-	report_state(w, KUBE_WATCH_LOST);
+	report_state(w, KUBE_WATCH_INTERRUPTED);
 }
 
 void kube_watch_relist(struct kube_watch *w, enum kube_watch_list how, uint64_t spread_ms)

@@ -32,8 +32,7 @@ enum kube_watch_list {
 /* Whether changes of the objects arrive. */
 enum kube_watch_state {
 	KUBE_WATCH_CURRENT,
-	KUBE_WATCH_STALLED, /* changes do not arrive, although the server is connected */
-	KUBE_WATCH_LOST,
+	KUBE_WATCH_INTERRUPTED, /* changes do not arrive */
 };
 
 /* Describes a kind of object other than Node. */

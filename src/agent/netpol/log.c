@@ -9,6 +9,7 @@
 #include "core/netpol/counted.h"
 #include "core/netpol/packets.h"
 #include "core/netpol/say.h"
+#include "core/netpol/senders.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/kernel/flows.h"
@@ -69,6 +70,7 @@ struct netpol_log {
 	uint64_t count_ms; /* the earliest time of the next read of the counters */
 
 	enum netpol_mode mode;
+	struct senders senders;
 	struct counted counted;
 	struct loop_watch *review;
 	bool review_armed;
@@ -207,6 +209,7 @@ static void log_bridge(struct netpol_log *n, const struct local_pods *own,
 	char line[900] = "";
 	struct denied *d;
 
+	senders_see(&n->senders, own, p, loop_now_ms(n->loop));
 	if (!say_bridge_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, p,
 			       &TEXT(line)))
 		return;
@@ -370,6 +373,10 @@ static bool take_packet(struct netpol_log *n, const struct local_pods *own,
 	struct denied *d = remember(n, &p->flow, 0);
 
 	d->from_port = p->from_port;
+	if (d->audited && v.denied) { /* the audit has ended, so log the drop without a pause */
+		d->audited = false;
+		d->logged_ms = 0;
+	}
 	if (n->mode == NETPOL_AUDIT && in_doubt) {
 		n->np->n_withheld[why]++;
 		withhold(n, d, why);
@@ -489,11 +496,9 @@ static void listen_if(struct netpol_log *n, bool wanted)
 /* Returns an address of the pod with this interface, or an unset address if there is none. */
 static struct ip address_at(const struct local_pods *own, uint32_t ifindex)
 {
-	for (size_t i = 0; own && i < own->n; i++) {
-		if (own->v[i].ifindex == ifindex)
-			return own->v[i].ip[!ip_is_set(&own->v[i].ip[IPV4])];
-	}
-	return (struct ip){0};
+	const struct local_pod *p = own ? local_pods_at_port(own, ifindex) : NULL;
+
+	return p ? p->ip[!ip_is_set(&p->ip[IPV4])] : (struct ip){0};
 }
 
 bool netpol_log_denied(const struct netpol_log *n, size_t i, struct review_flow *ret,
@@ -519,6 +524,7 @@ void netpol_log_follow(struct netpol_log *n)
 	if (n->has_checkpoint && n->np->has_mode)
 		follow_checkpoint(n, n->np->mode != NETPOL_AUDIT || tables_are_gone);
 	if (n->mode != mode) {
+		senders_fini(&n->senders);
 		counted_fini(&n->counted);
 		free(TAKE_PTR(n->denied));
 		memset(n->np->n_withheld, 0, sizeof(n->np->n_withheld));
@@ -530,6 +536,11 @@ void netpol_log_follow(struct netpol_log *n)
 
 void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret)
 {
+	const struct local_pods *own = netpol_own(n->np);
+
+	if (own)
+		senders_conditions(&n->senders, own, n->mode == NETPOL_ON, loop_now_ms(n->loop),
+				   ret);
 	if (n->problem.text[0])
 		conditions_add(
 			ret, FAULT_POLICY_LOG_FAILED,
@@ -563,6 +574,7 @@ void netpol_log_free(struct netpol_log *n)
 	loop_watch_free(n->count);
 	loop_watch_free(n->lookup);
 	loop_watch_free(n->review);
+	senders_fini(&n->senders);
 	counted_fini(&n->counted);
 	free(n->denied);
 	free(n);

@@ -278,7 +278,7 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 				      const struct netpol_agent *agent)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct local_pods *own = netpol_own(np);
+	const struct local_pods *own = netpol_has_policies(np) ? netpol_own(np) : NULL;
 	const uint64_t began_us = clock_cpu_us();
 	struct traffic_packets *packets = arena_new(&a, struct traffic_packets);
 	struct review review;

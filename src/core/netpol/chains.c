@@ -87,7 +87,7 @@ void chains_want_logging(struct chains *w, const char *chain, struct nft_match l
 
 	add.test = NFT_TEST_ADD;
 	chains_begin_optional(w, chain); /* logging needs the modules nft_limit and nft_log */
-	if (w->conf->audit && w->table.family != FW_BRIDGE)
+	if (w->conf->audit && (w->table.family == FW_IP || w->table.family == FW_IP6))
 		RULE(w, NFT_MATCHES(logged, rate), .action = NFT_DO_LOG);
 	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
 }

@@ -277,6 +277,8 @@ static void add_refusal(const struct netpol *np, struct conditions *ret)
 			ret, FAULT_POLICY_BLOCKS_PODS,
 			"no new pod can start, because its NetworkPolicies are not known: %s",
 			np->refusal);
+		/* An unready node gets a taint, which would keep the conversion webhook away. */
+		c->unready = np->refused != NETPOL_BIT(NETPOL_CLUSTER_POLICY);
 	} else {
 		c = conditions_add(ret, FAULT_POLICY_LIST_FAILED, "NetworkPolicies are %s: %s",
 				   state, np->refusal);
@@ -290,7 +292,8 @@ static void add_cluster_refusal(const struct netpol *np, struct conditions *ret)
 {
 	const char *state = netpol_enforces_tiers(np) ? "NOT enforced" : "not audited";
 	struct condition *c =
-		conditions_add(ret, FAULT_POLICY_LIST_FAILED, "ClusterNetworkPolicies are %s: %s",
+		conditions_add(ret, FAULT_POLICY_LIST_FAILED, "%sClusterNetworkPolicies are %s: %s",
+			       netpol_enforces_tiers(np) ? "new pods wait, because " : "",
 			       np->store.n_of[NETPOL_CLUSTER_POLICY] ? "no longer updated" : state,
 			       np->cluster_refusal);
 
@@ -299,6 +302,24 @@ static void add_cluster_refusal(const struct netpol *np, struct conditions *ret)
 			 np->forbidden & NETPOL_BIT(NETPOL_CLUSTER_POLICY)
 				 ? "Apply the ClusterRole in deploy/kube-loden.yml"
 				 : "Check their CRD");
+}
+
+/* Reports the Pods whose interface is one of several that have neither an address nor an owner. */
+static void add_unlinked(const struct netpol *np, struct conditions *ret)
+{
+	const struct netpol_item *pod;
+	size_t n = 0;
+
+	for (size_t at = 0; np->ports.n_anonymous && n++ < NAMED_MAX &&
+			    (pod = netpol_next_unlinked(np, &np->ports, &at));) {
+		struct condition *c = conditions_add(
+			ret, FAULT_POLICY_INTERFACE_UNKNOWN,
+			"the source address of pod %s/%.60s is not checked, because its interface is "
+			"not known",
+			pod->profile->namespace, pod->name);
+
+		c->severity = severity_of_mode(np);
+	}
 }
 
 void netpol_conditions(const struct netpol *np, struct conditions *ret)
@@ -316,5 +337,6 @@ void netpol_conditions(const struct netpol *np, struct conditions *ret)
 		c->severity = severity_of_mode(np);
 	}
 	add_memory(np, ret);
+	add_unlinked(np, ret);
 	conditions_append(ret, &np->limits);
 }

@@ -53,7 +53,7 @@ void netpol_see(struct netpol *np, const struct object *have)
 {
 	struct netpol_ports *next = &np->next_ports;
 
-	if (have->kind == OBJECT_PORT && have->port->pod && netpol_has_policies(np)) {
+	if (have->kind == OBJECT_PORT && have->port->pod && !netpol_is_off(np)) {
 		next->v = arena_room(&next->arena, next->v, next->n, &next->room, sizeof(*next->v));
 		next->v[next->n++] = *have->port;
 	} else if (have->kind == OBJECT_PORT) {
@@ -73,7 +73,7 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 		np->tables_seen = np->next_tables_seen;
 	if ((kinds & OBJECT_BIT(OBJECT_NFT_TABLE)) && !np->tables_seen)
 		netpol_use_saved(np);
-	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && netpol_has_policies(np))
+	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && !netpol_is_off(np))
 		netpol_update_ports(np, now_ms);
 	if (np->tables_seen && !np->built)
 		np->reused.all_until_ms = now_ms + REUSED_MS;

@@ -8,6 +8,7 @@
 
 #define POLICIES    NETPOL_BIT(NETPOL_POLICY)
 #define TIERS	    NETPOL_BIT(NETPOL_CLUSTER_POLICY)
+#define OWN_PODS    NETPOL_BIT(NETPOL_OWN_POD)
 #define REMOTE_PODS NETPOL_BIT(NETPOL_POD)
 
 static void free_engine(struct netpol *np)
@@ -43,14 +44,14 @@ void netpol_fini(struct netpol *np)
 	conditions_clear(&np->limits);
 }
 
-static bool is_off(const struct netpol *np)
+bool netpol_is_off(const struct netpol *np)
 {
 	return np->configured_mode == NETPOL_OFF || np->stopped;
 }
 
 bool netpol_has_policies(const struct netpol *np)
 {
-	return !is_off(np) && store_has_policies(&np->store);
+	return !netpol_is_off(np) && store_has_policies(&np->store);
 }
 
 bool netpol_enforces_tiers(const struct netpol *np)
@@ -66,11 +67,11 @@ bool netpol_audits_tiers(const struct netpol *np)
 unsigned netpol_needs(const struct netpol *np)
 {
 	const bool ignores_tiers = np->cluster_mode == NETPOL_OFF || np->audit_stopped;
-	const unsigned always = ignores_tiers ? POLICIES : POLICIES | TIERS;
+	const unsigned always = POLICIES | OWN_PODS | (ignores_tiers ? 0 : TIERS);
 
 	if (!netpol_has_policies(np))
-		return is_off(np) ? 0 : always;
-	return always | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
+		return netpol_is_off(np) ? 0 : always;
+	return always | NETPOL_BIT(NETPOL_NAMESPACE) |
 	       (np->store.n_need_nodes ? NETPOL_BIT(NETPOL_NODE) : 0) |
 	       (scope_is_empty(&np->scope) ? 0 : NETPOL_BIT(NETPOL_POD));
 }
@@ -101,14 +102,13 @@ unsigned netpol_missing(const struct netpol *np)
 	       (lacks_pods ? REMOTE_PODS : 0);
 }
 
-/* A refused list of ClusterNetworkPolicies does not count as stale. Otherwise new pods would wait
- * for that list, and one of them may be the webhook that the list's CRD needs. */
 unsigned netpol_stale(const struct netpol *np)
 {
-	const bool awaits_tiers = np->cluster_mode == NETPOL_ON && !np->cluster_refusal[0];
+	const unsigned refused = np->refused | (np->cluster_refusal[0] ? TIERS : 0);
 
-	return netpol_needs(np) & NETPOL_ISOLATING_KINDS & (awaits_tiers ? ~0u : ~TIERS) &
-	       (np->interrupted | np->refused | ~np->listed);
+	return netpol_needs(np) & NETPOL_ISOLATING_KINDS &
+	       (np->cluster_mode == NETPOL_ON ? ~0u : ~TIERS) &
+	       (np->interrupted | refused | ~np->listed);
 }
 
 unsigned netpol_overflowed(const struct netpol *np)
@@ -119,7 +119,7 @@ unsigned netpol_overflowed(const struct netpol *np)
 bool netpol_is_known(const struct netpol *np)
 {
 	return !(netpol_missing(np) & ~REMOTE_PODS) && !netpol_overflowed(np) &&
-	       (np->ports_known || !netpol_has_policies(np));
+	       (np->ports_known || netpol_is_off(np));
 }
 
 void netpol_changed(struct netpol *np)
@@ -215,6 +215,10 @@ static void put_item(struct netpol *np, const struct netpol_item *item)
 	now = store_find(&np->store, item->id);
 	if (differs)
 		item_changed(np, now);
+	/* Without policies the saved state is small. So save each pod that has started, and it can
+	 * start again after a power cut while the API server is unreachable. */
+	if (now->kind == NETPOL_OWN_POD && np->mode == NETPOL_ON && !netpol_has_policies(np))
+		np->relevant_version += netpol_ending(now->ip) && !netpol_ending(old.ip);
 	if (!old.id)
 		return;
 	if (differs)
@@ -241,11 +245,7 @@ static void learn_watch(struct netpol *np, const struct netpol_news *news)
 	const unsigned bit = NETPOL_BIT(news->kind);
 
 	np->interrupted &= ~bit;
-	np->stalled &= ~bit;
-	if (news->type != NETPOL_NEWS_INTERRUPTED)
-		return;
-	np->interrupted |= bit;
-	np->stalled |= news->is_connected ? bit : 0;
+	np->interrupted |= news->type == NETPOL_NEWS_INTERRUPTED ? bit : 0;
 }
 
 static void end_list(struct netpol *np, const struct netpol_news *news)
@@ -266,7 +266,7 @@ static void end_list(struct netpol *np, const struct netpol_news *news)
 	np->listed |= NETPOL_BIT(news->kind);
 	np->refused &= ~NETPOL_BIT(news->kind);
 	if (news->kind == NETPOL_CLUSTER_POLICY)
-		np->cluster_refusal[0] = '\0';
+		np->cluster_refusal[0] = np->webhook[0] = '\0';
 	if (!(NETPOL_BIT(news->kind) & NETPOL_CLUSTER_KINDS)) {
 		np->saved = 0; /* the saved objects may be inconsistent with the new list */
 		np->has_news = true;
@@ -282,6 +282,8 @@ static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 	const bool knows_tiers = (np->listed & TIERS) || np->has_saved_tiers;
 
 	np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
+	if (bit == TIERS)
+		text_add(&TEXT(np->webhook), "%s", news->webhook ?: "");
 	if (bit == TIERS && (news->forbidden || knows_tiers || np->cluster_mode != NETPOL_ON)) {
 		text_add(&TEXT(np->cluster_refusal), "%s", news->problem);
 		if (!(np->listed & bit))
@@ -314,7 +316,7 @@ static void forget_unwatched(struct netpol *np, enum netpol_kind kind)
 	np->refused &= ~bit;
 	np->saved &= ~bit;
 	if (bit == TIERS) {
-		np->cluster_refusal[0] = '\0';
+		np->cluster_refusal[0] = np->webhook[0] = '\0';
 		np->has_saved_tiers = false;
 	}
 }
@@ -345,32 +347,44 @@ void netpol_stop_audit(struct netpol *np)
 		forget_pods_out_of_scope(np);
 }
 
-/* Derives the mode of the kernel's rules from the configured modes and the existing policies. */
+/* Passes the configured modes on to the store and the kernel's rules. */
 static void follow_modes(struct netpol *np)
 {
-	const bool has_only_audited = netpol_audits_tiers(np) && !np->store.n_of[NETPOL_POLICY] &&
-				      ((np->listed | np->saved) & POLICIES);
-	const enum netpol_mode mode = has_only_audited ? NETPOL_AUDIT : np->configured_mode;
+	const enum netpol_mode mode = np->configured_mode;
 
 	np->store.audits_tiers = np->cluster_mode != NETPOL_ON;
 	if (np->mode == mode)
 		return;
 	np->mode = mode;
+	np->last_old_port = UINT32_MAX;
 	memset(np->n_dropped, 0, sizeof(np->n_dropped)); /* do not add real to audited drops */
 	netpol_changed(np);
 }
 
-/* Frees the engine and the store once it is certain that no policy applies. */
-static void forget_needless(struct netpol *np)
+/* Frees the items that only policies need, once it is certain that no policy exists. The next engine
+ * starts from the kernel's elements, so the source address check continues meanwhile. */
+static void forget_peers(struct netpol *np)
 {
-	const bool may_have = !is_off(np) && (!(np->listed & POLICIES) || netpol_overflowed(np));
+	const bool may_have_policies = !(np->listed & POLICIES) || netpol_overflowed(np);
+	const bool has_peers = np->store.n_of[NETPOL_NAMESPACE] || !scope_is_empty(&np->scope) ||
+			       ((np->listed | np->refused) & NETPOL_BIT(NETPOL_NAMESPACE));
 
-	if (!np->version || netpol_has_policies(np) || may_have)
+	if (netpol_has_policies(np) || may_have_policies || !has_peers)
+		return;
+	free_engine(np);
+	if (!scope_is_empty(&np->scope))
+		scope_fini(&np->scope);
+	forget_unwatched(np, NETPOL_NAMESPACE);
+	forget_unwatched(np, NETPOL_POD);
+}
+
+/* Frees all items while the mode is off. */
+static void forget_all(struct netpol *np)
+{
+	if (!np->version)
 		return;
 	forget_items(np);
-	np->listed &= netpol_needs(np);
-	np->refused &= netpol_needs(np);
-	np->saved = 0;
+	np->listed = np->refused = np->saved = 0;
 	np->pod_waits = np->ports_known = false;
 }
 
@@ -534,10 +548,13 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		stop(np);
 	forget_unwatched(np, NETPOL_CLUSTER_POLICY);
 	forget_unwatched(np, NETPOL_NODE);
-	forget_needless(np);
+	if (netpol_is_off(np))
+		forget_all(np);
+	else
+		forget_peers(np);
 	if (np->version != before && may_change_port_owners(news))
 		np->ports_known = false;
-	if (!netpol_has_policies(np) || (netpol_missing(np) & ~REMOTE_PODS))
+	if (netpol_is_off(np) || (netpol_missing(np) & ~REMOTE_PODS))
 		return 0;
 	return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 }
@@ -613,11 +630,16 @@ static void plan_liveness_routes(struct netpol *np, uint64_t now_ms)
 void netpol_committed(struct netpol *np, uint64_t now_ms)
 {
 	const struct local_pods *own = &np->engine->own;
+	bool judges;
 
 	np->n_isolated = 0;
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++)
 		np->n_isolated += local_pods_is_isolated(p) &&
 				  (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
+	/* A pod whose Pod is unknown is isolated even without a policy. */
+	judges = netpol_has_policies(np) || np->n_isolated;
+	np->rules_stale |= np->conf.judges != judges;
+	np->conf.judges = judges;
 	np->pod_waits &= np->engine->n_deferred > 0;
 	np->early.stale = true;
 	netpol_check_limits(np);
@@ -653,6 +675,7 @@ static void configure(struct netpol *np, struct tables_conf conf)
 {
 	conf.audit = np->mode == NETPOL_AUDIT;
 	conf.bridge_mac = np->bridge_mac;
+	conf.judges = np->conf.judges;
 	/* The ptp table stays after the last ptp pod is gone, because removing the table would need
 	 * a new engine. */
 	conf.ptp = (np->engine && np->conf.ptp) || netpol_has_ptp(np);
@@ -736,13 +759,13 @@ static unsigned publish(struct netpol *np)
 
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms)
 {
-	if (netpol_is_known(np) && netpol_has_policies(np))
+	if (netpol_is_known(np) && !netpol_is_off(np))
 		configure(np, *conf);
 	if (np->engine)
 		follow_engine(np, now_ms);
 	if (netpol_overflowed(np)) /* during an overflow, no update runs that would retry */
 		retry_limits(np, now_ms);
-	if (netpol_is_known(np) && !netpol_has_policies(np) && np->dirty) {
+	if (netpol_is_off(np) && np->dirty) {
 		np->dirty = false;
 		np->rules_stale = true;
 		np->n_isolated = 0;
@@ -789,5 +812,5 @@ bool netpol_may_sweep(const struct netpol *np)
 {
 	if (np->engine && np->rules_stale)
 		return false; /* the engine's elements are added before their rules */
-	return np->built || (is_off(np) && !netpol_lacks_mode(np));
+	return np->built || (netpol_is_off(np) && !netpol_lacks_mode(np));
 }

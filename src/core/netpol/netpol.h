@@ -33,6 +33,8 @@ struct netpol_ports {
 	struct port *v; /* the pod interfaces that have an owner, sorted by ifindex */
 	size_t n, room;
 	bool others; /* the bridge also has ports that are not in `v` */
+	/* How many of those are older than the agent's mode, and have no address on the pod's end. */
+	size_t n_anonymous;
 };
 
 /* The state of NetworkPolicies on this node. A zeroed struct has the mode off. */
@@ -51,7 +53,8 @@ struct netpol {
 	bool has_mode; /* a valid mode was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
 	enum netpol_kind refusal_kind; /* the kind whose list failed with the message `refusal` */
-	char cluster_refusal[400]; /* why listing ClusterNetworkPolicies failed; delays no pod */
+	char cluster_refusal[400];     /* why the known ClusterNetworkPolicies are not updated */
+	char webhook[NETPOL_NAMESPACE_SIZE]; /* the namespace of their conversion webhook, or "" */
 	struct refusals refused_pods;
 	struct support support;
 	struct store store;
@@ -59,9 +62,8 @@ struct netpol {
 	unsigned listed, refused; /* the kinds whose list has ended, and whose list was refused */
 	unsigned forbidden;	  /* kinds that were refused for lack of permission */
 	unsigned interrupted;	  /* kinds whose watch is interrupted */
-	unsigned stalled;     /* kinds with an interrupted watch although the server is reachable */
-	unsigned saved;	      /* kinds whose items come from the saved state */
-	bool has_saved_tiers; /* the saved state has provided the ClusterNetworkPolicies */
+	unsigned saved;		  /* kinds whose items come from the saved state */
+	bool has_saved_tiers;	  /* the saved state has provided the ClusterNetworkPolicies */
 	bool use_saved;
 	bool source_was_away; /* the API server has failed, so the saved state admits new pods */
 	bool has_news;	      /* the API server has replaced or changed the saved state */
@@ -73,12 +75,15 @@ struct netpol {
 	uint64_t n_relists[NETPOL_KIND__COUNT];
 	struct netpol_ports ports, next_ports;
 	bool ports_known;
+	/* The highest interface index in the first dump of this mode. No CNI plugin will report the
+	 * interfaces up to this index. UINT32_MAX = that dump is yet to come. */
+	uint32_t last_old_port;
 	bool tables_seen, next_tables_seen; /* a policy table is in the last/running dump */
 	struct mac bridge_mac;
 	struct early early;
 	struct reused reused;
 
-	struct engine *engine; /* NULL = no policy exists, or `conf` is not known yet */
+	struct engine *engine; /* NULL = the mode is off, or `conf` is not known yet */
 	struct sync sync;
 	bool dirty;    /* local pods or policies have changed since the last update began */
 	bool reselect; /* the next update must select each pod's policies again */
@@ -122,6 +127,9 @@ void netpol_use_saved(struct netpol *np);
 void netpol_source_is_away(struct netpol *np);
 /* Returns whether the policies, Namespaces, local pods and their interfaces are known. */
 bool netpol_is_known(const struct netpol *np);
+/* Returns whether the mode is off, or an audit has stopped. Otherwise the tables exist, even without
+ * a policy, because they also check the pods' source addresses. */
+bool netpol_is_off(const struct netpol *np);
 /* Returns whether a policy of any kind exists that is enforced or audited. */
 bool netpol_has_policies(const struct netpol *np);
 /* Returns the kinds of items to watch, as NETPOL_BIT()s. */
@@ -182,6 +190,9 @@ bool netpol_has_ptp(const struct netpol *np);
 bool netpol_has_family(const struct netpol *np, bool v6);
 /* Adds a pod interface. Returns false, so that a dump follows, if a known interface conflicts. */
 bool netpol_add_port(struct netpol *np, const struct port *port);
+/* Iterates like store_next() over the local Pods that have an address, but none of these ports. */
+const struct netpol_item *netpol_next_unlinked(const struct netpol *np,
+					       const struct netpol_ports *ports, size_t *at);
 /* Replaces `ports` by `next_ports`, at the end of a dump. */
 void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 
@@ -190,7 +201,7 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 /* Returns the time at which netpol_take() has a change, or UINT64_MAX if none is pending. */
 uint64_t netpol_due_ms(const struct netpol *np);
 /* Returns the kinds of kernel objects whose desired state has changed, and creates the engine if
- * necessary. The fields `audit`, `bridge_mac` and `ptp` of `conf` are ignored. */
+ * necessary. The fields `audit`, `judges`, `bridge_mac` and `ptp` of `conf` are ignored. */
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms);
 /* Adds the policy tables, sets, chains and liveness routes to `ret`, valid until the next call. */
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret);
@@ -216,10 +227,14 @@ struct netpol_pod_name {
 	const char *uid; /* "" = the container runtime has not passed the pod's UID */
 };
 
-/* Returns the policy mode for the CNI plugin in subnet.env, which is off while no policy exists. */
+/* Returns the policy mode for the CNI plugin in subnet.env. */
 enum netpol_mode netpol_for_plugin(const struct netpol *np);
 /* Returns the id of a local pod, or 0 if it is not known. */
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
+/* Returns whether the pod starts without rules, because its rules may depend on the pod itself. That
+ * holds for a static pod without a mirror Pod if no policy can select it. It also holds for the
+ * conversion webhook of ClusterNetworkPolicies while no rules can be built without it. */
+bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name);
 /* Returns whether the pod has never had an address, and must wait until netpol_stale() is 0. Do not
  * report NETPOL_NEWS_ATTACHED for such a pod. `id` may be 0. */
 bool netpol_holds_back(const struct netpol *np, uint64_t id);

@@ -5,13 +5,18 @@
 
 #include "core/netpol/netpol.h"
 
-bool netpol_has_port(const struct netpol *np, uint64_t id)
+static bool has_owner(const struct netpol_ports *ports, uint64_t id)
 {
-	for (size_t i = 0; i < np->ports.n; i++) {
-		if (np->ports.v[i].owner == id)
+	for (size_t i = 0; i < ports->n; i++) {
+		if (ports->v[i].owner == id)
 			return true;
 	}
 	return false;
+}
+
+bool netpol_has_port(const struct netpol *np, uint64_t id)
+{
+	return has_owner(&np->ports, id);
 }
 
 bool netpol_has_family(const struct netpol *np, bool v6)
@@ -87,6 +92,40 @@ static uint64_t guess_owner(const struct netpol *np, const struct port *p)
 	return before ? before->owner : 0;
 }
 
+const struct netpol_item *netpol_next_unlinked(const struct netpol *np,
+					       const struct netpol_ports *ports, size_t *at)
+{
+	const struct netpol_item *pod;
+
+	do
+		pod = store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), at);
+	while (pod && (!netpol_ending(pod->ip) || has_owner(ports, pod->id)));
+	return pod;
+}
+
+/* Finds the owner of an old interface that has no address, as with gVisor or a virtual machine. The
+ * owner is known only if one such interface and one Pod without an interface are left. */
+static void match_last_pair(const struct netpol *np, struct netpol_ports *dumped)
+{
+	struct port *anonymous = NULL;
+	const struct netpol_item *pod;
+	size_t at = 0;
+
+	dumped->n_anonymous = 0;
+	for (struct port *p = dumped->v; p < dumped->v + dumped->n; p++) {
+		if (p->owner || netpol_ending(p->ip) || p->ifindex > np->last_old_port)
+			continue;
+		anonymous = p;
+		dumped->n_anonymous++;
+	}
+	pod = dumped->n_anonymous == 1 ? netpol_next_unlinked(np, dumped, &at) : NULL;
+	if (!pod || netpol_next_unlinked(np, dumped, &at))
+		return;
+	anonymous->owner = pod->id;
+	memcpy(anonymous->ip, pod->ip, sizeof(pod->ip));
+	dumped->n_anonymous = 0;
+}
+
 /* Sets the owner of each dumped interface. Interfaces without an owner are removed from the list,
  * because their CNI plugin is about to report them. */
 static void assign_owners(const struct netpol *np, struct netpol_ports *dumped)
@@ -95,11 +134,17 @@ static void assign_owners(const struct netpol *np, struct netpol_ports *dumped)
 
 	for (size_t i = 0; i < dumped->n; i++) {
 		struct port *p = &dumped->v[i];
+		const struct port *before = find_port(&np->ports, p);
 
+		if (!p->owner && before && !netpol_ending(p->ip))
+			memcpy(p->ip, before->ip, sizeof(p->ip)); /* from match_last_pair() */
 		if (!p->owner)
-			p->owner = guess_owner(np, p) ?: port_older_owner(dumped->v, n_kept, p);
-		if (p->owner)
-			dumped->v[n_kept++] = *p;
+			p->owner = guess_owner(np, p) ?: port_older_owner(dumped->v, i, p);
+	}
+	match_last_pair(np, dumped);
+	for (size_t i = 0; i < dumped->n; i++) {
+		if (dumped->v[i].owner)
+			dumped->v[n_kept++] = dumped->v[i];
 		else
 			dumped->others = true;
 	}
@@ -133,6 +178,8 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms)
 
 	if (dumped.n > 1)
 		qsort(dumped.v, dumped.n, sizeof(*dumped.v), by_index);
+	if (np->last_old_port == UINT32_MAX)
+		np->last_old_port = dumped.n ? dumped.v[dumped.n - 1].ifindex : 0;
 	assign_owners(np, &dumped);
 	for (size_t i = 0; i < old.n; i++) {
 		if (!find_port(&dumped, &old.v[i]))

@@ -4,6 +4,9 @@
 
 #include "core/netpol/netpol.h"
 
+#define TIERS		 NETPOL_BIT(NETPOL_CLUSTER_POLICY)
+#define STATIC_UID_CHARS 32
+
 const struct local_pods *netpol_own(const struct netpol *np)
 {
 	return np->engine && np->engine->has_own ? &np->engine->own : NULL;
@@ -93,37 +96,48 @@ static bool is_committed(const struct netpol *np, uint64_t id)
 	return memcmp(p->pod.item->ip, item->ip, sizeof(item->ip)) == 0;
 }
 
+static bool is_of_webhook(const struct netpol *np, const char *namespace)
+{
+	return np->webhook[0] && strcmp(np->webhook, namespace) == 0;
+}
+
 /* Returns whether the agent may still be missing a policy that was created before this new Pod. */
 static bool may_lack_policies(const struct netpol *np, const struct netpol_item *pod)
 {
 	const bool is_from_saved_state = pod && np->saved && pod->unlisted;
+	unsigned stale = netpol_stale(np);
 
+	if (pod && is_of_webhook(np, pod->profile->namespace))
+		stale &= ~TIERS;
 	if (np->saved && !np->source_was_away) /* policies may have changed during a reboot */
-		return netpol_stale(np);
-	return netpol_stale(np) && !is_from_saved_state && !(pod && netpol_ending(pod->ip));
+		return stale;
+	return stale && !is_from_saved_state && !(pod && netpol_ending(pod->ip));
+}
+
+/* Returns whether kubelet has made this UID, as the hash of a manifest. The API server makes UUIDs,
+ * which have hyphens. */
+static bool is_static_uid(const char *uid)
+{
+	return strlen(uid) == STATIC_UID_CHARS && !strchr(uid, '-');
+}
+
+bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name)
+{
+	const bool has_tiers =
+		np->cluster_mode == NETPOL_ON && np->store.n_of[NETPOL_CLUSTER_POLICY];
+
+	if (!netpol_is_known(np))
+		return (netpol_missing(np) & TIERS) && is_of_webhook(np, name->namespace);
+	if (has_tiers || store_usage(&np->store, name->namespace)->n_of[NETPOL_POLICY])
+		return false;
+	return !netpol_lacks_mode(np) && is_static_uid(name->uid) && !netpol_find_pod(np, name);
 }
 
 enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
-	const unsigned policies = NETPOL_BIT(NETPOL_POLICY);
-	const unsigned tiers = NETPOL_BIT(NETPOL_CLUSTER_POLICY);
-	/* Decide whether new pods must wait for unknown policies. After a failed list they wait,
-	 * because the API server will recover. After a forbidden list they wait only if an earlier
-	 * agent's tables show that policies exist. */
-	const bool had_policies = np->tables_seen && !(np->listed & policies);
-	const unsigned forbidden = had_policies ? 0 : np->refused & np->forbidden;
-	const unsigned enforced = np->cluster_mode == NETPOL_ON ? policies | tiers : policies;
-	const unsigned unknown = enforced & ~(np->listed | (np->source_was_away ? np->saved : 0));
-	/* A watch counts as stalled only if the API server is reachable or has refused the list.
-	 * Without a policy, the store has no Pods, so an unreachable server would also block pods
-	 * that have run before. */
-	const unsigned stalled = netpol_stale(np) & (np->stalled | np->refused);
-	const bool may_have = (unknown | stalled | netpol_overflowed(np)) & ~forbidden;
-
 	if (netpol_lacks_mode(np))
 		return NETPOL_ON;
-	return netpol_has_policies(np) || (np->mode == NETPOL_ON && may_have) ? np->mode
-									      : NETPOL_OFF;
+	return netpol_is_off(np) ? NETPOL_OFF : np->mode;
 }
 
 bool netpol_holds_back(const struct netpol *np, uint64_t id)
@@ -136,6 +150,8 @@ static void say_stale(const struct netpol *np, struct text *t)
 {
 	if (netpol_stale(np) & np->refused)
 		text_add(t, "%s", np->refusal);
+	else if ((netpol_stale(np) & TIERS) && np->cluster_refusal[0])
+		text_add(t, "%s", np->cluster_refusal);
 	else if (np->saved && !np->source_was_away)
 		text_add(t, "the agent waits for the list of %s",
 			 netpol_kind_names[__builtin_ctz(netpol_stale(np))]);

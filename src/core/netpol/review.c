@@ -19,7 +19,6 @@ struct review review_begin(const struct store *s, struct arena *a)
 			       .a = a,
 			       .policies = judge_policies(s, a),
 			       .pods = arena_array(a, struct judge_pod, s->n_profiles),
-			       .any_policy = store_has_policies(s),
 			       .routers = ""};
 }
 
@@ -95,7 +94,7 @@ struct review_verdict review_judge(struct review *r, const struct review_flow *f
 
 			v.reason[d] = judge_flow(review_pod(r, v.pod[d]), d, &peer, &flow);
 		}
-		if (via && r->any_policy && !port_passes(r, via, &f->flow, d)) {
+		if (via && !port_passes(r, via, &f->flow, d)) {
 			v.port_of = via;
 			v.foreign = *end_of(&flow, d);
 		}

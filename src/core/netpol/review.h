@@ -20,7 +20,6 @@ struct review {
 	void *arg;
 	/* The remaining fields are for the verdicts on source addresses and multicast
 	 * (core/netpol/packets.h). */
-	bool any_policy;		/* the cluster has a policy */
 	struct cidr subnet[IPV__COUNT]; /* this node's pod subnet */
 	const char *routers; /* the namespaces in which pods may be routers, one per line */
 };

@@ -230,7 +230,7 @@ static void say_other_address(const struct local_pod *p, const struct ip *ip, st
 
 	text_add(t, "%s is ", ip_format(ip, buf));
 	if (!ip_is_v4(ip) && ip_is_link_local(ip))
-		text_add(t, "link-local. While NetworkPolicies exist, such an address works only "
+		text_add(t, "link-local. Such an address works only "
 			    "for UDP, from a pod that allows all egress to one that allows all "
 			    "ingress");
 	else if (item && item->routes)
@@ -286,10 +286,8 @@ bool say_bridge_denied(const struct say_names *names, const struct netpol_packet
 {
 	const struct netpol_flow *flow = &packet->flow;
 	const struct local_pods *own = names->own;
-	const struct local_pod *p = NULL;
+	const struct local_pod *p = local_pods_at_port(own, packet->ifindex);
 
-	for (size_t i = 0; i < own->n; i++)
-		p = own->v[i].ifindex == packet->ifindex ? &own->v[i] : p;
 	if (!p || (packet->to_pod ? packets_may_receive(p, own->subnet, flow)
 				  : packets_may_send(p, flow)))
 		return false;

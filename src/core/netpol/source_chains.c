@@ -130,17 +130,18 @@ static void deny_other_address(struct chains *w, const struct tables_sources *t)
 {
 	accept_discovery(w, t);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
-	chains_deny(w, "with NetworkPolicies a pod uses only its own address");
-	chains_begin_optional(w, "logging");
+	chains_deny(w, "a pod may use only its own address");
+	/* Log each sender now and then, so that a flood hides no other pod from the status. */
+	chains_want_logging(w, "logging", NFT_MATCH_IN(t->logged.name, NFT_FIELD_IIF));
 	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(SOURCE_LOGS_PER_S)}),
 	     .action = NFT_DO_LOG);
 }
 
-void chains_want_bridge(struct chains *w, const struct tables_bridge *t)
+/* Adds the chains that check what the bridge delivers to a pod. */
+static void want_to_pod(struct chains *w, const struct tables_bridge *t)
 {
 	const struct nft_match restricted = NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF);
 
-	want_from_pod(w, &t->sources, PRIORITY_BRIDGE);
 	chains_begin_hook(w, "to_pod", FW_HOOK_POSTROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
@@ -154,18 +155,27 @@ void chains_want_bridge(struct chains *w, const struct tables_bridge *t)
 	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP(w), restricted), GOTO("not_for_pod"),
 	     .comment = "an isolated router pod");
 	want_not_for_pod(w, restricted);
+	chains_begin(w, chains_counters[NETPOL_DROP_MULTICAST]);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "multicast_logging");
+	chains_deny(w, "only a pod that allows all ingress gets multicast");
+	chains_want_logging(w, "multicast_logging",
+			    NFT_MATCH_IN(t->logged.name, NFT_FIELD_MAC_SADDR, NFT_FIELD_MAC_DADDR));
+}
+
+/* Each base chain slows down all pods. So only a node that judges has the detour, and an audit
+ * without policies checks only what pods send. */
+void chains_want_bridge(struct chains *w, const struct tables_bridge *t)
+{
+	want_from_pod(w, &t->sources, PRIORITY_BRIDGE);
 	chains_begin(w, "neighbours");
 	RULE(w, NFT_MATCHES(chains_is_ether(ETHER_ARP)), ACCEPT);
 	accept_neighbour_discovery(w);
 	chains_begin(w, chains_counters[NETPOL_DROP_ADDRESS]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
 	deny_other_address(w, &t->sources);
-	chains_begin(w, chains_counters[NETPOL_DROP_MULTICAST]);
-	RULE(w, .action = NFT_DO_JUMP, .chain = "multicast_logging");
-	chains_deny(w, "only a pod that allows all ingress gets multicast");
-	chains_want_logging(w, "multicast_logging",
-			    NFT_MATCH_IN(t->logged.name, NFT_FIELD_MAC_SADDR, NFT_FIELD_MAC_DADDR));
-	if (!w->conf->audit)
+	if (w->conf->judges || !w->conf->audit)
+		want_to_pod(w, t);
+	if (w->conf->judges && !w->conf->audit)
 		want_detour(w, t);
 }
 

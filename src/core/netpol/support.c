@@ -33,9 +33,10 @@ static bool is_refused(const struct netstate *rules, const struct retry *refused
 }
 
 bool support_conditions(const struct support *s, const struct netstate *rules,
-			const struct retry *refused, enum netpol_mode mode, struct conditions *ret)
+			const struct retry *refused, const struct tables_conf *conf,
+			struct conditions *ret)
 {
-	const bool on = mode == NETPOL_ON;
+	const bool on = !conf->audit;
 	struct condition *c;
 
 	if (s->ip[0] && is_refused(rules, refused, false)) {
@@ -45,6 +46,8 @@ bool support_conditions(const struct support *s, const struct netstate *rules,
 			on ? "NOT enforced and no new pod can start" : "not audited", s->ip);
 		c->unready = on;
 	} else if (s->bridge[0] && is_refused(rules, refused, true)) {
+		if (!on && !conf->judges) /* the cluster does not use policies */
+			return true;
 		c = conditions_add(
 			ret, FAULT_POLICY_INCOMPLETE,
 			"enforcement of NetworkPolicies %s incomplete: pods on this node can "
@@ -54,6 +57,6 @@ bool support_conditions(const struct support *s, const struct netstate *rules,
 	} else {
 		return false;
 	}
-	c->severity = on ? SEVERITY_FAULT : SEVERITY_RISK;
+	c->severity = on && conf->judges ? SEVERITY_FAULT : SEVERITY_RISK;
 	return true;
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_SUPPORT_H
 #define CORE_NETPOL_SUPPORT_H
-/* Reports that the kernel refuses the policy rules. A kernel without nft_fib or without the
+/* Reports that the kernel refuses the policy rules. A kernel without nft_ct or without the
  * nftables bridge family does so. */
 
+#include "core/netpol/tables.h"
 #include "core/reconcile/retry.h"
 #include "model/health/condition.h"
 #include "model/netpol/netpol.h"
@@ -17,8 +18,9 @@ struct support {
 /* Records why the kernel has refused an op, if the op's object is required for policies. */
 void support_refused(struct support *s, const struct op *op, const char *why);
 /* Adds a condition if the kernel still refuses an object in `rules`, which holds the wanted tables,
- * sets and chains. Returns whether a condition was added. */
+ * sets and chains. Returns whether it does. */
 bool support_conditions(const struct support *s, const struct netstate *rules,
-			const struct retry *refused, enum netpol_mode mode, struct conditions *ret);
+			const struct retry *refused, const struct tables_conf *conf,
+			struct conditions *ret);
 
 #endif

@@ -68,6 +68,7 @@ static void init_sources(struct tables_sources *t, struct nft_table table)
 	t->own[IPV6] = (struct nft_set){table, "port_ip6", {NFT_TYPE_NAME, NFT_TYPE_IP6}};
 	t->ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
 	t->link_local = (struct nft_set){table, "link_local_ports", {NFT_TYPE_NAME}};
+	t->logged = (struct nft_set){table, "logged_ports", {NFT_TYPE_NAME}, .brief = true};
 }
 
 void tables_init(struct tables *t, const struct tables_conf *conf, struct arena *a)
@@ -178,16 +179,12 @@ enum netpol_drop tables_counts(const struct nft_chain *c)
 	return why;
 }
 
-/* Adds a table with its sets to `ret`, and makes it the table of the next chains. `logged` is a
- * further set, or NULL. */
-static void begin_table(struct chains *w, const struct nft_set **sets, size_t n,
-			const struct nft_set *logged, struct netstate *ret)
+/* Adds a table with its sets to `ret`, and makes it the table of the next chains. */
+static void begin_table(struct chains *w, const struct nft_set *const *sets, size_t n,
+			struct netstate *ret)
 {
-	struct nft_set *copies;
+	struct nft_set *copies = netstate_append(ret, OBJECT_NFT_SET, n, w->a);
 
-	if (logged)
-		sets[n++] = logged;
-	copies = netstate_append(ret, OBJECT_NFT_SET, n, w->a);
 	w->table = sets[0]->table;
 	*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, w->a) = w->table;
 	for (size_t i = 0; i < n; i++)
@@ -199,19 +196,28 @@ void tables_want(const struct tables *t, const struct tables_conf *conf, struct 
 {
 	const struct nft_set *sets[TABLES_SETS_MAX];
 	struct chains w = {.conf = conf, .a = a};
+	size_t n;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!t->ip[v6].used)
 			continue;
-		begin_table(&w, sets, ip_sets(&t->ip[v6], sets), &t->ip[v6].logged, ret);
-		chains_want_ip(&w, &t->ip[v6], v6);
+		n = ip_sets(&t->ip[v6], sets);
+		sets[n++] = &t->ip[v6].logged;
+		begin_table(&w, sets, n, ret);
+		if (conf->judges)
+			chains_want_ip(&w, &t->ip[v6], v6);
 	}
 	if (mac_is_set(&conf->bridge_mac)) {
-		begin_table(&w, sets, bridge_sets(&t->bridge, sets), &t->bridge.logged, ret);
+		n = bridge_sets(&t->bridge, sets);
+		sets[n++] = &t->bridge.logged;
+		sets[n++] = &t->bridge.sources.logged;
+		begin_table(&w, sets, n, ret);
 		chains_want_bridge(&w, &t->bridge);
 	}
 	if (conf->ptp) {
-		begin_table(&w, sets, source_sets(&t->ptp, sets), NULL, ret);
+		n = source_sets(&t->ptp, sets);
+		sets[n++] = &t->ptp.logged;
+		begin_table(&w, sets, n, ret);
 		chains_want_ptp(&w, &t->ptp);
 	}
 	ret->of[OBJECT_NFT_CHAIN].items = w.chains;

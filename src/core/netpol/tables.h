@@ -7,9 +7,9 @@
  *
  * The table of an IP family hooks into postrouting and input, and judges a packet in this order:
  *
- * 1. It accepts packets of established connections, unless the agent has marked the connection as
- *    ended. It also accepts packets with no address in the node's subnet, which spares the
- *    overlay's own packets all lookups, and IPv6 neighbour discovery.
+ * 1. It accepts replies, and the segments after a TCP connection's SYN, unless the agent has marked
+ *    the connection as ended. It also accepts packets with no address in the node's subnet, which
+ *    spares the overlay's own packets all lookups, and IPv6 neighbour discovery.
  * 2. If the source is isolated for egress, it looks for a cell for the destination's class.
  * 3. If the destination is isolated for ingress, it looks for a cell for the source's class.
  *    Packets from the node's own addresses pass both steps.
@@ -32,6 +32,8 @@
  * A route lookup takes its address from the packet. So step 4 writes the shadow into the header,
  * looks up the route type, and restores the address. If it finds the marker, the packet passes.
  *
+ * Without a policy, the table of an IP family has its sets, but no chains.
+ *
  * The bridge table binds each pod interface to its addresses (core/netpol/packets.h). Without
  * br_netfilter, bridged packets bypass the IP tables. So it also redirects the packets of isolated
  * pods to the node, which routes them. br_netfilter gives each packet that it handles a dummy
@@ -53,6 +55,7 @@ struct tables_sources {
 	struct nft_set own[IPV__COUNT]; /* pairs of a pod interface and one of its addresses */
 	struct nft_set ports;	   /* the interfaces that are limited to their addresses in `own` */
 	struct nft_set link_local; /* the interfaces that may send link-local UDP */
+	struct nft_set logged;	   /* the interfaces whose denied packet was logged recently */
 };
 
 struct tables {
@@ -97,6 +100,7 @@ struct tables_conf {
 	struct cidr subnet[IPV__COUNT]; /* unset = the family is not used */
 	struct mac bridge_mac;		/* unset = there is no bridge */
 	bool audit;
+	bool judges; /* a pod may be isolated; if not, only addresses are checked */
 	char bridge[LINK_NAME_SIZE];
 	bool has_realms;		 /* the kernel can match NFT_FIELD_REALM */
 	bool ptp;			 /* the node has had a ptp pod */
@@ -115,7 +119,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX 122
+#define TABLES_SETS_MAX 124
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* Writes to `ret` the sets whose elements the agent maintains, and returns their number. Their

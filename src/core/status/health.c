@@ -341,7 +341,7 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 			"br_netfilter is on, and their ports of %s are isolated",
 			pl->learnt.n_blocked_ports, pl->conf.bridge_name);
 	if (np->has_tables &&
-	    support_conditions(&support, &np->rules, &pl->tolerated, np->mode, ret))
+	    support_conditions(&support, &np->rules, &pl->tolerated, &np->conf, ret))
 		return;
 	if (pl->tolerated.n)
 		conditions_add(ret, FAULT_CHANGE_REFUSED,

@@ -120,8 +120,6 @@ static void on_item(void *arg, struct pb_bytes object)
 	bool keeps;
 
 	arena_reset(&l->arena);
-	p->any_policy |= l->kind == NETPOL_POLICY ||
-			 (l->kind == NETPOL_CLUSTER_POLICY && !p->store.audits_tiers);
 	if (!has_room(l) || kube_netpol_decode(l->kind, object, &l->arena, &item) != 0)
 		return;
 	keeps = l->kind == NETPOL_POD
@@ -449,7 +447,6 @@ struct review policies_review_in(const struct policies *p, struct arena *a)
 {
 	struct review r = review_begin(&p->store, a);
 
-	r.any_policy = p->any_policy;
 	r.routers = p->routers;
 	memcpy(r.subnet, p->subnet, sizeof(r.subnet));
 	return r;

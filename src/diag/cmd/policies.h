@@ -18,7 +18,6 @@ struct policies {
 	struct cidr subnet[IPV__COUNT];
 	char routers[NETPOL_ROUTERS_SIZE];
 	struct traffic_packets packets;
-	bool any_policy; /* the cluster has at least one policy */
 	/* A Bloom filter of the addresses and namespaces whose objects are loaded. */
 	uint8_t *needed;
 	/* The endpoints of the Service "kubernetes". They are loaded only if `profiles` is set and

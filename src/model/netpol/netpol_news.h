@@ -36,14 +36,15 @@ struct netpol_news {
 	bool keeps_mode;      /* for MODE: the new mode cannot be read, so the current mode stays */
 	bool is_saved_mode;   /* with `keeps_mode`: `mode` is the last valid one, from disk */
 	bool forbidden; /* for REFUSED: RBAC forbids the request; false may mean a server failure */
-	bool is_connected; /* for INTERRUPTED: the API server is reachable */
 	/* For MODE: why the mode could not be saved; NULL = it was saved. */
 	const char *save_problem;
 	const char *routers; /* for MODE: the namespaces that may use NETPOL_ROUTER, one per line */
 	const char *problem; /* for MODE and REFUSED: an error message; NULL = none */
-	unsigned kinds;	     /* the kinds that the saved state has */
-	const char *node;    /* for EARLY: the node that has sent the event; may be NULL */
-	const char *namespace;		  /* for BEGIN, END and REFUSED; NULL = all namespaces */
+	/* For REFUSED: the namespace of the conversion webhook of this kind; NULL or "" = none. */
+	const char *webhook;
+	unsigned kinds;	       /* the kinds that the saved state has */
+	const char *node;      /* for EARLY: the node that has sent the event; may be NULL */
+	const char *namespace; /* for BEGIN, END and REFUSED; NULL = all namespaces */
 	enum netpol_mode cluster_mode;	  /* for MODE: the mode of ClusterNetworkPolicies */
 	const struct netpol_apart *apart; /* for BEGIN and END: excluded namespaces, or NULL */
 };

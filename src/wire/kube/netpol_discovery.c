@@ -5,7 +5,6 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "base/text.h"
 #include "wire/lines_json.h"
 
 static json_t *load(struct pb_bytes json)
@@ -18,8 +17,8 @@ static const char *text_at(const json_t *list, size_t i, const char *key)
 	return lines_json_text(json_array_get(list, i), key);
 }
 
-/* Validates an API version, because the version is used in request paths and in messages. */
-static bool is_version(const char *text)
+/* Validates an API version or a namespace, which are used in request paths and in messages. */
+static bool is_dns_label(const char *text)
 {
 	const size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-");
 
@@ -36,7 +35,7 @@ int kube_netpol_discovery_read_group(struct pb_bytes json,
 	bool is_valid = json_is_array(list);
 
 	for (size_t i = 0; i < found.n; i++) {
-		is_valid &= is_version(text_at(list, i, "version"));
+		is_valid &= is_dns_label(text_at(list, i, "version"));
 		text_copy(found.v[i], sizeof(found.v[i]), text_at(list, i, "version"));
 	}
 	json_decref(group);
@@ -56,4 +55,16 @@ int kube_netpol_discovery_read_version(struct pb_bytes json)
 		r |= strcmp(text_at(list, i, "name"), "clusternetworkpolicies") == 0;
 	json_decref(version);
 	return r;
+}
+
+void kube_netpol_discovery_read_webhook(struct pb_bytes json, struct text *ret)
+{
+	json_t *crd = load(json);
+	const char *namespace = "";
+
+	if (json_unpack(crd, "{s:{s:{s:{s:{s:{s:s}}}}}}", "spec", "conversion", "webhook",
+			"clientConfig", "service", "namespace", &namespace) == 0 &&
+	    is_dns_label(namespace))
+		text_add(ret, "%s", namespace);
+	json_decref(crd);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_NETPOL_DISCOVERY_H
 #define WIRE_KUBE_NETPOL_DISCOVERY_H
-/* Reads the JSON discovery documents of the API group of ClusterNetworkPolicies. */
+/* Reads the JSON discovery documents of the API group of ClusterNetworkPolicies, and their CRD. */
 
+#include "base/text.h"
 #include "wire/pb.h"
 
 #define KUBE_NETPOL_DISCOVERY_VERSION_SIZE 64 /* an API version is a DNS label */
@@ -19,5 +20,13 @@ int kube_netpol_discovery_read_group(struct pb_bytes json,
 /* Reads a metav1.APIResourceList. Returns 1 if the list has ClusterNetworkPolicies, 0 if not, or
  * -EBADMSG. */
 int kube_netpol_discovery_read_version(struct pb_bytes json);
+
+#define KUBE_NETPOL_CRD_PATH                                       \
+	"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" \
+	"clusternetworkpolicies.policy.networking.k8s.io"
+
+/* Reads a CustomResourceDefinition, and writes the namespace of its conversion webhook's Service.
+ * Writes nothing if the CRD names no such Service, or is malformed. */
+void kube_netpol_discovery_read_webhook(struct pb_bytes json, struct text *ret);
 
 #endif

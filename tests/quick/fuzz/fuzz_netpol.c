@@ -115,6 +115,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	kube_netpol_discovery_read_group(bytes, &(struct kube_netpol_discovery_versions){0});
 	kube_netpol_discovery_read_version(bytes);
+	kube_netpol_discovery_read_webhook(bytes,
+					   &TEXT((char[KUBE_NETPOL_DISCOVERY_VERSION_SIZE]){0}));
 	netpol_file_read(bytes, put, &store);
 	netpol_yaml_read(&y, text, size, &err);
 	for (size_t i = 0; i < y.n; i++)

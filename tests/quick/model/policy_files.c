@@ -371,10 +371,10 @@ static void start_from_saved(unsigned kinds)
 
 static void after_a_reboot_pods_wait_until_the_api_server_was_tried(void **state _unused_)
 {
-	start_from_saved(NETPOL_BIT(NETPOL_POLICY));
-	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_ON);
+	start_from_saved(
+		NETPOL_BIT(NETPOL_POLICY)); /* release 0.7.0 saved no Pods without policies */
 	netpol_source_is_away(&n.np);
-	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_OFF);
+	assert_string_equal(admits(0), "the agent waits for the list of Pods");
 
 	start_from_saved(~NETPOL_BIT(NETPOL_POD));
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));

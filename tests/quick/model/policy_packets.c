@@ -10,6 +10,7 @@
 #include "core/netpol/counted.h"
 #include "core/netpol/packets.h"
 #include "core/netpol/say.h"
+#include "core/netpol/senders.h"
 #include "wire/nl/nflog.h"
 
 #define PODS	       3 /* the last one is a router */
@@ -179,7 +180,15 @@ static void check_connection(const struct netpol_flow *f)
 	for (int reply = 0; reply < 2; reply++) {
 		set_packet(reply ? &back : f, reply ? f->port : back.port);
 		field[NFT_FIELD_CT_STATE] = nft_value_number(CT_ESTABLISHED);
-		assert_false(walk_both(family, "post").dropped);
+		field[NFT_FIELD_CT_DIRECTION] = nft_value_byte(reply);
+		if (f->protocol == IPPROTO_TCP) /* an old entry admits no SYN */
+			assert_int_equal(walk_both(family, "post").dropped,
+					 local_pods_judge(own, reply ? &back : f).denied);
+		field[NFT_FIELD_TCP_FLAGS] = nft_value_byte(TH_ACK | (reply ? TH_SYN : 0));
+		assert_int_equal(node_walk(&n, family, "post", field).dropped,
+				 ends && !reply && f->protocol == IPPROTO_UDP);
+		assert_int_equal(node_walk(&audit, family, "post", field).counted,
+				 NETPOL_DROP__COUNT);
 		field[NFT_FIELD_CT_MARK] = nft_value_number(NETPOL_ENDED);
 		assert_int_equal(node_walk(&n, family, "post", field).dropped,
 				 packets_has_isolated_end(own, f));
@@ -247,6 +256,57 @@ static void the_log_names_cause_and_fix(void **state)
 	assert_has(words, "Also affected: p0/pod\"");
 }
 
+static const char *senders_text(const struct senders *s, uint64_t now_ms)
+{
+	words[0] = '\0';
+	CONDITIONS_AS_TEXT(&TEXT(words),
+			   senders_conditions(s, netpol_own(&n.np), true, now_ms, found));
+	return words;
+}
+
+static void sends(struct senders *s, uint32_t ifindex, const char *from, bool to_pod,
+		  uint64_t now_ms)
+{
+	senders_see(s, netpol_own(&n.np),
+		    &(struct netpol_packet){flow(from, "10.0.1.9", 80), 1, ifindex, to_pod},
+		    now_ms);
+}
+
+static void the_status_names_each_pod_with_a_foreign_source(void **state _unused_)
+{
+	_cleanup_(senders_fini) struct senders s = {0};
+
+	sends(&s, 10, "10.0.1.2", false, 1);
+	sends(&s, 10, "10.8.0.2", true, 1);
+	sends(&s, 12, "10.8.0.2", false, 1); /* a router */
+	sends(&s, 99, "10.8.0.2", false, 1);
+	assert_string_equal(senders_text(&s, 1), "");
+	sends(&s, 10, "10.8.0.2", false, 1);
+	sends(&s, 11, NULL, false, 2);
+	sends(&s, 10, "10.8.0.3", false, 3);
+	assert_has(senders_text(&s, 3), "Loden drops: p0/pod (10.8.0.2), p1/pod (no address)");
+	assert_has(senders_text(&s, 2 + SENDERS_SHOWN_MS), "Loden drops: p0/pod (10.8.0.2). ");
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_ON, .routers = "p1\n"});
+	n.ports[0].ifindex = 20; /* a new sandbox */
+	node_settle(&n);
+	assert_string_equal(senders_text(&s, 3), "");
+}
+
+static void many_senders_share_conditions(void **state _unused_)
+{
+	_cleanup_(senders_fini) struct senders s = {0};
+
+	for (uint32_t i = 0; i < 30; i++) {
+		const char *name = arena_printf(&arena, "%060u", i);
+
+		add_port(arena_printf(&arena, "10.0.1.%u", 10 + i),
+			 node_put_pod(&n, &(struct node_pod){"shop", name}));
+		node_settle(&n);
+		sends(&s, 10 + i, "10.8.0.2", false, 1);
+	}
+	assert_has(senders_text(&s, 1), "023 (10.8.0.2) and 6 more");
+}
+
 /* A recheck finds the connections from `first` to before `end`. */
 static size_t count_new(struct counted *c, uint16_t first, uint16_t end)
 {
@@ -295,7 +355,7 @@ static const char *refused(struct node *node, enum fw_family family, bool option
 	}
 	words[0] = '\0';
 	CONDITIONS_AS_TEXT(&TEXT(words), support_conditions(&node->np.support, rules, &retry,
-							    node->np.mode, found));
+							    &node->np.conf, found));
 	return words;
 }
 
@@ -521,6 +581,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(a_pod_may_have_several_interfaces),
 		CASE(static_pods_may_share_a_uid),
+		CASE(many_senders_share_conditions),
+		cmocka_unit_test_setup_teardown(the_status_names_each_pod_with_a_foreign_source,
+						begin_both, end_both),
 		CASE(a_node_announces_only_its_own_pods),
 		CASE(the_first_ptp_pod_waits_for_its_table),
 		cmocka_unit_test(prerouting_logs_the_interface),

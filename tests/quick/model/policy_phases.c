@@ -74,12 +74,12 @@ static void delete_policy(void)
 	settle();
 }
 
-static bool has_policy_table(void)
+static bool judges_connections(void)
 {
-	const struct nft_table *tables = (const void *)s.kernel.of[OBJECT_NFT_TABLE].items;
+	const struct nft_chain *chains = (const void *)s.kernel.of[OBJECT_NFT_CHAIN].items;
 
-	for (size_t i = 0; i < s.kernel.of[OBJECT_NFT_TABLE].n; i++) {
-		if (tables[i].role == NFT_ROLE_POLICY)
+	for (size_t i = 0; i < s.kernel.of[OBJECT_NFT_CHAIN].n; i++) {
+		if (chains[i].table.role == NFT_ROLE_POLICY && strcmp(chains[i].name, "post") == 0)
 			return true;
 	}
 	return false;
@@ -125,6 +125,7 @@ static void start(bool had_subnet_file)
 	tell((struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_ON});
 	rig_feed(&s.rig, (struct event){.type = EVENT_CONFIG, .config = {&s.net}});
 	tell((struct netpol_news){NETPOL_NEWS_END, NETPOL_POLICY});
+	tell((struct netpol_news){NETPOL_NEWS_END, NETPOL_OWN_POD});
 }
 
 static int teardown(void **state _unused_)
@@ -139,11 +140,11 @@ static void follows_in(enum phase phase)
 	assert_int_equal(planner_phase(s.rig.planner), phase);
 	s.n_other_ops = 0;
 	add_policy();
-	assert_true(has_policy_table());
+	assert_true(judges_connections());
 	assert_true(netpol_is_settled(s.np));
 	assert_int_equal(s.np->unverified, 0);
 	delete_policy();
-	assert_false(has_policy_table());
+	assert_false(judges_connections());
 	assert_int_equal(s.n_other_ops, 0);
 }
 
@@ -198,7 +199,7 @@ static void the_subnet_must_be_in_the_network(void **state _unused_)
 	assert_int_equal(s.rig.n_dumps, 0);
 	set_pod_cidr("10.244.1.0/24");
 	settle();
-	assert_true(has_policy_table());
+	assert_true(judges_connections());
 }
 
 static void pods_keep_ipv6_rules_without_an_ipv6_uplink(void **state _unused_)

@@ -95,15 +95,15 @@ static void an_audit_changes_no_element(void **state)
 	assert_false(passes("10.0.2.2", "10.0.1.2", 81));
 }
 
-static void an_audit_alone_turns_on_no_address_check(void **state)
+static void an_audit_alone_leaves_the_address_check_on(void **state)
 {
 	(void)state;
 	node_set_modes(&n, NETPOL_ON, NETPOL_AUDIT);
 	put_tier("first", DENY_WEB);
 	delete_network_policy();
 	assert_true(passes("10.0.2.2", "10.0.1.2", 80));
-	assert_true(n.np.conf.audit);
-	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_AUDIT);
+	assert_false(n.np.conf.audit);
+	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_ON);
 	assert_has(status(), "on; the cluster has no NetworkPolicy. 1 ClusterNetworkPolicy is");
 	node_put_policy(&n, "shop", "db", WEB_TO_DB);
 	assert_false(passes("10.0.2.2", "10.0.1.2", 81));
@@ -671,7 +671,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		CASE(an_audit_changes_no_element),
-		CASE(an_audit_alone_turns_on_no_address_check),
+		CASE(an_audit_alone_leaves_the_address_check_on),
 		CASE(the_mode_follows_both_keys),
 		CASE(saved_tiers_stand_in_for_a_list_that_fails),
 		CASE(an_unknown_field_opens_no_port),

@@ -148,6 +148,12 @@ has_flow_table() { # NODE
 	must on "$1" nft list tables | grep loden_flows
 }
 
+# no_verdicts NODE: whether it checks source addresses, but judges no connection
+no_verdicts() {
+	must on "$1" nft list chains >"$T/chains"
+	grep -q 'chain from_pod' "$T/chains" && ! grep 'chain judge' "$T/chains"
+}
+
 no_tables() { # NODE
 	! must on "$1" nft list tables | grep loden_policy
 }

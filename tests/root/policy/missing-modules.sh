@@ -27,16 +27,21 @@ wait_for 5 'enforcement is reported as incomplete' first_line a '^READY, BUT.* i
 want_exit 'doctor finds a fault' 3 on a loden doctor
 want_match 'and names the kernel option' CONFIG_NF_TABLES_BRIDGE "$out"
 want_no_match 'it does not call the table optional' 'optional change' "$out"
-wait_for 20 'a missing nft_fib is named' first_line b '^NOT READY.*NOT enforced.*no module nft_fib'
 
-policy_mode audit
-wait_for 10 'an audit names it, too' status_has b 'not audited.*no module nft_fib'
+wait_for 20 'without nft_fib the policy is in force, too' in_force b 1
+wait_for 20 'the missing module is named' status_has b 'no module nft_fib'
 want_exit 'but the node is ready' 0 on b loden status
+pod shop b1 '"app":"db"'
+pod shop b2 ''
+reaches 'pods start, and are isolated' a2 b2:80 b1:80
+reaches "kubelet's probes pass" b b1:80
+
 policy_del shop
-for i in a b; do
-	wait_for 10 "$i: without policies the tables go" no_tables $i
-	want_no_match "$i: and nothing is missing" 'kernel refuses' "$(must_print on $i loden status)"
-done
+wait_for 10 'without policies the missing bridge family is no fault' first_line a '^READY[^,]*$'
+want_exit 'but it is named' 0 has_condition a policy-incomplete
+wait_for 10 'and nft_fib is not needed' prints_no 'kernel refuse' on b loden status
+policy_mode audit
+wait_for 10 'an audit without policies misses nothing' prints_no 'kernel refuse' on a loden status
 
 echo '--- the bridge family is there, but one of its modules is not'
 agent_stop a

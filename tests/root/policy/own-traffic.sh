@@ -123,7 +123,7 @@ want_no_match 'its packets are dropped' 5023 "$(must cat "$T/serve-b1.log")"
 want_exit 'and not counted, nor is the repeated one' 0 has_dropped b 4
 
 echo "--- with the address of a Service probe, or of another node's pod"
-policy_del shop
+policy_mode off
 wait_for 15 'source addresses are no longer checked' no_tables a
 for source in 10.244.1.250 10.244.2.99; do
 	on a sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.cni0.rp_filter=0

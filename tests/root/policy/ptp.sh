@@ -68,10 +68,12 @@ echo 10.244.1.200 >"$T/a9.ip"
 pod_status a9
 on a sh -ec 'ip netns add a9; ip link add cali1 up type veth peer name eth0 netns a9; ip route add 10.244.1.200 dev cali1
 	ip -n a9 link set eth0 up; ip -n a9 address add 10.244.1.200 dev eth0'
-want_exit 'without policies there is no table' 0 no_tables a
+policy_mode off
+wait_for 10 'with the mode off there is no table' no_tables a
 wait_for 10 'the pods talk' reaches_ a3 a1:7001u ''
 can_forge 'and a pod can forge its address' a3
 
+policy_mode on
 policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSelector: {matchLabels: {app: web}}},
 	{ipBlock: {cidr: 192.168.77.9/32}}, {ipBlock: {cidr: "fd77::9/128"}}]}]}'
 wait_for 20 'the policy is in force' in_force a 1

@@ -127,7 +127,7 @@ start_and_save
 for pod in a1 a2; do pod_status $pod; done
 open_again 'after a reboot'
 
-# restart_and_follow WHAT [FLAG…]: the first policy makes the tables, and the end of the last one deletes them
+# restart_and_follow WHAT [FLAG…]: the first policy adds the chains, and the end of the last one deletes them
 restart_and_follow() {
 	case_=$1
 	shift
@@ -136,7 +136,7 @@ restart_and_follow() {
 	wait_for 20 "$case_: the agent hears the API server" is_true .source.up
 	isolate "$case_"
 	open_again "$case_"
-	wait_for 5 "$case_: no table is left" no_tables a
+	wait_for 5 "$case_: no connection is judged" no_verdicts a
 	want_no_match "$case_: the node has no conflict with itself" 'address-conflict|peer-ip' "$(fact a '.conditions[].id')"
 }
 

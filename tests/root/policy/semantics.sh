@@ -27,10 +27,10 @@ DB='a1:80 a1:81 a1:53u b1:80 b1:81 b1:53u'
 # --- no policy ------------------------------------------------------------------------------------
 
 reaches 'without policies all is open' a2 "$DB"
-want_exit 'there is no table' 0 no_tables a
+want_exit 'no connection is judged' 0 no_verdicts a
 want_eq 'only policies and local Pods are watched' '' \
-	"$(kube_asked "$KUBE_ACCOUNT" | grep -v "$KUBE_OWN_PODS" | grep -E '/pods|/namespaces\?' || :)"
-want_no_match 'no pod waits' LODEN "$(must on a cat /run/flannel/subnet.env)"
+	"$(kube_asked "$KUBE_ACCOUNT" | grep -vE 'spec.nodeName%3D[ab]' | grep -E '/pods|/namespaces\?' || :)"
+want_match 'new pods wait all the same' ^LODEN_POLICY= "$(on a cat /run/flannel/subnet.env)"
 
 # --- ingress --------------------------------------------------------------------------------------
 
@@ -289,4 +289,4 @@ wait_for 5 'off removes the tables' no_tables a
 policy_mode on
 reaches 'on brings them back' a3 'a2:80' 'a1:80 b1:80'
 policy_del shop
-wait_for 5 'so does the end of the last policy' no_tables a
+wait_for 5 'the end of the last policy leaves the address check' no_verdicts a

@@ -77,7 +77,7 @@ reaches 'all is open' b2 'a1:80 a2:80 b1:80'
 
 echo '--- without the CRD, and without the permission'
 want_no_match 'the status says nothing of them' ClusterNetworkPol "$(must_print on a loden status)"
-want_exit 'there are no tables' 0 no_tables a
+want_exit 'no connection is judged' 0 no_verdicts a
 want_eq 'the agent has not warned' '' "$(agent_log a | grep policy.refused)"
 crd experimental '.spec.versions |= map(select(.name == "v1alpha2") | .storage = true)'
 agent_stop a
@@ -103,7 +103,8 @@ want_match 'with the connection' '^jail/b2 +shop/a2 +80/tcp .*WOULD-DROP' "$out"
 want_eq 'the JSON of flows has the verdict of the mode on' false "$(on a loden flows --json | jq 'any(.flows[]; .audited and .allowed)')"
 policy_del shop
 reaches 'alone they drop nothing' b2 'a1:80 a2:80'
-want_no_match 'and no rule could' ' drop' "$(must on a nft list table bridge loden_policy)"
+want_exit 'and isolate no pod' 0 status_has a 'the cluster has no NetworkPolicy'
+want_no_match 'nor does the kernel' elements "$(must on a nft list set ip loden_policy selected_in)"
 
 echo '--- on'
 on_bg b held ip netns exec b2 "$TALK" hold "$(cat "$T/a2.ip")" 80
@@ -133,7 +134,7 @@ convert() { quiet kubectl patch "crd/clusternetworkpolicies.$GROUP" --type=merge
 cannot_list() { ! kubectl get --request-timeout=2s --raw "/apis/$GROUP/$VERSION/clusternetworkpolicies"; }
 wait_for 15 'the policy is saved' on a grep -qa '"Deny".*"jail"' /var/lib/loden/policies
 convert '{"strategy": "Webhook",
-	"webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:9/"}}}'
+	"webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"service": {"namespace": "hooks", "name": "convert"}}}}'
 wait_for 10 'the API server cannot list the policies' cannot_list
 agent_stop a
 kube_agent_start a --ip-masq
@@ -145,6 +146,22 @@ policy shop web '{podSelector: {matchLabels: {app: web}}}'
 reaches 'a new NetworkPolicy is enforced' b1 a1:80 a2:80
 reaches 'and the saved Deny stays' b2 '' a1:80
 policy_del shop
+namespace hooks ''
+pod_object shop a8 ''
+is_refused() { ! (pod_sandbox "$1") >/dev/null 2>&1 && grep 'not in force' "$T/$1.json"; }
+want_exit 'a new pod waits' 0 is_refused a8
+pod hooks a9 ''
+reaches "the webhook's own pod starts" b1 a9:80
+pod_end a9
+agent_stop a
+on a rm /var/lib/loden/policies
+kube_agent_start a --ip-masq
+wait_for 60 'without saved policies, no pod starts' problem_id_is a policy-blocks-pods
+want_exit 'but the node stays ready, and gets no taint' 0 on a loden status
+pod hooks a9 ''
+pass "the webhook's pod starts there, too"
+pod_end a9
+reaches 'the old rules stay' b2 '' a1:80
 convert '{"strategy": "None", "webhook": null}'
 for i in a b; do wait_for 60 "$i recovers" has_tiers $i 1; done
 
@@ -307,7 +324,7 @@ quiet kubectl delete "crd/adminnetworkpolicies.$GROUP"
 
 echo '--- the CRD goes, and comes again'
 quiet kubectl delete "crd/clusternetworkpolicies.$GROUP"
-wait_for 20 'the tables go' no_tables a
+wait_for 20 'their rules go' no_verdicts a
 is_missed() { kube_asked "$KUBE_ACCOUNT" | tail -n 20 | grep "get /apis/$GROUP 404"; }
 kube_forget
 wait_for 30 'the agents notice it' is_missed
@@ -317,4 +334,4 @@ tier jail Admin 10 "$SHOP" "ingress: [{action: Deny, from: [$JAIL]}]"
 wait_for 90 'the policy counts again' reaches_ b2 '' a1:80
 cluster_mode off
 reaches 'off opens it' b2 'a1:80 b1:80'
-wait_for 20 'and removes the tables' no_tables a
+wait_for 20 'and removes their rules' no_verdicts a

@@ -24,16 +24,18 @@ static struct scene {
 static void on_event(void *arg _unused_, const struct event *ev)
 {
 	static const char *const names[] = {
-		[NETPOL_NEWS_BEGIN] = "begin",	    [NETPOL_NEWS_PUT] = "put",
-		[NETPOL_NEWS_END] = "end",	    [NETPOL_NEWS_REFUSED] = "refused",
-		[NETPOL_NEWS_INTERRUPTED] = "lost", [NETPOL_NEWS_RESUMED] = "resumed",
+		[NETPOL_NEWS_BEGIN] = "begin",
+		[NETPOL_NEWS_PUT] = "put",
+		[NETPOL_NEWS_END] = "end",
+		[NETPOL_NEWS_REFUSED] = "refused",
+		[NETPOL_NEWS_INTERRUPTED] = "interrupted",
+		[NETPOL_NEWS_RESUMED] = "resumed",
 	};
 
 	const struct netpol_news *news = ev->netpol;
-	const bool stalls = news->type == NETPOL_NEWS_INTERRUPTED && news->is_connected;
 	struct text t = TEXT_MORE(scene.news);
 
-	text_add(&t, "%s:%s ", stalls ? "stalled" : names[news->type], news->namespace ?: "*");
+	text_add(&t, "%s:%s ", names[news->type], news->namespace ?: "*");
 }
 
 static void reported(const char *want)
@@ -372,23 +374,23 @@ static void test_reports_interruptions(void **state _unused_)
 	reported("begin:* end:* ");
 	answer(asked(POLICIES), 0, "");
 	pass(2000); /* the next one stays in the server's queue */
-	reported("stalled:* ");
+	reported("interrupted:* ");
 	begin_answer(asked(POLICIES));
 	pass(1000);
 	kube_policies_lost(scene.policies);
-	reported("resumed:* lost:* ");
+	reported("resumed:* interrupted:* ");
 	kube_policies_up(scene.policies);
 	pass(0);
 	begin_answer(asked(POLICIES)); /* that proves nothing yet */
 	say_status(asked(POLICIES), 410, "expired");
 	ms_until_request();
 	end_list(POLICIES, "6");
-	reported("stalled:* begin:* end:* ");
+	reported("begin:* end:* ");
 	for (const uint64_t end_ms = scene.loop.now_ms + 10000; scene.loop.now_ms < end_ms;) {
 		answer(asked(POLICIES), KUBE_BUSY, "busy");
 		ms_until_request();
 	}
-	reported("stalled:* ");
+	reported("interrupted:* ");
 	answer(asked(POLICIES), KUBE_BUSY, "busy");
 	reported("refused:* ");
 	end();
@@ -432,7 +434,7 @@ static void test_an_evicted_namespace_is_watched_apart(void **state _unused_)
 	end_list("resourceVersion=7&resourceVersionMatch=NotOlderThan&fieldSelector="
 		 "metadata.namespace!%3Db",
 		 "8");
-	reported("begin:* stalled:* end:* ");
+	reported("begin:* interrupted:* end:* ");
 	end();
 }
 
