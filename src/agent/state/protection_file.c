@@ -46,7 +46,7 @@ static struct protection_settings current_settings(struct planner *pl)
 	if (!planner_backend_stays(pl))
 		s.known = s.on;
 	if (np->has_mode)
-		protections_of_modes(np->configured_mode, np->cluster_mode, &s);
+		protections_of_modes(np->mode, np->cluster_mode, &s);
 	return s;
 }
 

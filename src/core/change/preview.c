@@ -28,7 +28,7 @@ static void feed(struct planner *pl, struct event ev)
  * planner leaves the policy tables unchanged. */
 static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t now_ms)
 {
-	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->configured_mode,
+	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->mode,
 				   .cluster_mode = np->cluster_mode};
 	size_t at = 0;
 

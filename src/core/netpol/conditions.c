@@ -250,8 +250,8 @@ static void add_settings(const struct netpol *np, struct conditions *ret)
 	else if (np->mode_problem[0])
 		conditions_add(ret, FAULT_POLICY_SETTING_INVALID,
 			       "%s. The last valid value stays in use, and the mode is %s",
-			       np->mode_problem, netpol_mode_names[np->configured_mode]);
-	if (np->mode_save_problem[0] && np->configured_mode == NETPOL_ON)
+			       np->mode_problem, netpol_mode_names[np->mode]);
+	if (np->mode_save_problem[0] && np->mode == NETPOL_ON)
 		conditions_add(ret, FAULT_POLICY_SAVE_FAILED, "the policy mode cannot be saved: %s",
 			       np->mode_save_problem);
 }

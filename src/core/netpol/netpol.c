@@ -46,7 +46,7 @@ void netpol_fini(struct netpol *np)
 
 bool netpol_is_off(const struct netpol *np)
 {
-	return np->configured_mode == NETPOL_OFF || np->stopped;
+	return np->mode == NETPOL_OFF || np->stopped;
 }
 
 bool netpol_has_policies(const struct netpol *np)
@@ -56,7 +56,7 @@ bool netpol_has_policies(const struct netpol *np)
 
 bool netpol_enforces_tiers(const struct netpol *np)
 {
-	return np->cluster_mode == NETPOL_ON && np->configured_mode == NETPOL_ON;
+	return np->cluster_mode == NETPOL_ON && np->mode == NETPOL_ON;
 }
 
 bool netpol_audits_tiers(const struct netpol *np)
@@ -174,7 +174,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 /* Returns whether audit mode must stop for lack of memory. Enforcement never stops. */
 static bool must_stop(const struct netpol *np)
 {
-	return np->configured_mode == NETPOL_AUDIT && netpol_has_policies(np) &&
+	return np->mode == NETPOL_AUDIT && netpol_has_policies(np) &&
 	       (netpol_has_no_room(np) || np->quota.too_small);
 }
 
@@ -347,20 +347,6 @@ void netpol_stop_audit(struct netpol *np)
 		forget_pods_out_of_scope(np);
 }
 
-/* Passes the configured modes on to the store and the kernel's rules. */
-static void follow_modes(struct netpol *np)
-{
-	const enum netpol_mode mode = np->configured_mode;
-
-	np->store.audits_tiers = np->cluster_mode != NETPOL_ON;
-	if (np->mode == mode)
-		return;
-	np->mode = mode;
-	np->last_old_port = UINT32_MAX;
-	memset(np->n_dropped, 0, sizeof(np->n_dropped)); /* do not add real to audited drops */
-	netpol_changed(np);
-}
-
 /* Frees the items that only policies need, once it is certain that no policy exists. The next engine
  * starts from the kernel's elements, so the source address check continues meanwhile. */
 static void forget_peers(struct netpol *np)
@@ -392,22 +378,27 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 {
 	const char *routers = news->routers ? news->routers : "";
 	const bool is_new = !news->keeps_mode || (news->is_saved_mode && !np->has_mode);
-	const enum netpol_mode mode = is_new ? news->mode : np->configured_mode;
+	const enum netpol_mode mode = is_new ? news->mode : np->mode;
 	const enum netpol_mode cluster_mode = mode == NETPOL_OFF ? NETPOL_OFF : news->cluster_mode;
 
 	np->has_mode |= is_new;
 	text_add(&TEXT(np->mode_save_problem), "%s", news->save_problem ?: "");
 	text_add(&TEXT(np->mode_problem), "%s", news->problem ? news->problem : "");
-	if (np->configured_mode == mode && np->cluster_mode == cluster_mode &&
+	if (np->mode == mode && np->cluster_mode == cluster_mode &&
 	    strcmp(np->routers, routers) == 0 && np->limit_bytes == news->limit_bytes)
 		return;
 	if (np->cluster_mode != cluster_mode) {
 		np->n_audited = 0;
 		reselect(np);
 	}
+	if (np->mode != mode) {
+		np->last_old_port = UINT32_MAX;
+		memset(np->n_dropped, 0,
+		       sizeof(np->n_dropped)); /* do not add real to audited drops */
+	}
 	np->limit_bytes = news->limit_bytes;
 	np->stopped = np->audit_stopped = np->quota.too_small = false;
-	np->configured_mode = mode;
+	np->mode = mode;
 	np->cluster_mode = cluster_mode;
 	np->relevant_version++;
 	text_copy(np->routers, sizeof(np->routers), routers);
@@ -543,7 +534,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 			np->ports_known = false;
 		return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 	}
-	follow_modes(np);
+	np->store.audits_tiers = np->cluster_mode != NETPOL_ON;
 	if (must_stop(np))
 		stop(np);
 	forget_unwatched(np, NETPOL_CLUSTER_POLICY);

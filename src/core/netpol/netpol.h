@@ -39,10 +39,7 @@ struct netpol_ports {
 
 /* The state of NetworkPolicies on this node. A zeroed struct has the mode off. */
 struct netpol {
-	/* The mode of the kernel's rules, usually `configured_mode`. It is NETPOL_AUDIT if the only
-	 * policies are audited ClusterNetworkPolicies, which must not enable the address check. */
 	enum netpol_mode mode;
-	enum netpol_mode configured_mode;
 	/* The mode of ClusterNetworkPolicies. NETPOL_ON puts them into the kernel's rules, but they
 	 * drop packets only if `mode` is NETPOL_ON, too. */
 	enum netpol_mode cluster_mode;

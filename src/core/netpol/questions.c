@@ -240,7 +240,7 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 	const bool has_rules = is_intact(np) && has_latest && !np->stopped && !is_refused;
 
 	*ret = (struct netpol_status){
-		.mode = np->configured_mode,
+		.mode = np->mode,
 		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
 		.known = netpol_is_known(np) && !np->stopped,
 		.lag_ms = netpol_lag_ms(np, now_ms),
@@ -254,6 +254,5 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 		.n_cluster_policies = np->store.n_of[NETPOL_CLUSTER_POLICY],
 		.n_audited = np->n_audited,
 	};
-	if (np->mode == np->configured_mode) /* otherwise the counted packets were only audited */
-		memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
+	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
 }
