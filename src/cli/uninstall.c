@@ -29,6 +29,7 @@
 #include "agent/state/protection_file.h"
 #include "agent/state/recorder.h"
 #include "agent/state/saved.h"
+#include "core/cni/quarantine.h"
 #include "core/outcome/firewall_paths.h"
 #include "core/reconcile/adopt.h"
 #include "core/reconcile/diff.h"
@@ -635,9 +636,9 @@ static void remove_key(const struct opts *o)
 static void remove_files(struct job *j)
 {
 	static const char *const names[] = {"loden.sock", "last-exit", "last-exit.new", "lock"};
-	static const char *const saved[] = {SAVED_NAME,	       PORTS_NAME,
-					    HOSTPORTS_NAME,    NETPOL_PODS_NAME,
-					    NETPOL_AUDIT_NAME, NETPOL_OUTDATED_NAME};
+	static const char *const saved[] = {
+		SAVED_NAME,	   PORTS_NAME,		 HOSTPORTS_NAME,	 NETPOL_PODS_NAME,
+		NETPOL_AUDIT_NAME, NETPOL_OUTDATED_NAME, QUARANTINE_WAITING_NAME};
 	static const char *const keys[] = {KUBE_SAVED_RETENTION_NAME, KUBE_SAVED_MODE_NAME,
 					   KUBE_SAVED_CLUSTER_NAME, KUBE_SAVED_ROUTERS_NAME};
 	const struct opts *o = j->opts;
@@ -651,7 +652,6 @@ static void remove_files(struct job *j)
 		remove_file(o->state_dir, keys[i]);
 	}
 	remove_file(o->run_dir, EARLIER_LOSS_NAME);
-	remove_saved(o->run_dir, NETPOL_WAITING_NAME);
 	for (enum worked_id id = 0; id < WORKED__COUNT; id++) {
 		remove_file(o->run_dir, worked_file(id));
 		remove_file(o->state_dir, worked_file(id));

@@ -93,8 +93,8 @@ static bool has_no_agent(const struct admit *a)
 	return a->fd == -ENOENT || a->fd == -ECONNREFUSED;
 }
 
-/* Isolates the pod if the agent has been missing for long. Returns whether the pod may start. An agent
- * that has started meanwhile may have missed the pod, and so must approve it. */
+/* Isolates the pod if the agent has been missing for long. Returns whether the pod may start. An
+ * agent that has started meanwhile may have missed the pod, and so must approve it. */
 static bool starts_in_quarantine(struct call *c, const struct cni_result *result)
 {
 	struct admit *a = c->admit;

@@ -9,7 +9,6 @@
 
 #include "cni/nft.h"
 #include "core/cni/quarantine.h"
-#include "model/netpol/netpol.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/ports.h"
@@ -19,7 +18,7 @@
 
 bool without_agent_is_due(const char *socket)
 {
-	const char *path = RUN_DIR "/" NETPOL_WAITING_NAME;
+	const char *path = RUN_DIR "/" QUARANTINE_WAITING_NAME;
 	char since[32];
 
 	if (!text_begins(socket, RUN_DIR "/"))

@@ -10,8 +10,8 @@
  * QUARANTINE_AFTER_MS old. */
 bool without_agent_is_due(const char *socket);
 
-/* Isolates the pod behind `link`, and records its netpol_id() for the next agent. Fails if the pod is
- * on no bridge, or if the kernel refuses the rules. Call it in the node's network namespace. */
+/* Isolates the pod behind `link`, and records its netpol_id() for the next agent. Fails if the pod
+ * is on no bridge, or if the kernel refuses the rules. Call it in the node's network namespace. */
 int without_agent_isolate(struct call *c, const char *link, uint64_t id,
 			  const struct cni_result *pod, struct err *err);
 

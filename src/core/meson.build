@@ -55,6 +55,7 @@ core_sources = files(
 	'netpol/elements.c',
 	'netpol/engine.c',
 	'netpol/judge.c',
+	'netpol/lists.c',
 	'netpol/local_pods.c',
 	'netpol/matchers.c',
 	'netpol/members.c',

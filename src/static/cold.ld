@@ -46,7 +46,7 @@ SECTIONS
 		/* NetworkPolicies, once one exists. An audit without any runs the rest. */
 		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o *_store.c.o
 			     *_netpol_questions.c.o *_netpol_dumps.c.o *_quota.c.o *_refusals.c.o
-			     *_netpol_sync.c.o *_backlog.c.o)
+			     *_netpol_sync.c.o *_backlog.c.o *_netpol_lists.c.o)
 			*src_core_netpol_*(.text .text.*)
 		*src_agent_netpol_sync*(.text .text.*)
 		*src_model_netpol_*(.text .text.*)

@@ -35,8 +35,8 @@
  * server answers 429 while it fills the cache of a resource, and permanently if it cannot fill that
  * cache. */
 #define CACHE_START_MS	10000
-/* After the server has ended a watch, the state becomes KUBE_WATCH_INTERRUPTED if the next watch has
- * not begun within this time. */
+/* After the server has ended a watch, the state becomes KUBE_WATCH_INTERRUPTED if the next watch
+ * has not begun within this time. */
 #define RENEW_MS	1000
 /* The delay before a watch that has begun counts as current. The server accepts a watch before it
  * sends the missed events, or status 410. */

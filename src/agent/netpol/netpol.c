@@ -7,6 +7,7 @@
 #include "agent/netpol/recheck.h"
 #include "agent/netpol/saved.h"
 #include "base/log.h"
+#include "core/cni/quarantine.h"
 #include "core/netpol/netpol.h"
 #include "os/file.h"
 
@@ -121,7 +122,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 		.subjects_fn = c->subjects,
 		.arg = c->arg,
 	};
-	file_remove(file_in_dir(o->run_dir, NETPOL_WAITING_NAME, path), NULL);
+	file_remove(file_in_dir(o->run_dir, QUARANTINE_WAITING_NAME, path), NULL);
 	n->np->early.has_subjects = has_subjects;
 	n->np->early.arg = n;
 	n->log = netpol_log_new(loop, o->run_dir, pl, c);

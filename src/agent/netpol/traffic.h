@@ -61,7 +61,8 @@ struct traffic_picture {
 	void *arg;
 };
 
-/* Returns the flows for the status page, or NULL while no policy exists. Reading many connections is slow, so the last result is reused for a while. */
+/* Returns the flows for the status page, or NULL while no policy exists. Reading many connections
+ * is slow, so the last result is reused for a while. */
 const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *np,
 				      const struct netpol_agent *agent);
 

@@ -72,12 +72,9 @@ struct quarantine quarantine_chains(const char *link, const struct cni_result *p
 		if (ip_is_set(&pod->ips[i].gateway))
 			accept_node(&q.node, &pod->ips[i].gateway, to_pod, a);
 	}
-	nft_chain_add(
-		&q.node, a,
-		&(struct nft_rule){
-			.counter = true,
-			.action = NFT_DO_DROP,
-			.comment =
-				"the pod has started without an agent, so its policies are not known"});
+	nft_chain_add(&q.node, a,
+		      &(struct nft_rule){.counter = true,
+					 .action = NFT_DO_DROP,
+					 .comment = "no agent has applied the pod's policies yet"});
 	return q;
 }

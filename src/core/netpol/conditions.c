@@ -314,8 +314,8 @@ static void add_unlinked(const struct netpol *np, struct conditions *ret)
 			    (pod = netpol_next_unlinked(np, &np->ports, &at));) {
 		struct condition *c = conditions_add(
 			ret, FAULT_POLICY_INTERFACE_UNKNOWN,
-			"the source address of pod %s/%.60s is not checked, because its interface is "
-			"not known",
+			"the source address of pod %s/%.60s is not checked, because its "
+			"interface is not known",
 			pod->profile->namespace, pod->name);
 
 		c->severity = severity_of_mode(np);

@@ -10,6 +10,7 @@
  * is unreachable. */
 
 #include "core/netpol/early.h"
+#include "core/netpol/ports.h"
 #include "core/netpol/quota.h"
 #include "core/netpol/refusals.h"
 #include "core/netpol/reused.h"
@@ -27,15 +28,6 @@
 #define NETPOL_KINDS                                                                      \
 	(OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_LIVENESS_ROUTE) | OBJECT_BIT(OBJECT_LINK) | \
 	 OBJECT_BIT(OBJECT_PORT))
-
-struct netpol_ports {
-	struct arena arena;
-	struct port *v; /* the pod interfaces that have an owner, sorted by ifindex */
-	size_t n, room;
-	bool others; /* the bridge also has ports that are not in `v` */
-	/* How many of those are older than the agent's mode, and have no address on the pod's end. */
-	size_t n_anonymous;
-};
 
 /* The state of NetworkPolicies on this node. A zeroed struct has the mode off. */
 struct netpol {
@@ -124,8 +116,7 @@ void netpol_use_saved(struct netpol *np);
 void netpol_source_is_away(struct netpol *np);
 /* Returns whether the policies, Namespaces, local pods and their interfaces are known. */
 bool netpol_is_known(const struct netpol *np);
-/* Returns whether the mode is off, or an audit has stopped. Otherwise the tables exist, even without
- * a policy, because they also check the pods' source addresses. */
+/* Returns whether the node needs no tables: the mode is off, or an audit has stopped. */
 bool netpol_is_off(const struct netpol *np);
 /* Returns whether a policy of any kind exists that is enforced or audited. */
 bool netpol_has_policies(const struct netpol *np);
@@ -228,9 +219,8 @@ struct netpol_pod_name {
 enum netpol_mode netpol_for_plugin(const struct netpol *np);
 /* Returns the id of a local pod, or 0 if it is not known. */
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
-/* Returns whether the pod starts without rules, because its rules may depend on the pod itself. That
- * holds for a static pod without a mirror Pod if no policy can select it. It also holds for the
- * conversion webhook of ClusterNetworkPolicies while no rules can be built without it. */
+/* Returns whether the pod starts without rules, because the agent may be waiting for that pod: a
+ * static pod that no policy can select, or the conversion webhook of ClusterNetworkPolicies. */
 bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name);
 /* Returns whether the pod has never had an address, and must wait until netpol_stale() is 0. Do not
  * report NETPOL_NEWS_ATTACHED for such a pod. `id` may be 0. */

@@ -226,13 +226,10 @@ const char *netpol_protocol_name(uint8_t protocol);
 /* Writes "80/tcp", "icmp" or "proto-47". */
 void netpol_format_port(const struct netpol_flow *f, struct text *t);
 
-/* Unless the mode is off, subnet.env has one of these keys, with the path of the agent's socket. The
- * plugin then reports each new pod to the agent. With NETPOL_ENV_ON, ADD waits for a reply. */
-#define NETPOL_ENV_ON	    "LODEN_POLICY"
-#define NETPOL_ENV_AUDIT    "LODEN_POLICY_AUDIT"
-/* This file in the run directory has the monotonic time in ms at which a pod first found no agent. A
- * starting agent deletes it. */
-#define NETPOL_WAITING_NAME "pods-waiting"
+/* Unless the mode is off, subnet.env has one of these keys, with the path of the agent's socket.
+ * The plugin then reports each new pod to the agent. With NETPOL_ENV_ON, ADD waits for a reply. */
+#define NETPOL_ENV_ON	 "LODEN_POLICY"
+#define NETPOL_ENV_AUDIT "LODEN_POLICY_AUDIT"
 
 /* The first ephemeral port of Linux (net.ipv4.ip_local_port_range). */
 #define NETPOL_CLIENT_PORTS 32768

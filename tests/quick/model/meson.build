@@ -40,6 +40,7 @@ endforeach
 foreach name : [
 	'policies',
 	'policy_cases',
+	'policy_start',
 	'policy_engine',
 	'policy_files',
 	'policy_limits',

@@ -93,6 +93,14 @@ static inline int teardown(void **state)
 	return 0;
 }
 
+static inline void begin_without_policies(void **state, enum netpol_mode mode)
+{
+	teardown(state);
+	node_init(&n, mode);
+	node_list(&n, NETPOL_BIT(NETPOL_OWN_POD));
+	node_settle(&n);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 #endif
