@@ -67,10 +67,10 @@ want_eq 'both accepts stand in the dropping chain' 2 "$(on a iptables-nft -S FOR
 
 . "$(dirname "$0")/../../support/netns/damage.sh"
 
-# in_front: Loden's rules stand first, and behind them the rule that drops everything
+# in_front: Loden's five rules for pod paths stand first, and behind them the rule that drops everything
 in_front() {
 	on a iptables-nft -S FORWARD | sed 's/.*flanneld forward.*/ours/' >"$T/forward"
-	[ "$(sed -n 2,4p "$T/forward" | paste -sd,)" = 'ours,ours,-A FORWARD -j DROP' ]
+	[ "$(sed -n 2,7p "$T/forward" | paste -sd,)" = 'ours,ours,ours,ours,ours,-A FORWARD -j DROP' ]
 }
 
 mac=$(on a cat /sys/class/net/flannel.1/address)

@@ -142,7 +142,7 @@ wait_for 10 'the next agent counts those of pods, too' held_back 18
 agent_kill a
 
 echo '--- without the rules'
-on a sh -c 'nft delete table ip loden_seal; nft delete table ip6 loden_seal'
+for table in loden_seal loden_peers; do on a nft "delete table ip $table; delete table ip6 $table"; done
 want_eq 'clear packets come in' 2 "$(forge "${b1%.*}.9" "${b6%:*}:9")"
 in_clear
 want_eq 'a stray route lets packets out' 4 "$clear"
