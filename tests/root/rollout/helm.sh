@@ -176,9 +176,10 @@ flannel:
   logLevel: 2
 vni: 7
 END
-# spec: of the DaemonSet, as the API server has it
+# spec: of the DaemonSet, as the API server has it, without the annotation of `rollout restart`
 spec() {
-	must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq -S .spec
+	must kubectl -n kube-flannel get daemonset kube-flannel-ds -o json | jq -S '.spec
+		| del(.template.metadata.annotations | select(. and keys == ["kubectl.kubernetes.io/restartedAt"]))'
 }
 # runs_image IMAGE: whether the node's agent is Ready, and alone
 runs_image() {
