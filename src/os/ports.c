@@ -105,8 +105,9 @@ static void write_line(const struct port *port, const char *bridge, struct text 
 int ports_append(const char *dir, const char *bridge, const struct port *port, struct err *err)
 {
 	char path[FILE_PATH_SIZE], line[LINE_BYTES];
-	_cleanup_(file_close) int fd = open(file_in_dir(dir, PORTS_NAME, path),
-					    O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
+	_cleanup_(file_close) int fd =
+		open(file_in_dir(dir, PORTS_NAME, path), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC,
+		     FILE_MODE_PRIVATE);
 
 	write_line(port, bridge, &TEXT(line));
 	if (fd < 0 || write(fd, line, strlen(line)) < 0)
