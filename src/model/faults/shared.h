@@ -62,7 +62,7 @@
 	"# For Loden's own admission policies, see docs/install/admission.md"
 #define FIX_UNGUARDED                                                                      \
 	"# restrict the overlay port to the nodes, for example in their security group.\n" \
-	"# Then set --vxlan-guard=false to silence this warning"
+	"# With --vxlan-guard=false this warning ends, but the border is off, too"
 #define FIX_SET_CLOCK   \
 	"timedatectl\n" \
 	"# if its NTP service is not active: timedatectl set-ntp true"
