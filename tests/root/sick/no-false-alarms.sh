@@ -103,10 +103,8 @@ done
 wait $looks
 for node in $NODES; do
 	want_match "$node: status" '^READY +all routes and rules are in place' "$(on "$node" loden status)"
-	# Behind NAT the port cannot be guarded, and that is said.
-	open=$([ "$node" != natted ] || echo vxlan-port-open)
-	want_eq "$node: without a note" '' "$(fact "$node" '.notes[] | select(test("port accepts any sender") | not)')"
+	want_eq "$node: without a note" '' "$(fact "$node" '.notes[]')"
 	cp "$T/$node.json" "$T/doctor.json"
-	want_eq "$node: doctor" "$open" "$(network_findings)"
+	want_eq "$node: doctor" '' "$(network_findings)"
 	want_eq "$node: why" '' "$(must cat "$T/$node.said")"
 done
