@@ -20,6 +20,9 @@
 #define CT_REPLY    1	 /* IP_CT_DIR_REPLY */
 #define ROUTE_LOCAL 2	 /* RTN_LOCAL */
 
+#define ROUTER_SOLICIT 133 /* the first and the last type of neighbour discovery, RFC 4861 */
+#define REDIRECT       137
+
 /* What the rules of one family depend on. */
 struct side {
 	const struct want_input *in;
@@ -175,6 +178,12 @@ static void want_own_address(struct side *s)
 {
 	begin_chain(s, BORDER_CHAIN_OWN_ADDRESS);
 	s->chain.optional = true; /* the kernel may lack nft_fib */
+	/* Linux gives its own neighbour discovery packets an input interface. */
+	RETURN(s, is_protocol(IPPROTO_ICMPV6),
+	       {{NFT_FIELD_ICMP_TYPE},
+		NFT_TEST_RANGE,
+		.value = nft_value_byte(ROUTER_SOLICIT),
+		.other = nft_value_byte(REDIRECT)});
 	drop(s, nft_match_is(NFT_FIELD_SADDR_TYPE, nft_value_number(ROUTE_LOCAL)),
 	     "only this node may send with its address");
 	end_chain(s);
@@ -186,7 +195,9 @@ static void want_routed(struct side *s)
 	s->chain.type = NFT_CHAIN_NAT;
 	s->chain.hook = FW_HOOK_POSTROUTING;
 	s->chain.priority = PRIORITY_ROUTED;
-	RETURN(s, nft_match_saddr(s->network));
+	/* With Loden's routes, no pod sends through a third node. So a source in Network that comes
+	 * in on a NIC belongs to a host. */
+	RETURN(s, nft_match_saddr(s->is_routed ? s->subnet : s->network));
 	RETURN(s, nft_match_not(nft_match_daddr(s->network)));
 	RETURN(s, nft_match_daddr(s->subnet));
 	RETURN(s, has_status(CT_DNAT));
@@ -215,6 +226,18 @@ static void exempt_unknown_hosts(struct side *s)
 	RETURN(s, of_node, not_to_service, is_protocol(IPPROTO_TCP), is_port(SERVICE_DNS_PORT));
 }
 
+#define UNASSIGNED "no route leads to a node with this pod subnet"
+
+/* Exempts the frames that br_netfilter passes although they are only bridged, such as those of
+ * virtual machines. They have neither a socket nor an input interface. */
+static void exempt_bridged(struct side *s)
+{
+	drop(s, nft_match_not(nft_match_is(NFT_FIELD_SOCKET_UID, nft_value_number(UINT32_MAX))),
+	     UNASSIGNED);
+	RETURN(s, nft_match_is(NFT_FIELD_IIF_INDEX, nft_value_number(0)),
+	       nft_match_not(nft_match_saddr(s->subnet)));
+}
+
 static void want_to_unassigned(struct side *s)
 {
 	begin_chain(s, BORDER_CHAIN_TO_UNASSIGNED);
@@ -224,7 +247,9 @@ static void want_to_unassigned(struct side *s)
 	}
 	exempt_hosts(s, false);
 	exempt_unknown_hosts(s);
-	drop(s, nft_match_daddr(s->network), "no route leads to a node with this pod subnet");
+	if (s->is_tracked)
+		exempt_bridged(s);
+	drop(s, nft_match_daddr(s->network), UNASSIGNED);
 	end_chain(s);
 }
 

@@ -134,6 +134,29 @@ want_match 'and the drop' 'Loden keeps the packets off the default route' "$out"
 on a ip route add 10.244.251.0/24 via 192.168.77.254
 wait_for 40 'a route to a host inside Network exempts it' on a ping -qnc 1 -W 1 10.244.251.1
 on a ip route del 10.244.251.0/24
+
+echo '--- hosts inside Network'
+on a ip addr add fd00:10:244:fc::1/64 dev eth0 nodad
+on lan ip addr add fd00:10:244:fc::50/64 dev eth0 nodad
+wait_for 40 'the node answers neighbour discovery' on lan ping -qnc 1 -W 1 fd00:10:244:fc::1
+is_exempt() { [ "$(seen lan fd00:10:244:fc::50 "$a1_6" a1)" = fd00:10:244:fc::50 ]; }
+wait_for 40 'such a host reaches local pods' is_exempt
+want_eq 'but is not masqueraded as the node' nothing "$(seen lan fd00:10:244:fc::50 "$b1_6" b1)"
+on a ip addr del fd00:10:244:fc::1/64 dev eth0
+on lan ip addr del fd00:10:244:fc::50/64 dev eth0
+
+echo '--- a virtual machine on a bridge of the node'
+for n in vm:62 router:63; do node_add "${n%:*}" "${n#*:}"; done
+on a sh -ec "ip link add br0 up type bridge nf_call_iptables 1; ip addr add 172.30.0.1/24 dev br0
+	ip route add default via 172.30.0.3 metric 999
+	ip link add tap0 up master br0 type veth peer name wire netns $(cat "$T/vm.node")
+	ip link add nic0 up master br0 type veth peer name wire netns $(cat "$T/router.node")"
+on router sh -ec 'ip link set wire up; ip addr add 172.30.0.3/24 dev wire; ip addr add 10.244.253.1/32 dev lo'
+on vm sh -ec 'ip link set wire up; ip addr add 172.30.0.2/24 dev wire; ip route add 10.244.253.1 via 172.30.0.3'
+is_exit() { must on a nft list set ip loden_peers exits | grep -q br0; }
+wait_for 40 'the bridge has a default route' is_exit
+wait_for 5 'its frames for Network pass' on vm ping -qnc 1 -W 1 10.244.253.1
+on a ip link del br0
 on a sh -c 'nft list table ip loden_peers; nft list table ip6 loden_peers' >"$T/saved"
 want_exit 'nft can load the saved tables' 0 unshare --net nft -f "$T/saved"
 
