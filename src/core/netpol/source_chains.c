@@ -129,10 +129,13 @@ static void accept_neighbour_discovery(struct chains *w)
 static void deny_other_address(struct chains *w, const struct tables_sources *t)
 {
 	accept_discovery(w, t);
+	RULE(w, NFT_MATCHES(nft_match_not(nft_match_is(NFT_FIELD_IIF_INDEX, nft_value_number(0)))),
+	     .action = NFT_DO_JUMP, .chain = "logging_senders");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
 	chains_deny(w, "a pod may use only its own address");
 	/* Log each sender now and then, so that a flood hides no other pod from the status. */
-	chains_want_logging(w, "logging", NFT_MATCH_IN(t->logged.name, NFT_FIELD_IIF));
+	chains_want_logging(w, "logging_senders", NFT_MATCH_IN(t->logged.name, NFT_FIELD_IIF));
+	chains_begin_optional(w, "logging");
 	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(SOURCE_LOGS_PER_S)}),
 	     .action = NFT_DO_LOG);
 }
