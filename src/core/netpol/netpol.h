@@ -178,7 +178,7 @@ bool netpol_has_ptp(const struct netpol *np);
 bool netpol_has_family(const struct netpol *np, bool v6);
 /* Adds a pod interface. Returns false, so that a dump follows, if a known interface conflicts. */
 bool netpol_add_port(struct netpol *np, const struct port *port);
-/* Iterates like store_next() over the local Pods that have an address, but none of these ports. */
+/* Iterates like store_next() over the local Pods that run, and have had none of these ports. */
 const struct netpol_item *netpol_next_unlinked(const struct netpol *np,
 					       const struct netpol_ports *ports, size_t *at);
 /* Replaces `ports` by `next_ports`, at the end of a dump. */

@@ -99,7 +99,8 @@ const struct netpol_item *netpol_next_unlinked(const struct netpol *np,
 
 	do
 		pod = store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), at);
-	while (pod && (!netpol_ending(pod->ip) || has_owner(ports, pod->id)));
+	while (pod && (!netpol_ending(pod->ip) || has_owner(ports, pod->id) ||
+		       reused_has_seen(&np->reused, pod->ip)));
 	return pod;
 }
 
@@ -180,11 +181,11 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms)
 		qsort(dumped.v, dumped.n, sizeof(*dumped.v), by_index);
 	if (np->last_old_port == UINT32_MAX)
 		np->last_old_port = dumped.n ? dumped.v[dumped.n - 1].ifindex : 0;
-	assign_owners(np, &dumped);
 	for (size_t i = 0; i < old.n; i++) {
 		if (!find_port(&dumped, &old.v[i]))
 			reused_add(&np->reused, old.v[i].ip, now_ms);
 	}
+	assign_owners(np, &dumped);
 	np->ports = dumped;
 	np->next_ports = old; /* the next dump reuses the old list's arena */
 	np->ports_known = true;

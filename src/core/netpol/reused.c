@@ -30,3 +30,8 @@ bool reused_has(const struct reused *r, const struct ip ip[IPV__COUNT], uint64_t
 	}
 	return now_ms < r->all_until_ms;
 }
+
+bool reused_has_seen(const struct reused *r, const struct ip ip[IPV__COUNT])
+{
+	return reused_has(&(struct reused){.v = r->v, .n = r->n}, ip, 0);
+}

@@ -31,6 +31,8 @@ struct reused {
 };
 
 void reused_add(struct reused *r, const struct ip ip[IPV__COUNT], uint64_t now_ms);
+/* Returns whether this agent has seen the end of an interface with one of these addresses. */
+bool reused_has_seen(const struct reused *r, const struct ip ip[IPV__COUNT]);
 bool reused_has(const struct reused *r, const struct ip ip[IPV__COUNT], uint64_t now_ms);
 
 #endif

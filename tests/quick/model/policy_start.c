@@ -149,6 +149,19 @@ static void an_old_interface_without_an_address_gets_the_last_pod(void **state)
 	assert_string_equal(notes(), "");
 }
 
+static void an_ending_pod_gets_no_other_interface(void **state)
+{
+	teardown(state);
+	node_init(&n, NETPOL_ON);
+	add_port(NULL, 0);
+	add_port("10.0.1.2", node_put_pod(&n, &(struct node_pod){"shop", "db", .ip = "10.0.1.2"}));
+	node_list(&n, NETPOL_BIT(NETPOL_OWN_POD));
+	node_settle(&n);
+	n.n_ports--;
+	assert_true(may_send("veth10", "10.0.1.9"));
+	assert_string_equal(notes(), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -158,6 +171,7 @@ int main(void)
 		CASE(only_a_static_pod_needs_no_pod_object),
 		CASE(only_the_webhook_starts_without_cluster_policies),
 		CASE(an_old_interface_without_an_address_gets_the_last_pod),
+		CASE(an_ending_pod_gets_no_other_interface),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
