@@ -56,7 +56,8 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 			args, ARRAY_SIZE(args), a->c->arena, NULL);
 	if (!args[0].value || !args[1].value)
 		return;
-	a->id = args[2].value && args[2].value[0] ? netpol_id(args[0].value, args[2].value) : 0;
+	/* The UID of a static pod has no hyphen. Such a pod may never get a Pod with its id. */
+	a->id = strchr(args[2].value ?: "", '-') ? netpol_id(args[0].value, args[2].value) : 0;
 	text_add(&t, "pod %s %s %s %s", word(args[0].value), word(args[1].value),
 		 word(args[2].value), word(link));
 	for (size_t i = 0; i < MIN(result->n_ips, (size_t)IPV__COUNT); i++)
@@ -99,7 +100,7 @@ static bool starts_in_quarantine(struct call *c, const struct cni_result *result
 {
 	struct admit *a = c->admit;
 
-	if (!has_no_agent(a) || !without_agent_is_due(a->env->policy_socket) || !a->id)
+	if (!has_no_agent(a) || !without_agent_is_due(a->env->policy_socket))
 		return false;
 	if (netns_enter(a->host_fd, NULL) < 0 ||
 	    without_agent_isolate(c, link_of(result), a->id, result, NULL) < 0)

@@ -12,7 +12,7 @@ struct admit {
 	const struct call *c;
 	const struct flannel_env *env;
 	char request[800]; /* the pending request to the agent; "" = none */
-	uint64_t id;	   /* the pod's netpol_id(); 0 = the runtime has passed no UID */
+	uint64_t id;	   /* the pod's netpol_id(); 0 = the agent finds the Pod by its address */
 	/* The node's network namespace, because a built-in delegate may end in the pod's. */
 	int host_fd;
 	int fd; /* the socket for the agent's response, or -errno */

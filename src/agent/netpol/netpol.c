@@ -24,6 +24,8 @@ struct netpol_agent {
 	struct netpol_recheck *recheck;
 	struct netpol_saved *saved;
 
+	char waiting_path[FILE_PATH_SIZE];
+
 	struct loop_watch *announce;
 	bool announce_armed;
 	uint64_t (*subjects_fn)(void *arg, const struct netpol_subject *subject);
@@ -112,7 +114,6 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 				      const struct netpol_agent_calls *c)
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
-	char path[FILE_PATH_SIZE];
 
 	*n = (struct netpol_agent){
 		.loop = loop,
@@ -122,7 +123,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 		.subjects_fn = c->subjects,
 		.arg = c->arg,
 	};
-	file_remove(file_in_dir(o->run_dir, QUARANTINE_WAITING_NAME, path), NULL);
+	file_remove(file_in_dir(o->run_dir, QUARANTINE_WAITING_NAME, n->waiting_path), NULL);
 	n->np->early.has_subjects = has_subjects;
 	n->np->early.arg = n;
 	n->log = netpol_log_new(loop, o->run_dir, pl, c);
@@ -136,6 +137,7 @@ void netpol_agent_free(struct netpol_agent *n)
 {
 	if (!n)
 		return;
+	file_remove(n->waiting_path, NULL); /* a plugin may have written it during the start */
 	netpol_saved_free(n->saved);
 	netpol_recheck_free(n->recheck);
 	netpol_log_free(n->log);
