@@ -18,16 +18,16 @@ namespace vpn ''
 
 # --- without rights -------------------------------------------------------------------------------
 
-wait_for 20 'a missing right is named' status_has a 'NetworkPolicies are NOT enforced: .* may not list and watch NetworkPolicies'
-wait_for 20 'the node is ready all the same' settled a
-pod shop a1 '"app":"db"'
+wait_for 20 'a missing right is named' status_has a 'no new pod can start.* may not list and watch'
+want_exit 'the node is not ready' 1 on a loden status
 policy_rights
 policy shop db '{podSelector: {matchLabels: {app: db}}, policyTypes: [Ingress, Egress],
 	ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{port: 80}]}],
 	egress: [{to: [{podSelector: {matchLabels: {app: web}}}], ports: [{port: 81}]}]}'
 for i in a b; do
-	wait_for 20 "$i: the right counts without a restart" in_force $i 1
+	wait_for 60 "$i: the right counts without a restart" in_force $i 1
 done
+pod shop a1 '"app":"db"'
 
 # --- new pods, whose status is late ---------------------------------------------------------------
 

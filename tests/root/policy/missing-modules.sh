@@ -39,7 +39,7 @@ reaches "kubelet's probes pass" b b1:80
 policy_del shop
 wait_for 10 'without policies the missing bridge family is no fault' first_line a '^READY[^,]*$'
 want_exit 'but it is named' 0 has_condition a policy-incomplete
-wait_for 10 'and nft_fib is not needed' prints_no 'kernel refuse' on b loden status
+wait_for 10 'and the policy tables need no nft_fib' prints_no loden_policy on b loden status
 policy_mode audit
 wait_for 10 'an audit without policies misses nothing' prints_no 'kernel refuse' on a loden status
 

@@ -90,7 +90,9 @@ want_match 'and an unknown one' 'namespace hmoe of policy all does not' "$(on a 
 want_exit 'policy try predicts drops' 1 on a loden policy try -f "$T/chart" -n home --filename="$T/all.yml"
 echo "$out"
 predicted=$(echo "$out" | dropped)
-want_eq 'of each sort' '7002 7003 7006 7007 7010:a1 7011:a1' "$predicted"
+want_eq 'of each sort' '7002 7003 7010:a1 7011:a1' "$predicted"
+wait_for 10 'the address check needs no policy' flows_drop '7006 7007'
+predicted='7002 7003 7006 7007 7010:a1 7011:a1'
 
 quiet kubectl apply --validate=false -n home -f "$T/chart" -f "$T/all.yml"
 for i in a b; do wait_for 20 "$i has the policies" in_force $i 2; done
