@@ -137,7 +137,11 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
 	if (netpol_lacks_mode(np))
 		return NETPOL_ON;
-	return netpol_is_off(np) ? NETPOL_OFF : np->mode;
+	/* An audit without tables, as with flannel's RBAC permissions, needs no report of new
+	 * pods. */
+	if (netpol_is_off(np) || (np->mode == NETPOL_AUDIT && !np->has_tables && !np->tables_seen))
+		return NETPOL_OFF;
+	return np->mode;
 }
 
 bool netpol_holds_back(const struct netpol *np, uint64_t id)

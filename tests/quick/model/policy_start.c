@@ -49,6 +49,16 @@ static void sources_are_checked_without_a_policy(void **state)
 	}
 }
 
+static void an_audit_without_tables_leaves_the_plugin_alone(void **state)
+{
+	teardown(state);
+	node_init(&n, NETPOL_AUDIT);
+	node_settle(&n);
+	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_OFF);
+	begin_without_policies(state, NETPOL_AUDIT);
+	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_AUDIT);
+}
+
 static void an_unknown_pod_is_isolated_without_a_policy(void **state)
 {
 	begin_without_policies(state, NETPOL_ON);
@@ -166,6 +176,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		CASE(sources_are_checked_without_a_policy),
+		CASE(an_audit_without_tables_leaves_the_plugin_alone),
 		CASE(an_unknown_pod_is_isolated_without_a_policy),
 		CASE(a_started_pod_is_saved_without_a_policy),
 		CASE(only_a_static_pod_needs_no_pod_object),

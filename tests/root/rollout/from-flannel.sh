@@ -43,7 +43,7 @@ what_stays() {
 	for i in a b c; do
 		kube_node $i '[.metadata.uid, .spec.podCIDRs, (.metadata.annotations
 			| with_entries(select(.key | startswith("flannel.") and (contains("/loden-") | not))))] | tojson'
-		on $i cat /sys/class/net/flannel.1/address /run/flannel/subnet.env
+		on $i grep -hv ^LODEN_POLICY_AUDIT= /sys/class/net/flannel.1/address /run/flannel/subnet.env
 	done
 }
 has_no_rules() {
