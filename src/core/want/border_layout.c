@@ -130,13 +130,16 @@ static void find_links(const struct want_input *in, const struct host *host,
 	const struct host_addr *end = host->addrs + host->n;
 	struct border_links inside = {0};
 
-	/* Containers with addresses of this node's subnet may be on a bridge of another program. */
+	/* Containers with addresses of this node's subnet may be behind a bridge or a veth of
+	 * another program. */
 	for (const struct host_addr *a = host->addrs; a < end; a++) {
 		const struct cidr *own = &in->own->half[!ip_is_v4(&a->cidr.ip)].subnet;
 		const char *name = host->links[a->link];
+		const bool is_uplink = strcmp(name, in->uplink->name) == 0;
+		const bool may_have_containers = a->on_bridge || (a->on_veth && !is_uplink);
 
-		if ((a->on_bridge && cidr_is_set(own) && cidr_contains(own, &a->cidr.ip)) ||
-		    (a->is_closed && strcmp(name, in->uplink->name) == 0))
+		if ((may_have_containers && cidr_is_set(own) && cidr_contains(own, &a->cidr.ip)) ||
+		    (a->is_closed && is_uplink))
 			add_link(&inside, name);
 	}
 	if (!has_link(&inside, in->uplink->name))
