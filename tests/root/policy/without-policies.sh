@@ -76,6 +76,7 @@ policy registry port-80 '{podSelector: {}, ingress: [{ports: [{port: 80}]}]}'
 pod_object registry a6 ''
 want_exit 'a new pod waits' 1 add a6
 want_match 'the runtime learns why' 'no agent answers' "$out"
+# shellcheck disable=SC2016 # expanded by the inner shell
 on a sh -ec 'ip netns del a6; echo $(($(cat /run/loden/pods-waiting) - 60000)) >/run/loden/pods-waiting'
 pod_sandbox a6
 reaches 'a minute later it starts, and its node reaches it' a a6:80
