@@ -24,20 +24,16 @@ static void feed(struct planner *pl, struct event ev)
 	}
 }
 
-/* Passes the policy mode and one policy to the planner. With a policy but no complete list, the
- * planner leaves the policy tables unchanged. */
+/* Passes the policy mode to the planner. Without the lists of policies and Pods, the planner leaves
+ * the policy tables unchanged. */
 static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t now_ms)
 {
-	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->mode,
-				   .cluster_mode = np->cluster_mode};
-	size_t at = 0;
+	const struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->mode,
+					 .cluster_mode = np->cluster_mode};
 
-	news.item = store_next(&np->store,
-			       NETPOL_BIT(NETPOL_POLICY) | NETPOL_BIT(NETPOL_CLUSTER_POLICY), &at);
-	if (!news.item)
+	if (netpol_is_off(np))
 		return;
-	feed(pl, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
-	news.type = NETPOL_NEWS_PUT;
+	planner_netpol(pl)->tables_seen = np->has_tables || np->tables_seen;
 	feed(pl, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
 }
 
