@@ -8,9 +8,9 @@
 
 #define API_PATH "/apis/admissionregistration.k8s.io/v1"
 /* Prints NAMESPACE/SERVICEACCOUNT for each Secret, and none of its data. */
-#define TOKEN_FORMAT                                       \
-	"jsonpath={range .items[*]}{.metadata.namespace}/" \
-	"{.metadata.annotations.kubernetes\\.io/service-account\\.name}{\"\\n\"}{end}"
+#define TOKEN_FORMAT                                        \
+	("jsonpath={range .items[*]}{.metadata.namespace}/" \
+	 "{.metadata.annotations.kubernetes\\.io/service-account\\.name}{\"\\n\"}{end}")
 
 /* The ServiceAccounts that admission.yml names. */
 #define ACCOUNTS "kube-flannel/loden\nkube-flannel/flannel\nkube-system/flannel\n"
