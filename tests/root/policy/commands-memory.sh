@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Commands share an enforced limit of 32Mi with the agent, and nobody is killed: with many connections, a manifest of
 # 20 MB, and huge objects of a tenant. FLOWS=500000 needs a host with such a net.netfilter.nf_conntrack_max.
+# timeout: 480
 # unsanitized: it is about a memory limit
 . "$(dirname "$0")/../kube/policies.sh"
 FLOWS=${FLOWS:-60000}
