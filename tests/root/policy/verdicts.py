@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """The property: a packet that opens a connection arrives exactly if the policies allow it.
 
