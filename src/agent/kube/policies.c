@@ -331,7 +331,8 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	else
 		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
-	/* The list may need a conversion webhook, whose pods must then not wait for the list. */
+	/* Asks whether the CRD has a conversion webhook. If so, the list depends on the webhook's
+	 * pods, so they must be able to start without it. */
 	if (one->resource.is_custom && !one->forbidden && one->p->enforced)
 		kube_crd_ask_webhook(crd_of(one));
 	/* A missing CRD can also cause status 403. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the chains that bind each pod interface to its addresses, on the bridge and for ptp. */
+/* Builds the chains that check the source addresses of pods, for bridge and ptp interfaces. */
 #include <netinet/in.h>
 
 #include "core/netpol/chains.h"

@@ -335,7 +335,7 @@ void border_refuse_probes(const struct want_input *in, struct nft_match from_pee
 			  struct nft_chain *input, struct arena *a)
 {
 	const bool v6 = input->table.family == FW_IP6;
-	/* A probe's source is in the peer's subnet with IPv4, and the peer's address with IPv6. */
+	/* An IPv4 probe comes from the peer's pod subnet, an IPv6 probe from its node address. */
 	const struct nft_match source = v6 ? from_peer : nft_match_saddr(&in->net->network[IPV4]);
 	const struct nft_rule rule = {
 		NFT_MATCHES(nft_match_daddr(&in->own->half[v6].subnet), comes_from_outside(),

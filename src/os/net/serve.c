@@ -296,7 +296,7 @@ bool serve_is_from_root(const struct serve_request *request)
 	if (getpeername(request->fd, &client.any, &client_size) < 0 ||
 	    getsockname(request->fd, &server.any, &server_size) < 0)
 		return false;
-	/* Both families have the port at the same place. */
+	/* The port has the same offset in IPv4 and IPv6 socket addresses. */
 	ends = (struct proc_net_socket){.ip = sockaddr_address(&client),
 					.port = ntohs(client.v4.sin_port),
 					.remote_ip = sockaddr_address(&server),
