@@ -262,6 +262,8 @@ static void survey_begin(struct planner *pl, struct survey *ret)
 	memset(p->n_run, 0, sizeof(p->n_run));
 	p->verdicts = NULL;
 	p->n_verdicts = p->room_verdicts = p->next_verdict = 0;
+	p->ops = NULL;
+	p->room_ops = 0;
 	p->blocked_devs = p->put_off = p->unsealed = p->unenforced = 0;
 	p->unguarded = false;
 	pl->main_lacks &= ~p->kinds;
@@ -407,28 +409,32 @@ static void note_repair(struct planner *pl, const struct op *op)
 		*n_run = 0;
 }
 
+/* Returns whether the slice is complete. It does not end between two chains, because they may have
+ * to change in one transaction. */
+static bool is_slice_full(const struct pass *p)
+{
+	return p->n_ops >= SLICE_OPS && p->ops[p->n_ops - 1].object.kind != OBJECT_NFT_CHAIN;
+}
+
 /* Puts the next ops that may run into `ret`. Returns false if none are left. */
 static bool next_slice(struct planner *pl, struct update *ret)
 {
 	struct pass *p = &pl->pass;
-	size_t n;
+	struct op op;
 
 	p->n_ops = 0;
-	do {
-		n = diff_next(&p->diff, p->ops, SLICE_OPS);
-		for (size_t i = 0; i < n; i++) {
-			struct op *op = &p->ops[i];
-			enum verdict verdict = p->verdicts[p->next_verdict++];
+	while (!is_slice_full(p) && diff_next(&p->diff, &op, 1)) {
+		const enum verdict verdict = p->verdicts[p->next_verdict++];
 
-			if (verdict == VERDICT_SKIP || verdict == VERDICT_WAIT)
-				continue;
-			pl->n_sweeps += op->verb == OP_DEL && verdict == VERDICT_RUN;
-			p->touched |= OBJECT_BIT(op->object.kind);
-			if (verdict == VERDICT_REPAIR || p->verifying)
-				note_repair(pl, op);
-			p->ops[p->n_ops++] = *op;
-		}
-	} while (!p->n_ops && n == SLICE_OPS);
+		if (verdict == VERDICT_SKIP || verdict == VERDICT_WAIT)
+			continue;
+		pl->n_sweeps += op.verb == OP_DEL && verdict == VERDICT_RUN;
+		p->touched |= OBJECT_BIT(op.object.kind);
+		if (verdict == VERDICT_REPAIR || p->verifying)
+			note_repair(pl, &op);
+		p->ops = arena_room(&p->arena, p->ops, p->n_ops, &p->room_ops, sizeof(op));
+		p->ops[p->n_ops++] = op;
+	}
 	if (!p->n_ops)
 		return false;
 	pl->pass_state = PASS_APPLY;
@@ -626,7 +632,6 @@ void converge_dump_end(struct planner *pl, const struct event *ev, struct update
 		resync_later(&pl->resync, p->put_off, pl->now_ms + RESYNC_BURST_MS);
 	}
 	run = s.run[FAMILY_BOTH] | s.run[FAMILY_V4] | s.run[FAMILY_V6];
-	p->ops = arena_array(&p->arena, struct op, run ? SLICE_OPS : 0);
 	if (run && next_slice(pl, ret))
 		return;
 	settle(pl, s.wait);
@@ -723,7 +728,6 @@ static bool plan_new_peers(struct planner *pl, struct update *ret)
 	p->touched = 0;
 	diff_begin(&p->diff, new, OBJECT_PEER_KINDS, NULL, &p->arena);
 	survey(pl, &s);
-	p->ops = arena_array(&p->arena, struct op, SLICE_OPS);
 	return next_slice(pl, ret);
 }
 

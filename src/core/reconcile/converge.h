@@ -7,8 +7,8 @@
 #include "core/planner/step.h"
 #include "core/reconcile/diff.h"
 
-/* The most ops in one slice of a plan. This many ops fill one batch for the kernel, and take 20
- * kB. */
+/* The number of ops after which a slice of a plan ends. This many ops fill one batch for the
+ * kernel, and take 20 kB. */
 #define SLICE_OPS 512
 
 enum pass_state {
@@ -32,7 +32,7 @@ struct pass {
 	struct devmap devs;
 	struct diff diff;
 	struct op *ops; /* the slice that is being applied */
-	size_t n_ops;
+	size_t n_ops, room_ops;
 	unsigned touched; /* the kinds of objects that the plan's ops have changed so far */
 	/* Links that cannot be used now, as bits of enum dev. Ops on these links wait. */
 	unsigned blocked_devs;

@@ -263,8 +263,15 @@ bool diff_stands(const struct diff *d, enum object_kind kind)
 	return true;
 }
 
-/* Stores in `ret` the op that the wanted object `i` needs in this stage, which is ORDER_RECREATE or
- * ORDER_MAKE. Returns false if the object needs no op in this stage. */
+static enum order_what stage_of(const struct object *want)
+{
+	const bool is_optional = want->kind == OBJECT_NFT_CHAIN && want->nft_chain->optional;
+
+	return is_optional ? ORDER_OPTIONAL : ORDER_MAKE;
+}
+
+/* Stores in `ret` the op that the wanted object `i` needs in this stage, which deletes nothing.
+ * Returns false if the object needs no op in this stage. */
 static bool make_op(const struct diff *d, struct order_stage stage, size_t i, struct op *ret)
 {
 	enum diff_seen seen = d->seen[stage.kind][i];
@@ -287,7 +294,7 @@ static bool make_op(const struct diff *d, struct order_stage stage, size_t i, st
 		else
 			op.old.any = NULL;
 	} else {
-		if (stage.what != ORDER_MAKE || seen == DIFF_EQUAL)
+		if (stage.what != stage_of(&want) || seen == DIFF_EQUAL)
 			return false;
 		if (seen == DIFF_ABSENT && object_may_be_absent(stage.kind))
 			return false;
@@ -343,7 +350,7 @@ size_t diff_next(struct diff *d, struct op *ops, size_t room)
 
 	while (n < room && d->stage < ORDER_STAGES) {
 		struct order_stage stage = order_stage(d->stage);
-		bool wanted = stage.what == ORDER_RECREATE ||
+		bool wanted = stage.what == ORDER_RECREATE || stage.what == ORDER_OPTIONAL ||
 			      (stage.what == ORDER_MAKE && stage.kind != OBJECT_PORT);
 		bool found = false;
 

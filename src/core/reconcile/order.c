@@ -10,6 +10,9 @@ struct order_stage order_stage(size_t i)
 	if (i == 0)
 		return (struct order_stage){ORDER_RECREATE, OBJECT_LINK};
 	i -= 1;
+	if (i == OBJECT_NFT_CHAIN)
+		return (struct order_stage){ORDER_OPTIONAL, OBJECT_NFT_CHAIN};
+	i -= i > OBJECT_NFT_CHAIN;
 	if (i < OBJECT__COUNT)
 		return (struct order_stage){ORDER_MAKE, (enum object_kind)i};
 	i -= OBJECT__COUNT;

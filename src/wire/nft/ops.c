@@ -4,12 +4,19 @@
 #include "wire/nft/put.h"
 #include "wire/nft/set.h"
 
+/* Returns whether the op needs a batch of its own, because the kernel may refuse it. The chains of
+ * flow history are all optional, but work only together. */
+static bool may_fail_alone(const struct op *op)
+{
+	return op->object.kind == OBJECT_NFT_CHAIN && op->object.nft_chain->optional &&
+	       op->object.nft_chain->table.role != NFT_ROLE_FLOWS;
+}
+
 static bool is_alike(const struct op *a, const struct op *b)
 {
 	if (a->object.kind != b->object.kind || (a->verb == OP_DEL) != (b->verb == OP_DEL))
 		return false;
-	if (a->object.kind == OBJECT_NFT_CHAIN &&
-	    a->object.nft_chain->optional != b->object.nft_chain->optional)
+	if (may_fail_alone(a) || may_fail_alone(b))
 		return false;
 	if (a->object.kind != OBJECT_NFT_ELEMENT)
 		return nft_table_cmp(object_nft_table(&a->object), object_nft_table(&b->object)) ==

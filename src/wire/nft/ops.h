@@ -13,8 +13,9 @@
 #define NFT_OPS_MAX 512
 
 /* Returns how many ops at the start of the plan can share a batch, at most NFT_OPS_MAX. They must
- * have the same kind and table. Ops on elements must also have the same verb. Except in policy
- * tables, they must also be for one set, and sorted by key. */
+ * have the same kind and table. An optional chain is alone, so that its refusal affects no other.
+ * Ops on elements must also have the same verb. Except in policy tables, they must also be for one
+ * set, and sorted by key. */
 size_t nft_ops_alike(const struct plan *plan);
 /* Removes and returns the leading ops of an element plan that are for the same set. */
 struct plan nft_ops_next_set(struct plan *rest);

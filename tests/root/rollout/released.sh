@@ -163,6 +163,14 @@ for family in 4 6; do
 	flow short$family a ip netns exec a1 "$STEADY" short "$(ip_of b1 $family)" 9
 	on_bg a denied$family ip netns exec a2 ping -ni 0.02 "$(ip_of b1 $family)"
 done
+# The rules change within milliseconds, so only a flood can find a gap between two transactions.
+flood='import socket, sys, time
+targets = [(socket.socket(socket.AF_INET6 if ":" in ip else socket.AF_INET, socket.SOCK_DGRAM), ip) for ip in sys.argv[1:]]
+while True:
+    for s, ip in targets:
+        s.sendto(b"?", (ip, 7000))
+    time.sleep(0.0002)'
+on_bg a flood ip netns exec a2 /usr/bin/python3 -c "$flood" "$(ip_of b1 4)" "$(ip_of b1 6)"
 flow port4 out "$STEADY" tcp 192.168.77.2 30009
 flow port6 out "$STEADY" tcp fd77::2 30009
 flow short out "$STEADY" short 192.168.77.2 30009
@@ -187,6 +195,9 @@ for name in pod4 pod6 short4 short6 port4 port6 short; do
 	failed_of $name
 	want_eq "connections that have ended: $name" 0 "$failed"
 done
+stop flood KILL
+want_eq 'the flood has not ended with an error' '' "$(cat "$T/flood.log")"
+want_no_match 'no denied datagram has arrived' '^7000u' "$(must tr -d '\0' <"$T/serve-b1.log")"
 for family in 4 6; do
 	stop denied$family INT
 	want_match "no denied ping was answered, IPv$family" '^[1-9][0-9]+ packets transmitted, 0 received' \

@@ -377,6 +377,25 @@ static void test_many_in_any_order(void **state)
 	arena_fini(&a);
 }
 
+static void test_optional_chains_come_before_the_others(void **state)
+{
+	const struct nft_table table = {FW_IP, "t"};
+	struct nft_chain chains[] = {{table, "a"}, {table, "b", .optional = true}, {table, "c"}};
+	struct netstate want = {.of[OBJECT_NFT_CHAIN] = {.items = chains, .n = ARRAY_SIZE(chains)}};
+	struct arena a = {0};
+	char names[8] = "";
+	struct text t = TEXT(names);
+	struct diff d;
+	struct op op;
+
+	(void)state;
+	diff_begin(&d, &want, OBJECT_BIT(OBJECT_NFT_CHAIN), NULL, &a);
+	while (diff_next(&d, &op, 1))
+		text_add(&t, "%s", op.object.nft_chain->name);
+	assert_string_equal(names, "bac");
+	arena_fini(&a);
+}
+
 /* Objects on a link disappear with it and are created again, in any order of the dump. */
 static void test_recreated_link_takes_all_along(void **state)
 {
@@ -411,6 +430,7 @@ int main(void)
 		cmocka_unit_test(test_routes_of_others_in_a_wanted_slot),
 		cmocka_unit_test(test_of_a_dump_fed_again_the_last_counts),
 		cmocka_unit_test(test_many_in_any_order),
+		cmocka_unit_test(test_optional_chains_come_before_the_others),
 		cmocka_unit_test(test_recreated_link_takes_all_along),
 	};
 

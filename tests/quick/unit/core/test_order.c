@@ -37,6 +37,9 @@ static void test_nothing_needs_what_comes_later(void **state)
 		{ORDER_REMOVE, OBJECT_ADDR, ORDER_REMOVE, OBJECT_LINK, "links last"},
 		{ORDER_IN_THE_WAY, OBJECT_ROUTE, ORDER_MAKE, OBJECT_LINK,
 		 "what is in the way first"},
+		{ORDER_MAKE, OBJECT_NFT_SET, ORDER_OPTIONAL, OBJECT_NFT_CHAIN, "rules need sets"},
+		{ORDER_OPTIONAL, OBJECT_NFT_CHAIN, ORDER_MAKE, OBJECT_NFT_CHAIN,
+		 "no jump leads to a chain that is still empty"},
 		{ORDER_MAKE, OBJECT_ROUTE, ORDER_MAKE, OBJECT_ENVFILE, "pods come when all stands"},
 	};
 

@@ -98,6 +98,25 @@ static void ops_become_requests(void **state)
 	}
 }
 
+static void an_optional_chain_has_a_batch_of_its_own(void **state)
+{
+	struct nft_chain first = chain, second = far;
+	struct op ops[] = {OP(ADD, CHAIN, first), OP(ADD, CHAIN, second)};
+	const struct plan plan = {ops, ARRAY_SIZE(ops)};
+
+	(void)state;
+	assert_int_equal(nft_ops_alike(&plan), 2);
+	first.optional = true;
+	assert_int_equal(nft_ops_alike(&plan), 1);
+	first.optional = false;
+	second.optional = true;
+	assert_int_equal(nft_ops_alike(&plan), 1);
+	first.optional = true;
+	assert_int_equal(nft_ops_alike(&plan), 1);
+	first.table.role = second.table.role = NFT_ROLE_FLOWS;
+	assert_int_equal(nft_ops_alike(&plan), 2);
+}
+
 static const struct fw_place two_rules = {2, {5, 8}};
 
 /* Rules that are added before a foreign rule keep their order. */
@@ -193,6 +212,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(ops_become_requests),
+		cmocka_unit_test(an_optional_chain_has_a_batch_of_its_own),
 		cmocka_unit_test(accepts_replace_ours),
 		cmocka_unit_test(a_chain_of_flannel_goes_after_its_jumps),
 		cmocka_unit_test(a_batch_that_does_not_fit_leaves_nothing),
