@@ -56,8 +56,9 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 			args, ARRAY_SIZE(args), a->c->arena, NULL);
 	if (!args[0].value || !args[1].value)
 		return;
-	/* The UID of a static pod has no hyphen. Such a pod may never get a Pod with its id. */
-	a->id = strchr(args[2].value ?: "", '-') ? netpol_id(args[0].value, args[2].value) : 0;
+	/* A static pod may never get a Pod with its id. */
+	if (args[2].value && !netpol_is_static_uid(args[2].value))
+		a->id = netpol_id(args[0].value, args[2].value);
 	text_add(&t, "pod %s %s %s %s", word(args[0].value), word(args[1].value),
 		 word(args[2].value), word(link));
 	for (size_t i = 0; i < MIN(result->n_ips, (size_t)IPV__COUNT); i++)

@@ -4,8 +4,7 @@
 
 #include "core/netpol/netpol.h"
 
-#define TIERS		 NETPOL_BIT(NETPOL_CLUSTER_POLICY)
-#define STATIC_UID_CHARS 32
+#define TIERS NETPOL_BIT(NETPOL_CLUSTER_POLICY)
 
 const struct local_pods *netpol_own(const struct netpol *np)
 {
@@ -114,13 +113,6 @@ static bool may_lack_policies(const struct netpol *np, const struct netpol_item 
 	return stale && !is_from_saved_state && !(pod && netpol_ending(pod->ip));
 }
 
-/* Returns whether kubelet has made this UID, as the hash of a manifest. The API server makes UUIDs,
- * which have hyphens. */
-static bool is_static_uid(const char *uid)
-{
-	return strlen(uid) == STATIC_UID_CHARS && !strchr(uid, '-');
-}
-
 bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name)
 {
 	const bool has_tiers =
@@ -130,7 +122,8 @@ bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name)
 		return (netpol_missing(np) & TIERS) && is_of_webhook(np, name->namespace);
 	if (has_tiers || store_usage(&np->store, name->namespace)->n_of[NETPOL_POLICY])
 		return false;
-	return !netpol_lacks_mode(np) && is_static_uid(name->uid) && !netpol_find_pod(np, name);
+	return !netpol_lacks_mode(np) && netpol_is_static_uid(name->uid) &&
+	       !netpol_find_pod(np, name);
 }
 
 enum netpol_mode netpol_for_plugin(const struct netpol *np)
