@@ -46,29 +46,19 @@ void chains_deny(struct chains *w, const char *comment)
 	RULE(w, .counter = true, .action = chains_denial(w), .comment = comment);
 }
 
-struct nft_match chains_is_byte(enum nft_field field, uint8_t value)
-{
-	return nft_match_is(field, nft_value_byte(value));
-}
-
-struct nft_match chains_is_ether(uint16_t type)
-{
-	return nft_match_is(NFT_FIELD_ETHER_TYPE, nft_value_port(type));
-}
-
 struct nft_match chains_is_family(const struct chains *w, bool v6)
 {
-	return w->table.family == FW_BRIDGE ? chains_is_ether(ETHER_IP(v6))
-					    : chains_is_byte(NFT_FIELD_FAMILY, FAMILY_IP(v6));
+	return w->table.family == FW_BRIDGE ? nft_match_ether(NFT_ETHER_IP(v6))
+					    : nft_match_byte(NFT_FIELD_FAMILY, FAMILY_IP(v6));
 }
 
 void chains_accept_icmp6(struct chains *w, uint8_t hop_limit, uint8_t first, uint8_t last)
 {
 	const struct nft_match all[] = {
 		chains_is_family(w, true),
-		chains_is_byte(NFT_FIELD_HOP_LIMIT, hop_limit),
-		chains_is_byte(NFT_FIELD_PROTO, IPPROTO_ICMPV6),
-		first == last ? chains_is_byte(NFT_FIELD_ICMP_TYPE, first)
+		nft_match_byte(NFT_FIELD_HOP_LIMIT, hop_limit),
+		nft_match_protocol(IPPROTO_ICMPV6),
+		first == last ? nft_match_byte(NFT_FIELD_ICMP_TYPE, first)
 			      : (struct nft_match){{NFT_FIELD_ICMP_TYPE},
 						   NFT_TEST_RANGE,
 						   .value = nft_value_byte(first),

@@ -5,12 +5,6 @@
 
 #include "core/netpol/tables.h"
 
-/* Types of ICMPv6: RFC 4861. */
-#define NEIGHBOUR_SOLICIT 135
-#define NEIGHBOUR_ADVERT  136
-
-#define ETHER_IP(v6) ((v6) ? 0x86dd : 0x0800)
-
 struct chains {
 	const struct tables_conf *conf;
 	struct nft_table table;		  /* the table of the next chains */
@@ -36,8 +30,6 @@ enum nft_action chains_denial(const struct chains *w);
 /* Ends the chain with the rule that counts a packet and, except in an audit, drops it. */
 void chains_deny(struct chains *w, const char *comment);
 
-struct nft_match chains_is_byte(enum nft_field field, uint8_t value);
-struct nft_match chains_is_ether(uint16_t type);
 /* Returns a match for the IP family, for the tables that see both IPv4 and IPv6. */
 struct nft_match chains_is_family(const struct chains *w, bool v6);
 /* Adds a rule that accepts these ICMPv6 types with this hop limit, so only from the local link. */

@@ -11,7 +11,6 @@
 #define SOURCE_LOGS_PER_S 4
 
 #define PACKET_TO_HOST 0 /* PACKET_HOST, linux/if_packet.h */
-#define ETHER_ARP      0x0806
 
 /* Types of ICMPv6: RFC 4861, 2710, 3810. */
 #define MLD_QUERY      130
@@ -28,8 +27,8 @@ static void want_detour(struct chains *w, const struct tables_bridge *t)
 	chains_begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
 	if (w->conf->has_realms) /* a route shows that br_netfilter has handled the packet */
 		RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
-	RULE(w, NFT_MATCHES(chains_is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
-	chains_accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
+	RULE(w, NFT_MATCHES(nft_match_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
+	chains_accept_icmp6(w, UINT8_MAX, NFT_NEIGHBOUR_SOLICIT, NFT_NEIGHBOUR_ADVERT);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const char *isolated = t->isolated[v6].name;
 		const struct ip last = cidr_last(&w->conf->subnet[v6]);
@@ -43,11 +42,11 @@ static void want_detour(struct chains *w, const struct tables_bridge *t)
 		if (!v6)
 			to_pod.other.b[3]--; /* exclude the subnet's broadcast address */
 		RULE(w,
-		     NFT_MATCHES(chains_is_ether(ETHER_IP(v6)),
+		     NFT_MATCHES(nft_match_ether(NFT_ETHER_IP(v6)),
 				 NFT_MATCH_IN(isolated, NFT_FIELD_DADDR(v6))),
 		     GOTO("to_node"));
 		RULE(w,
-		     NFT_MATCHES(chains_is_ether(ETHER_IP(v6)),
+		     NFT_MATCHES(nft_match_ether(NFT_ETHER_IP(v6)),
 				 NFT_MATCH_IN(isolated, NFT_FIELD_SADDR(v6)), to_pod),
 		     GOTO("to_node"));
 	}
@@ -64,9 +63,8 @@ static const struct nft_match to_group = {
 static const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast6 = {{{0xff}}, 8};
 
 /* Matches link-local UDP, such as mDNS and SSDP, but not ICMPv6 with its router advertisements. */
-#define LINK_LOCAL_UDP(w)                                        \
-	chains_is_family(w, true), nft_match_saddr(&link_local), \
-		chains_is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
+#define LINK_LOCAL_UDP(w) \
+	chains_is_family(w, true), nft_match_saddr(&link_local), nft_match_protocol(IPPROTO_UDP)
 
 /* Accepts link-local UDP. Only pods that allow all ingress get it, so forging gains no access. */
 static void accept_discovery(struct chains *w, const struct tables_sources *t)
@@ -88,15 +86,13 @@ static void want_not_for_pod(struct chains *w, struct nft_match restricted)
 	     NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&link_local),
 			 nft_match_not(restricted)),
 	     ACCEPT);
-	RULE(w,
-	     NFT_MATCHES(to_group, chains_is_family(w, false),
-			 chains_is_byte(NFT_FIELD_PROTO, IPPROTO_IGMP)),
+	RULE(w, NFT_MATCHES(to_group, chains_is_family(w, false), nft_match_protocol(IPPROTO_IGMP)),
 	     .action = chains_denial(w), .comment = "IGMP for an isolated pod");
 	RULE(w, NFT_MATCHES(to_group), GOTO(chains_counters[NETPOL_DROP_MULTICAST]));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (cidr_is_set(&w->conf->subnet[v6]))
 			RULE(w,
-			     NFT_MATCHES(chains_is_ether(ETHER_IP(v6)),
+			     NFT_MATCHES(nft_match_ether(NFT_ETHER_IP(v6)),
 					 nft_match_daddr(&w->conf->subnet[v6])),
 			     .action = chains_denial(w),
 			     .comment = "a flooded packet for another pod");
@@ -119,7 +115,7 @@ static void want_from_pod(struct chains *w, const struct tables_sources *t, int3
 
 static void accept_neighbour_discovery(struct chains *w)
 {
-	chains_accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
+	chains_accept_icmp6(w, UINT8_MAX, NFT_NEIGHBOUR_SOLICIT, NFT_NEIGHBOUR_ADVERT);
 	chains_accept_icmp6(w, UINT8_MAX, ROUTER_SOLICIT, ROUTER_SOLICIT);
 	chains_accept_icmp6(w, 1, MLD_QUERY, MLD_DONE);
 	chains_accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
@@ -148,7 +144,7 @@ static void want_to_pod(struct chains *w, const struct tables_bridge *t)
 	chains_begin_hook(w, "to_pod", FW_HOOK_POSTROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
-		     NFT_MATCHES(chains_is_ether(ETHER_IP(v6)),
+		     NFT_MATCHES(nft_match_ether(NFT_ETHER_IP(v6)),
 				 NFT_MATCH_IN(t->sources.own[v6].name, NFT_FIELD_OIF,
 					      NFT_FIELD_DADDR(v6))),
 		     ACCEPT);
@@ -171,7 +167,7 @@ void chains_want_bridge(struct chains *w, const struct tables_bridge *t)
 {
 	want_from_pod(w, &t->sources, PRIORITY_BRIDGE);
 	chains_begin(w, "neighbours");
-	RULE(w, NFT_MATCHES(chains_is_ether(ETHER_ARP)), ACCEPT);
+	RULE(w, NFT_MATCHES(nft_match_ether(NFT_ETHER_ARP)), ACCEPT);
 	accept_neighbour_discovery(w);
 	chains_begin(w, chains_counters[NETPOL_DROP_ADDRESS]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");

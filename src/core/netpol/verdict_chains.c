@@ -17,10 +17,8 @@
 
 #define CT_ESTABLISHED 2 /* the kernel's NF_CT_STATE_BIT() of this state */
 #define CT_RELATED     4
-#define CT_REPLY       1    /* IP_CT_DIR_REPLY */
-#define ROUTE_LOCAL    2    /* RTN_LOCAL, linux/rtnetlink.h */
-#define TCP_SYN	       0x02 /* RFC 9293 */
-#define TCP_ACK	       0x10
+#define CT_REPLY       1 /* IP_CT_DIR_REPLY */
+#define ROUTE_LOCAL    2 /* RTN_LOCAL, linux/rtnetlink.h */
 
 static const char *const answers[NETPOL_DIRECTION__COUNT] = {"answer_in", "answer_out"};
 static const char *const probes[NETPOL_DIRECTION__COUNT] = {"in_denied_probe", "out_denied_probe"};
@@ -130,9 +128,9 @@ static void allow_piece(struct chains *w, struct nft_match m, size_t width)
 static void allow_other_protocols(struct chains *w, struct nft_match m)
 {
 	RULE(w,
-	     NFT_MATCHES(nft_match_not(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP)),
-			 nft_match_not(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)),
-			 nft_match_not(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_SCTP)), m),
+	     NFT_MATCHES(nft_match_not(nft_match_protocol(IPPROTO_TCP)),
+			 nft_match_not(nft_match_protocol(IPPROTO_UDP)),
+			 nft_match_not(nft_match_protocol(IPPROTO_SCTP)), m),
 	     GOTO("allowed"));
 }
 
@@ -241,10 +239,9 @@ static void want_sides(struct chains *w, const struct tables_ip *t, bool answer,
 static void jump_if_answer(struct chains *w, bool v6)
 {
 	const struct nft_value low = nft_value_port(NETPOL_CLIENT_PORTS - 1);
-	const struct nft_match no_syn = {{NFT_FIELD_TCP_FLAGS}, .other = {{(uint8_t)~TCP_SYN}}};
 
 	RULE(w,
-	     NFT_MATCHES(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP), no_syn,
+	     NFT_MATCHES(nft_match_protocol(IPPROTO_TCP), nft_match_syn(false),
 			 {{NFT_FIELD_SPORT}, NFT_TEST_RANGE, .other = low},
 			 {{NFT_FIELD_DPORT}, NFT_TEST_RANGE, true, .other = low},
 			 nft_match_saddr(&w->conf->subnet[v6]),
@@ -256,10 +253,6 @@ static struct nft_match has_ct_state(uint32_t states)
 {
 	return nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, states));
 }
-
-/* Matches the TCP segment that opens a connection: a SYN without ACK. */
-static const struct nft_match is_first_segment = {
-	{NFT_FIELD_TCP_FLAGS}, .value = {{TCP_SYN}}, .other = {{(uint8_t)~(TCP_SYN | TCP_ACK)}}};
 
 /* Adds the chain that drops an isolated pod's connections that have the mark NETPOL_ENDED. */
 static void want_marked(struct chains *w, const struct tables_ip *t, bool v6)
@@ -279,7 +272,7 @@ static void want_hook(struct chains *w, const char *name, enum fw_hook hook, int
 {
 	const struct cidr *subnet = &w->conf->subnet[v6];
 	const struct nft_match known[] = {
-		chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP), nft_match_not(is_first_segment),
+		nft_match_protocol(IPPROTO_TCP), nft_match_not(nft_match_first_segment()),
 		has_ct_state(CT_ESTABLISHED), nft_match_bits(NFT_FIELD_CT_MARK, 0, NETPOL_ENDED)};
 
 	chains_begin_hook(w, name, hook, priority);
@@ -301,9 +294,9 @@ static void want_judge(struct chains *w)
 	if (!w->conf->audit)
 		RULE(w, NFT_MATCHES(nft_match_bits(NFT_FIELD_CT_MARK, NETPOL_ENDED, NETPOL_ENDED)),
 		     .action = NFT_DO_JUMP, .chain = "marked");
-	RULE(w, NFT_MATCHES(chains_is_byte(NFT_FIELD_PROTO, IPPROTO_TCP), is_first_segment),
+	RULE(w, NFT_MATCHES(nft_match_protocol(IPPROTO_TCP), nft_match_first_segment()),
 	     GOTO("verdict"));
-	RULE(w, NFT_MATCHES(chains_is_byte(NFT_FIELD_CT_DIRECTION, CT_REPLY)), ACCEPT);
+	RULE(w, NFT_MATCHES(nft_match_byte(NFT_FIELD_CT_DIRECTION, CT_REPLY)), ACCEPT);
 	RULE(w, NFT_MATCHES(has_ct_state(CT_RELATED | (w->conf->audit ? CT_ESTABLISHED : 0))),
 	     ACCEPT);
 	RULE(w, GOTO("verdict"));
@@ -319,7 +312,7 @@ void chains_want_ip(struct chains *w, const struct tables_ip *t, bool v6)
 	chains_begin(w, "verdict");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "repeated_probe");
 	if (v6)
-		chains_accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
+		chains_accept_icmp6(w, UINT8_MAX, NFT_NEIGHBOUR_SOLICIT, NFT_NEIGHBOUR_ADVERT);
 	if (!w->conf->audit)
 		jump_if_answer(w, v6);
 	want_sides(w, t, false, v6);

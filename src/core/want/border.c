@@ -70,11 +70,6 @@ static struct nft_match is_reply(void)
 	return nft_match_is(NFT_FIELD_CT_DIRECTION, nft_value_byte(CT_REPLY));
 }
 
-static struct nft_match is_protocol(uint8_t protocol)
-{
-	return nft_match_is(NFT_FIELD_PROTO, nft_value_byte(protocol));
-}
-
 static struct nft_match is_port(uint16_t port)
 {
 	return nft_match_is(NFT_FIELD_DPORT, nft_value_port(port));
@@ -179,7 +174,7 @@ static void want_own_address(struct side *s)
 	begin_chain(s, BORDER_CHAIN_OWN_ADDRESS);
 	s->chain.optional = true; /* the kernel may lack nft_fib */
 	/* Linux gives its own neighbour discovery packets an input interface. */
-	RETURN(s, is_protocol(IPPROTO_ICMPV6),
+	RETURN(s, nft_match_protocol(IPPROTO_ICMPV6),
 	       {{NFT_FIELD_ICMP_TYPE},
 		NFT_TEST_RANGE,
 		.value = nft_value_byte(ROUTER_SOLICIT),
@@ -221,9 +216,11 @@ static void exempt_unknown_hosts(struct side *s)
 	}
 	RETURN(s, is_reply(), of_node);
 	RETURN(s, is_reply(), has_status(CT_DNAT));
-	RETURN(s, of_node, is_protocol(IPPROTO_TCP), is_port(KUBE_PORT_API));
-	RETURN(s, of_node, not_to_service, is_protocol(IPPROTO_UDP), is_port(SERVICE_DNS_PORT));
-	RETURN(s, of_node, not_to_service, is_protocol(IPPROTO_TCP), is_port(SERVICE_DNS_PORT));
+	RETURN(s, of_node, nft_match_protocol(IPPROTO_TCP), is_port(KUBE_PORT_API));
+	RETURN(s, of_node, not_to_service, nft_match_protocol(IPPROTO_UDP),
+	       is_port(SERVICE_DNS_PORT));
+	RETURN(s, of_node, not_to_service, nft_match_protocol(IPPROTO_TCP),
+	       is_port(SERVICE_DNS_PORT));
 }
 
 #define UNASSIGNED "no route leads to a node with this pod subnet"
@@ -339,7 +336,7 @@ void border_refuse_probes(const struct want_input *in, struct nft_match from_pee
 	const struct nft_match source = v6 ? from_peer : nft_match_saddr(&in->net->network[IPV4]);
 	const struct nft_rule rule = {
 		NFT_MATCHES(nft_match_daddr(&in->own->half[v6].subnet), comes_from_outside(),
-			    source, is_protocol(v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP)),
+			    source, nft_match_protocol(v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP)),
 		.action = NFT_DO_DROP,
 		.comment = "DirectRouting is off on this node",
 	};

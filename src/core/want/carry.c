@@ -8,7 +8,6 @@
 #define COMMENT	 "routes are moving"
 
 #define PROTO_TCP 6
-#define TCP_SYN	  0x02
 #define CT_DNAT	  0x20 /* IPS_DST_NAT */
 #define CT_KNOWN  0x46 /* established, related, untracked */
 
@@ -88,12 +87,9 @@ static void want_snat(const struct want_input *in, const struct nft_table *table
 static void want_hold(struct nft_chain chain, struct nft_match of_pods, struct arena *a,
 		      struct netstate *ret)
 {
-	const struct nft_match no_syn = {{NFT_FIELD_TCP_FLAGS},
-					 .other = nft_value_byte((uint8_t)~TCP_SYN)};
-
 	ADD(add_chain(chain, a, ret), a,
 	    NFT_MATCHES(of_pods, nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_KNOWN),
-			nft_match_is(NFT_FIELD_PROTO, nft_value_byte(PROTO_TCP)), no_syn),
+			nft_match_protocol(PROTO_TCP), nft_match_syn(false)),
 	    .action = NFT_DO_DROP);
 }
 

@@ -10,7 +10,6 @@
 /* The chains run before SNAT (priority 100), because no further nat chain sees a translated
  * packet. */
 #define PRIORITY 90
-#define TCP_SYN	 0x02
 
 struct writer {
 	struct nft_set seen, sources;
@@ -65,11 +64,6 @@ static void begin_hook(struct writer *w, const char *name, enum fw_hook hook)
 	w->chain->priority = PRIORITY;
 }
 
-static struct nft_match is_protocol(uint8_t protocol)
-{
-	return nft_match_is(NFT_FIELD_PROTO, nft_value_byte(protocol));
-}
-
 /* Adds a chain that counts connections. Its first rule tests that the element is absent, and not
  * that it is present: since Linux 5.7, a lookup that matches also increments the element's
  * counter. */
@@ -106,10 +100,9 @@ static void want_limit(struct writer *w)
 
 static void want_family(struct writer *w, const struct cidr *subnet)
 {
-	const struct nft_match tcp = is_protocol(IPPROTO_TCP);
-	struct nft_match syn = nft_match_is(NFT_FIELD_TCP_FLAGS, nft_value_byte(TCP_SYN));
+	const struct nft_match tcp = nft_match_protocol(IPPROTO_TCP);
+	const struct nft_match syn = nft_match_syn(true);
 
-	syn.other = nft_value_byte((uint8_t)~TCP_SYN);
 	*(struct nft_table *)netstate_append(w->ret, OBJECT_NFT_TABLE, 1, w->a) = w->seen.table;
 	*(struct nft_set *)netstate_append(w->ret, OBJECT_NFT_SET, 1, w->a) = w->seen;
 	*(struct nft_set *)netstate_append(w->ret, OBJECT_NFT_SET, 1, w->a) = w->sources;
@@ -125,8 +118,8 @@ static void want_family(struct writer *w, const struct cidr *subnet)
 	RULE(w, NFT_MATCHES(tcp, syn), GOTO("with_port"));
 	/* Do not count a TCP packet without SYN, because it may come from the server. */
 	RULE(w, NFT_MATCHES(tcp), .action = NFT_DO_ACCEPT);
-	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_UDP)), GOTO("with_port"));
-	RULE(w, NFT_MATCHES(is_protocol(IPPROTO_SCTP)), GOTO("with_port"));
+	RULE(w, NFT_MATCHES(nft_match_protocol(IPPROTO_UDP)), GOTO("with_port"));
+	RULE(w, NFT_MATCHES(nft_match_protocol(IPPROTO_SCTP)), GOTO("with_port"));
 	RULE(w, GOTO("without_port"));
 	want_counting(w, "with_port", true);
 	want_counting(w, "without_port", false);

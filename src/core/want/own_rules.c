@@ -91,7 +91,7 @@ static void label_remote(struct nft_chain *c, const struct want_input *in, const
 	for (size_t i = 0; i < ARRAY_SIZE(signs); i++)
 		SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, remote, off_bridge, signs[i]);
 	SET_LABEL(c, a, OWN_TRAFFIC_PROVEN, fresh, remote, off_bridge,
-		  nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP)),
+		  nft_match_protocol(IPPROTO_UDP),
 		  nft_match_is(NFT_FIELD_DPORT, nft_value_port(OWN_TRAFFIC_ANNOUNCE_PORT)),
 		  {{NFT_FIELD_SADDR(v6)}, NFT_TEST_COUNT, .set = nodes});
 }
@@ -115,7 +115,7 @@ static void label_forwarding(struct nft_chain *c, const struct want_input *in, s
 {
 	const bool v6 = c->table.family == FW_IP6;
 	const struct cidr *subnet = &in->own->half[v6].subnet, *network = &in->net->network[v6];
-	const struct nft_match tcp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_TCP));
+	const struct nft_match tcp = nft_match_protocol(IPPROTO_TCP);
 	const struct nft_match port = nft_match_is(NFT_FIELD_SPORT, nft_value_port(REACH_PORT));
 	const struct nft_match off_bridge =
 		nft_match_not(nft_match_is(NFT_FIELD_IIF, nft_value_name(in->conf->bridge_name)));

@@ -139,6 +139,42 @@ struct nft_match nft_match_is(enum nft_field field, struct nft_value value)
 	return (struct nft_match){.key = {field}, .value = value};
 }
 
+struct nft_match nft_match_byte(enum nft_field field, uint8_t value)
+{
+	return nft_match_is(field, nft_value_byte(value));
+}
+
+struct nft_match nft_match_protocol(uint8_t protocol)
+{
+	return nft_match_byte(NFT_FIELD_PROTO, protocol);
+}
+
+struct nft_match nft_match_ether(uint16_t type)
+{
+	return nft_match_is(NFT_FIELD_ETHER_TYPE, nft_value_port(type));
+}
+
+#define TCP_SYN 0x02 /* RFC 9293 */
+#define TCP_ACK 0x10
+
+static struct nft_match match_tcp_flags(uint8_t flags, uint8_t mask)
+{
+	struct nft_match m = nft_match_byte(NFT_FIELD_TCP_FLAGS, flags);
+
+	m.other = nft_value_byte((uint8_t)~mask);
+	return m;
+}
+
+struct nft_match nft_match_syn(bool is_set)
+{
+	return match_tcp_flags(is_set ? TCP_SYN : 0, TCP_SYN);
+}
+
+struct nft_match nft_match_first_segment(void)
+{
+	return match_tcp_flags(TCP_SYN, TCP_SYN | TCP_ACK);
+}
+
 struct nft_match nft_match_bits(enum nft_field field, uint32_t bits, uint32_t mask)
 {
 	return (struct nft_match){

@@ -132,7 +132,22 @@ struct nft_match {
 	const char *set;
 };
 
+#define NFT_ETHER_IP(v6) ((v6) ? 0x86dd : 0x0800)
+#define NFT_ETHER_ARP	 0x0806
+
+/* Types of ICMPv6: RFC 4861. */
+#define NFT_NEIGHBOUR_SOLICIT 135
+#define NFT_NEIGHBOUR_ADVERT  136
+
 struct nft_match nft_match_is(enum nft_field field, struct nft_value value);
+struct nft_match nft_match_byte(enum nft_field field, uint8_t value);
+struct nft_match nft_match_protocol(uint8_t protocol);
+/* Matches an EtherType, such as NFT_ETHER_IP(). */
+struct nft_match nft_match_ether(uint16_t type);
+/* Matches a TCP segment with the flag SYN if `is_set`, and else one without it. */
+struct nft_match nft_match_syn(bool is_set);
+/* Matches the TCP segment that opens a connection: a SYN without ACK. */
+struct nft_match nft_match_first_segment(void);
 /* Matches if (field & mask) == bits. The field must be a number. */
 struct nft_match nft_match_bits(enum nft_field field, uint32_t bits, uint32_t mask);
 struct nft_match nft_match_saddr(const struct cidr *net);
