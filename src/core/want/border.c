@@ -8,12 +8,20 @@
 #include "model/kube.h"
 #include "model/service.h"
 
-#define OUTSIDE "outside"
-#define EXITS	"exits"
+#define OUTSIDE	   "outside"
+#define EXITS	   "exits"
+#define FROM_IPSEC "from_ipsec"
 
 /* The priority of the chain `routed`: after the masquerading of kube-proxy, Tailscale and the
  * administrator (100), and before ours (110). */
 #define PRIORITY_ROUTED 105
+
+/* The priority of the chain `label_ipsec`: before DNAT, after which no nat chain runs. */
+#define PRIORITY_LABEL (-190)
+
+/* The conntrack label 106, which marks a connection whose first packet IPsec has decrypted. */
+#define IPSEC_LABEL_BYTE 13
+#define IPSEC_LABEL_BIT	 4
 
 #define CT_SNAT	    0x10 /* IPS_SRC_NAT */
 #define CT_DNAT	    0x20 /* IPS_DST_NAT */
@@ -184,8 +192,36 @@ static void want_own_address(struct side *s)
 	end_chain(s);
 }
 
+/* Adds the chains that exempt connections from an IPsec tunnel. Their packets come in on a NIC, and
+ * only a hook before postrouting can tell that they were decrypted. Both chains are optional,
+ * because a kernel may lack IPsec or conntrack labels. */
+static void want_ipsec(struct side *s)
+{
+	const struct nft_value label = {.b[IPSEC_LABEL_BYTE] = IPSEC_LABEL_BIT};
+
+	begin_chain(s, "label_ipsec");
+	s->chain.optional = true;
+	s->chain.type = NFT_CHAIN_NAT;
+	s->chain.hook = FW_HOOK_PREROUTING;
+	s->chain.priority = PRIORITY_LABEL;
+	nft_chain_add(&s->chain, s->a,
+		      &(struct nft_rule){NFT_MATCHES(nft_match_byte(NFT_FIELD_SECPATH, 1),
+						     nft_match_daddr(s->network)),
+					 .action = NFT_DO_SET, .field = NFT_FIELD_CT_LABELS,
+					 .value = label});
+	end_chain(s);
+
+	begin_chain(s, FROM_IPSEC);
+	s->chain.optional = true;
+	nft_chain_add(
+		&s->chain, s->a,
+		&(struct nft_rule){NFT_MATCHES(nft_match_labels(label)), .action = NFT_DO_ACCEPT});
+	end_chain(s);
+}
+
 static void want_routed(struct side *s)
 {
+	want_ipsec(s);
 	begin_chain(s, BORDER_CHAIN_ROUTED);
 	s->chain.type = NFT_CHAIN_NAT;
 	s->chain.hook = FW_HOOK_POSTROUTING;
@@ -197,6 +233,8 @@ static void want_routed(struct side *s)
 	RETURN(s, nft_match_daddr(s->subnet));
 	RETURN(s, has_status(CT_DNAT));
 	exempt_hosts(s, false);
+	nft_chain_add(&s->chain, s->a,
+		      &(struct nft_rule){.action = NFT_DO_JUMP, .chain = FROM_IPSEC});
 	drop(s, comes_from_outside(), "other hosts may not reach pods with the address of a node");
 	end_chain(s);
 }

@@ -10,7 +10,8 @@
  *	own_address	They have an IPv6 address of this node as their source, but came in on a
  *			NIC. With IPv4, the kernel drops such packets.
  *	routed		Another host routes them through this node to a pod of another node.
- *			flannel's masquerade rules would give them this node's address.
+ *			flannel's masquerade rules would give them this node's address. Connections
+ *			from an IPsec tunnel are exempt, like those of other VPNs.
  *	to_unassigned	They are for Network, and would leave by the default route.
  *
  * The port guard's base chain at postrouting jumps to all but `routed`. So they see every packet,

@@ -24,11 +24,7 @@ static struct nft_match has_hops(const struct nft_chain *c, uint8_t hops)
 
 struct nft_match own_rules_match(uint8_t labels)
 {
-	struct nft_match none = {.key = {NFT_FIELD_CT_LABELS}};
-
-	memset(none.other.b, 0xff, sizeof(none.other.b));
-	none.other.b[OWN_TRAFFIC_LABEL_BYTE] = (uint8_t)~labels;
-	return nft_match_not(none);
+	return nft_match_labels((struct nft_value){.b[OWN_TRAFFIC_LABEL_BYTE] = labels});
 }
 
 void own_rules_keep_hops(struct nft_chain *c, const struct cidr *subnet, struct arena *a)

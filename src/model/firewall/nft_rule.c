@@ -47,6 +47,7 @@ enum nft_type nft_field_type(enum nft_field field)
 		[NFT_FIELD_ICMP_TYPE] = NFT_TYPE_PROTO,
 		[NFT_FIELD_REALM] = NFT_TYPE_NUMBER,
 		[NFT_FIELD_SOCKET_UID] = NFT_TYPE_NUMBER,
+		[NFT_FIELD_SECPATH] = NFT_TYPE_PROTO,
 		[NFT_FIELD_TCP_FLAGS] = NFT_TYPE_PROTO,
 		[NFT_FIELD_SADDR4_HEAD] = NFT_TYPE_PROTO,
 		[NFT_FIELD_DADDR4_HEAD] = NFT_TYPE_PROTO,
@@ -173,6 +174,15 @@ struct nft_match nft_match_syn(bool is_set)
 struct nft_match nft_match_first_segment(void)
 {
 	return match_tcp_flags(TCP_SYN, TCP_SYN | TCP_ACK);
+}
+
+struct nft_match nft_match_labels(struct nft_value labels)
+{
+	struct nft_match none = {.key = {NFT_FIELD_CT_LABELS}};
+
+	for (size_t i = 0; i < sizeof(labels.b); i++)
+		none.other.b[i] = (uint8_t)~labels.b[i];
+	return nft_match_not(none);
 }
 
 struct nft_match nft_match_bits(enum nft_field field, uint32_t bits, uint32_t mask)

@@ -95,6 +95,8 @@ enum _packed_ nft_field {
 	NFT_FIELD_INNER_MAC_SADDR, /* the source MAC address of the frame in a VXLAN packet */
 	/* The user who owns the packet's socket. A forwarded packet never matches. */
 	NFT_FIELD_SOCKET_UID,
+	/* 1 if IPsec has decrypted the packet. The kernel refuses this field at postrouting. */
+	NFT_FIELD_SECPATH,
 	NFT_FIELD__COUNT,
 };
 
@@ -148,6 +150,8 @@ struct nft_match nft_match_ether(uint16_t type);
 struct nft_match nft_match_syn(bool is_set);
 /* Matches the TCP segment that opens a connection: a SYN without ACK. */
 struct nft_match nft_match_first_segment(void);
+/* Matches a connection that has any of these conntrack labels. */
+struct nft_match nft_match_labels(struct nft_value labels);
 /* Matches if (field & mask) == bits. The field must be a number. */
 struct nft_match nft_match_bits(enum nft_field field, uint32_t bits, uint32_t mask);
 struct nft_match nft_match_saddr(const struct cidr *net);

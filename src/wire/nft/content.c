@@ -71,6 +71,7 @@ static const struct field {
 	[NFT_FIELD_CT_LABELS] = {&ct, {NFT_CT_LABELS}},
 	[NFT_FIELD_INNER_MAC_SADDR] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 22, 6}},
 	[NFT_FIELD_SOCKET_UID] = {&meta, {NFT_META_SKUID}},
+	[NFT_FIELD_SECPATH] = {&meta, {NFT_META_SECPATH}},
 };
 
 #define IP4_CHECKSUM_AT 10
