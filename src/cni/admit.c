@@ -96,15 +96,17 @@ static bool has_no_agent(const struct admit *a)
 }
 
 /* Isolates the pod if the agent has been missing for long. Returns whether the pod may start. An
- * agent that has started meanwhile may have missed the pod, and so must approve it. */
-static bool starts_in_quarantine(struct call *c, const struct cni_result *result)
+ * agent that has started meanwhile may have missed the pod, and so must approve it. `failure` is
+ * set if the pod could not be isolated. */
+static bool starts_in_quarantine(struct call *c, const struct cni_result *result,
+				 struct err *failure)
 {
 	struct admit *a = c->admit;
 
 	if (!has_no_agent(a) || !without_agent_is_due(a->env->policy_socket))
 		return false;
-	if (netns_enter(a->host_fd, NULL) < 0 ||
-	    without_agent_isolate(c, link_of(result), a->id, result, NULL) < 0)
+	if (netns_enter(a->host_fd, failure) < 0 ||
+	    without_agent_isolate(c, link_of(result), a->id, result, failure) < 0)
 		return false;
 	send_request(a);
 	return has_no_agent(a);
@@ -114,20 +116,21 @@ int admit_pod(struct call *c, const struct cni_result *result)
 {
 	const uint64_t end_ms = clock_ms() + ADMIT_MS;
 	struct admit *a = c->admit;
-	struct err why;
+	struct err why, quarantine = {""};
 
 	admit_ask(a, link_of(result), result);
 	if (!a || !a->request[0] || !a->env->policy_waits)
 		return 0;
-	if (starts_in_quarantine(c, result))
+	if (starts_in_quarantine(c, result, &quarantine))
 		return 0;
 	for (long ms = 1; !is_admitted(a, &why); ms = MIN(2 * ms, PAUSE_MAX_MS)) {
 		if (clock_ms() >= end_ms || call_stopped())
 			return cni_fail(
 				c->error, CNI_CODE_TRY_AGAIN,
 				"the pod's NetworkPolicies are not in force, so it may not start "
-				"yet: %s. See loden status on this node",
-				why.text);
+				"yet: %s%s%s. See loden status on this node",
+				why.text, quarantine.text[0] ? ". Its quarantine has failed: " : "",
+				quarantine.text);
 		nanosleep(&(struct timespec){.tv_nsec = ms * 1000000}, NULL);
 		send_request(a);
 	}

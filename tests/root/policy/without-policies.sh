@@ -78,6 +78,10 @@ want_exit 'a new pod waits' 1 add a6
 want_match 'the runtime learns why' 'no agent answers' "$out"
 # shellcheck disable=SC2016 # expanded by the inner shell
 on a sh -ec 'ip netns del a6; echo $(($(cat /run/loden/pods-waiting) - 60000)) >/run/loden/pods-waiting'
+on a sh -ec 'mv /run/loden/ports /run/ports; mkdir /run/loden/ports'
+want_exit 'it still waits if it cannot be isolated' 1 add a6
+want_match 'the runtime learns why' 'Its quarantine has failed: .*/run/loden/ports' "$out"
+on a sh -ec 'ip netns del a6; rmdir /run/loden/ports; mv /run/ports /run/loden/ports'
 pod_sandbox a6
 reaches 'a minute later it starts, and its node reaches it' a a6:80
 for from in a1 b1 b; do want_eq "$from does not" '' "$(must reached $from a6:80 a6:7000u)"; done
