@@ -9,10 +9,6 @@
 #include "os/nft/send.h"
 #include "wire/nft/ops.h"
 
-/* The size of the buffer for chains. A table's chains must fit together, because a packet that
- * meets some old and some new chains could escape both. */
-#define CHAINS_TX_BYTES (128 << 10)
-
 static int too_large(struct err *err)
 {
 	return err_set(err, -EMSGSIZE, "the change is too large for one transaction");
@@ -50,8 +46,8 @@ static int put_ours(struct nft *n, struct plan *plan, struct err *err)
 	if (n->outdated & 1u << object_nft_table(first)->role)
 		return err_set(err, -EAGAIN, "another program has changed the table meanwhile");
 	if (first->kind == OBJECT_NFT_CHAIN && plan->n > 1)
-		b = (struct nl_buf){.bytes = arena_array(&a, uint8_t, CHAINS_TX_BYTES),
-				    .size_bytes = CHAINS_TX_BYTES};
+		b = (struct nl_buf){.bytes = arena_array(&a, uint8_t, NFT_OPS_CHAINS_BYTES),
+				    .size_bytes = NFT_OPS_CHAINS_BYTES};
 	for (;; plan->n = (plan->n + 1) / 2) {
 		struct nft_batch t = nft_batch_begin(&b, nlsock_seq(&n->request), n->generation);
 

@@ -32,6 +32,7 @@ unit_agent = [
 	'own_lease',
 	'own_lease6',
 	'own_node',
+	'policy_batch',
 	'process',
 	'recorder',
 	'saved',
