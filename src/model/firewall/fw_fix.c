@@ -8,6 +8,7 @@
 #define RULE_SIZE 512
 #define PERMANENT "firewall-cmd --permanent "
 #define POLICY	  PERMANENT "--policy=loden-pods "
+#define RULE	  POLICY "--add-rich-rule='rule "
 
 /* Appends a line, unless it is there already or does not fit. A cut command could do something
  * else. */
@@ -28,6 +29,25 @@ static void add_option(struct text *t, const char *option, const char *value)
 {
 	if (value)
 		text_add(t, " %s %s", option, value);
+}
+
+/* Takes the next network of one IP family from a list of struct fw_fix_senders, and returns false
+ * at the list's end. The list may come from another node, so it is parsed. */
+static bool next_sender(const char **list, bool v6, char ret[CIDR_STRLEN])
+{
+	while (*(*list += strspn(*list, ","))) {
+		const size_t len = strcspn(*list, ",");
+		char word[CIDR_STRLEN + 1];
+		struct cidr net;
+
+		text_add(&TEXT(word), "%.*s", (int)len, *list);
+		*list += len;
+		if (cidr_parse(word, &net) && ip_is_v4(&net.ip) != v6) {
+			cidr_format(&net, ret);
+			return true;
+		}
+	}
+	return false;
 }
 
 /* ---- iptables and nft ---- */
@@ -189,22 +209,35 @@ static void allow_in_firewalld(const struct fw_fix *f, const struct fw_fix_traff
  * node itself. firewalld 2 applies no policy between two interfaces that are bound to no zone, such
  * as cni0 and flannel.1. So the commands bind the pod network to the zone that has filtered it so
  * far. A source binding takes precedence over an interface binding, so any other zone could cut
- * pods off from the node. */
+ * pods off from the node.
+ *
+ * A zone with forwarding on accepts all packets to its sources. So the policy, which comes before
+ * the zones, rejects other packets to pods. Priority 1 puts that rule after the policy's accepts.
+ * firewalld has accepted established connections and those after DNAT by then. */
 static void forward_in_firewalld(const struct fw_fix *f, const struct cidr *networks, size_t n,
 				 struct text *t)
 {
-	char net[CIDR_STRLEN];
+	char net[CIDR_STRLEN], node[CIDR_STRLEN];
 
-	add_line(t, "# allow forwarding from pods%s:",
+	add_line(t, "# allow forwarding from pods, and keep other hosts from routing to pods%s:",
 		 f->no_reload ? "" : "; the reload discards runtime-only rules");
 	add_line(t, PERMANENT "--get-policies | grep -qw loden-pods || " PERMANENT
 			      "--new-policy=loden-pods");
 	add_line(t, POLICY "--add-ingress-zone=ANY");
 	add_line(t, POLICY "--add-egress-zone=ANY");
 	for (size_t i = 0; i < n; i++) {
+		const int version = ip_is_v4(&networks[i].ip) ? 4 : 6;
+		const char *nodes = f->senders ? f->senders->direct : "";
+
 		cidr_format(&networks[i], net);
-		add_line(t, POLICY "--add-rich-rule='rule family=ipv%d source address=%s accept'",
-			 ip_is_v4(&networks[i].ip) ? 4 : 6, net);
+		add_line(t, RULE "family=ipv%d source address=%s accept'", version, net);
+		add_line(t, RULE "priority=1 family=ipv%d destination address=%s reject'", version,
+			 net);
+		while (next_sender(&nodes, version == 6, node))
+			add_line(t,
+				 RULE "family=ipv%d source address=%s "
+				      "destination address=%s accept'",
+				 version, node, net);
 		add_line(t,
 			 PERMANENT "--get-zone-of-source=%s || " PERMANENT BRIDGE_ZONE
 				   " --add-source=%s",
@@ -235,22 +268,15 @@ void fw_fix_allow(const struct fw_fix *f, const struct fw_fix_traffic *x, struct
 }
 
 /* Allows `x` for each source in a list of struct fw_fix_senders that has the IP family of `x`.
- * Returns the number of these sources. The list may come from another node, so it is parsed. */
+ * Returns the number of these sources. */
 static size_t allow_each(const struct fw_fix *f, struct fw_fix_traffic x, const char *list,
 			 struct text *t)
 {
-	char word[CIDR_STRLEN + 1], source[CIDR_STRLEN];
+	char source[CIDR_STRLEN];
 	size_t n = 0;
 
 	x.from = source;
-	for (size_t len; *(list += strspn(list, ",")); list += len) {
-		struct cidr net;
-
-		len = strcspn(list, ",");
-		text_add(&TEXT(word), "%.*s", (int)len, list);
-		if (!cidr_parse(word, &net) || ip_is_v4(&net.ip) == x.v6)
-			continue;
-		cidr_format(&net, source);
+	while (next_sender(&list, x.v6, source)) {
 		if (f->ufw && x.protocol && !x.port)
 			add_before_ufw(&x, t);
 		else

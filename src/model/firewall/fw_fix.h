@@ -9,13 +9,13 @@
  * A firewalld exception is made in the zone or policy that drops, before rich rules that reject.
  * For forwarding, the policy loden-pods accepts packets from the pod network, and opens no port of
  * the node. firewalld 2 needs that network to be bound to a zone, so the fix binds it to the zone
- * of cni0 or the default zone, whose hosts can then route to pods. This fix needs firewalld 0.9 and
- * a reload. A reload discards runtime rules, so doctor's fix instead trusts the pod network until
- * the next reload. */
+ * of cni0 or the default zone. The policy keeps that zone's hosts from routing to pods. This fix
+ * needs firewalld 0.9 and a reload. A reload discards runtime rules, so doctor's fix instead trusts
+ * the pod network until the next reload. */
 
 #include "model/firewall/fw.h"
 
-#define FW_FIX_SIZE 2048
+#define FW_FIX_SIZE 3072
 
 #define FW_FIX_SENDERS	    4 /* the most networks of nodes that a fix lists for each IP family */
 #define FW_FIX_SENDERS_SIZE (2 * FW_FIX_SENDERS * CIDR_STRLEN)

@@ -17,10 +17,10 @@
 #include "model/ip.h"
 
 #define CONDITION_TEXT_SIZE    400
-#define CONDITION_REMEDY_SIZE  1024
-#define CONDITION_NAME_SIZE    256 /* a Node's name has at most 253 characters */
+#define CONDITION_REMEDY_SIZE  3072 /* for firewalld's fix with dual-stack and host-gw */
+#define CONDITION_NAME_SIZE    256  /* a Node's name has at most 253 characters */
 #define CONDITION_COMMAND_SIZE (CONDITION_NAME_SIZE + 80)
-#define CONDITION_LINE_SIZE    1624 /* the buffer size for condition_format() */
+#define CONDITION_LINE_SIZE    3672 /* the buffer size for condition_format() */
 
 /* The most conditions of one kind in a list, so that one kind cannot hide the others. */
 #define LIMIT_CONDITIONS_OF_KIND 8

@@ -32,7 +32,7 @@ on a nft flush ruleset
 sick pods-not-forwarded 'by chain filter_FWD_public of firewalld' load firewalld.nft
 want_match 'the remedy for firewalld' "policy=loden-pods --add-rich-rule='rule family=ipv4 source address=10.244.0.0/16 accept'" \
 	"$(remedy pods-not-forwarded)"
-# The rule that it makes. rollout/crio-install runs it with the real firewalld.
+# The rule that it makes. firewall/firewalld runs it with the real firewalld.
 on a nft 'add chain inet firewalld filter_FWD_policy_loden-pods { ip saddr 10.244.0.0/16 accept; }
 	insert rule inet firewalld filter_FWD_public jump filter_FWD_policy_loden-pods'
 well pods-not-forwarded 'the remedy helps'

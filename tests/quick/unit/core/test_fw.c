@@ -351,14 +351,16 @@ static void test_explain(void **state)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain inet firewalld filter_FORWARD (priority 10, policy accept) "
-		"may drop pod packets: allow forwarding from pods; the reload "
-		"discards runtime-only rules: "
+		"may drop pod packets: allow forwarding from pods, and keep other hosts from "
+		"routing to pods; the reload discards runtime-only rules: "
 		"firewall-cmd --permanent --get-policies | grep -qw loden-pods || "
 		"firewall-cmd --permanent --new-policy=loden-pods; "
 		"firewall-cmd --permanent --policy=loden-pods --add-ingress-zone=ANY; "
 		"firewall-cmd --permanent --policy=loden-pods --add-egress-zone=ANY; "
 		"firewall-cmd --permanent --policy=loden-pods "
 		"--add-rich-rule='rule family=ipv4 source address=10.244.0.0/16 accept'; "
+		"firewall-cmd --permanent --policy=loden-pods --add-rich-rule='rule priority=1 "
+		"family=ipv4 destination address=10.244.0.0/16 reject'; "
 		"firewall-cmd --permanent --get-zone-of-source=10.244.0.0/16 || "
 		"firewall-cmd --permanent --zone=$(firewall-cmd --get-zone-of-interface=cni0) "
 		"--add-source=10.244.0.0/16; firewall-cmd --reload");
@@ -447,16 +449,23 @@ static void test_the_longest_fix_fits(void **state)
 				      .owner = FW_OWNER_NATIVE,
 				      .table_owned = true,
 				      .drops = true};
+	struct fw_fix_senders senders = {0};
+	struct text nodes = TEXT(senders.direct);
 	char buf[CONDITION_LINE_SIZE] = "";
 	struct text t = TEXT(buf);
 	struct setting s;
 
 	(void)state;
+	for (int i = 0; i < FW_FIX_SENDERS; i++)
+		text_add(&nodes,
+			 "192.168.100.10%d/32,fd00:1111:2222:3333:4444:5555:6666:777%d/128,", i, i);
 	setting_init(&s);
 	s.net.enabled[IPV6] = true;
 	assert_true(cidr_parse("192.168.128.0/17", &s.net.network[IPV4]));
 	assert_true(cidr_parse("fd00:1111:2222:3333:4444:5555::/96", &s.net.network[IPV6]));
-	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, NULL, found)));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &senders, found)));
+	assert_non_null(strstr(buf, "5555::/96 reject'"));
+	assert_non_null(strstr(buf, "6666:7773/128 destination"));
 	assert_non_null(strstr(buf, "5555::/96; firewall-cmd --reload"));
 	arena_fini(&s.arena);
 }
