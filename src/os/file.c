@@ -370,6 +370,19 @@ int file_remove(const char *path, struct err *err)
 	return unlink(path) < 0 && errno != ENOENT ? fail_change(err, "remove", path) : 0;
 }
 
+int file_discard(const char *path, struct err *err)
+{
+	_cleanup_(file_close) int fd = -1;
+	const int r = file_remove(path, err);
+
+	if (r == 0) {
+		sync_parent(path);
+		return 0;
+	}
+	fd = open(path, O_WRONLY | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);
+	return fd < 0 || fsync(fd) < 0 ? r : 0;
+}
+
 struct file_id file_identify(const char *path)
 {
 	struct stat st;

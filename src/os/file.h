@@ -95,6 +95,9 @@ int file_write(const char *path, const char *text, struct err *err);
 
 /* Removes a file. Also succeeds if the file does not exist. */
 int file_remove(const char *path, struct err *err);
+/* Removes a file, or empties it if its directory cannot be changed. Waits until the disk has that
+ * change, so that a power cut does not bring the content back. */
+int file_discard(const char *path, struct err *err);
 
 /* ---- directories ---- */
 

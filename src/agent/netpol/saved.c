@@ -84,7 +84,7 @@ static int write_file(const struct netpol *np, const char *path, bool only_pods,
 	int r;
 
 	if (!kinds)
-		return file_remove(path, err);
+		return file_discard(path, err);
 	r = file_new_open_secret(path, 0600, &s.file, err);
 	if (r < 0)
 		return r;
@@ -108,7 +108,7 @@ static int replace_or_delete(const struct netpol_saved *s, bool only_pods, struc
 	const int r = write_file(s->np, path, only_pods, err);
 
 	if (r < 0)
-		file_remove(path, NULL);
+		file_discard(path, NULL);
 	return r;
 }
 
@@ -119,7 +119,7 @@ static int do_job(void *arg, struct err *err)
 	const struct netpol_saved *s = arg;
 
 	if (s->job == JOB_DELETE)
-		return file_remove(s->path, err);
+		return file_discard(s->path, err);
 	if (replace_or_delete(s, true, err) == 0 && s->job == JOB_WRITE_PODS)
 		return 0;
 	return replace_or_delete(s, false, err);
@@ -143,7 +143,7 @@ static void mark(struct netpol_saved *s)
 	s->delete_ms = loop_now_ms(s->loop) + INCOMPLETE_MS;
 	if (file_replace(s->mark_path, "", NULL) == 0)
 		return;
-	file_remove(s->path, NULL);
+	file_discard(s->path, NULL);
 	s->version = s->relevant_version = 0;
 }
 
@@ -166,6 +166,10 @@ static void on_job_done(void *arg, int code, const struct err *err)
 	struct netpol_saved *s = arg;
 
 	s->problem = code ? *err : (struct err){""};
+	/* Deletes the outdated file if the child was killed or never ran. Each retry may end the
+	 * same way, for example if the child runs out of memory. */
+	if (code == -ECHILD && s->is_marked)
+		file_discard(s->path, NULL);
 	if (code) {
 		s->version = s->relevant_version = s->delete_ms = 0;
 		wake_in(s, RETRY_MS);
@@ -291,7 +295,7 @@ void netpol_saved_load(struct netpol_saved *s, bool is_first_start, source_event
 		log_unused(s->path, doubt);
 	/* With policies off, the file would become outdated. */
 	if (doubt || s->np->mode == NETPOL_OFF) {
-		if (file_remove(s->path, NULL) < 0)
+		if (file_discard(s->path, NULL) < 0)
 			mark(s);
 		s->delete_ms = 0;
 		return;
@@ -330,7 +334,7 @@ void netpol_saved_free(struct netpol_saved *s)
 	s->job = JOB_WRITE_ALL;
 	if (!netpol_version(s->np)) {
 		if (s->is_marked)
-			file_remove(s->path, NULL);
+			file_discard(s->path, NULL);
 	} else if (is_current(s) || do_job(s, &err) == 0) {
 		unmark(s);
 	} else {

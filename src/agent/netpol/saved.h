@@ -11,6 +11,8 @@
  *					gets a change, and lasts as long as the kernel's rules
  *	the disk is full		the file is deleted, which needs no space
  *	the lists stay incomplete	the same
+ *	the child process is killed	the same
+ *	the directory is unwritable	the file is emptied
  *	the disk is read-only		the mark; after a reboot, that it is still read-only */
 
 #include "agent/source.h"

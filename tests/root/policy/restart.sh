@@ -59,6 +59,22 @@ reboot() {
 	dual_stack a 1
 	mount_disk
 }
+# waits_after_power_cut WHAT: the fault ends with the power cut, and the saved policies lack the one that isolates a1
+waits_after_power_cut() {
+	agent_kill a
+	stop strace
+	reboot
+	start_alone
+	want_eq "$1: after a power cut, the outdated policies are not loaded" null "$(fact a .network_policy.policies)"
+	start_and_save
+	for pod in a1 a2; do pod_sandbox $pod && pod_status $pod; done
+	open_again "$1"
+}
+trace_agent() { # OPTION…: of strace
+	: >"$T/strace.log"
+	on_bg a strace strace -f -p "$(pid_of agent-a)" "$@"
+	wait_for 10 'strace is attached' grep -q attached "$T/strace.log"
+}
 
 mkdir "$T/disk"
 mount -t tmpfs -o size=1m tmpfs "$T/disk"
@@ -89,13 +105,31 @@ open_again 'after a kill'
 echo '--- a full disk'
 start_and_save
 head -c 2M /dev/zero >"$T/disk/fill" 2>/dev/null || :
+trace_agent -y -o "$T/calls" -e 'trace=/^unlink,fsync'
 isolate 'full disk'
 wait_for 10 'status shows the failure' has_condition a policy-save-failed
 want_exit 'the outdated file is deleted' 1 test -e "$T/disk/policies"
+stop strace
+want_match 'a power cut cannot undo that' 'fsync\([0-9]+</var/lib/loden>' \
+	"$(sed -n '/unlink.*\/policies"/,$p' "$T/calls")"
 agent_kill a
 rm "$T/disk/fill"
 stays_isolated 'full disk'
 open_again 'full disk'
+
+echo '--- a directory that cannot be changed'
+start_and_save
+on a mount --bind /var/lib/loden/policies /var/lib/loden/policies # so it can be neither replaced nor deleted
+isolate 'fixed directory'
+wait_for 10 'status shows the failure' has_condition a policy-save-failed
+waits_after_power_cut 'fixed directory'
+
+echo '--- the process that saves is killed each time'
+start_and_save
+trace_agent -o /dev/null -P /var/lib/loden/.policies.tmp -e 'inject=/^rename:error=EIO:signal=KILL'
+isolate 'killed child'
+wait_for 10 'status shows the failure' has_condition a policy-save-failed
+waits_after_power_cut 'killed child'
 
 echo '--- a read-only disk'
 policy_mode audit
