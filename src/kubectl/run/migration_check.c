@@ -301,8 +301,8 @@ static void check_enforcement_gap(struct migration_check *x)
 	if (n)
 		migration_check_add(
 			x, has_consent ? "differs" : "stops",
-			"the cluster has %zu policy object(s). None is enforced from step 2 "
-			"until the end of step 5 in " OTHER_NETWORK_PAGE
+			"the cluster has %zu policy object(s). None is enforced during step 4 "
+			"in " OTHER_NETWORK_PAGE
 			", so all pods accept all connections in that time%s",
 			n, has_consent ? "" : ". To accept that, add " CONSENT_FLAG);
 }

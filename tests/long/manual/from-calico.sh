@@ -89,11 +89,13 @@ imitate_felix b 2 1
 workload_add
 
 step_check Calico
-step_prepare_calico
 step_install
 step_install_back
 step_install
+step_suspend_calico
 move_both 10-calico.conflist
+step_enforce
+run_inline 'kubectl delete globalnetworkpolicies.crd.projectcalico.org default.migration'
 quiet kubectl delete -f "$T/calico.yml"
 step_clean calico
-step_enforce
+step_finish

@@ -28,9 +28,11 @@ done
 step_check Cilium
 step_prepare_cilium '--set kubeProxyReplacement=false,bpf.masquerade=false,socketLB.enabled=true'
 step_install
+step_cilium_policies never
 move_both 05-cilium.conflist
+step_enforce
 step_uninstall_cilium
 step_clean cilium
 quiet kubectl rollout restart deployment/web
 want_exit "the Service gets endpoints that Cilium's maps lack" 0 kubectl rollout status deployment/web --timeout=5m
-step_enforce
+step_finish

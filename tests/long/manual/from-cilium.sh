@@ -32,13 +32,15 @@ want_match 'and counts its policy' '1 object.*CiliumNetworkPolicy will stop' "$o
 want_match 'and avoids its port' 'backendPort=8473' "$VALUES"
 step_prepare_cilium ''
 step_install
+step_cilium_policies never
 step_move a 05-cilium.conflist
 step_move_back a 05-cilium.conflist
 move_both 05-cilium.conflist
+step_enforce
 
 on_laptop 'kubectl loden doctor a --fix --yes --allow=leftovers' || :
 want_exit 'doctor removes nothing of a Cilium that runs' 0 on a sh -ec 'ip link show cilium_vxlan; ls /sys/fs/bpf/cilium'
 step_uninstall_cilium
 step_clean cilium
-step_enforce
+step_finish
 want_match 'the policy is reported' 'nothing enforces 1 .*CiliumNetworkPolicy' "$(on_laptop 'kubectl loden status')"

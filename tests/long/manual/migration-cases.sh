@@ -198,18 +198,48 @@ step_clean() { # REGEX: of the old network's pods
 	done
 }
 
+# want_denied_by_loden: a new policy isolates a pod, which the clients have reached before
+want_denied_by_loden() {
+	quiet kubectl run isolated --image=localhost/test:1 --command -- httpd -f -h /etc
+	want_exit 'a pod starts' 0 kubectl wait pod/isolated --for=condition=Ready --timeout=5m
+	isolated_=$(kubectl get pod isolated -o 'jsonpath={.status.podIP}')
+	wait_for 30 'a client reaches it' kubectl exec daemonset/client -- ping -c 1 -W 2 "$isolated_"
+	quiet kubectl apply -f - <<-'END'
+		apiVersion: networking.k8s.io/v1
+		kind: NetworkPolicy
+		metadata: {name: isolated}
+		spec: {podSelector: {matchLabels: {run: isolated}}}
+	END
+	wait_for 30 'a policy keeps the client out' is_denied_ "$isolated_"
+	quiet kubectl delete networkpolicy/isolated pod/isolated --grace-period=1
+}
+
+is_denied_() { # ADDRESS
+	kubectl exec daemonset/client -- ping -c 1 -W 2 "$1" | grep '100% packet loss'
+}
+
+# step_enforce: the end of step 4, where the old network is still installed
 step_enforce() {
 	run_inline 'kubectl loden history NODE' 's|NODE|a|'
 	run_block 'networkPolicy=on'
+	want_denied_by_loden
+	want_no_request_failed 'policies are enforced'
+}
+
+step_enforce_back() {
+	run_block 'networkPolicy=on' 's/=on/=audit/g'
+}
+
+step_finish() {
+	run_block 'canary=true'
 	want_exit 'policies are on' 0 on_laptop 'kubectl loden status --for policies=on'
 	want_no_request_failed 'at the end'
 	want_no_match 'doctor finds no leftover' '\[old-|taint' "$(must_print on_laptop 'kubectl loden doctor')"
 }
 
-step_enforce_back() {
-	run_block 'networkPolicy=on' 's/=on/=audit/g; /pdb/d'
+step_finish_back() {
+	run_block 'canary=true' 's/=true/=false/; /pdb/d'
 	run_block 'install loden' '/pdb/!d'
-	want_exit 'policies are audited' 0 on_laptop 'kubectl loden status --for policies=audit'
 }
 
 # move_both FILE: moves the nodes, with pods of both networks in between
@@ -223,14 +253,19 @@ move_both() {
 	want_match 'no pod is left' 'All pods have addresses from' "$(on_laptop 'kubectl loden status')"
 }
 
-step_prepare_calico() {
+step_suspend_calico() {
 	run_block 'GlobalNetworkPolicy'
+}
+
+step_cilium_policies() { # MODE: "never" suspends them, and "default" undoes that
+	run_block 'policyEnforcementMode' "s|cilium/cilium --version VERSION|$CILIUM_CHART|; s|never|$1|"
+	want_no_request_failed "Cilium's policy mode is $1"
 }
 
 step_prepare_cilium() { # FLAGS: further ones, from the page
 	[ -z "$1" ] ||
 		want_exit 'the page has them' 0 grep -F -- "\`$1\`" "$ROOT/docs/install/from-cilium-or-calico.md"
-	run_block 'upgrade cilium' "s|cilium/cilium --version VERSION|$CILIUM_CHART $1|
+	run_block 'customConf' "s|cilium/cilium --version VERSION|$CILIUM_CHART $1|
 		s|BYTES|$(on a ip -j link show cilium_host | jq '.[0].mtu')|"
 	want_no_request_failed 'Cilium is prepared'
 }
