@@ -373,12 +373,15 @@ int file_remove(const char *path, struct err *err)
 int file_discard(const char *path, struct err *err)
 {
 	_cleanup_(file_close) int fd = -1;
-	const int r = file_remove(path, err);
+	int r;
 
-	if (r == 0) {
+	if (unlink(path) == 0) {
 		sync_parent(path);
 		return 0;
 	}
+	if (errno == ENOENT)
+		return 0;
+	r = fail_change(err, "remove", path);
 	fd = open(path, O_WRONLY | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);
 	return fd < 0 || fsync(fd) < 0 ? r : 0;
 }
