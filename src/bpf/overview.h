@@ -143,8 +143,8 @@
  * token.
  *
  * loden_busy is a ring buffer from the programs to the agent. It carries busy flows, flows that
- * need limits, busy peers, and requests to visit the flows or to check for packet captures (enum
- * fast_news).
+ * need limits, busy peers, and requests to visit the flows or to check for packet captures and new
+ * eBPF programs (enum fast_news).
  *
  *
  * What ends a permit
@@ -163,6 +163,8 @@
  *     for a second after each check that finds none. The programs request the next check after half
  *     a second and 16 packets, so an idle node does not wake up. The agent also checks when an
  *     interface changes, as by tcpdump's promiscuous mode, and when `loden why` asks.
+ *
+ *   - Another program's new tcx or XDP program. The agent looks for one in the same checks.
  *
  *   - A stalled agent. The shortcut stops because these checks do, and flows get no more permits
  *     after 3 s. If the agent exits or crashes, the kernel detaches the programs.

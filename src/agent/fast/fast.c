@@ -97,7 +97,7 @@ void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *p
 void fast_agent_check_captures(struct fast_agent *f)
 {
 	if (f && f->runs)
-		changes_check_captures(f, FAST_CHECK_NOW);
+		changes_check(f, FAST_CHECK_NOW);
 }
 
 /* ---- running ---- */
@@ -108,7 +108,7 @@ static void on_news(void *arg, int fd _unused_)
 	struct fast_tuple news;
 	size_t n = 0;
 
-	changes_check_captures(f, FAST_CHECK_IF_OLD);
+	changes_check(f, FAST_CHECK_IF_OLD);
 	changes_watch_routes(f);
 	for (; n < SLICE && programs_next_busy(&f->programs, &news); n++) {
 		if (news.protocol == FAST_NEWS_PEER)
@@ -162,6 +162,7 @@ static void look(void *arg)
 		f->arena = arena;
 	if (r == -EAGAIN)
 		return;
+	f->has_new_program = false;
 	f->look_problem = r < 0 ? err : (struct err){""};
 	attach_choose(f);
 	if (f->rules_changed || f->inventory.n_links > n_before || legacy_is_used("/proc"))

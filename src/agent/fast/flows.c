@@ -23,8 +23,8 @@ static void read_timeouts(struct grants *g)
 static void go_on(struct fast_agent *f, uint64_t at_ms)
 {
 	if (f->grants->n_granted)
-		changes_check_captures(f, FAST_CHECK_IF_OLD);
-	if (f->choice.on && !f->captured)
+		changes_check(f, FAST_CHECK_IF_OLD);
+	if (f->choice.on && !f->paused)
 		f->programs.table->alive_until_ns = (clock_ms() + ALIVE_MS) * 1000000;
 	changes_watch_routes(f);
 	f->visit_ms = MIN(f->visit_ms, at_ms);
@@ -126,7 +126,7 @@ void fast_flows_take(struct fast_agent *f, const struct fast_tuple *news)
 {
 	if (news->protocol == FAST_NEWS_VISIT)
 		f->visit_ms = 0;
-	else if (!f->choice.on || f->captured)
+	else if (!f->choice.on || f->paused)
 		return;
 	else if (fast_table_has(f->programs.table, news))
 		revisit(f, news);

@@ -47,9 +47,9 @@ struct fast_agent {
 	struct fast_node node; /* valid if `has_node` */
 	bool has_node, runs;
 	struct loop_watch *news;
-	int packet_fd; /* borrowed */
-	bool captured;
-	uint64_t checked_ms; /* the time of the last check for captures */
+	int packet_fd;	     /* borrowed */
+	bool paused;	     /* a capture or another eBPF program would miss accelerated packets */
+	uint64_t checked_ms; /* the time of the last changes_check() */
 
 	/* attach.c and changes.c */
 	struct arena arena; /* holds the data of `inventory` */
@@ -58,8 +58,10 @@ struct fast_agent {
 	struct fast_attachment *attached;
 	size_t n_attached, attached_room;
 	struct loop_watch *look_timer, *attach_timer, *count_timer;
-	uint64_t look_ms;    /* when the next read of the interfaces is due */
-	uint64_t counted_ms; /* when the packet counters of the pod interfaces were last read */
+	uint64_t look_ms;     /* when the next read of the interfaces is due */
+	uint64_t counted_ms;  /* when the packet counters of the pod interfaces were last read */
+	uint64_t programs_ms; /* when the interfaces were last checked for new eBPF programs */
+	bool has_new_program; /* that check has found a program that `inventory` lacks */
 	struct err look_problem;
 	struct fast_listener listeners[INVENTORY_NEWS__COUNT];
 
@@ -144,9 +146,9 @@ void changes_listen(struct fast_agent *f, bool on);
 /* Subscribes to route and neighbour notifications while packets use the fast path, and unsubscribes
  * otherwise. */
 void changes_watch_routes(struct fast_agent *f);
-/* Ends all permits if a packet capture runs. Otherwise lets the shortcut work for another
- * second. */
-void changes_check_captures(struct fast_agent *f, enum fast_check how);
+/* Checks for packet captures and new eBPF programs, which cause no notification. Ends all permits
+ * if one of them would miss packets. Otherwise lets the shortcut work for another second. */
+void changes_check(struct fast_agent *f, enum fast_check how);
 /* Schedules reading the interfaces again, in `ms` at the latest. */
 void changes_poll_in(struct fast_agent *f, uint64_t ms);
 /* Schedules the next regular read of the interfaces, or a retry. Call it after each read. */

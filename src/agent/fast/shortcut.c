@@ -31,7 +31,7 @@ static void send_probes(struct fast_agent *f, const struct proof *proof)
 	echo = proofs_echo_target(proof);
 	v6 = !ip_is_v4(&echo);
 	size_bytes = f->proofs->paths[v6].mtu_bytes;
-	changes_check_captures(f, FAST_CHECK_IF_OLD);
+	changes_check(f, FAST_CHECK_IF_OLD);
 	ping_send(&f->ping, &echo, proof->number, size_bytes);
 	udp_probe_send(&f->udp_probe, &(struct udp_probe_packet){
 					      .to = proofs_datagram_target(proof),
@@ -98,7 +98,7 @@ void shortcut_prove(struct fast_agent *f, const struct fast_tuple *news)
 	const bool v6 = news->v6;
 	struct planner_snapshot know;
 
-	if (f->captured || !planner_snapshot_version(f->planner))
+	if (f->paused || !planner_snapshot_version(f->planner))
 		return;
 	planner_snapshot(f->planner, &know);
 	for (const struct peer *p = know.peers; p < know.peers + know.n; p++) {

@@ -155,8 +155,15 @@ struct fast_link {
 	bool is_ptp;		 /* the interface belongs to a ptp pod, and is not a bridge port */
 	bool filters;		 /* the interface has an ingress or clsact qdisc */
 	bool queue;		 /* the interface has a qdisc other than noqueue */
-	bool programs;		 /* the interface has XDP or tcx programs of other software */
+	bool programs;		 /* the interface has tcx programs of other software */
 	bool software_checksums; /* an overlay whose TX checksum offload is off */
+	/* An XDP program would miss accelerated packets. On the bridge or an overlay, any XDP
+	 * program counts. On a busy pod's veth, only a generic one at the pod's end does, because
+	 * Linux does not run that for redirected packets. */
+	bool xdp;
+	/* The other end of a veth: its index, or 0, and its netns id, or -1 for this namespace. */
+	uint32_t peer;
+	int32_t peer_nsid;
 	struct mac mac;
 	uint32_t mtu_bytes;
 	struct link_ports source_ports; /* only for a VXLAN interface */

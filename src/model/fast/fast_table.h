@@ -47,7 +47,7 @@ enum fast_map {
  * fast_tuple with one of these values in `protocol`. */
 enum fast_news {
 	FAST_NEWS_VISIT,       /* the agent must check all flows now */
-	FAST_NEWS_CHECK = 256, /* the agent must check whether a packet capture runs */
+	FAST_NEWS_CHECK = 256, /* the agent must check for captures and new eBPF programs */
 	FAST_NEWS_PEER, /* the agent must probe a busy peer, whose MAC address is in from_be */
 };
 

@@ -54,13 +54,11 @@ static bool role_of(const struct reading *r, const struct nl_link *l, enum fast_
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	struct reading *r = arg;
-	struct between_link more;
 	struct fast_link *l;
 	struct nl_link link;
 	enum fast_role role;
 
-	if (nl_link_decode(m, &link) != 0 || !role_of(r, &link, &role) ||
-	    !between_decode_link(m, &more))
+	if (nl_link_decode(m, &link) != 0 || !role_of(r, &link, &role))
 		return 0;
 	r->s.links = arena_room(r->a, r->s.links, r->s.n_links, &r->room, sizeof(*l));
 	l = &r->s.links[r->s.n_links++];
@@ -69,7 +67,8 @@ static int on_link(void *arg, const struct nl_msg *m)
 		.role = role,
 		.is_ptp = role == FAST_PORT && !link.master,
 		.ethernet = link.type == ARPHRD_ETHER,
-		.programs = more.xdp,
+		.peer = link.kind == NL_LINK_VETH ? link.peer : 0,
+		.peer_nsid = link.peer_elsewhere ? (int32_t)link.peer_nsid : -1,
 		.mac = link.mac,
 		.mtu_bytes = link.mtu_bytes,
 	};
@@ -130,6 +129,47 @@ static bool conntrack_counts(void)
 	       value[0] != '0';
 }
 
+static int on_xdp(void *link, const struct nl_msg *m)
+{
+	return between_decode_link(m, link) ? 0 : -EBADMSG;
+}
+
+/* Returns the value of fast_link.xdp. An interface that cannot be read counts as having a program,
+ * unless the interface or its network namespace is gone. */
+static bool has_xdp(struct nlsock *s, const struct fast_link *l)
+{
+	const bool is_port = l->role == FAST_PORT;
+	struct nl_buf b = NL_BUF((uint8_t[64]){0});
+	struct between_link link = {0};
+	struct nl_ack ack;
+	int r;
+
+	if (l->role == FAST_UPLINK || (is_port && !(l->peer && l->traffic.is_busy)))
+		return false;
+	if (is_port)
+		between_get_link_in(&b, nlsock_seq(s), l->peer_nsid, l->peer);
+	else
+		between_get_link_in(&b, nlsock_seq(s), -1, l->ifindex);
+	r = nlsock_request(s, &b, on_xdp, &link, &ack);
+	if (r < 0)
+		return r != -ENODEV && r != -EINVAL;
+	return link.generic_xdp || (link.xdp && !is_port);
+}
+
+int inventory_read_programs(const struct programs *p, struct fast_link *links, size_t n,
+			    struct err *err)
+{
+	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
+	uint8_t rx[NLSOCK_RX_BYTES];
+	const int r = nlsock_open(&s, NETLINK_ROUTE, rx, err);
+
+	for (struct fast_link *l = links; r == 0 && l < links + n; l++) {
+		programs_look(p, l);
+		l->xdp = has_xdp(&s, l);
+	}
+	return r;
+}
+
 int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err)
 {
@@ -145,10 +185,12 @@ int inventory_read(const struct programs *p, const struct fast_node *node, struc
 	for (struct fast_link *l = reading.s.links; l < reading.s.links + reading.s.n_links; l++) {
 		const struct fast_link *before = inventory_find(ret, l->ifindex);
 
-		programs_look(p, l);
 		if (before)
 			l->traffic = before->traffic;
 	}
+	r = inventory_read_programs(p, reading.s.links, reading.s.n_links, err);
+	if (r < 0)
+		return r;
 	reading.s.conntrack_counts = conntrack_counts();
 	*ret = reading.s;
 	return 0;

@@ -18,6 +18,11 @@ struct inventory {
 int inventory_read(const struct programs *p, const struct fast_node *node, struct arena *a,
 		   struct inventory *ret, struct err *err);
 
+/* Reads only the eBPF programs of these interfaces, into their fields `programs`, `xdp` and
+ * `in_place`. Returns 0 or -errno. */
+int inventory_read_programs(const struct programs *p, struct fast_link *links, size_t n,
+			    struct err *err);
+
 /* Returns the link with this index, or NULL. */
 struct fast_link *inventory_find(const struct inventory *s, uint32_t ifindex);
 

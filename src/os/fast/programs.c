@@ -263,6 +263,7 @@ int programs_attach(const struct programs *p, const struct fast_link *l, enum fa
 
 void programs_look(const struct programs *p, struct fast_link *l)
 {
+	l->programs = false;
 	for (enum fast_side side = 0; side < FAST_SIDES; side++) {
 		const uint32_t id = p->ids[program_of(l, side)];
 		struct bpf_call_list found;

@@ -91,6 +91,7 @@ bool between_decode_link(const struct nl_msg *m, struct between_link *ret)
 		return false;
 	a = find_in(attrs, IFLA_XDP, IFLA_XDP_PROG_ID);
 	*ret = (struct between_link){nl_get_u32(&a), -1, h.ifi_flags & IFF_NOARP};
+	ret->generic_xdp = find_in(attrs, IFLA_XDP, IFLA_XDP_SKB_PROG_ID).value.n != 0;
 	if (nl_attr_find(attrs, IFLA_LINK_NETNSID, &a))
 		ret->namespace = (int32_t)nl_get_u32(&a);
 	nl_attr_find(attrs, IFLA_LINKINFO, &info);
@@ -123,6 +124,17 @@ bool between_get_addresses_in(struct nl_buf *b, uint32_t seq, int32_t namespace,
 	nl_begin(b, RTM_GETADDR, DUMP, seq, &(struct ifaddrmsg){v6 ? AF_INET6 : AF_INET},
 		 sizeof(struct ifaddrmsg));
 	nl_put_u32(b, IFA_TARGET_NETNSID, (uint32_t)namespace);
+	return nl_end(b);
+}
+
+bool between_get_link_in(struct nl_buf *b, uint32_t seq, int32_t namespace, uint32_t ifindex)
+{
+	const struct ifinfomsg h = {.ifi_index = (int)ifindex};
+
+	nl_begin(b, RTM_GETLINK, NLM_F_REQUEST, seq, &h, sizeof(h));
+	nl_put_u32(b, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+	if (namespace >= 0)
+		nl_put_u32(b, IFLA_TARGET_NETNSID, (uint32_t)namespace);
 	return nl_end(b);
 }
 

@@ -34,6 +34,7 @@ struct between_link {
 	const char *held;  /* STP state of a port that is up but not forwarding; else NULL */
 	bool locked;	   /* the port accepts only MAC addresses that are already in the FDB */
 	bool unflooded;	   /* the bridge does not flood broadcasts or multicasts to this port */
+	bool generic_xdp;  /* an XDP program is attached in generic mode, and not in the driver */
 };
 
 bool between_decode_link(const struct nl_msg *m, struct between_link *ret);
@@ -42,6 +43,9 @@ bool between_decode_link(const struct nl_msg *m, struct between_link *ret);
  * CAP_NET_ADMIN. `namespace` is the netns id of the other namespace, as in struct between_link. */
 bool between_get_links_in(struct nl_buf *b, uint32_t seq, int32_t namespace);
 bool between_get_addresses_in(struct nl_buf *b, uint32_t seq, int32_t namespace, bool v6);
+
+/* Requests one link. `namespace` is as in struct between_link, so it may also be -1. */
+bool between_get_link_in(struct nl_buf *b, uint32_t seq, int32_t namespace, uint32_t ifindex);
 
 /* Decodes the name of an nf_tables table. Returns false unless the table's family is arp. */
 bool between_decode_arp_table(const struct nl_msg *m, char *ret, size_t size_bytes);

@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """What rules, filters and other programs do to fast flows."""
-import contextlib
-import ctypes
 import os
-import platform
 import socket
 import struct
 import time
 
+from filters import XDP_NATIVE, drops, drops_soon, reads_interfaces, tcx_filter, xdp_filter
 from lab import (PATIENCE_S, PORT, SERVICE, TCP, UDP, Flow, address, case, chain, changed, forwarded, heard, link_of,
-                 on, plugin, serve, sock, status, tap, through_overlay, until)
+                 on, plugin, serve, sock, start_agent, status, stop_agent, tap, through_overlay, until)
 
 
 @case
@@ -188,40 +186,61 @@ def left_alone(node, link, reason):
     until(f'{link} is left alone', lambda: {'link': link, 'reason': reason} in status(node)['left_alone'])
 
 
-@contextlib.contextmanager
-def program(node, link, egress=False):
-    """Another program of tcx, which passes all packets on."""
-    def bpf(command, layout, *values):
-        attribute = ctypes.create_string_buffer(struct.pack(layout, *values), 128)
-        fd = ctypes.CDLL(None).syscall(321 if platform.machine() == 'x86_64' else 280, command, attribute, 128)
-        assert fd >= 0
-        return fd
-    sock(node, False, UDP).close()  # leaves this process on the node
-    code = ctypes.create_string_buffer(struct.pack('BBhiBBhi', 0xb7, 0, 0, -1, 0x95, 0, 0, 0))
-    licence = ctypes.create_string_buffer(b'')
-    with open(bpf(5, 'IIQQ', 3, 2, ctypes.addressof(code), ctypes.addressof(licence))) as loaded:
-        with open(bpf(28, 'III', loaded.fileno(), socket.if_nametoindex(link), 46 + egress)):
-            def order():
-                ids = (ctypes.c_uint32 * 8)()
-                bpf(16, 'IIIIQI', socket.if_nametoindex(link), 46 + egress, 0, 0, ctypes.addressof(ids), 8)
-                return [n for n in ids if n]
-            yield order
-
-
 @case
 def other_programs():
     """another program of tcx sees every packet: on a pod's link, on the VXLAN link, and on the bridge"""
     flow = Flow(UDP).fast()
-    with program('a', link_of('a1')) as order:
+    with tcx_filter('a', link_of('a1')) as order:
         ours, other = sorted(order())
         until('ours is the last again', lambda: flow.talk(5) or order() == [other, ours])
         flow.fast()
-    with program('a', 'flannel.1', egress=True):
+    with tcx_filter('a', 'flannel.1', egress=True):
         on('a', 'ip link set lo alias wake')
         left_alone('a', 'flannel.1', 'watched')
         flow.becomes(through_overlay, 'a').fast()
     turns_off(flow, changed('a', 'tc qdisc add dev cni0 root tbf rate 1gbit burst 1mb limit 1mb',
                             'tc qdisc del dev cni0 root'), 'cni0 has a qdisc')
+
+
+@case
+def later_programs():
+    """a program that is attached without a notification soon filters a cached flow"""
+    flow = Flow(UDP)
+    for node, new_filter in (('a', tcx_filter('a', link_of('a1'))), ('a', tcx_filter('a', 'cni0')),
+                             ('a', xdp_filter('a', 'cni0')), ('b', tcx_filter('b', 'flannel.1'))):
+        flow.fast()
+        reads_interfaces(node)
+        with new_filter:
+            drops_soon(flow)
+        reads_interfaces(node)
+
+
+@case
+def pod_xdp():
+    """a pod's generic XDP filter gets every packet, and other pods' flows stay cached"""
+    flow, other = Flow(UDP, to=None, pod='a2').fast(), Flow(UDP).fast()
+    with xdp_filter('a2', 'eth0'):
+        drops_soon(flow)
+        left_alone('a', link_of('a2'), 'watched')
+        other.fast()
+        stop_agent('a')  # the next agent finds the filter before it caches a packet
+        start_agent('a')
+        drops(flow, 4)
+    flow.fast()
+
+
+@case
+def pod_filters():
+    """a pod's native XDP, tcx and tc filters get cached packets, too"""
+    flow, tc = Flow(UDP, to=None, pod='a2'), 'tc -n a2'
+    # The classic BPF program returns TC_ACT_SHOT for a frame of 62 bytes.
+    classic = changed('a', f'{tc} qdisc add dev eth0 clsact; {tc} filter add dev eth0 ingress '
+                      "bpf da bytecode '4,128 0 0 0,21 0 1 62,6 0 0 2,6 0 0 0'", f'{tc} qdisc del dev eth0 clsact')
+    for own_filter in xdp_filter('a2', 'eth0', XDP_NATIVE), tcx_filter('a2', 'eth0'), classic:
+        flow.fast()
+        with own_filter:
+            drops(flow, 1.5)
+            flow.fast()
 
 
 @case

@@ -5,8 +5,9 @@ import socket
 import struct
 import time
 
-from lab import (PORT, TCP, UDP, Flow, address, case, chain, changed, heard, holds_bpf, link_of, on, plugin, read, sock,
-                 start_agent, stop_agent, through_overlay, until, whole_status)
+from filters import drops, drops_soon, reads_interfaces, tcx_filter
+from lab import (PORT, TCP, UDP, Flow, TooSlow, address, case, chain, changed, heard, holds_bpf, link_of, on, plugin,
+                 read, sock, start_agent, stop_agent, through_overlay, until, whole_status)
 
 
 def status(node):
@@ -143,6 +144,21 @@ def vxlan_users():
     policy = 'src 198.51.100.1 dst 192.168.77.1 dir in'
     steps_back(flow, changed('a', f'ip xfrm policy add {policy} tmpl proto esp',
                              f'ip xfrm policy delete {policy}'), 'IPsec')
+
+
+@case
+def later_program():
+    """a tcx program on the VXLAN interface soon filters a busy flow, and after an idle time from the first packet"""
+    flow = Flow(UDP).short()
+    reads_interfaces('a')
+    with tcx_filter('a', 'flannel.1', egress=True):
+        drops_soon(flow)
+    reads_interfaces('a')
+    flow.short()
+    with tcx_filter('a', 'flannel.1', egress=True):
+        time.sleep(1.6)
+        drops(flow, 1)
+    reads_interfaces('a')
 
 
 @case

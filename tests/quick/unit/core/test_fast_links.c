@@ -156,6 +156,36 @@ static void obstacles(void **state)
 	want(&node, LINKS_FREE, false, "-- -- -- -- off");
 }
 
+static void xdp_programs_get_every_packet(void **state _unused_)
+{
+	const struct fast_node node = node_with(BACKEND_VXLAN, false);
+
+	links[POD].xdp = true;
+	want(&node, LINKS_FREE, false, "io io -- -- on");
+	assert_int_equal(links[POD].alone, FAST_ALONE_WATCHED);
+	links[POD].filters = true;
+	want(&node, LINKS_FREE, false, "io io -- -- on");
+	links[BRIDGE].xdp = true;
+	want(&node, LINKS_FREE, false, "-- -- -- -- off");
+}
+
+static void only_a_program_that_may_be_bypassed_is_new(void **state _unused_)
+{
+	const struct fast_link alone = {.in_place = {true, true}}, deleted = {0};
+	const struct fast_link shared = {.programs = true, .in_place = {true, true}};
+	const struct fast_link displaced = {.programs = true, .in_place[FAST_OUT] = true};
+	const struct fast_link with_xdp = {.xdp = true, .in_place = {true, true}};
+
+	assert_true(links_has_new_program(&alone, &shared));
+	assert_true(links_has_new_program(&shared, &displaced));
+	assert_true(links_has_new_program(&alone, &with_xdp));
+	assert_false(links_has_new_program(&shared, &shared));
+	assert_false(links_has_new_program(&displaced, &displaced));
+	assert_false(links_has_new_program(&with_xdp, &with_xdp));
+	assert_false(links_has_new_program(&shared, &alone));
+	assert_false(links_has_new_program(&alone, &deleted));
+}
+
 /* For each link "io" if it gets both programs; then what is skipped, or why not. */
 static void want_skips(const struct fast_node *node, enum links_obstacle rules, bool ipsec,
 		       const char *wanted)
@@ -333,6 +363,8 @@ int main(void)
 		cmocka_unit_test(a_port_is_busy_after_two_full_intervals),
 		cmocka_unit_test(a_receiver_is_busy_but_not_by_floods),
 		cmocka_unit_test(obstacles),
+		cmocka_unit_test(xdp_programs_get_every_packet),
+		cmocka_unit_test(only_a_program_that_may_be_bypassed_is_new),
 		cmocka_unit_test(shortcut),
 		cmocka_unit_test(packets),
 		cmocka_unit_test(external),

@@ -11,9 +11,7 @@ from sockets import Sockets
 
 # Those of the differences in docs/reference/fast-path.md that this test can observe. A row has the level, and regular
 # expressions for the step and the subject.
-ACCEPTED = [
-    (FLOW_CACHE, 'generic XDP', 'sockets|datagram in a pod'),
-]
+ACCEPTED = []
 
 # How long a step waits for packets that another CPU delivers. It ends before TCP would retransmit a lost one.
 LATE_S = .15

@@ -13,6 +13,7 @@ from objects import ADDRESS, NODES, OPEN, OUTSIDE, PODS, PORTS, SERVICE, node_po
 from sockets import Flow, Sockets
 
 PERMIT_S = 1.1  # a little longer than a permit lasts
+NEW_PROGRAM_S = 2.5 * lab.SLOW  # the agent needs about a second to notice a new eBPF program
 ROUNDS, PAUSE_S = 16, .12  # of each half of the traffic
 LEAST_SHARE = .1
 N_HEADER_RULES = 6
@@ -162,8 +163,13 @@ class Traffic:
             self.step('path MTU of TCP', Sockets.send_and_wait, flow, 12000)
 
     def xdp(self):
-        self.comparison.each(lambda cluster: cluster.hosts['a1'].attach_xdp())
+        """Attaches a filter in a pod whose flows are cached. That ends their caching, so this step is the last."""
         self.warm_up()
+        self.comparison.each(lambda cluster: cluster.hosts['a1'].attach_xdp())
+        end = time.monotonic() + NEW_PROGRAM_S
+        while time.monotonic() < end:
+            self.talk_steadily()
+            time.sleep(PAUSE_S)
         for flow in self.steady:
             self.step('generic XDP', Sockets.send, flow, *[XDP_DROPS_BYTES - (42, 62)[flow.v6]] * 4)
 
@@ -198,6 +204,6 @@ class Traffic:
         self.header_rules()
         if not settings.narrow_pod and not self.comparison.differences:  # after a fault, it may wait in vain
             self.path_mtu()
-        self.xdp()
         self.new_mac()
+        self.xdp()
         return {level: (first[level] + second[level]) / 2 for level in first}

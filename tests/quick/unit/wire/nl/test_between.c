@@ -97,6 +97,32 @@ static void test_bridge_settings_that_drop_packets_are_read(void **state _unused
 	}
 }
 
+static bool has_generic_xdp(uint16_t id_of_mode)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct between_link link;
+	struct nl_msg m;
+	size_t xdp;
+
+	nl_begin(&b, RTM_NEWLINK, 0, 0, &(struct ifinfomsg){.ifi_index = 9},
+		 sizeof(struct ifinfomsg));
+	nl_put_str(&b, IFLA_IFNAME, "x");
+	xdp = nl_nest(&b, IFLA_XDP);
+	nl_put_u32(&b, id_of_mode, 7);
+	nl_put_u32(&b, IFLA_XDP_PROG_ID, 7);
+	nl_nest_end(&b, xdp);
+	m = end_message(&b);
+	assert_true(between_decode_link(&m, &link));
+	assert_int_equal(link.xdp, 7);
+	return link.generic_xdp;
+}
+
+static void test_the_mode_of_an_xdp_program_is_read(void **state _unused_)
+{
+	assert_true(has_generic_xdp(IFLA_XDP_SKB_PROG_ID));
+	assert_false(has_generic_xdp(IFLA_XDP_DRV_PROG_ID));
+}
+
 static bool is_arp_table(uint8_t type, uint8_t family, const char *name)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -153,6 +179,10 @@ static void test_requests_name_the_other_namespace(void **state _unused_)
 	assert_int_equal(nl_get_u32(ATTR(&b, ifinfomsg, IFLA_TARGET_NETNSID)), 4);
 	assert_true(between_get_addresses_in(&b, 1, 5, false));
 	assert_int_equal(nl_get_u32(ATTR(&b, ifaddrmsg, IFA_TARGET_NETNSID)), 5);
+	assert_true(between_get_link_in(&b, 1, 0, 2)); /* 0 is a valid id */
+	assert_int_equal(ATTR(&b, ifinfomsg, IFLA_TARGET_NETNSID)->value.n, 4);
+	assert_true(between_get_link_in(&b, 1, -1, 2));
+	assert_int_equal(ATTR(&b, ifinfomsg, IFLA_TARGET_NETNSID)->value.n, 0);
 }
 
 int main(void)
@@ -160,6 +190,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_filters_have_programs_and_queues_have_drops),
 		cmocka_unit_test(test_bridge_settings_that_drop_packets_are_read),
+		cmocka_unit_test(test_the_mode_of_an_xdp_program_is_read),
 		cmocka_unit_test(test_only_named_arp_tables_are_read),
 		cmocka_unit_test(test_only_ipsec_policies_that_block_or_encrypt_are_read),
 		cmocka_unit_test(test_requests_name_the_other_namespace),
