@@ -65,6 +65,7 @@ wire_sources = files(
 	'nl/ct.c',
 	'nl/decode.c',
 	'nl/ifaces.c',
+	'nl/ipset.c',
 	'nl/link.c',
 	'nl/liveness_route.c',
 	'nl/lookup.c',

@@ -16,7 +16,6 @@
 #include <unistd.h>
 
 #include "os/file.h"
-#include "wire/nft/packet.h"
 
 /* syscalls: socket getsockopt close */
 
@@ -202,7 +201,8 @@ static enum fw_meets meets_link(const char *link, const char *want, const uint8_
 	return meets(same, inverted);
 }
 
-static void meet_entry(const struct head *h, const struct fw_packet *p, struct fw_act *act)
+static void meet_entry(const struct head *h, const struct fw_packet *p, struct nft_packet_sets sets,
+		       struct fw_act *act)
 {
 	const enum fw_meets parts[] = {
 		meets_ip(p, true, h->src, h->src_mask, h->inverted & IPT_INV_SRCIP),
@@ -219,7 +219,7 @@ static void meet_entry(const struct head *h, const struct fw_packet *p, struct f
 		const struct xt_entry_match *m = (const void *)(h->at + at);
 		const struct nl_bytes info = {m->data, m->u.match_size - sizeof(*m)};
 
-		nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info, act);
+		nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info, sets, act);
 		at += m->u.match_size;
 	}
 }
@@ -281,7 +281,7 @@ void legacy_run(const struct legacy_table *t, const struct fw_verdict_rule *rule
 	const struct head h = head_at(t, offset_of(t, rule));
 
 	*ret = (struct fw_act){.meets = FW_MEETS_YES};
-	meet_entry(&h, p, ret);
+	meet_entry(&h, p, t->sets, ret);
 	if (ret->meets != FW_MEETS_NO)
 		run_target(t, offset_of(t, rule), p, ret);
 }

@@ -10,6 +10,7 @@
 #include "base/arena.h"
 #include "model/firewall/fw_verdict.h"
 #include "os/kernel/ops.h"
+#include "wire/nft/packet.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
  * FORWARD in table filter. `proc` is "/proc", and `networks` is as in struct fw_walk. Unreadable
@@ -44,6 +45,7 @@ struct legacy_table {
 	size_t size_bytes;
 	unsigned hooks; /* a bit for each hook that has a chain */
 	struct legacy_span bases[LEGACY_HOOKS];
+	struct nft_packet_sets sets; /* for legacy_run(), if the packet has `recorded` fields */
 };
 
 /* Reads a table into memory from `a`. Returns 1 on success, 0 if there is no such table, or

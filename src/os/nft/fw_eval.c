@@ -14,6 +14,7 @@
 #include "wire/nft/packet.h"
 #include "wire/nft/rule.h"
 #include "wire/nl/between.h"
+#include "wire/nl/ipset.h"
 
 /* syscalls: ioctl */
 
@@ -36,6 +37,13 @@ struct searched_set {
 	struct searched_set *next;
 	const char *name;
 	bool has_limits;
+};
+
+/* Caches whether the elements of an ipset begin with an IP address. */
+struct fw_eval_ipset {
+	struct fw_eval_ipset *next;
+	uint16_t index;
+	bool has_addresses;
 };
 
 struct fw_eval_table {
@@ -70,6 +78,47 @@ static struct nl_bytes keep(struct fw_eval *f, struct nl_bytes bytes)
 	if (bytes.n)
 		memcpy(copy, bytes.p, bytes.n);
 	return (struct nl_bytes){copy, bytes.n};
+}
+
+/* ---- ipsets ---- */
+
+static int on_ipset(void *header, const struct nl_msg *m)
+{
+	return ipset_decode(m, header) ? 0 : -EBADMSG;
+}
+
+/* Returns the header of the ipset with this index. Its type is "" if it cannot be read. */
+static struct ipset_header read_ipset(struct nlsock *sock, uint16_t index)
+{
+	struct nl_buf by_index = NL_REQUEST, by_name = NL_REQUEST;
+	struct ipset_header header = {0};
+	struct nl_ack ack;
+
+	ipset_get_name(&by_index, nlsock_seq(sock), index);
+	if (nlsock_request(sock, &by_index, on_ipset, &header, &ack) < 0)
+		return header;
+	ipset_get_type(&by_name, nlsock_seq(sock), header.name);
+	nlsock_request(sock, &by_name, on_ipset, &header, &ack);
+	return header;
+}
+
+/* Returns whether an ipset's elements begin with an IP address. Each set is read once. Its
+ * dimensions cannot change while a rule uses it, not even by `ipset swap`. */
+static bool is_address_ipset(void *arg, uint16_t index)
+{
+	struct fw_eval *f = ((struct fw_eval_table *)arg)->fw_eval;
+	struct ipset_header header;
+	struct fw_eval_ipset *set;
+
+	for (set = f->ipsets; set; set = set->next) {
+		if (set->index == index)
+			return set->has_addresses;
+	}
+	header = read_ipset(f->sock, index);
+	set = arena_new(f->arena, struct fw_eval_ipset);
+	*set = (struct fw_eval_ipset){f->ipsets, index, ipset_begins_with_address(&header)};
+	f->ipsets = set;
+	return set->has_addresses;
 }
 
 /* ---- tables and base chains ---- */
@@ -199,7 +248,7 @@ int fw_eval_list(struct fw_eval *f, struct err *err)
 	return r == 0 || r == -EINVAL || r == -EOPNOTSUPP ? 0 : err_wrap(err, r, "nf_tables");
 }
 
-static void add_legacy(struct fw_eval *f, const struct legacy_table *legacy, const char *name,
+static void add_legacy(struct fw_eval *f, struct legacy_table *legacy, const char *name,
 		       int32_t priority)
 {
 	struct fw_eval_table *t = add_table(f, legacy->v6 ? FW_IP6 : FW_IP, name);
@@ -207,6 +256,7 @@ static void add_legacy(struct fw_eval *f, const struct legacy_table *legacy, con
 
 	for (size_t at = 0; f->on_legacy_chain && (chain = legacy_next_chain(legacy, &at));)
 		f->on_legacy_chain(f->arg, legacy->v6, name, chain);
+	legacy->sets = (struct nft_packet_sets){.arg = t, .is_address_ipset = is_address_ipset};
 	t->legacy = legacy;
 	t->owner = legacy_owner(legacy);
 	for (int hook = 0; hook < NF_INET_NUMHOOKS; hook++) {
@@ -398,7 +448,8 @@ static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet 
 		legacy_run(t->legacy, rule, p, ret);
 	else
 		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
-			       (struct nft_packet_sets){look_up, t, has_limits}, ret);
+			       (struct nft_packet_sets){look_up, t, has_limits, is_address_ipset},
+			       ret);
 	/* Treats a rule that cannot be evaluated as not matching, if skips_unread is set. Jumps to
 	 * the chains of macspoofchk never match either, because these chains drop only packets with
 	 * a forged source. */

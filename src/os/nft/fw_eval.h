@@ -34,6 +34,7 @@ struct fw_eval {
 	struct fw_eval_table *tables;
 	/* The base chains, in the order in which a packet passes them. */
 	struct fw_eval_base *bases;
+	struct fw_eval_ipset *ipsets;
 	struct nft_msg last; /* the last answer of the kernel */
 };
 

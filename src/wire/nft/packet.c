@@ -557,7 +557,7 @@ static void run_lookup(struct machine *m, const struct expr *e)
 
 static void run_match(struct machine *m, const struct expr *e)
 {
-	nft_packet_xt_match(m->packet, e->name, e->revision, e->data, m->act);
+	nft_packet_xt_match(m->packet, e->name, e->revision, e->data, m->sets, m->act);
 }
 
 static void run_target(struct machine *m, const struct expr *e)

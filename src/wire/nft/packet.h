@@ -21,6 +21,9 @@ struct nft_packet_sets {
 	/* Returns whether an element of the set has a limit or a quota. Only called if p->recorded
 	 * is set. */
 	bool (*has_limits)(void *arg, const char *set);
+	/* Returns whether the elements of the ipset with this index begin with an IP address. Only
+	 * called if p->recorded is set. */
+	bool (*is_address_ipset)(void *arg, uint16_t index);
 };
 
 /* Evaluates a rule, whose NFTA_RULE_EXPRESSIONS are `expressions`. May change p->notes. */
@@ -30,7 +33,7 @@ void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, struct nft
 /* These two functions evaluate an xtables match or target, as iptables-legacy and iptables-nft use
  * them. `info` is the extension's struct. */
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
-			 struct nl_bytes info, struct fw_act *act);
+			 struct nl_bytes info, struct nft_packet_sets sets, struct fw_act *act);
 void nft_packet_xt_target(struct fw_packet *p, const char *name, unsigned revision,
 			  struct nl_bytes info, struct fw_act *act);
 

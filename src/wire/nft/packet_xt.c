@@ -271,6 +271,18 @@ static bool uses_source_port(const char *name, unsigned revision, struct nl_byte
 	       set.flags & IPSET_DIM_TWO_SRC;
 }
 
+/* Returns whether an ipset match may look up the source port or the source MAC address as its first
+ * dimension. The rule has only "src" for that dimension, and the set's type selects the field. */
+static bool uses_port_or_mac_set(unsigned revision, struct nl_bytes info,
+				 struct nft_packet_sets sets)
+{
+	struct xt_set_info set = {0};
+
+	if (revision > 0)
+		memcpy(&set, info.p, MIN(info.n, sizeof(set)));
+	return set.flags & IPSET_DIM_ONE_SRC && !sets.is_address_ipset(sets.arg, set.index);
+}
+
 /* Returns whether an ipset match compares an element's counters, as --packets-gt does. */
 static bool compares_counters(unsigned revision, struct nl_bytes info)
 {
@@ -285,18 +297,22 @@ static bool compares_counters(unsigned revision, struct nl_bytes info)
 }
 
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
-			 struct nl_bytes info, struct fw_act *act)
+			 struct nl_bytes info, struct nft_packet_sets sets, struct fw_act *act)
 {
+	const bool is_ipset = strcmp(name, "set") == 0;
+
 	if (!nft_fields_xt_is_repeatable(p, name))
 		fw_act_watch(act, name);
 	else if (strcmp(name, "tcp") == 0)
 		watch_tcp(p, info, act);
-	else if (strcmp(name, "set") == 0 && compares_counters(revision, info))
+	else if (is_ipset && compares_counters(revision, info))
 		fw_act_watch(act, "ipset counters");
 	else if (nft_fields_lacks_source_port(p) && uses_source_port(name, revision, info))
 		fw_act_watch(act, "sport");
-	fw_act_condition(act, match(p, name, revision, info),
-			 strcmp(name, "set") == 0 ? "ipset" : name);
+	else if (is_ipset && nft_fields_lacks_source_port(p) &&
+		 uses_port_or_mac_set(revision, info, sets))
+		fw_act_watch(act, "ipset of ports or MACs");
+	fw_act_condition(act, match(p, name, revision, info), is_ipset ? "ipset" : name);
 }
 
 static void run_dnat(const struct fw_packet *p, unsigned revision, struct nl_bytes info,

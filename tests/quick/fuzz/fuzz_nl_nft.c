@@ -11,6 +11,7 @@
 #include "wire/nft/put.h"
 #include "wire/nft/rule.h"
 #include "wire/nft/set.h"
+#include "wire/nl/ipset.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -131,6 +132,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	while (nl_msg_next(&rest, &m)) {
 		run(&m);
+		ipset_decode(&m, &(struct ipset_header){0});
 		if (!nft_msg_decode(&m, &got))
 			continue;
 		if (got.type == NFT_IS_SET)

@@ -147,6 +147,26 @@ def vxlan_users():
 
 
 @case
+def port_sets():
+    """so does a rule that looks up the source port in an ipset of ports, but not one that looks up other fields"""
+    if 'yes' not in on('a', '! ipset create senders bitmap:port range 1-65535 || echo yes'):
+        raise TooSlow('the kernel has no ipsets')
+    on('a', 'ipset create lists list:set; ipset add lists senders; ipset create hosts hash:ip')
+    flow = Flow(UDP)
+
+    def rule(tool, match):
+        return changed('a', f'{tool} -A INPUT -m set --match-set {match} -j DROP',
+                       f'{tool} -D INPUT -m set --match-set {match} -j DROP')
+    for tool, name in ('iptables', 'senders'), ('iptables', 'lists'), ('iptables-legacy', 'senders'):
+        steps_back(flow, rule(tool, name + ' src'), 'chain INPUT', '"ipset of ports or MACs"')
+        reads_interfaces('a')  # and with them the rules of iptables-legacy
+    with rule('iptables', 'senders dst'), rule('iptables', 'hosts src'):
+        # A rule that does count shows that the agent has read the others.
+        steps_back(flow, chain('a', 'output', 'udp sport 49201 drop'), 'table inet x')
+        flow.short('a')
+
+
+@case
 def later_program():
     """a tcx program on the VXLAN interface soon filters a busy flow, and after an idle time from the first packet"""
     flow = Flow(UDP).short()

@@ -77,6 +77,7 @@ unit_wire = [
 	'nl/ct',
 	'nl/ct_state',
 	'nl/ifaces',
+	'nl/ipset',
 	'nl/link',
 	'nl/liveness_route',
 	'nl/lookup',

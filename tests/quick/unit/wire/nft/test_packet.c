@@ -28,8 +28,18 @@ static enum fw_meets xt(const struct fw_packet *p, const char *name, unsigned re
 {
 	struct fw_act act = {.meets = FW_MEETS_YES};
 
-	nft_packet_xt_match(p, name, revision, info, &act);
+	nft_packet_xt_match(p, name, revision, info, (struct nft_packet_sets){0}, &act);
 	return act.meets;
+}
+
+enum {
+	ADDRESS_SET,
+	PORT_SET
+};
+
+static bool is_address_ipset(void *arg _unused_, uint16_t index)
+{
+	return index == ADDRESS_SET;
 }
 
 static bool is_obstacle(unsigned recorded, const char *name, const void *info, size_t n)
@@ -37,7 +47,8 @@ static bool is_obstacle(unsigned recorded, const char *name, const void *info, s
 	const struct fw_packet p = {.protocol = IPPROTO_UDP, .recorded = recorded};
 	struct fw_act act = {.meets = FW_MEETS_YES};
 
-	nft_packet_xt_match(&p, name, 3, (struct nl_bytes){info, n}, &act);
+	nft_packet_xt_match(&p, name, 3, (struct nl_bytes){info, n},
+			    (struct nft_packet_sets){.is_address_ipset = is_address_ipset}, &act);
 	return act.watches[0];
 }
 
@@ -53,6 +64,17 @@ static void test_source_port_by_conntrack_or_ipset(void **state _unused_)
 	assert_true(is_obstacle(FW_FIELD_FLOW, "set", &both, sizeof(both)));
 	assert_false(is_obstacle(FW_FIELD_FLOW, "set", &address, sizeof(address)));
 	assert_false(is_obstacle(FW_FIELD_FLOW | FW_FIELD_SOURCE_PORT, "set", &both, sizeof(both)));
+}
+
+static void test_source_port_as_the_first_dimension_of_an_ipset(void **state _unused_)
+{
+	const struct xt_set_info source = {PORT_SET, 1, IPSET_DIM_ONE_SRC},
+				 destination = {PORT_SET, 1, 0};
+
+	assert_true(is_obstacle(FW_FIELD_FLOW, "set", &source, sizeof(source)));
+	assert_false(is_obstacle(FW_FIELD_FLOW, "set", &destination, sizeof(destination)));
+	assert_false(
+		is_obstacle(FW_FIELD_FLOW | FW_FIELD_SOURCE_PORT, "set", &source, sizeof(source)));
 }
 
 static void test_meta(void **state)
@@ -647,6 +669,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_source_port_by_conntrack_or_ipset),
+		cmocka_unit_test(test_source_port_as_the_first_dimension_of_an_ipset),
 		cmocka_unit_test(test_meta),
 		cmocka_unit_test(test_headers),
 		cmocka_unit_test(test_sets),

@@ -21,7 +21,7 @@ static enum fw_meets meets(const struct fw_packet *p, const char *name, struct n
 {
 	struct fw_act act = {.meets = FW_MEETS_YES};
 
-	nft_packet_xt_match(p, name, 1, info, &act);
+	nft_packet_xt_match(p, name, 1, info, (struct nft_packet_sets){0}, &act);
 	return act.meets;
 }
 
@@ -120,7 +120,7 @@ static bool must_see_each(const struct fw_packet *p, const char *name, struct xt
 {
 	struct fw_act act = {.meets = FW_MEETS_YES};
 
-	nft_packet_xt_match(p, name, 0, BYTES(info), &act);
+	nft_packet_xt_match(p, name, 0, BYTES(info), (struct nft_packet_sets){0}, &act);
 	return act.meets != FW_MEETS_NO && act.watches[0];
 }
 
