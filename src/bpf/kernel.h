@@ -28,6 +28,8 @@
 #define hash_of_skb    HELPER(uint32_t, get_hash_recalc, void *)
 #define set_hash       HELPER(long, set_hash, void *, uint32_t)
 #define pull_data      HELPER(long, skb_pull_data, void *, uint32_t)
+#define load_bytes     HELPER(long, skb_load_bytes, void *, uint32_t, void *, uint32_t)
+#define csum_diff      HELPER(long, csum_diff, void *, uint32_t, void *, uint32_t, uint32_t)
 #define store_bytes \
 	HELPER(long, skb_store_bytes, void *, uint32_t, const void *, uint32_t, uint64_t)
 #define l4_csum_replace \

@@ -84,7 +84,8 @@
  * A packet that the kernel drops or marks earns nothing. With the permits, the next packet goes:
  *
  *   1    It gets the recorded outer headers, and is redirected to the uplink.
- *   3    It loses its outer headers, and is redirected to the ingress of flannel.1.
+ *   3    Its outer UDP checksum is verified (checksum.h). It loses its outer headers, and is
+ *        redirected to the ingress of flannel.1.
  *
  *
  * One packet through the flow cache

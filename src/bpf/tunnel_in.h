@@ -3,6 +3,7 @@
 #define BPF_TUNNEL_IN_H
 /* The shortcut from the uplink to the VXLAN interface. */
 
+#include "bpf/checksum.h"
 #include "bpf/tunnel.h"
 
 #define ALL_HEADERS (OUTER_BYTES + AT_L4 + TCP_BYTES)
@@ -108,7 +109,6 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 {
 	struct shortcut_peer *p;
 	const uint8_t *f;
-	uint32_t token;
 	uint64_t now;
 
 	if (!shortcut()->families[v6].n_ports || !pull_headers(skb, v6))
@@ -122,9 +122,10 @@ INLINE int from_peer(struct __sk_buff *skb, bool v6)
 	    !same(f + AT_FROM, p->addresses_be, 2 * ADDRESS_BYTES) ||
 	    !same(f + OUTER_BYTES, p->macs_in, sizeof(p->macs_in)))
 		return leave_to_overlay(skb, TOKEN_UNKNOWN);
-	token = TOKEN_IN | f[AT_HOP_LIMIT];
-	if (skb->tc_index || !may_come_in(skb, f, v6, p, now) || !remove_outer(skb, v6))
-		return leave_to_overlay(skb, token);
+	if (skb->tc_index || !may_come_in(skb, f, v6, p, now))
+		return leave_to_overlay(skb, TOKEN_IN | f[AT_HOP_LIMIT]);
+	if (!has_sound_checksum(skb, f, v6) || !remove_outer(skb, v6))
+		return leave_to_overlay(skb, TOKEN_UNKNOWN);
 	FORGET(p);
 	if (store_bytes(skb, 0, p->macs_in, sizeof(p->macs_in), 0))
 		return DROP;

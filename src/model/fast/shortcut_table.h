@@ -19,6 +19,9 @@
  * is large, so that the IDs never follow the kernel's own counter. */
 #define SHORTCUT_OUTER_ID_STEP 40503u
 
+/* The most bytes that bpf_csum_diff() of Linux 6.12 sums in one call. */
+#define SHORTCUT_CHUNK_BYTES 512
+
 /* The first bytes of a shortcut probe's payload. They differ from those of the agent's other probes
  * (wire/packet/icmp.h), so that no agent confuses the two kinds. */
 #define SHORTCUT_PROBE "Loden"
@@ -98,6 +101,13 @@ struct shortcut_cpu {
 	 * Linux caches the outer route for each CPU, so with ECMP the CPUs can have different next
 	 * hops. */
 	uint32_t confirmed[SHORTCUT_PEERS];
+
+	/* A part of the packet whose checksum is being verified, and the sum so far. They are not
+	 * on the stack, where each write would cost a speculation barrier. */
+	struct shortcut_sum {
+		uint64_t chunk[SHORTCUT_CHUNK_BYTES / 8];
+		uint32_t total;
+	} sum;
 };
 
 /* Returns an index of places[]. `last` is the last four bytes of the MAC address. */

@@ -159,6 +159,35 @@ def port_guard():
             flow.short()
 
 
+def copies_at_pod(flow, datagram, text):
+    """Sends an outer UDP datagram five times from a to b. Returns how many frames with `text` the pod gets."""
+    n_copies = 0
+    flow.fast().short()
+    with sock('a', flow.v6, socket.SOCK_RAW, socket.IPPROTO_UDP) as raw, tap('b', link_of('b1')) as pod:
+        for _ in range(5):
+            raw.sendto(datagram, ('fd77::2' if flow.v6 else '192.168.77.2', 0))
+            copies_before_next(flow, b'')
+            while not (frame := pod.recv(9999)).endswith(b'next'):
+                n_copies += text in frame
+    return n_copies
+
+
+@case
+def outer_checksum():
+    """a VXLAN packet with a wrong outer UDP checksum does not reach the pod's interface"""
+    a, b = no_offloads()
+    with a, b:
+        for v6, size in itertools.product((False, True), (100, 901)):
+            flow = Flow(UDP, v6).fast().short()
+            sound = capture(flow, 'eth0', data=b'c' * size)[0][54 if v6 else 34:]
+            wrong = struct.pack('!H', int.from_bytes(sound[6:8], 'big') % 0xfffe + 1)
+            for what, datagram, n in (('sound', sound, 5),
+                                      ('wrong checksum', sound[:6] + wrong + sound[8:], 0),
+                                      ('changed payload', sound[:-1] + b'd', 0),
+                                      ('no checksum', sound[:6] + bytes(2) + sound[8:], 0 if v6 else 5)):
+                assert copies_at_pod(flow, datagram, b'c' * 50) == n, f'{flow}: {what}'
+
+
 @case
 def false_header():
     """a pod that sends VXLAN itself teaches no header"""

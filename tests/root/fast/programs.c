@@ -405,6 +405,40 @@ static void unwraps_only_what_is_sound(void **state)
 	}
 }
 
+/* Both with the sum of a NIC and without it, a change of any byte that the outer UDP checksum
+ * covers keeps the packet from the shortcut. */
+static void verifies_the_outer_checksum(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		const uint32_t flags = i % 2 ? CARD_SUMS : 0;
+		struct frame frame, changed;
+		struct flow f;
+		size_t at_udp;
+
+		make_flow(&f);
+		at_udp = f.in.tuple.v6 ? 54 : 34;
+		frame = make_wrapped(&f);
+		assert_int_equal(run(PROGRAMS_ENTER_UPLINK, &frame, &(struct __sk_buff){0}, flags),
+				 REDIRECT);
+		want_frame(&frame, build(&f.in));
+
+		frame = make_wrapped(&f);
+		memset(frame.b + at_udp + 6, 0, 2); /* only IPv4 allows a packet without one */
+		assert_int_equal(run(PROGRAMS_ENTER_UPLINK, &frame, &(struct __sk_buff){0}, flags),
+				 f.in.tuple.v6 ? NEXT : REDIRECT);
+
+		frame = make_wrapped(&f);
+		frame.b[at_udp + (size_t)random() % (frame.n - at_udp)] ^= 1 << random() % 8;
+		if (!frame.b[at_udp + 6] && !frame.b[at_udp + 7])
+			continue;
+		changed = frame;
+		assert_int_equal(run(PROGRAMS_ENTER_UPLINK, &frame, &(struct __sk_buff){0}, flags),
+				 NEXT);
+		want_frame(&frame, changed);
+	}
+}
+
 static void leaves_cut_packets_alone(void **state)
 {
 	(void)state;
@@ -730,6 +764,7 @@ int main(void)
 		cmocka_unit_test(unwraps),
 		cmocka_unit_test(passes_on_what_is_not_proven),
 		cmocka_unit_test(unwraps_only_what_is_sound),
+		cmocka_unit_test(verifies_the_outer_checksum),
 		cmocka_unit_test(leaves_cut_packets_alone),
 		cmocka_unit_test(strict_flows_stay_within_what_conntrack_has_seen),
 		cmocka_unit_test(flows_between_pods_stay_within_their_limits),
