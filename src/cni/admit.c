@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cni/without_agent.h"
+#include "model/kube.h"
 #include "model/netpol/netpol.h"
 #include "os/clock.h"
 #include "os/file.h"
@@ -57,7 +58,7 @@ void admit_ask(struct admit *a, const char *link, const struct cni_result *resul
 	if (!args[0].value || !args[1].value)
 		return;
 	/* A static pod may never get a Pod with its id. */
-	if (args[2].value && !netpol_is_static_uid(args[2].value))
+	if (args[2].value && !kube_uid_is_static(args[2].value))
 		a->id = netpol_id(args[0].value, args[2].value);
 	text_add(&t, "pod %s %s %s %s", word(args[0].value), word(args[1].value),
 		 word(args[2].value), word(link));

@@ -67,6 +67,7 @@ cni_musl_sources = files(
 	'../model/firewall/fw_walk.c',
 	'../model/hostport.c',
 	'../model/ip.c',
+	'../model/kube.c',
 	'../model/module.c',
 	'../model/firewall/nft.c',
 	'../model/firewall/nft_rule.c',

@@ -66,6 +66,13 @@ uint64_t kube_anns_hash(const struct kube_anns *a)
 	return h ? h : 1;
 }
 
+#define STATIC_UID_CHARS 32
+
+bool kube_uid_is_static(const char *uid)
+{
+	return strlen(uid) == STATIC_UID_CHARS && !strchr(uid, '-');
+}
+
 uint64_t kube_uid_id(const char *uid)
 {
 	uint64_t id = hash_bytes(HASH_SEED, uid, strlen(uid));

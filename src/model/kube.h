@@ -137,6 +137,9 @@ void kube_keep_first_ip(struct ip ips[IPV__COUNT], const char *text);
 
 /* Returns a stable number for a UID; never 0. */
 uint64_t kube_uid_id(const char *uid);
+/* Returns whether kubelet has made this UID, as the hash of a static pod's manifest. The API server
+ * makes UUIDs, which have hyphens. */
+bool kube_uid_is_static(const char *uid);
 
 /* The buffer size for an annotation prefix: a domain of 253 bytes, a slash, a name of 63 bytes
  * minus the longest suffix, and a NUL. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/netpol/netpol.h"
+#include "model/kube.h"
 
 #define TIERS NETPOL_BIT(NETPOL_CLUSTER_POLICY)
 
@@ -122,7 +123,7 @@ bool netpol_exempts(const struct netpol *np, const struct netpol_pod_name *name)
 		return (netpol_missing(np) & TIERS) && is_of_webhook(np, name->namespace);
 	if (has_tiers || store_usage(&np->store, name->namespace)->n_of[NETPOL_POLICY])
 		return false;
-	return !netpol_lacks_mode(np) && netpol_is_static_uid(name->uid) &&
+	return !netpol_lacks_mode(np) && kube_uid_is_static(name->uid) &&
 	       !netpol_find_pod(np, name);
 }
 

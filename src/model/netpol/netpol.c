@@ -43,13 +43,6 @@ uint64_t netpol_id(const char *namespace, const char *uid)
 	return netpol_hash(0, both, t.len) | 1;
 }
 
-#define STATIC_UID_CHARS 32
-
-bool netpol_is_static_uid(const char *uid)
-{
-	return strlen(uid) == STATIC_UID_CHARS && !strchr(uid, '-');
-}
-
 uint64_t netpol_remote_id(uint64_t id, const char *node)
 {
 	return netpol_hash(id, node, strlen(node)) | 1;

@@ -167,9 +167,6 @@ uint16_t netpol_ending(const struct ip ip[IPV__COUNT]);
  * namespace's object. `uid` is "" for a namespace. For a static pod, `uid` is the UID that kubelet
  * uses. */
 uint64_t netpol_id(const char *namespace, const char *uid);
-/* Returns whether kubelet has made this UID, as the hash of a static pod's manifest. The API server
- * makes UUIDs, which have hyphens. */
-bool netpol_is_static_uid(const char *uid);
 /* Returns the id by which other nodes know a pod. The id depends on the pod's node for two reasons:
  * no other node can then announce the pod, and static pods can have the same UID on several nodes.
  * The pod's own node uses netpol_id(), also in the annotation of new pods. */
