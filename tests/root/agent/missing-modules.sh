@@ -13,8 +13,11 @@ etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
-# failures: the number of failed operations since the last start
-failures() { agent_log a | awk '/ agent.start / { n = 0 } / op.failed / { n++ } END { print n + 0 }'; }
+# attempts: how often the most frequent operation has failed since the last start
+attempts() {
+	agent_log a | awk -F '"' '/ agent.start / { most = 0; split("", n) }
+		/ op.failed / && ++n[$2] > most { most = n[$2] } END { print most + 0 }'
+}
 
 for module in vxlan bridge nft_masq nft_chain_nat; do
 	echo "--- no $module"
@@ -23,7 +26,7 @@ for module in vxlan bridge nft_masq nft_chain_nat; do
 	[ "$module" = vxlan ] || wait_for 5 'the route is there' overlay_routes_are a 1
 	sleep 3
 	want_no_match 'nobody is accused' 'contested|repeatedly' "$(must_print on a loden status)"
-	[ "$(failures)" -le 12 ] || fail 'tried again and again without a pause'
+	[ "$(attempts)" -le 8 ] || fail 'tried again and again without a pause'
 	agent_stop a
 	agent_start a --ip-masq
 	wait_for 15 'with the module: ready' settled a
