@@ -11,8 +11,8 @@
 #include "wire/nft/batch.h"
 
 #define NFT_OPS_MAX	     512
-/* The size of the buffer for a batch of chains. A table's chains must fit together, because a packet
- * that meets some old and some new chains could escape both. */
+/* The size of the buffer for a batch of chains. A table's chains must fit together, because a
+ * packet that meets some old and some new chains could escape both. */
 #define NFT_OPS_CHAINS_BYTES (128 << 10)
 
 /* Returns how many ops at the start of the plan can share a batch, at most NFT_OPS_MAX. They must

@@ -196,7 +196,7 @@ for name in pod4 pod6 short4 short6 port4 port6 short; do
 	want_eq "connections that have ended: $name" 0 "$failed"
 done
 stop flood KILL
-want_eq 'the flood has not ended with an error' '' "$(cat "$T/flood.log")"
+want_eq 'the flood has not ended with an error' '' "$(must cat "$T/flood.log")"
 want_no_match 'no denied datagram has arrived' '^7000u' "$(must tr -d '\0' <"$T/serve-b1.log")"
 for family in 4 6; do
 	stop denied$family INT
