@@ -13,6 +13,10 @@ etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
+# failures: the number of failed operations since the last start. The optional chain has a backoff of its own.
+failures() {
+	agent_log a | awk '/ agent.start / { n = 0 } / op.failed / && !/label_ipsec/ { n++ } END { print n + 0 }'
+}
 # attempts: how often the most frequent operation has failed since the last start
 attempts() {
 	agent_log a | awk -F '"' '/ agent.start / { most = 0; split("", n) }
@@ -26,7 +30,8 @@ for module in vxlan bridge nft_masq nft_chain_nat; do
 	[ "$module" = vxlan ] || wait_for 5 'the route is there' overlay_routes_are a 1
 	sleep 3
 	want_no_match 'nobody is accused' 'contested|repeatedly' "$(must_print on a loden status)"
-	[ "$(attempts)" -le 8 ] || fail 'tried again and again without a pause'
+	[ "$(failures)" -le 12 ] || fail 'tried again and again without a pause'
+	[ "$(attempts)" -le 8 ] || fail 'one operation is tried again and again without a pause'
 	agent_stop a
 	agent_start a --ip-masq
 	wait_for 15 'with the module: ready' settled a
