@@ -17,7 +17,7 @@ struct senders {
 
 void senders_fini(struct senders *s);
 
-/* Records a logged packet if a pod sent it from a source address that the pod may not use. */
+/* Records the sender of a logged packet, if the packet has a spoofed source address. */
 void senders_see(struct senders *s, const struct local_pods *own, const struct netpol_packet *p,
 		 uint64_t now_ms);
 /* Adds conditions that name the recorded pods, unless they have ended or have become routers. */

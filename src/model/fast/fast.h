@@ -161,9 +161,8 @@ struct fast_link {
 	 * program counts. On a busy pod's veth, only a generic one at the pod's end does, because
 	 * Linux does not run that for redirected packets. */
 	bool xdp;
-	/* The other end of a veth: its index, or 0, and its netns id, or -1 for this namespace. */
-	uint32_t peer;
-	int32_t peer_nsid;
+	uint32_t peer;	   /* the index of the veth's peer; 0 = the interface is not a veth */
+	int32_t peer_nsid; /* the id of the peer's network namespace; -1 = the node's */
 	struct mac mac;
 	uint32_t mtu_bytes;
 	struct link_ports source_ports; /* only for a VXLAN interface */

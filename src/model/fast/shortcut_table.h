@@ -19,7 +19,7 @@
  * is large, so that the IDs never follow the kernel's own counter. */
 #define SHORTCUT_OUTER_ID_STEP 40503u
 
-/* The most bytes that bpf_csum_diff() of Linux 6.12 sums in one call. */
+/* The largest buffer that bpf_csum_diff() accepts on Linux 6.12. */
 #define SHORTCUT_CHUNK_BYTES 512
 
 /* The first bytes of a shortcut probe's payload. They differ from those of the agent's other probes

@@ -39,7 +39,7 @@ struct searched_set {
 	bool has_limits;
 };
 
-/* Caches whether the elements of an ipset begin with an IP address. */
+/* Remembers for one ipset whether its first dimension is an IP address. */
 struct fw_eval_ipset {
 	struct fw_eval_ipset *next;
 	uint16_t index;

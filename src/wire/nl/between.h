@@ -44,7 +44,7 @@ bool between_decode_link(const struct nl_msg *m, struct between_link *ret);
 bool between_get_links_in(struct nl_buf *b, uint32_t seq, int32_t namespace);
 bool between_get_addresses_in(struct nl_buf *b, uint32_t seq, int32_t namespace, bool v6);
 
-/* Requests one link. `namespace` is as in struct between_link, so it may also be -1. */
+/* Requests one interface. `namespace` is a network namespace id, or -1 for the caller's. */
 bool between_get_link_in(struct nl_buf *b, uint32_t seq, int32_t namespace, uint32_t ifindex);
 
 /* Decodes the name of an nf_tables table. Returns false unless the table's family is arp. */
